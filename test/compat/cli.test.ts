@@ -1,26 +1,34 @@
-/** The command line, held against that of version 0.1.0: what was typed then means the same, and is answered with the same. */
+/** The command line, held against that of each release: what was typed then means the same, and is answered with the same. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { brokenIn, type CommandLine } from './cli/definitions.ts';
 import { commandLine } from './cli/program.ts';
 import { type Answer, answerTo, CASES, missing } from './cli/runs.ts';
+import { RELEASES } from './releases.ts';
 
-const { commands, answers }: { readonly commands: CommandLine; readonly answers: readonly Answer[] } = JSON.parse(
-  gunzipSync(readFileSync(new URL('./cli/0.1.0.gz', import.meta.url))).toString(),
-);
+/** The releases share cases, and each is run once. */
+const answered = new Map<object, Answer>();
 
-it('every command takes what it took', async () => {
-  expect(Object.keys(commands)).toContain('engines install');
-  expect(brokenIn(commands, await commandLine())).toEqual([]);
-});
+describe.each(RELEASES)('%s', (release) => {
+  const { commands, answers }: { readonly commands: CommandLine; readonly answers: readonly Answer[] } = JSON.parse(
+    gunzipSync(readFileSync(new URL(`./cli/${release}.gz`, import.meta.url))).toString(),
+  );
 
-it.each(CASES.map((one, n) => [one.argv.join(' '), one, answers[n]] as const))('%s', async (_, one, old) => {
-  const now = await answerTo(one);
-  expect(old).toBeDefined();
-  expect(now.code).toBe(old?.code);
-  expect(missing(old?.document, now.document, one.fieldsOnly === true)).toEqual([]);
-  expect(old?.written.filter((file) => !now.written.includes(file))).toEqual([]);
+  it('every command takes what it took', async () => {
+    expect(Object.keys(commands)).toContain('engines install');
+    expect(brokenIn(commands, await commandLine())).toEqual([]);
+  });
+
+  it.each(CASES[release].map((one, n) => [one.argv.join(' '), one, answers[n]] as const))('%s', async (_, one, old) => {
+    const now = answered.get(one) ?? (await answerTo(one));
+    answered.set(one, now);
+    expect(old).toBeDefined();
+    expect(now.code).toBe(old?.code);
+    expect(missing(old?.document, now.document, one.fieldsOnly === true)).toEqual([]);
+    expect(now.lines).toEqual(old?.lines);
+    expect(old?.written.filter((file) => !now.written.includes(file))).toEqual([]);
+  });
 });
 
 it('what breaks a script is found', () => {

@@ -1,5 +1,5 @@
 /**
- * Programs as users have written them against version 0.1.0. Each is a module that asserts what it was given. They are never changed to fit a
+ * Programs as users have written them against the releases. Each is a module that asserts what it was given. They are never changed to fit a
  * later version: what breaks one of them breaks its users.
  */
 import { readdirSync, readFileSync } from 'node:fs';

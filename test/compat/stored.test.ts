@@ -1,18 +1,23 @@
-/** What version 0.1.0 has written is read whole: the folders of servers, trace logs, and a search that was interrupted. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/** What the releases wrote is read whole: server folders, trace logs, backups and checkpoints. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { type KvOp, PROTOCOLS, startNode } from 'lockstep-consensus/node';
+import { basename, join } from 'node:path';
+import { Redis } from 'ioredis';
+import { type KvOp, PROTOCOLS, type RunningNode, startNode } from 'lockstep-consensus/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
+import { RELEASES } from './releases.ts';
+import { type Contents, contentsOf } from './stored/contents.ts';
 import { unpack } from './stored/pack.ts';
 import { freePorts, NAMES, submit, untilLed } from './stored/servers.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-stored-'));
-const names = ['checkpoint', 'multi-paxos', 'pull-raft', 'raft'];
 
 beforeAll(() => {
-  for (const name of names) unpack(readFileSync(new URL(`./stored/${name}.gz`, import.meta.url)), join(scratch, name));
+  for (const release of RELEASES) {
+    const folder = new URL(`./stored/${release}/`, import.meta.url);
+    for (const name of readdirSync(folder)) unpack(readFileSync(new URL(name, folder)), join(scratch, release, basename(name, '.gz')));
+  }
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -26,23 +31,37 @@ const VALUES: Readonly<Record<string, string | null>> = {
   zebra: String.fromCharCode(...Array.from({ length: 256 }, (_, n) => n)),
 };
 
-/** How many events the trace logs have, as version 0.1.0 counted them. */
-const EVENTS = [
-  ['raft', 320],
-  ['pull-raft', 312],
-  ['multi-paxos', 217],
-] as const;
+const tuning = { heartbeat: 50, election: 300 };
 
-describe.each(EVENTS)('%s', (protocol, events) => {
-  it('servers have all that they had, and go on', async () => {
-    expect(PROTOCOLS).toContain(protocol);
-    const ports = await freePorts(NAMES.length);
-    const peers = Object.fromEntries(NAMES.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
-    const start = (self: string): ReturnType<typeof startNode> =>
-      startNode({ self, peers, data: join(scratch, protocol, self), respPort: 0, httpPort: 0, tuning: { heartbeat: 50, election: 300 } });
-    const nodes = await Promise.all(NAMES.map(start));
-    try {
-      await untilLed(nodes);
+/** Runs servers on the folders `names` below `data`, and stops them afterwards. */
+async function withServers(data: string, names: readonly string[], use: (nodes: readonly RunningNode[]) => Promise<void>): Promise<void> {
+  // The first members stay among the peers when they have left.
+  const known = names.length === 1 ? names : [...new Set([...NAMES, ...names])];
+  const ports = await freePorts(known.length);
+  const peers = Object.fromEntries(known.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+  const nodes = await Promise.all(
+    names.map((self) => startNode({ self, peers, data: join(data, self), respPort: 0, httpPort: 0, tuning })),
+  );
+  try {
+    await untilLed(nodes);
+    await use(nodes);
+  } finally {
+    await Promise.all(nodes.map((node) => node.stop()));
+  }
+}
+
+async function contentsAt(node: RunningNode | undefined): Promise<Contents> {
+  const redis = new Redis({ port: node?.respPort ?? 0, host: '127.0.0.1', protocol: 2 });
+  try {
+    return await contentsOf(redis);
+  } finally {
+    redis.disconnect();
+  }
+}
+
+describe.each(PROTOCOLS)('%s', (protocol) => {
+  it('servers of f39d29c have all that they had, and go on', () =>
+    withServers(join(scratch, 'f39d29c', protocol), NAMES, async (nodes) => {
       for (const node of nodes) {
         for (const [key, value] of Object.entries(VALUES)) {
           const op: KvOp = { type: 'get', key };
@@ -52,21 +71,49 @@ describe.each(EVENTS)('%s', (protocol, events) => {
       expect(await submit(nodes[1], { type: 'increment', key: 'count', by: 1 })).toEqual({ type: 'integer', value: 67 });
       const [status] = nodes.map((node) => node.server.status());
       expect([status?.protocol, status?.members, status?.groups.map(({ from }) => from)]).toEqual([protocol, NAMES, ['', 'm']]);
-    } finally {
-      await Promise.all(nodes.map((node) => node.stop()));
-    }
-  });
+    }));
 
-  it('trace logs are explained', async () => {
-    const { code, out } = await new Folder(join(scratch, protocol)).run(['validate', 'traces', '--json', '--workers', '1']);
-    expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'explained', protocol, events })]);
+  it('servers of 13ecaca0, killed after a snapshot and a membership change, have keys of every type', async () => {
+    const data = join(scratch, '13ecaca0', protocol);
+    const { keys } = JSON.parse(readFileSync(join(data, 'expected.json'), 'utf8'));
+    await withServers(data, ['n1', 'n3', 'n4'], async (nodes) => {
+      for (const node of nodes) expect(await contentsAt(node)).toEqual(keys);
+    });
   });
 });
 
-it('a search that was interrupted goes on', async () => {
-  const folder = new Folder(join(scratch, 'checkpoint'));
-  expect(JSON.parse(folder.read('saved/checkpoint.json'))).toMatchObject({ format: 1, tally: { distinct: 816 } });
-  const resume = ['check', 'Jugs.tla', '--checkpoint', 'saved', '--resume', '--json'];
-  const { code, out } = await folder.run(resume);
-  expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'ok', distinct: 9261, generated: 26_461, depth: 61 })]);
+it.each([
+  ['f39d29c', 'raft', 320],
+  ['f39d29c', 'pull-raft', 312],
+  ['f39d29c', 'multi-paxos', 217],
+  ['13ecaca0', 'raft', 309],
+  ['13ecaca0', 'pull-raft', 296],
+  ['13ecaca0', 'multi-paxos', 236],
+])('trace logs of %s, %s, are explained', async (release, protocol, events) => {
+  const { code, out } = await new Folder(join(scratch, release, protocol)).run(['validate', 'traces', '--json', '--workers', '1']);
+  expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'explained', protocol, events })]);
+});
+
+const STRINGS: Contents = {
+  [btoa('greeting')]: ['string', btoa('hello'), -1],
+  [btoa('bytes\xff')]: ['string', btoa('\0\xff'), -1],
+  [Buffer.from('grüße').toString('base64')]: ['string', Buffer.from('☃').toString('base64'), 4_102_444_800_000],
+};
+
+it.each([[1, STRINGS]])('a backup of format version %i is restored', (version, contents) =>
+  withServers(join(scratch, `restored-${version}`), ['n1'], async ([node]) => {
+    const restore = ['restore', `${version}.ndjson`, `http://127.0.0.1:${node?.httpPort}`];
+    expect(await new Folder(join(scratch, '13ecaca0', 'backups')).run(restore)).toMatchObject({ code: 0 });
+    expect(await contentsAt(node)).toEqual(contents);
+  }),
+);
+
+it.each([
+  ['f39d29c', 816, { distinct: 9261, generated: 26_461, depth: 61 }],
+  ['13ecaca0', 19_600, { distinct: 226_981, generated: 669_781, depth: 181 }],
+])('a search that %s interrupted goes on', async (release, saved, counts) => {
+  const folder = new Folder(join(scratch, release, 'checkpoint'));
+  expect(JSON.parse(folder.read('saved/checkpoint.json'))).toMatchObject({ format: 1, tally: { distinct: saved } });
+  const { code, out } = await folder.run(['check', 'Jugs.tla', '--checkpoint', 'saved', '--resume', '--json']);
+  expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'ok', ...counts })]);
 });

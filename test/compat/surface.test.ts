@@ -1,13 +1,14 @@
-/** What the package exports, held against what version 0.1.0 exported: names may be added, and nothing that a program relies on may be gone. */
+/** What the package exports, held against what each release exported: names may be added, and nothing that a program relies on may be gone. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { RELEASES } from './releases.ts';
 import { Comparison } from './surface/compare.ts';
 import { filesOf, moduleAt, partsOf, programOf } from './surface/program.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const released = `${root}test/compat/surface/0.1.0/`;
+const released = `${root}test/compat/surface/released/`;
 
 /** What is exported, as it was and as it is, and what is wrong with that; nothing where programs do not notice. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
@@ -59,8 +60,8 @@ it('the comparison finds what breaks a program, and nothing else', () => {
   }
 });
 
-it('every program that was written against 0.1.0 has what it imports', () => {
-  const record = filesOf(gunzipSync(readFileSync(`${root}test/compat/surface/0.1.0.gz`)).toString());
+it.each(RELEASES)('every program that was written against %s has what it imports', (release) => {
+  const record = filesOf(gunzipSync(readFileSync(`${root}test/compat/surface/${release}.gz`)).toString());
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
   /** Declarations are written from the sources, which are always there. */
   const sourceOf = (types: string): string => types.replace('./dist/', root).replace(/\.d\.ts$/, '.ts');

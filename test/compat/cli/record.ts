@@ -1,11 +1,11 @@
 /**
- * Records what the command line of a release takes and answers. Run it in a clone of that release:
+ * Records what the command line of the latest release takes and answers. Run it in a clone of that release:
  *
- *     node --import tsx test/compat/cli/record.ts | gzip -9n > test/compat/cli/VERSION.gz
+ *     node --import tsx test/compat/cli/record.ts | gzip -9n > test/compat/cli/RELEASE.gz
  */
 import { commandLine } from './program.ts';
 import { type Answer, answerTo, CASES } from './runs.ts';
 
 const answers: Answer[] = [];
-for (const one of CASES) answers.push(await answerTo(one));
+for (const one of Object.values(CASES).at(-1) ?? []) answers.push(await answerTo(one));
 console.log(JSON.stringify({ commands: await commandLine(), answers }));

@@ -1,5 +1,6 @@
 /** Command lines as people and their scripts run them, on small files, and what they are answered. */
 import { Folder } from '../../conformance/cli/support.ts';
+import type { RELEASES } from '../releases.ts';
 
 const FILES: Readonly<Record<string, string>> = {
   'Door.tla': `---- MODULE Door ----
@@ -20,6 +21,32 @@ Worn == <>(uses = 3)
   'Stuck.cfg': 'SPECIFICATION Spec\n',
   'Worn.cfg': 'SPECIFICATION Spec\nPROPERTY Worn\nCHECK_DEADLOCK FALSE\n',
   'Typo.tla': '---- MODULE Typo ----\nInit == x = 0\n====\n',
+  'Add.tla': `---- MODULE Add ----
+EXTENDS Naturals
+(* --algorithm Add
+variable x = 0;
+begin
+  A: x := x + 1;
+end algorithm *)
+====
+`,
+  'Door.mjs': `import { anyBinding } from '${new URL('../../../conformance/index.ts', import.meta.url)}';
+export default anyBinding({
+  protocol: 'door',
+  spec: 'Door.tla',
+  models: [{ name: 'default', config: 'Door.cfg', size: 'default' }],
+  code: () => ({
+    init: () => [{ open: false, uses: 0 }],
+    actions: () => [{ type: 'Open' }, { type: 'Close' }],
+    next: (s, { type }) => (s.open === (type === 'Open') ? undefined : { open: !s.open, uses: s.uses + (s.open ? 0 : 1) }),
+  }),
+  refinement: (t) => ({
+    variables: { open: (s) => t.bool(s.open), uses: (s) => t.int(s.uses) },
+    actions: { Open: () => [{ name: 'Open', parameters: [] }], Close: () => [{ name: 'Close', parameters: [] }] },
+  }),
+  source: () => ({ file: 'Door.mjs', name: 'next' }),
+});
+`,
   'Typo.cfg': 'INIT Init\nNEXT Init\n',
 };
 
@@ -27,9 +54,11 @@ interface Case {
   readonly argv: readonly string[];
   /** Only the fields of the answer are promised, and not what is in them: a protocol may get one more action, or one more state. */
   readonly fieldsOnly?: true;
+  /** Matches the parts of stdout that scripts parse. */
+  readonly parsed?: RegExp;
 }
 
-export const CASES: readonly Case[] = [
+const FIRST: readonly Case[] = [
   { argv: ['check', 'Door.tla', '--json'] },
   { argv: ['check', 'Door.tla', '--config', 'Two.cfg', '--json'] },
   { argv: ['check', 'Door.tla', '--config', 'Stuck.cfg', '--json'] },
@@ -48,28 +77,60 @@ export const CASES: readonly Case[] = [
   { argv: ['init', 'queue', '--example', 'bounded-queue'] },
 ];
 
+/** TLC's verdicts, counts and states. */
+const TLC_LINES =
+  /^(Model checking completed.*|Error: (Invariant|Deadlock|Temporal).*|\d+ states generated.*|The depth of .*|State \d+: .*|\/\\ .*)$/gm;
+/** The codes of `-tool` for the start, the verdicts, the states, the counts and the end. */
+const TOOL_CODES = /^@!@!@STARTMSG (2185|2193|2110|2114|2116|2121|2217|2218|2199|2194|2186):\d+ @!@!@$/gm;
+
+/** What was recorded of each release, oldest first. */
+export const CASES: Readonly<Record<(typeof RELEASES)[number], readonly Case[]>> = {
+  f39d29c: FIRST,
+  '13ecaca0': [
+    ...FIRST,
+    { argv: ['check', 'Door.tla', '--invariant', 'Two', '--json'] },
+    { argv: ['check', 'Door.tla', '--invariant', 'Nope', '--json'], fieldsOnly: true },
+    { argv: ['check', 'Door.tla', '--config', 'Two.cfg', '--reporter', 'github'], parsed: /^::error file=[^,]+,line=\d+/gm },
+    { argv: ['conform', 'Door.mjs', '--json'], fieldsOnly: true },
+    { argv: ['pcal', 'Add.tla', '--json'], fieldsOnly: true },
+    { argv: ['init', 'door', '--from', 'Door.tla'] },
+    ...['Door', 'Two', 'Stuck', 'Worn'].flatMap((config) => [
+      { argv: ['tlc', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TLC_LINES },
+      { argv: ['tlc', '-tool', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TOOL_CODES },
+    ]),
+    { argv: ['tlc', 'Typo.tla'] },
+    { argv: ['tlc', '-config', 'Two.cfg', '-noGenerateSpecTE', '-dumpTrace', 'json', 'trace.json', 'Door.tla'] },
+  ],
+};
+
 export interface Answer {
   readonly code: number;
   /** The document on stdout, where one is asked for. */
   readonly document?: unknown;
+  readonly lines?: readonly string[];
   /** The files that were written. */
   readonly written: readonly string[];
 }
 
-export async function answerTo({ argv }: Case): Promise<Answer> {
+export async function answerTo({ argv, parsed }: Case): Promise<Answer> {
   const folder = new Folder();
   try {
     folder.write(FILES);
     const { code, out } = await folder.run(argv);
     const written = folder.list().filter((name) => FILES[name] === undefined);
-    return { code, ...(argv.includes('--json') ? { document: JSON.parse(out) } : {}), written };
+    return {
+      code,
+      ...(argv.includes('--json') ? { document: JSON.parse(out) } : {}),
+      ...(parsed && { lines: out.match(parsed) ?? [] }),
+      written,
+    };
   } finally {
     folder.remove();
   }
 }
 
-/** What a machine needs for a run, and what may be said in other words. */
-const NOT_PROMISED: ReadonlySet<string> = new Set(['seconds', 'memory', 'collisionProbability', 'message', 'time']);
+/** The resources that a run needs, and explanations, which may be reworded. */
+const NOT_PROMISED: ReadonlySet<string> = new Set(['seconds', 'memory', 'collisionProbability', 'message', 'time', 'claim', 'explorer']);
 
 /** What was in a document, and is not in it now. Fields may be added. */
 export function missing(old: unknown, now: unknown, fieldsOnly: boolean, path = ''): readonly string[] {

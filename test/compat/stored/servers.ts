@@ -21,7 +21,7 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 /** Waits until each group has a leader. */
 export async function untilLed(nodes: readonly RunningNode[]): Promise<void> {
   const isLed = (group: number): boolean => nodes.some((node) => node.server.status().groups[group]?.role === 'leader');
-  while (!isLed(0) || !isLed(1)) await sleep(10);
+  while (!nodes[0]?.server.status().groups.every(({ group }) => isLed(group))) await sleep(10);
 }
 
 export async function submit(node: RunningNode | undefined, op: KvOp): Promise<KvResponse> {

@@ -4,7 +4,7 @@
  *
  *     node --import tsx test/compat/stored/write.ts FOLDER
  *
- * What else is in FOLDER is packed, too. The checkpoint was made with `lockstep check Jugs.tla --checkpoint saved`, interrupted after a moment.
+ * Each folder in FOLDER is packed beside itself. The checkpoint was made with `lockstep check Jugs.tla --checkpoint saved`, interrupted after a moment.
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,4 +60,4 @@ async function write(protocol: ProtocolName, folder: string): Promise<void> {
 
 const [, , folder = 'stored'] = process.argv;
 for (const protocol of PROTOCOLS) await write(protocol, folder);
-for (const name of readdirSync(folder)) writeFileSync(new URL(`${name}.gz`, import.meta.url), pack(join(folder, name)));
+for (const name of readdirSync(folder)) writeFileSync(join(folder, `${name}.gz`), pack(join(folder, name)));
