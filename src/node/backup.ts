@@ -34,7 +34,12 @@ export type Row = {
 } & ({ readonly value: string } | { readonly part: Part });
 
 /** Does a key begin with this row? */
-const isFirst = (row: Row): boolean => !('part' in row) || row.part.from === 0;
+export const isFirst = (row: Row): boolean => !('part' in row) || row.part.from === 0;
+
+/** A key for a message: quoted, and cut if it is long. */
+export function keyText(key: string): string {
+  return `${JSON.stringify(Buffer.from(key.slice(0, 100), 'latin1').toString())}${key.length > 100 ? '...' : ''}`;
+}
 
 /** The last line. */
 interface End {
@@ -66,7 +71,10 @@ export function headLine({ hasStructures = false, ...head }: Head): string {
   return `${JSON.stringify({ format: FORMAT, version: hasStructures ? VERSION.structures : VERSION.texts, ...head })}\n`;
 }
 
-/** The texts in an item of a structure, as fields have them. */
+/**
+ * Encodes the strings in an item of a structure as text or base64. The items of consumer groups are objects, which are written as they are: their names
+ * have one character per byte.
+ */
 function shown(x: unknown): unknown {
   if (Array.isArray(x)) return x.map(shown);
   if (typeof x !== 'string' || isAscii(x)) return x;
@@ -74,11 +82,12 @@ function shown(x: unknown): unknown {
   return isUtf8(buffer) ? buffer.toString() : { base64: buffer.toString('base64') };
 }
 
-/** The bytes of those; throws nothing: what is no item the store refuses. */
+/** The inverse of `shown`. It checks nothing, because the store refuses invalid items. */
 function unshown(x: unknown): unknown {
   if (Array.isArray(x)) return x.map(unshown);
   if (typeof x === 'string') return bytesIn(x, undefined);
-  return typeof x === 'object' ? bytesIn(undefined, read.peek(x, 'base64')) : x;
+  const base64 = read.peek(x, 'base64');
+  return base64 === undefined ? x : bytesIn(undefined, base64);
 }
 
 /** A row as JSON. */
@@ -166,8 +175,8 @@ export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
   yield Buffer.from(endLine({ keys, sha256: hash.digest('hex') }));
 }
 
-/** No line is longer: a key and a value of the greatest lengths, at their worst. */
-const LONGEST_LINE = 16_777_216;
+/** The longest row is a stream entry that fills a request of 8 MiB, and JSON takes up to 6 characters for a byte. */
+export const LONGEST_LINE = 67_108_864;
 const NEWLINE = 10;
 
 /** What is known of a backup so far. */

@@ -4,9 +4,10 @@ import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
-import { BackupError, type Row, rowText } from '../../../src/node/backup.ts';
+import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/backup.ts';
 import { readTextFile, reason } from '../../engines/files.ts';
 import { Interrupted, type Io, shellLine, usageError } from '../host.ts';
+import { counted, grouped } from '../print/numbers.ts';
 
 /** Milliseconds between two looks whether the user has enough. */
 const POLL = 50;
@@ -130,11 +131,25 @@ const PAUSE = 500;
 /** After so many milliseconds a node has heard what became of requests whose outcome it did not know. */
 const SETTLING = 3000;
 
+/** The rows of one request. */
+interface Batch {
+  /** The key of the first row, and how many keys precede it in the file. */
+  readonly key: string;
+  readonly before: number;
+  readonly texts: string[];
+  /** How many keys begin in it. */
+  keys: number;
+  length: number;
+}
+
 export class Writer {
   private readonly client: NodeClient;
   private readonly done: (keys: number) => void;
-  private texts: string[] = [];
-  private length = 0;
+  private next: Batch | undefined;
+  /** Batches that were sent and not acknowledged, in the order of the file. */
+  private readonly unconfirmed: Set<Batch> = new Set();
+  /** How many keys were sent, whole or in part. */
+  private sent = 0;
   private room: number = ROOM.first;
   private readonly underWay: Set<Promise<void>> = new Set();
   private failure: unknown;
@@ -149,32 +164,53 @@ export class Writer {
   async add(rows: readonly Row[]): Promise<void> {
     for (const row of rows) {
       // Parts of a structure have to come one after another.
-      if ('part' in row && row.part.from > 0) {
-        await this.flush();
-        await Promise.all(this.underWay);
-      }
+      if (!isFirst(row)) await this.drain();
+      this.next ??= { key: row.key, before: this.sent - (isFirst(row) ? 0 : 1), texts: [], keys: 0, length: 0 };
       const text = rowText(row);
-      this.texts.push(text);
-      this.length += text.length;
-      if (this.length >= this.room) await this.flush();
+      this.next.texts.push(text);
+      this.next.length += text.length;
+      if (isFirst(row)) this.next.keys += 1;
+      if (this.next.length >= this.room) await this.flush();
     }
+  }
+
+  /** Says which keys a restore that ended early has written. @param all the number of keys in the file */
+  outcome(all: number): string {
+    if (this.sent === 0) return 'no key was written';
+    const [doubtful = this.next] = this.unconfirmed;
+    const written = doubtful?.before ?? this.sent;
+    const parts = [`${grouped(written)} of ${counted(all, 'key')} written, in the order of the file`];
+    if (doubtful !== undefined && this.sent > written)
+      parts.push(`the next ${grouped(this.sent - written)}, from ${keyText(doubtful.key)} on, may be missing or incomplete`);
+    if (this.sent < all) parts.push(`the last ${grouped(all - this.sent)} not written`);
+    return `${parts.join('; ')}. To finish, run the command again with --overwrite`;
   }
 
   /** Returns when all is written, and nothing of it can come later. */
   async finish(): Promise<void> {
-    await this.flush();
-    await Promise.all(this.underWay);
-    if (this.failure !== undefined) throw this.failure;
+    await this.drain();
     // What was asked for twice may be executed twice, the second time over what a client has written since.
     if (this.isUncertain) await sleep(SETTLING);
   }
 
+  /** Waits until all rows so far are written. */
+  private async drain(): Promise<void> {
+    await this.flush();
+    await Promise.all(this.underWay);
+    if (this.failure !== undefined) throw this.failure;
+  }
+
   private async flush(): Promise<void> {
-    const { texts } = this;
-    if (texts.length === 0) return;
-    [this.texts, this.length] = [[], 0];
-    const sent: Promise<void> = this.send(`[${texts.join(',')}]`)
-      .then(() => this.done(texts.length))
+    const batch = this.next;
+    if (batch === undefined) return;
+    this.next = undefined;
+    this.unconfirmed.add(batch);
+    this.sent += batch.keys;
+    const sent: Promise<void> = this.send(`[${batch.texts.join(',')}]`)
+      .then(() => {
+        this.unconfirmed.delete(batch);
+        this.done(batch.keys);
+      })
       .catch((error) => {
         this.failure ??= error;
       })

@@ -7,7 +7,7 @@ import { PassThrough, pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { Command } from 'commander';
-import { BackupError, type Head, readBackup, readHead } from '../../../src/node/backup.ts';
+import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/backup.ts';
 import { checkOutput, reason } from '../../engines/files.ts';
 import { commandLine, nodeAt, Writer, withNode } from '../backup/client.ts';
 import { EXIT, type Host, Interrupted, type Io, usageError } from '../host.ts';
@@ -57,7 +57,7 @@ async function backup(host: Host, url: URL, flags: BackupFlags): Promise<number>
   const head = await withNode(io, url, async (client) => {
     const response = await client.ask('GET', '/backup');
     return writeThrough(resolve(io.cwd, output), counting(response, size), (source) =>
-      readBackup(source, (rows, { keys }) => line.add(rows.length, keys)),
+      readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
     );
   }).finally(() => line.end());
   const seconds = line.seconds();
@@ -134,16 +134,18 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
         `the cluster has ${counted(there, 'key')}: --overwrite replaces those that are in the backup, and leaves the others`,
       );
     const writer = new Writer(client, (count) => line.add(count, keys));
-    await readBackup(
-      contents(resolve(io.cwd, file), () => {}),
-      (rows) => writer.add(rows),
-    );
-    await writer.finish();
-  }).finally(() => {
-    line.end();
-    if (line.keys > 0 && line.keys < keys)
-      io.err(`${grouped(line.keys)} of ${counted(keys, 'key')} are written: start again with --overwrite\n`);
-  });
+    try {
+      await readBackup(
+        contents(resolve(io.cwd, file), () => {}),
+        (rows) => writer.add(rows),
+      );
+      await writer.finish();
+    } catch (error) {
+      line.end();
+      io.err(`${writer.outcome(keys)}\n`);
+      throw error;
+    }
+  }).finally(() => line.end());
   const seconds = line.seconds();
   if (json) io.out(`${JSON.stringify({ verdict: 'ok', file, keys, seconds, command: commandLine(host.argv) })}\n`);
   else io.out(`${counted(keys, 'key')} restored in ${duration(seconds)}\n`);
@@ -243,11 +245,6 @@ export class KeyLine {
   add(keys: number, all: number): void {
     [this.done, this.all] = [this.done + keys, all];
     this.line.update();
-  }
-
-  /** How many are done. */
-  get keys(): number {
-    return this.done;
   }
 
   seconds(): number {

@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Access } from '../access/users.ts';
+import { LONGEST_LINE } from '../backup.ts';
 import type { Cutting } from '../create-server.ts';
 import type { KvResponse, StoreOp } from '../kv/operations.ts';
 import type { Store } from '../kv/store.ts';
@@ -64,7 +65,7 @@ function methodsAt(
     case '/backup':
       return { GET: () => backup(cut, server) };
     case '/restore':
-      return { POST: async () => restore(server, await bodyOf(request)) };
+      return { POST: async () => restore(server, await bodyOf(request, LONGEST_LINE)) };
     default:
       throw new HttpError(404, 'no-path', 'there are /status, /health, /metrics, /kv/KEY, /members, /leader, /backup and /restore');
   }
@@ -85,7 +86,7 @@ async function answer(request: IncomingMessage, server: Server<StoreOp, KvRespon
 
 function respond(request: IncomingMessage, response: ServerResponse, { status, body, pieces, type, allow }: Answer): void {
   const text = type === undefined ? `${JSON.stringify(body)}\n` : String(body);
-  // What is left of a body that was not read would be taken for the next request.
+  // The client may not send the rest of a body that was refused, and its next request would be taken for that rest.
   if (!request.complete) response.setHeader('connection', 'close');
   if (allow !== undefined) response.setHeader('allow', allow);
   response.writeHead(status, {
@@ -96,8 +97,13 @@ function respond(request: IncomingMessage, response: ServerResponse, { status, b
     'x-content-type-options': 'nosniff',
   });
   if (request.method === 'HEAD') response.end();
-  else if (pieces === undefined) response.end(text);
-  else void pour(response, pieces);
+  else if (pieces !== undefined) void pour(response, pieces);
+  else if (request.complete) response.end(text);
+  else {
+    // Many clients read the answer only after they have sent the whole body. Closing the connection before that would give them a broken pipe.
+    response.write(text);
+    request.once('end', () => response.end()).resume();
+  }
 }
 
 /**

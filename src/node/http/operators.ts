@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { asRecord } from '../../core/assert.ts';
-import { backupOf, type Row, rowIn } from '../backup.ts';
+import { backupOf, keyText, type Row, rowIn } from '../backup.ts';
 import type { Cutting } from '../create-server.ts';
 import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 import { NEVER, type Store } from '../kv/store.ts';
@@ -212,9 +212,31 @@ function opsIn(body: unknown): readonly StoreKeyOp[] {
   const ops = rows.flatMap((row): StoreKeyOp[] => (row === undefined ? [] : [opOf(row)]));
   if (ops.length === 0 || ops.length < rows.length)
     throw new HttpError(400, 'bad-body', 'the body must be a list of rows, as in a backup: {"key": "a", "value": "1"}');
-  const refusal = ops.map(refusalOf).find((message) => message !== undefined);
-  if (refusal !== undefined) throw new HttpError(400, 'refused', refusal);
+  for (const op of ops) {
+    const refusal = refusalOf(op);
+    if (refusal !== undefined) throw refused(op, refusal);
+  }
   return ops;
+}
+
+const refused = ({ key }: StoreKeyOp, why: string): HttpError => new HttpError(400, 'refused', `the key ${keyText(key)}: ${why}`);
+
+/** Writes rows of one group. @throws HttpError */
+async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKeyOp[]): Promise<void> {
+  // A structure that has expired is not stored, so the store refuses its later parts. The group's time tells that from a real failure.
+  const expiring = rows.find((op) => op.type === 'fill' && op.due !== undefined);
+  const ops: readonly StoreKeyOp[] = expiring === undefined ? rows : [...rows, { type: 'time', key: expiring.key }];
+  const result = await new Promise<Result<KvResponse>>((resolve) => server.submit({ type: 'pipeline', ops }, resolve));
+  if (result.type === 'unknown') throw new HttpError(504, 'unknown-outcome', result.message);
+  if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
+  const { response } = result;
+  const responses = 'responses' in response ? response.responses : ops.map(() => response);
+  const time = responses[rows.length];
+  for (const [n, op] of rows.entries()) {
+    const hasExpired = op.type === 'fill' && time?.type === 'integer' && (op.due ?? NEVER) <= time.value;
+    const own = responses[n];
+    if (own?.type === 'error' && !hasExpired) throw refused(op, own.message);
+  }
 }
 
 /** Writes rows of a backup: all of them, or, where it fails, perhaps some. To do it again does no harm. */
@@ -227,16 +249,6 @@ export async function restore(server: Server<StoreOp, KvResponse>, body: unknown
     if (known === undefined) byGroup.set(group, [op]);
     else known.push(op);
   }
-  const results = await Promise.all(
-    [...byGroup.values()].map(
-      (own) => new Promise<Result<KvResponse>>((resolve) => server.submit({ type: 'pipeline', ops: own }, resolve)),
-    ),
-  );
-  for (const result of results) {
-    if (result.type === 'unknown') throw new HttpError(504, 'unknown-outcome', result.message);
-    if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
-    const failed = 'responses' in result.response ? result.response.responses.find((r) => r.type === 'error') : undefined;
-    if (failed?.type === 'error') throw new HttpError(400, 'refused', failed.message);
-  }
+  await Promise.all([...byGroup.values()].map((own) => write(server, own)));
   return { status: 200, body: { restored: ops.length } };
 }

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import type { Access, Kind, User } from '../access/users.ts';
@@ -50,20 +51,23 @@ export function checkOrigin({ headers }: IncomingMessage, listensOn: string): vo
 }
 
 /** The body as JSON. @throws HttpError where it is none, or too long */
-export async function bodyOf(request: IncomingMessage): Promise<unknown> {
+export async function bodyOf(request: IncomingMessage, limit: number = MAX_BODY): Promise<unknown> {
   const type = request.headers['content-type'] ?? '';
   if (!/^application\/json\s*(;|$)/i.test(type)) throw new HttpError(415, 'unsupported-type', 'the body must be application/json');
-  const tooLong = new HttpError(413, 'too-large', `the body has more than ${MAX_BODY} bytes`);
-  if (Number(request.headers['content-length'] ?? 0) > MAX_BODY) throw tooLong;
+  const tooLong = new HttpError(413, 'too-large', `the body has more than ${limit} bytes`);
+  if (Number(request.headers['content-length'] ?? 0) > limit) throw tooLong;
   const chunks: Buffer[] = [];
   let length = 0;
-  for await (const chunk of request) {
+  // The request must survive an early exit, or the client would not get the error.
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > MAX_BODY) throw tooLong;
+    if (length > limit) throw tooLong;
   }
+  const body = Buffer.concat(chunks);
+  if (!isUtf8(body)) throw new HttpError(400, 'no-json', 'the body is not UTF-8: send other bytes as base64');
   try {
-    return JSON.parse(Buffer.concat(chunks).toString('utf8'));
+    return JSON.parse(body.toString('utf8'));
   } catch (error) {
     throw new HttpError(400, 'no-json', `the body is not JSON: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -5,6 +5,7 @@ import { NEVER } from '../../../../src/node/kv/store.ts';
 import { BOUNDS, measured, quantile } from '../../../../src/node/latency.ts';
 import type { Listening } from '../../../../src/node/listening.ts';
 import { StubServer } from '../kv/stub.ts';
+import { RawClient } from '../resp/client.ts';
 
 let server: StubServer;
 let listening: Listening;
@@ -263,6 +264,24 @@ describe('HTTP', () => {
     expect((await ask('PUT', '/kv/a', undefined, { ...JSON_TYPE, 'content-length': '8388609', expect: '100-continue' })).status).toBe(413);
     expect((await ask('PUT', '/kv/a', JSON.stringify({ value: 'v'.repeat(1_048_577) }))).status).toBe(400);
     expect(server.asked).toEqual([]);
+  });
+
+  it.each(['content-length', 'chunked'])('lets a client finish a body that is too long, and names the limit: %s', async (kind) => {
+    const body = JSON.stringify({ value: 'v'.repeat(20_000_000) });
+    const rest =
+      kind === 'chunked'
+        ? `transfer-encoding: chunked\r\n\r\n${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`
+        : `content-length: ${body.length}\r\n\r\n${body}`;
+    const client = await RawClient.to(listening.port);
+    const text = `PUT /kv/a HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${rest}`;
+    expect(await new Promise((sent) => client.socket.write(text, sent))).toBeFalsy();
+    expect(await client.rest()).toMatch(/^HTTP\/1.1 413 .*more than 8388608 bytes/s);
+  });
+
+  it('refuses a body that is not UTF-8', async () => {
+    const body = Buffer.from('{"value":"caf\xe9"}', 'latin1');
+    const response = await fetch(`http://127.0.0.1:${listening.port}/kv/a`, { method: 'PUT', headers: JSON_TYPE, body });
+    expect([response.status, server.asked]).toEqual([400, []]);
   });
 
   it('refuses what a web page could make a browser send', async () => {
