@@ -282,7 +282,14 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     const states = { look: running.look, watch: running.watch };
     const resp = await serveResp({ ...clients.server, ...states }, { host, port: respPort, access });
     listening.push(resp);
-    const http = await serveHttp(clients.server, { host, port: httpPort, access, latencies: clients.latencies, cut: running.cut });
+    const http = await serveHttp(clients.server, {
+      host,
+      port: httpPort,
+      access,
+      latencies: clients.latencies,
+      cut: running.cut,
+      unmeasured: running.server,
+    });
     listening.push(http);
     return { ...running, respPort: resp.port, httpPort: http.port, stop };
   } catch (error) {

@@ -7,8 +7,9 @@ import type { Store } from '../kv/store.ts';
 import type { Latencies } from '../latency.ts';
 import { type Listening, listen } from '../listening.ts';
 import type { Server } from '../server.ts';
+import { Health } from './health.ts';
 import { keyIn, operate, putOf } from './keys.ts';
-import { backup, change, healthOf, METRICS_TYPE, membershipIn, metricsOf, pour, restore } from './operators.ts';
+import { backup, change, METRICS_TYPE, membershipIn, metricsOf, pour, restore } from './operators.ts';
 import { type Answer, bodyOf, checkOrigin, checkUser, HttpError } from './requests.ts';
 
 interface HttpOptions {
@@ -21,6 +22,12 @@ interface HttpOptions {
   readonly access?: Access | undefined;
   /** All keys and values, as they are at one moment. */
   readonly cut: Cutting<Store>['cut'];
+  /** The server for the reads of `/health`, which must not count as operations of clients. */
+  readonly unmeasured?: Server<StoreOp, KvResponse>;
+}
+
+interface Context extends HttpOptions {
+  readonly health: Health;
 }
 
 /** The most connections at once. */
@@ -37,7 +44,7 @@ function methodsAt(
   key: string | undefined,
   request: IncomingMessage,
   server: Server<StoreOp, KvResponse>,
-  { latencies, cut }: HttpOptions,
+  { latencies, cut, health }: Context,
 ): Methods {
   if (key !== undefined) {
     return {
@@ -50,7 +57,7 @@ function methodsAt(
     case '/status':
       return { GET: () => ({ status: 200, body: { ...server.status(), latencies: latencies?.() } }) };
     case '/health':
-      return { GET: () => healthOf(server.status()) };
+      return { GET: () => health.check() };
     case '/metrics':
       return { GET: () => ({ status: 200, body: metricsOf(server.status(), latencies?.()), type: METRICS_TYPE }) };
     case '/members':
@@ -71,7 +78,7 @@ function methodsAt(
   }
 }
 
-async function answer(request: IncomingMessage, server: Server<StoreOp, KvResponse>, options: HttpOptions): Promise<Answer> {
+async function answer(request: IncomingMessage, server: Server<StoreOp, KvResponse>, options: Context): Promise<Answer> {
   checkOrigin(request, options.host);
   const [path = ''] = (request.url ?? '').split('?');
   const key = /^\/kv\/(.+)$/.exec(path)?.[1];
@@ -111,8 +118,9 @@ function respond(request: IncomingMessage, response: ServerResponse, { status, b
  * @throws Error where the port cannot be had
  */
 export async function serveHttp(server: Server<StoreOp, KvResponse>, options: HttpOptions): Promise<Listening> {
+  const context = { ...options, health: new Health(options.unmeasured ?? server) };
   const listener = createServer({ requestTimeout: PATIENCE }, (request, response) => {
-    answer(request, server, options).then(
+    answer(request, server, context).then(
       (given) => respond(request, response, given),
       (error: unknown) => {
         const message = error instanceof Error ? error.message : String(error);

@@ -11,14 +11,7 @@ import type { NewVoters, Role } from '../runnable.ts';
 import type { GroupStatus, Result, Server, Status, Change as Wanted } from '../server.ts';
 import { type Answer, HttpError } from './requests.ts';
 
-/** What operators and their monitors ask of a node: whether it is ready, who takes part, who leads, and its figures. */
-
-/** Ready: this node knows who leads each group, so that what it is asked can be done. */
-export function healthOf({ groups }: Status): Answer {
-  const without = groups.filter((g) => g.leader === undefined).map((g) => g.group);
-  const isReady = without.length === 0;
-  return { status: isReady ? 200 : 503, body: isReady ? { ready: true } : { ready: false, groupsWithoutLeader: without } };
-}
+/** What operators and their monitors ask of a node: who takes part, who leads, and its figures. */
 
 const CHANGES: Readonly<Record<string, (Wanted | NewVoters)['type']>> = {
   'add-learner': 'AddLearner',
