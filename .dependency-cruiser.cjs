@@ -122,7 +122,7 @@ module.exports = {
       comment: 'The trace format knows values, not protocols and not the checks.',
       severity: 'error',
       from: { path: '^conformance/itf/' },
-      to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/itf/'] },
+      to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/(text|itf)/'] },
     },
     {
       name: 'traces-above-itf-only',
@@ -130,14 +130,14 @@ module.exports = {
         "Traces of other tools are made of the engine's values, as ITF is; they know no check, so that a check can be given any of them.",
       severity: 'error',
       from: { path: '^conformance/traces/' },
-      to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/(itf|traces)/'] },
+      to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/(text|itf|traces)/'] },
     },
     {
       name: 'engines-know-no-code',
       comment: 'An engine checks a specification; it knows neither the code under src/ nor the checks that use it.',
       severity: 'error',
       from: { path: '^conformance/engines/' },
-      to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/(itf|traces|engines)/'] },
+      to: { path: '^(src|conformance)/', pathNot: [`${phases}/`, '^conformance/(text|itf|traces|engines)/'] },
     },
     {
       name: 'checks-know-no-protocol',
@@ -180,7 +180,7 @@ module.exports = {
         'The page of the explorer knows the interface of a session, and neither the engine nor a protocol; nothing imports the page.',
       severity: 'error',
       from: { path: '^conformance/explorer/page/' },
-      to: { path: '^(src|conformance)/', pathNot: '^conformance/explorer/(page/|session/(types|library|host|link)\\.ts$)' },
+      to: { path: '^(src|conformance)/', pathNot: '^conformance/(text/|explorer/(page/|session/(types|library|host|link)\\.ts$))' },
     },
     {
       name: 'page-is-an-end',

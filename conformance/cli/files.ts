@@ -1,9 +1,11 @@
 /** The files that a command line names: a specification with its configuration, which options amend or replace, and what is to be written. */
+
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type ModelSources, makeModel, moduleReader, readText, untranslatedHint } from '../engines/embedded/load.ts';
+import { type ModelSources, makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
 import { isFile, isFolder } from '../engines/files.ts';
+import { isPipe, readText } from '../engines/read.ts';
 import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
 import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
 import { loadModule, type Model, type ModuleReader, type Source } from '../tla-to-ts/index.ts';
@@ -142,9 +144,9 @@ export function findModel(host: Host, spec: string, options: SpecOptions & Parts
   return { ...found, config: amendedText(found.config, options, isThere) };
 }
 
-/** Writes what the command line says of a model to a file, for engines that read one. @returns the files, and what removes them */
-export function configurationFile(files: SpecFiles, parts: Parts): { readonly files: SpecFiles; remove(): void } {
-  if (!saysAnything(parts)) return { files, remove() {} };
+/** Writes a configuration from the command line or a pipe to a file, for engines that read one. @returns the files, and what removes them */
+export function configurationFile(cwd: string, files: SpecFiles, parts: Parts): { readonly files: SpecFiles; remove(): void } {
+  if (!saysAnything(parts) && !isPipe(resolve(cwd, files.config.path))) return { files, remove() {} };
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const path = join(folder, `${basename(files.spec.path, '.tla')}.cfg`);
   writeFileSync(path, files.config.text);

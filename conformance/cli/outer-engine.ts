@@ -33,7 +33,7 @@ export async function outerTask(host: Host, spec: string, given: CheckFlags): Pr
   };
   const configOptional = BY_NAME.some((option) => flags[option] !== undefined);
   const options = { ...parts, ...(config === undefined ? {} : { config }), ...(library === undefined ? {} : { library }), configOptional };
-  const { files, remove } = configurationFile(findModel(host, spec, options), parts);
+  const { files, remove } = configurationFile(host.io.cwd, findModel(host, spec, options), parts);
   try {
     const opened = await openEngine(flags.engine, process.env, byNameOf(flags));
     if ('why' in opened) throw usageError(`${ENGINE_TITLES[flags.engine]} is not available: ${opened.why}`);

@@ -2,12 +2,14 @@
  * One run on several machines. Each does its share of the work (`--shard 2/4`), and keeps what it found in a file. `lockstep merge` tells the files of
  * all of them as one run.
  */
+
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Option } from 'commander';
-import { makeFolder, readTextFile, reason, writeWhole } from '../engines/files.ts';
+import { makeFolder, reason, writeWhole } from '../engines/files.ts';
 import { packageOf } from '../engines/package.ts';
+import { readData } from '../engines/read.ts';
 import { MAX_SEED } from '../tla-to-ts/index.ts';
 import { EXIT, type Host, shellLine, usageError } from './host.ts';
 import { anySeed } from './simulate.ts';
@@ -113,7 +115,7 @@ export function tellIdle(host: Host, { index, count }: Shard): number {
 export function readShares(cwd: string, folder: string): readonly (readonly [Kept, ...Kept[]])[] {
   const runs = new Map<string, Kept[]>();
   for (const name of namesIn(cwd, folder)) {
-    const kept = keptIn(join(folder, name), readTextFile(resolve(cwd, folder, name)));
+    const kept = keptIn(join(folder, name), readData(cwd, join(folder, name), 'The share'));
     const key = JSON.stringify([kept.argv, kept.shard.count]);
     runs.set(key, [...(runs.get(key) ?? []), kept]);
   }

@@ -1,24 +1,7 @@
-/** Files and folders that the user names: text is read as people save it, and written whole; what the system refuses is said in words. */
-import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+/** Files and folders that the user names: files are written whole, and errors of the system are put into words. */
+import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../tla-to-ts/errors.ts';
-
-/**
- * Reads a file as text, in the encoding that its first bytes tell, with lines that end as everywhere else. Windows' shell redirects into UTF-16, some
- * editors write a byte order mark, and old ones end lines with a carriage return.
- */
-export function readTextFile(path: string): string {
-  // The pair of Windows stays: what is written next to it should look the same.
-  return decode(readFileSync(path)).replace(/\r(?!\n)/g, '\n');
-}
-
-function decode(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  // Without a mark, the text begins with an ASCII character, which is two bytes long there.
-  const is16 = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isSwapped16 = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined);
-  return new TextDecoder(is16 ? 'utf-16le' : isSwapped16 ? 'utf-16be' : 'utf-8').decode(bytes);
-}
 
 /** Writes a file so that it appears whole or not at all: under another name first, then renamed. @throws TlaError `usage` */
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {
@@ -39,8 +22,9 @@ export function writeWhole(cwd: string, path: string, text: string | Uint8Array)
   }
 }
 
+/** A pipe counts as a file. */
 export function isFile(cwd: string, path: string): boolean {
-  return statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isFile() ?? false;
+  return statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isDirectory() === false;
 }
 
 export function isFolder(cwd: string, path: string): boolean {

@@ -3,6 +3,7 @@
  * all their digits.
  */
 
+import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
 
 /** A JSON value; `at` is the offset of its first character in the text. */
@@ -112,6 +113,11 @@ export class JsonParser {
   /** The next character. */
   peek(): string | undefined {
     return this.text[this.at];
+  }
+
+  isFollowedByObject(): boolean {
+    this.space();
+    return this.peek() === '{';
   }
 
   /** Makes sure that the document ends here. */
@@ -228,6 +234,7 @@ export class JsonParser {
       value += this.text.slice(from, this.at);
       const c = this.text[this.at];
       if (c === '"') {
+        if (hasInvalidBytes(this.text.slice(start, this.at))) this.fail(`this string ${NOT_UTF8}`, start);
         this.at++;
         return value;
       }

@@ -2,6 +2,7 @@
  * Two versions of a project, as git knows them: their files, and their bindings, each loaded with modules of its own. Both are compared by the engine that
  * runs, so an older version may have been written for another one.
  */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
@@ -9,6 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { packageOf } from '../engines/package.ts';
 import { moduleAddress } from '../engines/threads.ts';
 import { linkPackage, loadCompiler, packageName, transpile } from '../mutation/sources-node.ts';
+import { decodeText } from '../text/decode.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
 
 /** What is compared with what. */
@@ -88,14 +90,17 @@ export class Repository {
   /** The files of a commit; or, without one, as they are. */
   tree(commit: string | undefined): Tree {
     if (commit === undefined) return { read: (paths) => new Map(paths.flatMap((path) => textOf(this.root, path))), folder: this.root };
-    return { read: (paths) => this.committed(commit, paths), write: (folders, to) => this.write(commit, folders, to) };
+    return {
+      read: (paths) => new Map([...this.committed(commit, paths)].map(([path, bytes]) => [path, decodeText(bytes)])),
+      write: (folders, to) => this.write(commit, folders, to),
+    };
   }
 
-  /** Texts of a commit, all of them from one process. */
-  private committed(commit: string, paths: readonly string[]): ReadonlyMap<string, string> {
+  /** Files of a commit, all of them from one process. */
+  private committed(commit: string, paths: readonly string[]): ReadonlyMap<string, Uint8Array> {
     const input = paths.map((path) => `${commit}:${path}\n`).join('');
     const said = execFileSync('git', ['cat-file', '--batch'], { cwd: this.root, input, maxBuffer: 2 ** 28 });
-    const found = new Map<string, string>();
+    const found = new Map<string, Uint8Array>();
     let at = 0;
     for (const path of paths) {
       const end = said.indexOf('\n', at);
@@ -103,7 +108,7 @@ export class Repository {
       at = end + 1;
       // What is missing has no content.
       if (size === undefined) continue;
-      if (kind === 'blob') found.set(path, said.toString('utf8', at, at + Number(size)));
+      if (kind === 'blob') found.set(path, said.subarray(at, at + Number(size)));
       at += Number(size) + 1;
     }
     return found;
@@ -114,18 +119,18 @@ export class Repository {
     const known = new Set(folders);
     for (const folder of known) {
       const listed = this.git('ls-tree', '--name-only', '-z', commit, '--', folder === '.' ? '.' : `${folder}/`).split('\0');
-      const texts = this.committed(
+      const files = this.committed(
         commit,
         listed.filter((path) => path !== ''),
       );
-      for (const [path, text] of texts) writeText(join(to, path), text);
-      for (const library of librariesIn(texts.get(posix.join(folder, 'manifest.json')))) known.add(posix.join(folder, library));
+      for (const [path, bytes] of files) writeText(join(to, path), bytes);
+      for (const library of librariesIn(files.get(posix.join(folder, 'manifest.json')))) known.add(posix.join(folder, library));
     }
   }
 }
 
-function librariesIn(manifest: string | undefined): readonly string[] {
-  const { library }: { readonly library?: unknown } = manifest === undefined ? {} : JSON.parse(manifest);
+function librariesIn(manifest: Uint8Array | undefined): readonly string[] {
+  const { library }: { readonly library?: unknown } = manifest === undefined ? {} : JSON.parse(decodeText(manifest));
   return Array.isArray(library) ? library.map(String) : [];
 }
 
@@ -141,10 +146,10 @@ interface Tree {
 
 function textOf(root: string, path: string): readonly (readonly [string, string])[] {
   const file = join(root, path);
-  return existsSync(file) ? [[path, readFileSync(file, 'utf8')]] : [];
+  return existsSync(file) ? [[path, decodeText(readFileSync(file))]] : [];
 }
 
-function writeText(file: string, text: string): void {
+function writeText(file: string, text: string | Uint8Array): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
 }

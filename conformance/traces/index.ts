@@ -1,5 +1,6 @@
-import { jsonError } from '../itf/json.ts';
+import { JsonParser, jsonError } from '../itf/json.ts';
 import { openItfTrace } from '../itf/trace.ts';
+import { orUndefined } from '../tla-to-ts/errors.ts';
 import { openJsonDump, openJsonLines } from './tlc-json.ts';
 import { type NodeParts, openCounterexample, openOutput, openSimulation, tlaText } from './tlc-text.ts';
 import type { OpenTrace, TraceText } from './trace.ts';
@@ -10,23 +11,43 @@ export type { OpenTrace, RecordedTrace, TraceModel } from './trace.ts';
 /** Which format a trace has, by what it contains. */
 type Format = 'itf' | 'json dump' | 'json lines' | 'simulation' | 'dump' | 'output';
 
-/** What a format begins with, in the order in which it is looked for. */
+/** How the formats other than JSON begin, in the order in which they are tried. */
 const BEGINNINGS: readonly (readonly [Format, RegExp])[] = [
-  ['itf', /^\uFEFF?\s*\{\s*"(#meta|vars|params|states|loop)"\s*:/],
-  ['json dump', /^\uFEFF?\s*\{\s*"counterexample"\s*:/],
-  ['json lines', /^\uFEFF?\s*\{[^\n]*\}[ \t\r]*\n\s*\{/],
   ['dump', /^\s*-{4,}[^\n]*\n[\s\S]{0,1000}^CounterExample ==/m],
   ['simulation', /^\s*-{4,} *MODULE [^\n]*\n[\s\S]{0,1000}^STATE_\d+ *==/m],
   ['output', /^(TLC2 Version |@!@!@STARTMSG |State 1: <)/m],
 ];
 
 function formatOf(text: string): Format | undefined {
+  if (beginsWithObject(text)) return jsonFormatOf(text);
   return BEGINNINGS.find(([, pattern]) => pattern.test(text))?.[0];
 }
 
-/** Does a text that begins so hold a trace? @param head some thousand characters */
-export function looksLikeTrace(head: string): boolean {
-  return formatOf(head) !== undefined;
+function beginsWithObject(text: string): boolean {
+  return /^\s*\{/.test(text);
+}
+
+/** JSON is known by the keys of its first object, in any order, and by whether another object follows. */
+function jsonFormatOf(text: string): Format | undefined {
+  const parser = new JsonParser(text, '');
+  const keys = new Set<string>();
+  // The reader of the format reports what is malformed.
+  const isFollowed = orUndefined(() => {
+    parser.begin();
+    parser.entries((key) => {
+      keys.add(key);
+      parser.skip();
+    });
+    return parser.isFollowedByObject();
+  });
+  if (isFollowed === true && !(keys.has('vars') && keys.has('states'))) return 'json lines';
+  if (keys.has('counterexample')) return 'json dump';
+  return ['#meta', 'vars', 'states'].some((key) => keys.has(key)) ? 'itf' : undefined;
+}
+
+/** Does a file hold a trace? @param head its first few thousand characters @param whole reads all of it, which only JSON needs */
+export function looksLikeTrace(head: string, whole: () => string = () => head): boolean {
+  return formatOf(beginsWithObject(head) ? whole() : head) !== undefined;
 }
 
 /**

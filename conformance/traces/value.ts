@@ -6,6 +6,7 @@
 
 import { jsonError } from '../itf/json.ts';
 import { functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
+import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
 import type { Id } from '../tla-to-ts/internal.ts';
@@ -126,7 +127,7 @@ export class ValueReader {
     let value = '';
     for (;;) {
       const c = text[this.at++];
-      if (c === '"') return value;
+      if (c === '"') return hasInvalidBytes(value) ? this.fail(`this string ${NOT_UTF8}`, start) : value;
       if (c === undefined || c === '\n') this.fail('this string is not closed; the file may be truncated', start);
       value += c === '\\' ? (ESCAPES[text[this.at++] ?? ''] ?? this.fail('invalid escape in a string', this.at - 2)) : c;
     }

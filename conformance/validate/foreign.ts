@@ -1,17 +1,21 @@
 /**
  * Logs of other formats: in one file, all processes write in the order in which things happen. The module of TLA+ that a log is held against says
- * what its lines are, with two definitions beside those of specification.ts:
+ * what its lines are, with these definitions beside those of specification.ts:
  *
  * - `TraceNames(x)`: the processes of which a line speaks;
- * - `TraceLines(x)`: what it says, as lines of our own format; they depend on the state, if need be.
+ * - `TraceLines(x)`: what it says, as lines of our own format; they depend on the state, if need be;
+ * - `TraceEventName(x)`, optional: the name of the event, for a message about a line that the module does not understand.
  */
-import { TlaError } from '../tla-to-ts/errors.ts';
+
+import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
 import { isObject, type Json } from './json.ts';
-import { type Event, type Fields, type LogSource, parsed } from './log.ts';
+import { objectLines } from './lines.ts';
+import type { Event, Fields, LogSource } from './log.ts';
 import type { Specification, State } from './specification.ts';
 
 const NAMES = 'TraceNames';
 const LINES = 'TraceLines';
+const EVENT = 'TraceEventName';
 
 /** A line of such a log. */
 export interface ForeignLine {
@@ -26,18 +30,9 @@ interface ForeignTurn {
   readonly events: readonly Event[];
 }
 
-/** The last line may be torn: then it is passed over. @throws TlaError `usage` at any other line that is no JSON object */
-export function* foreignLines({ name, lines }: LogSource): Generator<ForeignLine, void, void> {
-  let line = 0;
-  let torn: number | undefined;
-  for (const text of lines) {
-    line += 1;
-    if (text === '') continue;
-    if (torn !== undefined) throw new TlaError('usage', `${name}:${torn}: this line is not a JSON object, and it is not the last one`);
-    const data = parsed(text);
-    if (data === undefined) torn = line;
-    else yield { line, data };
-  }
+/** @throws TlaError `usage` at a line that is no JSON object, unless it is a last line that a crash cut off */
+export function foreignLines(source: LogSource): Generator<ForeignLine, void, void> {
+  return objectLines(source);
 }
 
 /** The constants of the specification that such a log is held against. */
@@ -45,25 +40,30 @@ export function foreignConstants(processes: readonly string[]): Fields {
   return { Server: processes };
 }
 
-/** The processes of which the lines speak. @param spec one of no processes @throws TlaError `usage` where that has no answer */
-export function processesIn(spec: Specification, name: string, lines: Iterable<ForeignLine>): readonly string[] {
+/**
+ * The processes of which the lines speak. A line that the module does not understand names none here; validation stops there and reports it.
+ * @param spec one of no processes
+ */
+export function processesIn(spec: Specification, lines: Iterable<ForeignLine>): readonly string[] {
   const found = new Set<string>();
-  for (const { line, data } of lines) {
-    try {
-      for (const process of listOf(spec.told(NAMES, data, spec.initial))) found.add(String(process));
-    } catch (error) {
-      if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-      throw new TlaError('usage', `${name}:${line}: ${NAMES} does not understand this line: ${error.message}`);
-    }
-  }
+  for (const { data } of lines)
+    for (const process of listOf(orUndefined(() => spec.told(NAMES, data, spec.initial)) ?? [])) found.add(String(process));
   return [...found].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
 }
 
-/** @returns undefined where a line says nothing @throws TlaError `evaluation` where it has no meaning */
+/** The name of a line's event, if the module tells it. */
+export function eventName(spec: Specification, state: State, { data }: ForeignLine): string | undefined {
+  const name = spec.has(EVENT) ? orUndefined(() => spec.told(EVENT, data, state)) : undefined;
+  return typeof name === 'string' ? name : undefined;
+}
+
+/** @returns undefined where the module skips the line @throws TlaError `evaluation` where the module does not understand it */
 export function foreignTurn(spec: Specification, state: State, { line, data }: ForeignLine): ForeignTurn | undefined {
-  const steps = listOf(spec.told(LINES, data, state)).filter(isObject);
+  const steps = spec.told(LINES, data, state);
+  if (!Array.isArray(steps) || !steps.every(isObject)) throw new TlaError('evaluation', `${LINES} is not a sequence of records`);
+  if (steps.length === 0) return undefined;
   const process = steps[0]?.process;
-  if (typeof process !== 'string') return undefined;
+  if (typeof process !== 'string') throw new TlaError('evaluation', `${LINES} names no process as a string`);
   const events = steps.map(({ action, m, sent, seen, ...parameters }) => ({
     line,
     action: String(action),

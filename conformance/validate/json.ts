@@ -10,6 +10,11 @@ export function isObject(x: Json | undefined): x is { readonly [name: string]: J
   return typeof x === 'object' && x !== null && !Array.isArray(x);
 }
 
+/** JSON text that does not depend on the order of keys. */
+export function sortedJson(x: Json): string {
+  return JSON.stringify(x, (_, y: Json) => (isObject(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
+}
+
 /** The value that JSON stands for, lists as sequences. */
 export function fromJson(heap: Heap, x: Json): number {
   if (typeof x === 'string') return heap.str(x);

@@ -1,15 +1,10 @@
 /** Trace logs, read turn by turn. docs/trace-log.md says what they are. */
+
 import { TlaError } from '../tla-to-ts/errors.ts';
-import { isObject, type Json } from './json.ts';
+import { isObject, sortedJson } from './json.ts';
+import { type Fields, type LogSource, objectLines } from './lines.ts';
 
-/** A log: its lines without their ends, read once. */
-export interface LogSource {
-  /** What reports call it: the path of the file. */
-  readonly name: string;
-  readonly lines: Iterable<string>;
-}
-
-export type Fields = { readonly [name: string]: Json };
+export type { Fields, LogSource };
 
 /** The first line of a log, and of each part that was written after a restart. */
 interface Header {
@@ -121,40 +116,44 @@ function noHeader(name: string): TlaError {
   return new TlaError('usage', `${name} is not a trace log: its first line must be a JSON object with "trace"`);
 }
 
-function* entriesOf({ name, lines }: LogSource, group: number): Generator<Entry, void, void> {
-  let number = 0;
-  /** A line that is no JSON was torn, if the process ended there. */
-  let torn: number | undefined;
-  for (const text of lines) {
-    number += 1;
-    if (text === '') continue;
-    const other = torn === undefined ? otherGroup(text, group) : undefined;
-    const data = other === undefined ? parsed(text) : undefined;
-    if (torn === 1) throw noHeader(name);
-    if (torn !== undefined && (data === undefined || data.trace === undefined))
-      throw new TlaError('usage', `${name}:${torn}: this line is not a JSON object, and it is not the last one`);
-    torn = undefined;
-    if (other !== undefined) yield other;
-    else if (data === undefined) torn = number;
-    else if (data.trace !== undefined) yield { k: 'header', header: headerOf(data, `${name}:${number}`) };
-    else if ((data.g ?? 0) !== group) yield { k: 'other', turn: turnOf(data, number) };
-    else yield { k: 'event', turn: turnOf(data, number), event: eventOf(data, name, number) };
+function* entriesOf(source: LogSource, group: number): Generator<Entry, void, void> {
+  const { name } = source;
+  let first: Header | undefined;
+  const lines = objectLines(source, {
+    notALog: () => noHeader(name),
+    followsCrash: (data) => data.trace !== undefined,
+    shortcut: (text) => otherGroup(text, group, first?.groups.length ?? 0),
+  });
+  for (const { line, data } of lines) {
+    if (data.trace !== undefined) {
+      const header = headerOf(data, `${name}:${line}`);
+      first ??= header;
+      if (header.process !== first.process)
+        throw new TlaError(
+          'usage',
+          `${name}:${line}: a log of ${header.process} begins in that of ${first.process}; each process needs its own file`,
+        );
+      yield { k: 'header', header };
+    } else if (first === undefined) throw noHeader(name);
+    else if (groupOf(data, first, name, line) !== group) yield { k: 'other', turn: turnOf(data, line) };
+    else yield { k: 'event', turn: turnOf(data, line), event: eventOf(data, name, line) };
   }
 }
 
-function otherGroup(text: string, group: number): Entry | undefined {
+/** The beginning of a line of another group. The rest is read when that group is validated. */
+function otherGroup(text: string, group: number, groups: number): Fields | undefined {
   const [, g, turn] = BEGINNING.exec(text) ?? [];
-  return g === undefined || Number(g) === group ? undefined : { k: 'other', turn: Number(turn) };
+  const isOther = g !== undefined && Number(g) !== group && Number(g) < groups && text.endsWith('}');
+  return isOther ? { g: Number(g), turn: Number(turn) } : undefined;
 }
 
-/** A line, if it is a JSON object. */
-export function parsed(text: string): Fields | undefined {
-  try {
-    const x: Json = JSON.parse(text);
-    return isObject(x) ? x : undefined;
-  } catch {
-    return undefined;
-  }
+/** No validation would look at a line of a group that the header does not list. */
+function groupOf({ g = 0 }: Fields, { groups }: Header, name: string, line: number): number {
+  if (typeof g === 'number' && groups[g] !== undefined) return g;
+  throw new TlaError(
+    'usage',
+    `${name}:${line}: "g" is ${JSON.stringify(g)}, but must be a number below ${groups.length}, the number of groups`,
+  );
 }
 
 /** A log that does not say what was written down together has turns of one line. */
@@ -176,6 +175,7 @@ function headerOf({ trace, protocol, process, groups }: Fields, place: string): 
 function eventOf(data: Fields, name: string, line: number): Event {
   const { g: _, turn: _turn, action, taken, m, seen, disk, ...parameters } = data;
   if (typeof action !== 'string') throw new TlaError('usage', `${name}:${line}: this line has no "action"`);
+  if (taken !== undefined && typeof taken !== 'boolean') throw new TlaError('usage', `${name}:${line}: "taken" must be true or false`);
   if (m !== undefined && !isObject(m)) throw new TlaError('usage', `${name}:${line}: "m" must be an object, the message`);
   if (seen !== undefined && !isObject(seen)) throw new TlaError('usage', `${name}:${line}: "seen" must be an object`);
   if (disk !== undefined && !isObject(disk)) throw new TlaError('usage', `${name}:${line}: "disk" must be an object`);
@@ -194,12 +194,12 @@ export function commonHeader(logs: readonly ProcessLog[]): CommonHeader {
   const [first] = logs;
   if (first === undefined) throw new TlaError('usage', 'there are no logs');
   const { protocol, groups } = first.header;
-  const constants = JSON.stringify([protocol, groups]);
+  const constants = sortedJson([protocol, groups]);
   logs.forEach(({ name, header }, n) => {
     const same = logs.findIndex((log) => log.header.process === header.process);
     if (same < n)
       throw new TlaError('usage', `${logs[same]?.name} and ${name} are both from ${header.process}, but a process has only one log`);
-    if (JSON.stringify([header.protocol, header.groups]) !== constants)
+    if (sortedJson([header.protocol, header.groups]) !== constants)
       throw new TlaError('usage', `${first.name} and ${name} have different constants, so their servers cannot be in one cluster`);
   });
   return { protocol, groups, processes: logs.map(({ header }) => header.process) };

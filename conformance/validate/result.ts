@@ -32,6 +32,14 @@ export interface Unexplained {
   readonly guards: readonly FalseGuard[];
 }
 
+/** A line that the specification does not understand. It says nothing for or against the server. */
+export interface UnknownEvent {
+  readonly file: string;
+  readonly line: number;
+  /** undefined: the module does not tell the names of events. */
+  readonly event: string | undefined;
+}
+
 export interface ValidationResult {
   readonly verdict: 'explained' | 'unexplained' | 'incomplete';
   /** Why it is incomplete. */
@@ -40,4 +48,6 @@ export interface ValidationResult {
   readonly events: number;
   readonly actions: ReadonlyMap<string, number>;
   readonly at: Unexplained | undefined;
+  /** The line at which it is incomplete. */
+  readonly unknown?: UnknownEvent;
 }

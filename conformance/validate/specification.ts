@@ -16,7 +16,7 @@
  * - `TraceProperties(i)`: what must be true of a step of process i, by name.
  */
 import { recordOf } from '../itf/values.ts';
-import { Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../tla-to-ts/index.ts';
+import { Heap, loadModel, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../tla-to-ts/index.ts';
 import { compileProgram, initialStatesOf, type Program, plainLayout } from '../tla-to-ts/internal.ts';
 import { elementsOf, fromJson, isObject, type Json, toJson } from './json.ts';
 import type { Event, Fields } from './log.ts';
@@ -31,7 +31,7 @@ const SEEN = 'TraceSeen';
 const DISK = 'TraceDisk';
 const PROPERTIES = 'TraceProperties';
 /** What says what lines of another format mean (foreign.ts). */
-const FOREIGN = ['TraceNames', 'TraceLines'];
+const FOREIGN = ['TraceNames', 'TraceLines', 'TraceEventName'];
 
 /** A state: the values of all variables. */
 export type State = readonly number[];
@@ -84,7 +84,8 @@ interface Sources {
 
 /** The model of a group has the constants that are in the header of its logs. */
 function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): Sources {
-  const name = spec.path.replace(/^.*[\\/]|\.tla$/g, '');
+  // The path of a pipe does not tell the name.
+  const name = spec.path.endsWith('.tla') ? spec.path.replace(/^.*[\\/]|\.tla$/g, '') : loadModule(spec, read).name;
   const text = `---- MODULE ${NAME} ----\nEXTENDS ${name}\nTheHeader == ${expression(header)}\n====\n`;
   const module = { path: spec.path.replace(/[^\\/]*$/, `${NAME}.tla`), text };
   const own = new Map([
@@ -98,11 +99,17 @@ function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): 
   };
 }
 
-function modelOf({ module, config, read }: Sources): Model {
+/** @param texts receives the text of each module that is read */
+function modelOf({ module, config, read }: Sources, texts: Set<string>): Model {
   const heap = new Heap();
   // The logs of running servers are long.
   heap.lists = true;
-  return loadModel(module, config, read, heap);
+  const remembering: ModuleReader = (name, from) => {
+    const found = read(name, from);
+    if (found !== undefined) texts.add(found.text);
+    return found;
+  };
+  return loadModel(module, config, remembering, heap);
 }
 
 export class Specification {
@@ -112,6 +119,7 @@ export class Specification {
   readonly sources: Sources;
   private readonly files: SpecificationFiles;
   private readonly header: Fields;
+  private readonly texts: Set<string>;
   private program: Program;
   /** One that counts what its conditions are found to be, which makes it slower. */
   private counting: Program | undefined;
@@ -129,7 +137,8 @@ export class Specification {
   constructor(files: SpecificationFiles, header: Fields) {
     [this.files, this.header] = [files, header];
     this.sources = sourcesOf(files, header);
-    const model = modelOf(this.sources);
+    this.texts = new Set([this.sources.module.text, files.config.text]);
+    const model = modelOf(this.sources, this.texts);
     const { variables } = model.module;
     this.model = model;
     this.heap = model.heap;
@@ -146,6 +155,16 @@ export class Specification {
     this.listen(this.program);
     // Values go on in another heap (`renewed`), where the strings of the logs come in another order.
     this.heap.sealNames();
+  }
+
+  get path(): string {
+    return this.files.spec.path;
+  }
+
+  /** Does the specification choose by a line's action, and never mention this one? Then a line without a step says nothing about the server. */
+  lacksAction(action: string): boolean {
+    const texts = [...this.texts];
+    return texts.some((text) => /\.action\b|\["action"\]/.test(text)) && !texts.some((text) => text.includes(JSON.stringify(action)));
   }
 
   /** The same with a heap of its own, without the values that this one has gathered. */
@@ -165,7 +184,7 @@ export class Specification {
   }
 
   /** Does the module define it? */
-  private readonly has = (name: string): boolean => this.model.module.lookup(name) !== undefined;
+  readonly has = (name: string): boolean => this.model.module.lookup(name) !== undefined;
 
   private compile(coverage: boolean): Program {
     const { has } = this;

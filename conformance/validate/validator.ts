@@ -6,10 +6,10 @@
 import { TlaError } from '../tla-to-ts/errors.ts';
 import { unpackValues, ValuePacker } from '../tla-to-ts/internal.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
-import { type ForeignLine, foreignTurn } from './foreign.ts';
+import { eventName, type ForeignLine, foreignTurn } from './foreign.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network, type Told } from './network.ts';
-import type { Difference, Unexplained, ValidationResult } from './result.ts';
+import type { Difference, Unexplained, UnknownEvent, ValidationResult } from './result.ts';
 import type { Specification, State, Step } from './specification.ts';
 
 interface Process {
@@ -71,8 +71,11 @@ export interface ValidatorOptions extends Limits {
   readonly areWhole: boolean;
   /** The lines of a log of another format, in which all processes write. */
   readonly foreign: Iterator<ForeignLine, void, void> | undefined;
+  readonly foreignName: string;
   /** Is told of each event that is explained, in the order of the behaviour that is found. */
   readonly onExplained: ((explained: ExplainedEvent) => void) | undefined;
+  /** Is told of lines that are skipped. */
+  readonly onNote: ((note: string) => void) | undefined;
 }
 
 const OPTIONS: ValidatorOptions = {
@@ -82,7 +85,9 @@ const OPTIONS: ValidatorOptions = {
   ahead: 1000,
   areWhole: false,
   foreign: undefined,
+  foreignName: '',
   onExplained: undefined,
+  onNote: undefined,
 };
 
 /** So many turns of each process show whose fault it is that nobody can go on. */
@@ -104,6 +109,15 @@ class Stuck extends Error {
 /** Thrown where a limit is reached. */
 class OutOfBounds extends Error {}
 
+/** Thrown at a line that the specification does not understand. */
+class Unknown extends Error {
+  readonly at: UnknownEvent;
+  constructor(at: UnknownEvent, message: string) {
+    super(`${at.file}:${at.line} ${message}`);
+    this.at = at;
+  }
+}
+
 export class Validator {
   private spec: Specification;
   private network: Network;
@@ -116,6 +130,9 @@ export class Validator {
   private readonly actions: Map<string, number> = new Map();
   private state: State;
   private events = 0;
+  private readonly known: Set<string> = new Set();
+  /** The lines of another format that the module skips. */
+  private readonly skipped: { count: number; first: number } = { count: 0, first: 0 };
   private onExplained: ValidatorOptions['onExplained'];
   /** Of how many events of a turn what they received is known to have been sent. Who waits for a message asks for it again and again. */
   private received: WeakMap<Turn, number> = new WeakMap();
@@ -141,12 +158,16 @@ export class Validator {
     } catch (error) {
       if (error instanceof Stuck) return { ...this.result('unexplained', undefined), at: error.at };
       if (error instanceof OutOfBounds) return this.result('incomplete', error.message);
+      if (error instanceof Unknown) return { ...this.result('incomplete', error.message), unknown: error.at };
       throw error;
     }
     return this.events === 0 ? this.result('incomplete', 'the logs have no events') : this.result('explained', undefined);
   }
 
   private result(verdict: ValidationResult['verdict'], message: string | undefined): ValidationResult {
+    const { count, first } = this.skipped;
+    const others = count === 1 ? '' : ` and ${count - 1} more`;
+    if (count > 0) this.options.onNote?.(`${this.options.foreignName}:${first}: ${this.spec.path} skips this line${others}`);
     return { verdict, message, events: this.events, actions: this.actions, at: undefined };
   }
 
@@ -170,8 +191,13 @@ export class Validator {
     const { value } = lines.next();
     if (value === undefined) return false;
     const turn = this.meaningOf(value);
-    const process = this.processes.find(({ log }) => log.header.process === turn?.process);
-    if (turn === undefined || process === undefined) return true;
+    if (turn === undefined) {
+      this.skipped.count += 1;
+      this.skipped.first ||= value.line;
+      return true;
+    }
+    const process = this.processes.find(({ log }) => log.header.process === turn.process);
+    if (process === undefined) throw this.notUnderstood(value, `TraceNames does not list the process ${JSON.stringify(turn.process)}`);
     process.turn = { events: turn.events, restart: undefined };
     if (!this.isReady(process.turn)) return false;
     this.take(process, process.turn);
@@ -185,9 +211,26 @@ export class Validator {
       return foreignTurn(this.spec, this.state, line);
     } catch (error) {
       if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-      const at = { file: this.processes[0]?.log.name ?? '', line: line.line, group: this.group, process: '', action: 'TraceLines' };
-      throw new Stuck({ ...at, message: `this line makes no sense: ${error.message}`, differences: [], guards: [] }, 'no value');
+      throw this.notUnderstood(line, error.message);
     }
+  }
+
+  private notUnderstood(line: ForeignLine, why: string): Unknown {
+    const event = eventName(this.spec, this.state, line);
+    const what = event === undefined ? JSON.stringify(line.data).replace(/(?<=^.{300}).+/s, '...') : JSON.stringify(event);
+    const at = { file: this.options.foreignName, line: line.line, event };
+    return new Unknown(at, `has the event ${what}, which ${this.spec.path} does not understand (${why.split('\n', 1)[0]})`);
+  }
+
+  /** Call it for an event without a step. @throws Unknown where the specification does not know its action */
+  private checkKnown({ log }: Process, { action, line }: Event): void {
+    if (this.known.has(action) || this.actions.has(action)) return;
+    if (this.spec.lacksAction(action))
+      throw new Unknown(
+        { file: log.name, line, event: action },
+        `has the event ${JSON.stringify(action)}, which ${this.spec.path} does not know`,
+      );
+    this.known.add(action);
   }
 
   /** Goes on with a heap that has only what is still of use. @throws OutOfBounds where that is too much */
@@ -262,7 +305,10 @@ export class Validator {
     for (const event of events) {
       if (!event.taken) {
         const left = this.explainer.left(process.id, state, event);
-        if (left === undefined) continue;
+        if (left === undefined) {
+          this.checkKnown(process, event);
+          continue;
+        }
         this.tell(process, events, steps);
         return this.notTaken(process, event, this.explainer.differences(event, left, shown));
       }
@@ -301,6 +347,7 @@ export class Validator {
     const all = allowed.map((step) => this.explainer.differences(event, step, before)).sort((a, b) => a.length - b.length);
     const [differences] = all;
     if (differences === undefined) {
+      this.checkKnown(process, event);
       const message = error === undefined ? '' : `: ${error.message}`;
       const guards = this.explainer.falseGuards(process.id, state, event);
       const text = `the specification does not allow this action here${message}`;
@@ -335,6 +382,7 @@ export class Validator {
           : [{ process, event, message, near: this.network.nearest(message) }];
       }),
     );
+    for (const { process, event } of waiting) this.checkKnown(process, event);
     const going = new Set(this.processes.flatMap(({ log, turn }) => (turn === undefined ? [] : [log.header.process])));
     const left = waiting.length > 1 ? this.neverSent(waiting) : waiting;
     const [first] = left;

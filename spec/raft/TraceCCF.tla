@@ -62,10 +62,12 @@ CCFSteps(i, e) ==
           [] named \in {"recv_request_vote", "recv_append_entries"} -> Receives("HandleRequest")
           [] named \in {"recv_request_vote_response", "recv_append_entries_response"} -> Receives("HandleResponse")
 
+TraceEventName(x) == x.msg.function
+
 TraceNames(x) == IF "msg" \in DOMAIN x /\ "state" \in DOMAIN x.msg THEN {x.msg.state.node_id} ELSE {}
 
 TraceLines(x) ==
-    IF TraceNames(x) = {} THEN <<>>
+    IF "msg" \notin DOMAIN x \/ "function" \notin DOMAIN x.msg THEN <<>>
     ELSE LET Of(k, step) == [process |-> x.msg.state.node_id] @@ step
          IN  MapSeq(Of, CCFSteps(x.msg.state.node_id, x.msg))
 

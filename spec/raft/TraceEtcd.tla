@@ -93,6 +93,8 @@ EtcdSteps(i, e) ==
           [] named \in {"ReceiveRequestVoteResponse", "ReceiveAppendEntriesResponse"} ->
                 Before([action |-> IF e.msg.term > currentTerm[i] THEN "Receive" ELSE "HandleResponse", j |-> e.msg.from, m |-> e.msg])
 
+TraceEventName(x) == x.event.name
+
 TraceNames(x) ==
     IF "event" \notin DOMAIN x THEN {}
     ELSE {x.event.nid} \cup SetOf(x.event.conf[1]) \cup SetOf(x.event.conf[2])

@@ -1,11 +1,13 @@
 /** A node of a running cluster, as a client of its HTTP; it also writes the rows of a backup there, many at once. */
+
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
 import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/backup.ts';
-import { readTextFile, reason } from '../../engines/files.ts';
+import { reason } from '../../engines/files.ts';
+import { readDataFile } from '../../engines/read.ts';
 import { Interrupted, type Io, shellLine, usageError } from '../host.ts';
 import { counted, grouped } from '../print/numbers.ts';
 
@@ -36,7 +38,7 @@ export function nodeAt(cwd: string, given: string, passwordFile: string | undefi
   const url = nodeUrl(given);
   if (passwordFile === undefined) return url;
   try {
-    url.password = encodeURIComponent(readTextFile(resolve(cwd, passwordFile)).replace(/\r?\n$/, ''));
+    url.password = encodeURIComponent(readDataFile(resolve(cwd, passwordFile)).replace(/\r?\n$/, ''));
   } catch (error) {
     throw usageError(`${passwordFile} cannot be read: ${reason(error)}`);
   }

@@ -1,10 +1,12 @@
 /** The folder of a cluster: one for each node, what the cluster is, and which node is in which place. So it is found again as it was. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asRecord } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
 import { type ProtocolName, protocolName } from '../../../src/node/protocols/index.ts';
+import { readTextFile } from '../../engines/read.ts';
 import { usageError } from '../host.ts';
 
 /** What cannot change while there is data. */
@@ -24,7 +26,7 @@ const DEFAULT: Shape = { nodes: 3, protocol: 'raft', groups: 1 };
 const FILE = 'cluster.json';
 
 function shapeIn(path: string): Shape {
-  const text = readFileSync(join(path, FILE), 'utf8');
+  const text = readTextFile(join(path, FILE));
   try {
     const { nodes, protocol, groups } = asRecord(Object(JSON.parse(text)));
     const known = protocolName(String(protocol));
@@ -99,7 +101,7 @@ export class Roster {
   constructor(folder: Folder) {
     this.folder = folder;
     this.members = Array.from({ length: folder.shape.nodes }, nameOf);
-    this.kept = keptIn(JSON.parse(readFileSync(join(folder.path, FILE), 'utf8')), folder.shape.nodes);
+    this.kept = keptIn(JSON.parse(readTextFile(join(folder.path, FILE))), folder.shape.nodes);
   }
 
   get now(): Kept {

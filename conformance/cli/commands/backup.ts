@@ -1,15 +1,16 @@
 /** `lockstep backup` writes all keys and values of a running cluster to one file; `lockstep restore` writes them into another. */
 
 import { once } from 'node:events';
-import { closeSync, createReadStream, createWriteStream, openSync, readSync, renameSync, rmSync, statSync } from 'node:fs';
+import { createWriteStream, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { PassThrough, pipeline } from 'node:stream';
 import { promisify } from 'node:util';
-import { createGunzip, createGzip } from 'node:zlib';
+import { createGzip } from 'node:zlib';
 import type { Command } from 'commander';
 import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/backup.ts';
 import { checkOutput, reason } from '../../engines/files.ts';
 import { commandLine, nodeAt, Writer, withNode } from '../backup/client.ts';
+import { contents } from '../backup/file.ts';
 import { EXIT, type Host, Interrupted, type Io, usageError } from '../host.ts';
 import { bytes, counted, duration, grouped } from '../print/numbers.ts';
 import { liveLine, type SteadyLine, steadyLine, timeLeft } from '../print/progress.ts';
@@ -154,8 +155,6 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
 
 /** The least effort: it takes a fifth of the time, and makes files that are a few hundredths longer. */
 const LEVEL = 1;
-/** Bytes that are read at once. */
-const PIECE = 262_144;
 
 /**
  * Writes a file, which has its name when `use` has taken all that there is, and is gone where that fails.
@@ -188,40 +187,6 @@ export async function writeThrough<T>(
     await written.catch(() => {});
     rmSync(draft, { force: true });
     throw error;
-  }
-}
-
-function isZipped(path: string): boolean {
-  const file = openSync(path, 'r');
-  try {
-    const start = Buffer.alloc(2);
-    return readSync(file, start) === 2 && start.readUInt16BE() === 0x1f8b;
-  } finally {
-    closeSync(file);
-  }
-}
-
-/**
- * What is in the file of a backup, whatever its name.
- * @param passed told the part of it that has been read, from 0 to 1
- */
-export async function* contents(path: string, passed: (part: number) => void): AsyncGenerator<Buffer> {
-  const { size } = statSync(path);
-  const file = createReadStream(path, { highWaterMark: PIECE });
-  const source = isZipped(path) ? file.pipe(createGunzip({ chunkSize: PIECE })) : file;
-  file.on('error', (error) => source.destroy(error));
-  try {
-    for await (const piece of source) {
-      passed(file.bytesRead / size);
-      yield piece;
-    }
-  } catch (error) {
-    // What zlib says is of no use to whoever has the file.
-    if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_'))
-      throw new BackupError('it is damaged or truncated');
-    throw error;
-  } finally {
-    file.destroy();
   }
 }
 

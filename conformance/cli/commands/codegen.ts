@@ -1,6 +1,6 @@
 /** `lockstep codegen`: the TypeScript types of a specification, from a model of it or from Apalache's type checker. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { generateTypes, typesFromApalache } from '../../codegen/emit.ts';
@@ -9,6 +9,7 @@ import { declaredTypes } from '../../engines/apalache/types.ts';
 import { EngineFailure } from '../../engines/engine.ts';
 import { checkOutput, writeWhole } from '../../engines/files.ts';
 import { openApalache } from '../../engines/open.ts';
+import { readTextFile } from '../../engines/read.ts';
 import { loadModule } from '../../tla-to-ts/index.ts';
 import { appended, findModule, loadSpec, type SpecOptions } from '../files.ts';
 import { EXIT, type Host, Interrupted, nameList, operatorName, positiveInteger, shellLine, usageError } from '../host.ts';
@@ -126,7 +127,7 @@ function commandFor(spec: string, flags: CodegenFlags): string {
 function compare(host: Host, path: string, expected: string, command: string): number {
   const { io } = host;
   const absolute = resolve(io.cwd, path);
-  const actual = existsSync(absolute) ? readFileSync(absolute, 'utf8') : undefined;
+  const actual = existsSync(absolute) ? readTextFile(absolute).replaceAll('\r\n', '\n') : undefined;
   if (actual === expected) {
     io.out(`${path} is up to date\n`);
     return EXIT.ok;

@@ -1,6 +1,7 @@
 /** `lockstep explore`: a page to step through a protocol or a specification, served on this machine or written to a folder. */
+
 import { spawn, spawnSync } from 'node:child_process';
-import { cpSync, createReadStream, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, createReadStream, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join, relative, resolve } from 'node:path';
@@ -9,6 +10,7 @@ import type { Command } from 'commander';
 import { bindings } from '../../bindings/index.ts';
 import { catalogues } from '../../bindings/mutants.ts';
 import { isFolder } from '../../engines/files.ts';
+import { readTextFile } from '../../engines/read.ts';
 import { titleOf } from '../../lockstep/binding.ts';
 import { packageRoot } from '../conform/catalogue.ts';
 import { SUBJECT_FILE, subjectOf } from '../explorer-link.ts';
@@ -164,7 +166,7 @@ function logsDocument(cwd: string, paths: readonly string[]): string {
   const logs = paths.flatMap((path) => (isFolder(cwd, path) ? logsIn(cwd, path) : [path]));
   const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
   if (missing !== undefined) throw usageError(`The log ${missing} cannot be read: there is no such file`);
-  return JSON.stringify({ kind: 'logs', files: logs.map((path) => ({ path, text: readFileSync(resolve(cwd, path), 'utf8') })) });
+  return JSON.stringify({ kind: 'logs', files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })) });
 }
 
 /** @returns the folder with the page. @throws TlaError (usage) where it is not there and cannot be built */

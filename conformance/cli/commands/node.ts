@@ -1,5 +1,5 @@
 /** `lockstep node`: one server of a cluster, as a process. */
-import { readFileSync } from 'node:fs';
+
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
@@ -9,7 +9,7 @@ import { StoreError } from '../../../src/node/disk/identity.ts';
 import { OptionError } from '../../../src/node/options.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../src/node/protocols/index.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/start.ts';
-import { readTextFile } from '../../engines/files.ts';
+import { readData, readDataFile, readText } from '../../engines/read.ts';
 import { EXIT, type Host, naturalNumber, positiveInteger, usageError } from '../host.ts';
 
 interface Flags {
@@ -116,13 +116,7 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
   const { name, peers, data, trace, keyFile, users, passwordFile, tlsCert, tlsKey, tlsCa, ...more } = flags;
   const { new: isNew, heartbeat, election, config: _, ...rest } = more;
   if (name === undefined || peers === undefined || data === undefined) throw usageError('--name, --peers and --data are required');
-  const contents = (file: string): string => {
-    try {
-      return readTextFile(resolve(io.cwd, file));
-    } catch (error) {
-      throw usageError(error instanceof Error ? error.message : String(error));
-    }
-  };
+  const contents = (file: string): string => readText(io.cwd, file, 'The file');
   const files = [tlsCert, tlsKey, tlsCa].filter((file) => file !== undefined).map(contents);
   const [cert, key, ca] = files;
   if (files.length > 0 && (cert === undefined || key === undefined || ca === undefined))
@@ -133,9 +127,9 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
     peers,
     data: resolve(io.cwd, data),
     ...(cert === undefined || key === undefined || ca === undefined ? {} : { tls: { cert, key, ca } }),
-    ...(keyFile === undefined ? {} : { key: contents(keyFile).trim() }),
-    ...(users === undefined ? {} : { users: contents(users) }),
-    ...(passwordFile === undefined ? {} : { password: contents(passwordFile).replace(/\r?\n$/, '') }),
+    ...(keyFile === undefined ? {} : { key: readData(io.cwd, keyFile, 'The key file').trim() }),
+    ...(users === undefined ? {} : { users: readData(io.cwd, users, 'The users file', /^\s*#/) }),
+    ...(passwordFile === undefined ? {} : { password: readData(io.cwd, passwordFile, 'The password file').replace(/\r?\n$/, '') }),
     ...(trace === undefined ? {} : { trace: resolve(io.cwd, trace) }),
     ...(isNew === undefined ? {} : { isNew }),
     tuning: { ...(heartbeat === undefined ? {} : { heartbeat }), ...(election === undefined ? {} : { election }) },
@@ -212,7 +206,7 @@ function parsedOption(option: Option, name: string, value: unknown): unknown {
 export function applyConfigFile(command: Command, path: string): void {
   let said: unknown;
   try {
-    said = JSON.parse(readFileSync(path, 'utf8'));
+    said = JSON.parse(readDataFile(path));
   } catch (error) {
     throw usageError(`${path}: ${error instanceof Error ? error.message : error}`);
   }

@@ -68,6 +68,8 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   const { protocol, groups, processes } = commonHeader(logs.map((path) => openLog(io.cwd, path, 0)));
   const spec = flags.spec ?? ownSpecification(io.cwd, protocol);
   const { config, library } = flags;
+  // Either may be a pipe, which has to be read before the threads start.
+  findSpec(io.cwd, spec, { library, ...(config === undefined ? {} : { config }) });
   const jobs = groups.map((constants, group) => ({ cwd: io.cwd, logs, spec, config, library, group, constants }));
   const reports = await validateAll(io, jobs, flags.workers ?? availableParallelism());
   const seconds = (performance.now() - started) / 1000;
@@ -90,7 +92,7 @@ async function validateForeign(host: Host, logs: readonly string[], format: stri
   const files = findSpec(io.cwd, spec, { library, ...(config === undefined ? {} : { config }) });
   if (loadModule(files.spec, files.read).lookup('TraceNames') === undefined)
     throw usageError(`${spec} does not define what the lines of a log mean: it lacks TraceNames`);
-  const processes = processesIn(new Specification(files, foreignConstants([])), log, openForeign(io.cwd, log));
+  const processes = processesIn(new Specification(files, foreignConstants([])), openForeign(io.cwd, log));
   const job = { cwd: io.cwd, logs, spec, config, library, group: 0, constants: foreignConstants(processes), foreign: processes };
   const groups = await validateAll(io, [job], 1);
   const seconds = (performance.now() - started) / 1000;
@@ -226,17 +228,25 @@ export function firstUnexplained({ groups }: ValidateReport): Unexplained | unde
   return groups.find(({ at }) => at !== undefined)?.at;
 }
 
+function notesOf({ groups }: ValidateReport): readonly string[] {
+  return [...new Set(groups.flatMap(({ notes }) => notes))];
+}
+
 const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
 
 export function validateDocument(report: ValidateReport): unknown {
   const { verdict, message, protocol, processes, spec, groups, seconds, command, explorer } = report;
   const at = firstUnexplained(report);
+  const unknown = groups.find((g) => g.unknown !== undefined)?.unknown;
+  const notes = notesOf(report);
   return {
     verdict,
     events: eventsOf(report),
     seconds: rounded(seconds),
     ...(message === undefined ? {} : { message }),
     ...(at === undefined ? {} : { at }),
+    ...(unknown === undefined ? {} : { unknown }),
+    ...(notes.length === 0 ? {} : { notes }),
     protocol,
     processes,
     spec,
@@ -290,8 +300,9 @@ export function validateClaim(report: ValidateReport, colors: Colors): string {
   const of = processes.length === 0 ? '' : ` of ${processes.join(', ')}`;
   const size = `${counted(eventsOf(report), 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
   const at = firstUnexplained(report);
+  const skips = notesOf(report).length === 0 ? '' : ' Some lines were skipped.';
   if (verdict === 'explained')
-    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}). This shows nothing about what the logs leave out.`;
+    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips} This shows nothing about what the logs leave out.`;
   if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not shown: ${message}; ${size} were explained.`;
   return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.`;
 }
@@ -301,6 +312,9 @@ export function validateText(report: ValidateReport, colors: Colors): string {
   const parts = [
     ...unexplained,
     actionTable(report, colors),
+    notesOf(report)
+      .map((note) => `Note: ${note}`)
+      .join('\n'),
     [...seeText(report.explorer), `Repeat: ${report.command}`, validateClaim(report, colors)].join('\n'),
   ];
   return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
@@ -321,14 +335,17 @@ export function validateReport(report: ValidateReport): Report {
   };
 }
 
-function groupFinding({ protocol, spec, explorer }: ValidateReport, { group, verdict, message, at, seconds }: GroupReport): Finding {
+function groupFinding(
+  { protocol, spec, explorer }: ValidateReport,
+  { group, verdict, message, at, unknown, seconds }: GroupReport,
+): Finding {
   const of = { suite: `logs of ${protocol}`, name: `group ${group}`, seconds };
   if (verdict === 'explained') return { ...of, verdict: 'passed' };
   if (at === undefined)
     return problemFinding(of, 'error', {
       rule: 'incomplete',
       message: message ?? 'the check is incomplete',
-      places: [{ file: spec, line: 1 }],
+      places: [unknown === undefined ? { file: spec, line: 1 } : { file: unknown.file, line: unknown.line, role: 'log' }],
     });
   const places: readonly Place[] = [{ file: at.file, line: at.line, role: 'log' }, ...at.guards.map((g) => placeOf(g.at))];
   return problemFinding(of, 'failed', {

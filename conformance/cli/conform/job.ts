@@ -3,12 +3,11 @@
  * and what comes of it are plain data.
  */
 
-import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
-import { readText } from '../../engines/embedded/load.ts';
-import { reason } from '../../engines/files.ts';
+import { keepPipe, orUsageError, readHead, readText } from '../../engines/read.ts';
 import { isAuxiliary, KnownTexts } from '../../itf/index.ts';
 import { type AnyBinding, type Binding, titleOf } from '../../lockstep/binding.ts';
 import { unreadParts } from '../../lockstep/fit.ts';
@@ -278,9 +277,6 @@ function keptReplay<S, A extends Tagged, V extends string>(model: Model, binding
     });
 }
 
-/** Characters by which a file in a folder is known for a trace. */
-const HEAD = 4096;
-
 /** The files that are to be replayed, and those in folders that hold no trace. */
 interface TraceFiles {
   readonly files: readonly string[];
@@ -294,6 +290,7 @@ export function findTraces(cwd: string, paths: readonly string[]): TraceFiles {
   for (const path of paths) {
     const found = statSync(resolve(cwd, path), { throwIfNoEntry: false });
     if (found === undefined) throw usageError(`The trace ${path} cannot be read: there is no such file or folder`);
+    orUsageError('The trace', path, () => keepPipe(resolve(cwd, path)));
     if (!found.isDirectory()) files.push(path);
     else for (const file of filesIn(cwd, path)) (isTrace(cwd, file) ? files : passedOver).push(file);
   }
@@ -311,22 +308,8 @@ function filesIn(cwd: string, folder: string): readonly string[] {
 /** Does a file hold a trace, by its name or by its beginning? One that is empty once did, or should have: it is not passed over. */
 function isTrace(cwd: string, path: string): boolean {
   if (path.endsWith('.itf.json')) return true;
-  const head = headOf(cwd, path);
-  return head === '' || looksLikeTrace(head);
-}
-
-function headOf(cwd: string, path: string): string {
-  const buffer = Buffer.alloc(HEAD);
-  try {
-    const file = openSync(resolve(cwd, path), 'r');
-    try {
-      return buffer.toString('utf8', 0, readSync(file, buffer, 0, HEAD, 0));
-    } finally {
-      closeSync(file);
-    }
-  } catch (error) {
-    throw usageError(`The trace ${path} cannot be read: ${reason(error)}`);
-  }
+  const head = orUsageError('The trace', path, () => readHead(resolve(cwd, path)));
+  return head === '' || looksLikeTrace(head, () => readText(cwd, path, 'The trace'));
 }
 
 /** A trace of a file. */

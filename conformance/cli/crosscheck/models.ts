@@ -1,10 +1,11 @@
 /** The models that `lockstep crosscheck` runs: those of the manifests beside our specifications, or specifications of the user's. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Expected, Run } from '../../crosscheck/compare.ts';
 import type { Subject } from '../../crosscheck/run.ts';
-import { readText } from '../../engines/embedded/load.ts';
 import type { EngineName } from '../../engines/engine.ts';
+import { readText } from '../../engines/read.ts';
 import { type JsonNode, parseJson } from '../../itf/json.ts';
 import { packageRoot } from '../conform/catalogue.ts';
 import { findSpec, manifestLibraries, type SpecOptions } from '../files.ts';

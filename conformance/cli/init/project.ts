@@ -1,12 +1,14 @@
 /** The projects that `lockstep init` writes: small ones that pass, and one for a specification that somebody brings, whose code is still to be written. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { emit } from '../../codegen/emit.ts';
 import { type Learned, learn } from '../../codegen/learn.ts';
 import { bindingText, codeText, type SkeletonInput, testText } from '../../codegen/skeleton.ts';
-import { makeModel, readText } from '../../engines/embedded/load.ts';
+import { makeModel } from '../../engines/embedded/load.ts';
 import { reason } from '../../engines/files.ts';
 import { packageOf } from '../../engines/package.ts';
+import { readText, readTextFile } from '../../engines/read.ts';
 import { loadModule, type Model, type Source, TlaError } from '../../tla-to-ts/index.ts';
 import {
   constantValue,
@@ -60,7 +62,7 @@ function partsOf(parts: readonly string[], project: string): readonly ProjectFil
     const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     return entries.map((entry) => {
       const path = relative(folder, join(entry.parentPath, entry.name));
-      const text = readFileSync(join(folder, path), 'utf8');
+      const text = readTextFile(join(folder, path));
       return { path, text: path === 'package.json' ? manifestText(text, project) : text };
     });
   });
@@ -138,7 +140,7 @@ export function originFor(
 function wantedBy(user: string, name: string): string | undefined {
   const file = join(user, 'package.json');
   if (!existsSync(file)) return undefined;
-  const manifest: Manifest = JSON.parse(readFileSync(file, 'utf8'));
+  const manifest: Manifest = JSON.parse(readTextFile(file));
   return ['dependencies', 'devDependencies', 'optionalDependencies']
     .map((kind) => manifest[kind]?.[name])
     .find((text) => text !== undefined);

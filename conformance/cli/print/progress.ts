@@ -1,6 +1,8 @@
 /** How far a command has come, in one search or in several at the same time: a line on the terminal that is rewritten, or elsewhere a line now and then. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { readTextFile } from '../../engines/read.ts';
 import type { LockstepProgress } from '../../lockstep/result.ts';
 import type { Progress } from '../../tla-to-ts/index.ts';
 import { CLEAR, type Io } from '../host.ts';
@@ -212,7 +214,7 @@ export function recordedStates(cwd: string, config: string): number | undefined 
   if (!existsSync(path)) return undefined;
   try {
     const found: { readonly models?: readonly { readonly [K in 'config' | 'result' | 'distinct']?: unknown }[] } = JSON.parse(
-      readFileSync(path, 'utf8'),
+      readTextFile(path),
     );
     const model = found.models?.find((m) => m.config === basename(config));
     return model?.result === 'ok' && typeof model.distinct === 'number' ? model.distinct : undefined;

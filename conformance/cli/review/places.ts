@@ -1,6 +1,8 @@
 /** Where a change stands: each function beside the definition of the specification that it is the code of, and what both say that they are from. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { readTextFile } from '../../engines/read.ts';
 import { definitionPlace } from '../../explorer/session/host.ts';
 import { type AnyBinding, titleOf } from '../../lockstep/binding.ts';
 import type { Changed } from '../../mutation/sources-node.ts';
@@ -210,7 +212,7 @@ function rulesOf(root: string, spec: string, name: string, isChanged: Changed): 
   const folder = dirname(spec);
   const readme = join(root, folder, 'README.md');
   if (!existsSync(readme)) return [];
-  const rows = readFileSync(readme, 'utf8')
+  const rows = readTextFile(readme)
     .split('\n')
     .filter((line) => line.startsWith('| ') && line.includes(`\`${name}\` [`));
   return rows.flatMap((row) => {

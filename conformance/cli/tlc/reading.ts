@@ -1,9 +1,11 @@
 /** Reads a specification and its configuration, and says so as TLC and SANY, its parser, do. */
+
 import { basename, dirname, join } from 'node:path';
 import { allowEffects } from '../../engines/embedded/effects.ts';
-import { type ModelSources, makeModel, readText, remembering } from '../../engines/embedded/load.ts';
+import { type ModelSources, makeModel, remembering } from '../../engines/embedded/load.ts';
 import type { ReadModel } from '../../engines/engine.ts';
 import { isFile, isFolder } from '../../engines/files.ts';
+import { readText } from '../../engines/read.ts';
 import { type Loc, type ModuleReader, type Source, TlaError } from '../../tla-to-ts/index.ts';
 import { type Config, cfgTokens, drawConstants, parseConfig } from '../../tla-to-ts/internal.ts';
 import { configWithin, findModule } from '../files.ts';

@@ -1,11 +1,12 @@
 /** The logs that a command line names, read a piece at a time, as a log may be larger than memory; and the validation of one group by them. */
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+
+import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
 import { isFolder, reason } from '../../engines/files.ts';
+import { readLines } from '../../engines/read.ts';
 import type { Workplace } from '../../engines/threads.ts';
 import { type ForeignLine, foreignLines } from '../../validate/foreign.ts';
-import { type Fields, type Log, ProcessLog } from '../../validate/log.ts';
+import { type Fields, type Log, type LogSource, ProcessLog } from '../../validate/log.ts';
 import type { ValidationResult } from '../../validate/result.ts';
 import { Specification } from '../../validate/specification.ts';
 import { Validator } from '../../validate/validator.ts';
@@ -25,55 +26,23 @@ export function findLogs(cwd: string, paths: readonly string[]): readonly string
   });
 }
 
-/** Is there nothing in a file? What cannot be read is not empty. */
+/** Does a file contain only white space? This is the first read, so it keeps a pipe for the threads. @throws TlaError `usage` */
 export function isEmpty(cwd: string, path: string): boolean {
-  return statSync(resolve(cwd, path), { throwIfNoEntry: false })?.size === 0;
+  for (const line of linesOf(cwd, path)) if (line.trim() !== '') return false;
+  return true;
 }
 
 /** The log of one process, as far as it is about a group. @throws TlaError `usage` */
-export function openLog(cwd: string, path: string, group: number): ProcessLog {
-  return new ProcessLog({ name: path, lines: linesOf(cwd, path) }, group);
+export function openLog(cwd: string, path: string, group: number, onNote?: LogSource['onNote']): ProcessLog {
+  return new ProcessLog({ name: path, lines: linesOf(cwd, path), onNote }, group);
 }
 
-const PIECE = 1 << 18;
-/** Characters. A server that starts shows its whole log in one line; a longer line is of no log. */
-const LONGEST = 2 ** 27;
-
-/** The lines of a file, without their ends. @throws TlaError `usage` where the file cannot be read */
+/** @throws TlaError `usage` where the file cannot be read */
 function* linesOf(cwd: string, path: string): Generator<string, void, void> {
-  const failed = (error: unknown): Error => usageError(`The log ${path} cannot be read: ${reason(error)}`);
-  let fd: number;
   try {
-    fd = openSync(resolve(cwd, path), 'r');
+    yield* readLines(resolve(cwd, path));
   } catch (error) {
-    throw failed(error);
-  }
-  try {
-    const bytes = Buffer.alloc(PIECE);
-    const decoder = new StringDecoder('utf8');
-    let rest = '';
-    let number = 1;
-    for (;;) {
-      let n: number;
-      try {
-        n = readSync(fd, bytes, 0, PIECE, null);
-      } catch (error) {
-        throw failed(error);
-      }
-      if (n === 0) break;
-      const [end = '', ...lines] = decoder.write(bytes.subarray(0, n)).split('\n');
-      rest += end;
-      if (rest.length > LONGEST) throw usageError(`${path}:${number}: this line has more than ${LONGEST} characters`);
-      const last = lines.pop();
-      if (last === undefined) continue;
-      yield rest;
-      yield* lines;
-      rest = last;
-      number += lines.length + 1;
-    }
-    if (rest !== '') yield rest;
-  } finally {
-    closeSync(fd);
+    throw usageError(`The log ${path} cannot be read: ${reason(error)}`);
   }
 }
 
@@ -94,6 +63,8 @@ export interface GroupJob {
 export interface GroupReport extends ValidationResult {
   readonly group: number;
   readonly seconds: number;
+  /** The lines that were skipped, and why. */
+  readonly notes: readonly string[];
 }
 
 /** Validates a group in a thread, which is told of the events that are explained so far. @throws TlaError */
@@ -110,24 +81,32 @@ export async function validateGroup(job: GroupJob, onProgress: (events: number) 
   const started = performance.now();
   const files = findSpec(cwd, job.spec, { library, ...(config === undefined ? {} : { config }) });
   const specification = new Specification(files, constants);
+  const notes: string[] = [];
+  const onNote = (note: string): void => void notes.push(note);
   const validator =
     foreign === undefined
       ? new Validator(
           specification,
-          logs.map((path) => openLog(cwd, path, group)),
+          logs.map((path) => openLog(cwd, path, group, onNote)),
           group,
         )
-      : foreignValidator(specification, cwd, logs[0] ?? '', foreign);
-  return { ...validator.run(onProgress), group, seconds: (performance.now() - started) / 1000 };
+      : foreignValidator(specification, cwd, logs[0] ?? '', foreign, onNote);
+  return { ...validator.run(onProgress), group, notes, seconds: (performance.now() - started) / 1000 };
 }
 
 /** One of a log in which all processes write. */
-function foreignValidator(specification: Specification, cwd: string, path: string, processes: readonly string[]): Validator {
+function foreignValidator(
+  specification: Specification,
+  cwd: string,
+  path: string,
+  processes: readonly string[],
+  onNote: LogSource['onNote'],
+): Validator {
   const logs = processes.map((process): Log => ({ name: path, header: { protocol: '', process, groups: [] }, turns: () => [].values() }));
-  return new Validator(specification, logs, 0, { areWhole: true, foreign: openForeign(cwd, path) });
+  return new Validator(specification, logs, 0, { areWhole: true, foreign: openForeign(cwd, path, onNote), foreignName: path, onNote });
 }
 
 /** The lines of a log of another format. @throws TlaError `usage` */
-export function openForeign(cwd: string, path: string): Generator<ForeignLine, void, void> {
-  return foreignLines({ name: path, lines: linesOf(cwd, path) });
+export function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ForeignLine, void, void> {
+  return foreignLines({ name: path, lines: linesOf(cwd, path), onNote });
 }

@@ -1,11 +1,13 @@
 /** Apalache behind the interface of all engines: a model with its TLC configuration, checked up to a length. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../itf/index.ts';
 import { type ErrorClass, Heap, TlaError } from '../../tla-to-ts/index.ts';
 import { type CfgName, type CfgValue, type Config, parseConfig } from '../../tla-to-ts/internal.ts';
 import { type Answer, type ByName, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { reason } from '../files.ts';
+import { readTextFile } from '../read.ts';
 import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptions } from './index.ts';
 import { type CheckOptions, DEFAULT_LENGTH } from './options.ts';
 import type { ApalacheTrace, CheckOutcome, Complaint, Refusal } from './outcome.ts';
@@ -51,7 +53,7 @@ function configOf({ config: path }: Question, { cinit, init, next, inv, features
   const named = [cinit, init, next, inv, features].some((option) => option !== undefined);
   if (named && !existsSync(path)) return '';
   try {
-    return readFileSync(path, 'utf8');
+    return readTextFile(path);
   } catch (error) {
     throw new TlaError('usage', `The configuration ${path} cannot be read: ${reason(error)}`);
   }
@@ -206,7 +208,7 @@ export function refusalError(refusal: Refusal, complaints: readonly Complaint[],
   for (const folder of [dirname(spec), ...libraries]) {
     try {
       const path = join(folder, name);
-      const source = { path, text: readFileSync(path, 'utf8') };
+      const source = { path, text: readTextFile(path) };
       return new TlaError(CLASSES[refusal], message, { source, line, col, endLine, endCol: endCol + 1 }, feature);
     } catch {
       // It is in another folder.

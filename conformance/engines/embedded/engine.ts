@@ -1,4 +1,5 @@
 /** The embedded engine, asked like the others. A search holds its thread until it ends. */
+
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type ItfAction, type ItfTrace, writeItfTrace } from '../../itf/index.ts';
@@ -16,9 +17,10 @@ import { aliased, checkInParts, hasBehaviour, type InParts, reasonsOf, whole } f
 import { type Answer, type Engine, EngineFailure, type Question, type ReadModel } from '../engine.ts';
 import { writeWhole } from '../files.ts';
 import { packageOf } from '../package.ts';
+import { readText } from '../read.ts';
 import { outOfMemory, stackOverflow } from '../threads.ts';
 import { checkInParallel } from './check.ts';
-import { type ModelSources, makeModel, moduleReader, readText } from './load.ts';
+import { type ModelSources, makeModel, moduleReader } from './load.ts';
 import { simulateInParallel } from './simulate.ts';
 
 export function embeddedEngine(): Engine {

@@ -1,21 +1,13 @@
 /** Files of a specification, as the engine reads them from the disk. */
-import { readFileSync } from 'node:fs';
+
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { allOf, withOthers } from '../../tla-to-ts/errors.ts';
 import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../tla-to-ts/index.ts';
 import { translationState } from '../../tla-to-ts/internal.ts';
-import { isFile, readTextFile, reason } from '../files.ts';
-
-/** Reads a file that the user named. `path` is shown as it was given. @throws TlaError `usage` */
-export function readText(cwd: string, path: string, what: string): string {
-  try {
-    return readTextFile(resolve(cwd, path));
-  } catch (error) {
-    throw new TlaError('usage', `${what} ${path} cannot be read: ${reason(error)}`);
-  }
-}
+import { isFile, reason } from '../files.ts';
+import { isPipe, readBytes, readDataFile, readText } from '../read.ts';
 
 /** Finds modules beside the one that names them, and then in folders. Paths are relative to `cwd`, and shown as they are. */
 export function moduleReader(cwd: string, folders: readonly string[]): ModuleReader {
@@ -43,7 +35,7 @@ export async function makeModel(
   const skipped = classes.map((path) => `${path} is beside its module but does not run: the TLA+ definitions apply`);
   const model: Model = { ...loaded, warnings: [...loaded.warnings, ...olderTranslations(spec, sources.modules), ...skipped] };
   const expected = basename(spec.path, '.tla');
-  if (model.module.name !== expected)
+  if (model.module.name !== expected && !isPipe(resolve(cwd, spec.path)))
     throw new TlaError('parse', `The file ${spec.path} holds module ${model.module.name}; its name must be ${model.module.name}.tla`);
   if (!skipJava) refuseJava(classes);
   model.run.outside = outsideOf(cwd);
@@ -154,11 +146,11 @@ function outsideOf(cwd: string): Model['run']['outside'] {
   return {
     environment: environment(),
     installation: dirname(fileURLToPath(import.meta.url)),
-    read: (file) => readOutside(file, () => readTextFile(resolve(cwd, file))),
+    read: (file) => readOutside(file, () => readDataFile(resolve(cwd, file))),
     exists: (file) => isFile(cwd, file),
     bytes: (file, isCompressed) =>
       readOutside(file, () => {
-        const bytes = readFileSync(resolve(cwd, file));
+        const bytes = readBytes(resolve(cwd, file));
         return isCompressed ? gunzipSync(bytes) : bytes;
       }),
   };

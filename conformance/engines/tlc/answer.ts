@@ -6,8 +6,8 @@ import { orUndefined } from '../../tla-to-ts/errors.ts';
 import { Heap, type Loc, loadModel, type Model, type ModuleReader, type Source, TlaError, type Verdict } from '../../tla-to-ts/index.ts';
 import { parseConfig, type Reason, reasonsOf } from '../../tla-to-ts/internal.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
-import { readTextFile } from '../files.ts';
 import type { Ended } from '../process/guarded.ts';
+import { readTextFile } from '../read.ts';
 import { readTrace } from './trace.ts';
 import { CLASS, CODE, type Message, type Transcript } from './transcript.ts';
 

@@ -1,5 +1,6 @@
 /** From an address to what is open. */
 
+import { decodeText } from '../../text/decode.ts';
 import { formatSubject, type Link, parseSubject, type Trail } from '../session/link.ts';
 import type { Chapter, Library, Recording, Session, Subject, TextFile } from '../session/types.ts';
 import type { Opened } from './explorer.tsx';
@@ -122,7 +123,7 @@ async function readFiles(files: readonly File[]): Promise<readonly TextFile[]> {
     throw new Error(
       `${large.name} has ${Math.round(large.size / 1e6)} MB, but the page reads only up to ${MAX_BYTES / 1e6} MB. Use lockstep conform --mode replay for larger traces, and lockstep validate for larger logs.`,
     );
-  return Promise.all(files.map(async (file) => ({ path: file.name, text: await file.text() })));
+  return Promise.all(files.map(async (file) => ({ path: file.name, text: decodeText(new Uint8Array(await file.arrayBuffer())) })));
 }
 
 const stem = (path: string): string => path.replace(/\.[^./]*$/, '');

@@ -254,8 +254,8 @@ interface LogBehaviour {
 }
 
 /** Opens the logs for one group. */
-function openLogs(files: readonly TextFile[], group: number): readonly ProcessLog[] {
-  return files.map(({ path, text }) => new ProcessLog({ name: path, lines: text.split('\n') }, group));
+function openLogs(files: readonly TextFile[], group: number, onNote?: (note: string) => void): readonly ProcessLog[] {
+  return files.map(({ path, text }) => new ProcessLog({ name: path, lines: text.split(/\r?\n/), onNote }, group));
 }
 
 const lines = (n: number): string => `${n.toLocaleString('en')} line${n === 1 ? '' : 's'}`;
@@ -282,6 +282,8 @@ export function protocolOfLogs(files: readonly TextFile[]): { readonly protocol:
 export function behaviourOf(files: readonly TextFile[], spec: SpecificationFiles, progress: (lines: number) => void): LogBehaviour {
   const { groups } = commonHeader(openLogs(files, 0));
   let first: LogBehaviour | undefined;
+  const notes = new Set<string>();
+  const noted = (found: LogBehaviour): LogBehaviour => ({ ...found, summary: [found.summary, ...notes].join(' ') });
   for (const [group, constants] of groups.entries()) {
     const specification = new Specification(spec, constants);
     const [beginning, end]: [ExplainedEvent[], ExplainedEvent[]] = [[], []];
@@ -291,7 +293,8 @@ export function behaviourOf(files: readonly TextFile[], spec: SpecificationFiles
       if (end.length > 2 * SHOWN) end.splice(0, SHOWN);
     };
     let said = performance.now();
-    const result = new Validator(specification, openLogs(files, group), group, { ahead: 1, onExplained }).run((events) => {
+    const logs = openLogs(files, group, (note) => notes.add(`${note}.`));
+    const result = new Validator(specification, logs, group, { ahead: 1, onExplained }).run((events) => {
       if (performance.now() - said < EVERY) return false;
       said = performance.now();
       progress(events);
@@ -301,9 +304,9 @@ export function behaviourOf(files: readonly TextFile[], spec: SpecificationFiles
     const events = isWhole ? beginning : end.slice(-SHOWN);
     const of = groups.length === 1 ? '' : ` of group ${group} (there are ${groups.length})`;
     const behaviour = { specification, events, at: result.at, summary: summaryOf(result, spec.spec.path, events.length, of) };
-    if (result.at !== undefined) return behaviour;
+    if (result.at !== undefined || result.unknown !== undefined) return noted(behaviour);
     first ??= behaviour;
   }
   if (first === undefined) throw new Error('The logs name no group');
-  return first;
+  return noted(first);
 }

@@ -2,7 +2,7 @@
 import { type Loc, type Source, TlaError } from '../errors.ts';
 import type { CfgName, CfgValue, Config } from './ast.ts';
 import { canonicalSymbol } from './operators.ts';
-import { endOfComment } from './tokens.ts';
+import { endOfComment, refuseInvalidBytes } from './tokens.ts';
 
 // The tokens are those of TLA+: TLC uses the same lexer for both.
 
@@ -52,6 +52,8 @@ export function cfgTokens(source: Source): readonly CfgToken[] {
       continue;
     }
     const token = lexemeAt(text, at);
+    if (token === undefined || token.kind === 'string')
+      refuseInvalidBytes(token?.text ?? String.fromCodePoint(text.codePointAt(at) ?? 0), 'config', placeOf(at, at + 1));
     if (token === undefined) return fail(placeOf(at, at + 1), `${text.charAt(at)} does not begin a token`);
     if (token.kind !== 'blank') tokens.push({ kind: token.kind, text: token.text, loc: placeOf(at, at + token.text.length) });
     at += token.text.length;

@@ -1,5 +1,5 @@
 /** The tokens of a module, as SANY splits them: each symbol is as long as it can be, comments are left out, columns count tabs. */
-import type { Loc, Source } from '../errors.ts';
+import type { ErrorClass, Loc, Source } from '../errors.ts';
 import { TlaError } from '../errors.ts';
 import { symbolAt } from './operators.ts';
 
@@ -136,7 +136,7 @@ function nextToken(lexer: Lexer): Token {
   if (isWordCode(code)) return wordAt(lexer);
   switch (code) {
     case 34: // "
-      return take(lexer, 'string', lengthOf(string, text, at) ?? unclosed(lexer));
+      return stringAt(lexer);
     case 45: // -
       if (text.startsWith('----', at)) return take(lexer, 'line', runOf(text, at));
       break;
@@ -163,9 +163,23 @@ function nextToken(lexer: Lexer): Token {
       return take(lexer, 'word', 1, 'Real');
   }
   const found = symbolAt(text, at);
-  return found === undefined
-    ? take(lexer, 'strange', String.fromCodePoint(text.codePointAt(at) ?? 0).length)
-    : take(lexer, 'symbol', found.text.length, found.symbol);
+  if (found !== undefined) return take(lexer, 'symbol', found.text.length, found.symbol);
+  const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
+  refuseInvalidBytes(character, 'parse', placeOf(lexer, 1));
+  return take(lexer, 'strange', character.length);
+}
+
+function stringAt(lexer: Lexer): Token {
+  const length = lengthOf(string, lexer.text, lexer.at) ?? unclosed(lexer);
+  const place = placeOf(lexer, length);
+  const token = take(lexer, 'string', length);
+  refuseInvalidBytes(token.text, 'parse', place);
+  return token;
+}
+
+/** A file's bytes that are not UTF-8 arrive as lone surrogates. Nobody knows which characters were meant, so only a comment may contain them. */
+export function refuseInvalidBytes(text: string, errorClass: ErrorClass, loc: Loc): void {
+  if (/\p{Surrogate}/u.test(text)) throw new TlaError(errorClass, 'this contains bytes that are not UTF-8; save the file as UTF-8', loc);
 }
 
 function unclosed(lexer: Lexer): never {

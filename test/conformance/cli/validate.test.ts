@@ -101,10 +101,15 @@ describe('lockstep validate', () => {
     );
   });
 
-  it('says that a line has no meaning', async () => {
+  it('has no verdict at a line that the module does not understand', async () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/odd.ndjson']);
-    expect(code).toBe(20);
-    expect(out).toContain('talk/odd.ndjson:5: TraceLines\n  this line makes no sense: ');
+    expect(code).toBe(21);
+    expect(out).toContain('talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand');
+  });
+
+  it('notes the lines that the module skips', async () => {
+    const { out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson', '--json']);
+    expect(JSON.parse(out).notes).toEqual(['talk/good.ndjson:1: TraceTalk.tla skips this line']);
   });
 
   it.each([

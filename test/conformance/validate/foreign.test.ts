@@ -20,11 +20,11 @@ function caseOf(format: string): Case {
     .trimEnd()
     .split('\n');
   const files = findSpec(process.cwd(), foreignFormats[format] ?? '', {});
-  const processes = processesIn(new Specification(files, foreignConstants([])), name, foreignLines({ name, lines }));
+  const processes = processesIn(new Specification(files, foreignConstants([])), foreignLines({ name, lines }));
   const spec = new Specification(files, foreignConstants(processes));
   const logs = processes.map((one) => ({ name, header: { protocol: format, process: one, groups: [] }, turns: () => [].values() }));
   const validated = (some: readonly string[]): ValidationResult =>
-    new Validator(spec, logs, 0, { areWhole: true, foreign: foreignLines({ name, lines: some }) }).run();
+    new Validator(spec, logs, 0, { areWhole: true, foreignName: name, foreign: foreignLines({ name, lines: some }) }).run();
   return { lines, validated };
 }
 
@@ -64,6 +64,20 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
   it('finds a message that nobody has sent', () => {
     const changed = one.lines.filter((line) => !(line.includes('"SendAppendEntriesRequest"') && line.includes('"MsgSnap"')));
     expect(one.validated(changed).at?.message).toMatch(/^nobody has sent this message: /);
+  });
+});
+
+it.each([
+  ['etcd', 'Advance', (line: string) => line.replace(/"name":"\w+"/, '"name":"Advance"')],
+  ['etcd', 'Tick', () => '{"event":{"name":"Tick"}}'],
+  ['ccf', 'bootstrap', (line: string) => line.replace(/"function":"\w+"/, '"function":"bootstrap"')],
+  ['ccf', 'step_down', () => '{"msg":{"function":"step_down"}}'],
+])('names an event of %s that it does not know, and does not blame the server: %s', (format, event, changed) => {
+  const { lines, validated } = caseOf(format);
+  expect(validated(lines.map((line, n) => (n === 2 ? changed(line) : line)))).toMatchObject({
+    verdict: 'incomplete',
+    message: expect.stringContaining(`${format}.ndjson:3 has the event "${event}"`),
+    unknown: { line: 3, event },
   });
 });
 
