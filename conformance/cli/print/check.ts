@@ -200,10 +200,27 @@ function isEvaluation({ verdict, search }: Answer, { wanted }: Subject): boolean
   return search !== undefined && (wanted?.behaves === false || (verdict === 'assumption' && search.initial === 0));
 }
 
+/** The assumption or postcondition that ended the check, as a noun phrase. */
+function formulaName({ property }: Answer, { wanted }: Subject): string {
+  if (property === undefined) return 'an assumption';
+  if (wanted?.postconditions.includes(property) === true) return `postcondition ${property}`;
+  // An assumption without a name is called `assumption 1`.
+  return property.startsWith('assumption ') ? property : `assumption ${property}`;
+}
+
+/** Says which assumption or postcondition could not be evaluated, if any. It has the exit code of a false one, as in TLC, but it may be true. */
+export function unevaluated(answer: Answer, subject: Subject): string | undefined {
+  return answer.verdict === 'assumption' && answer.error !== undefined
+    ? `${formulaName(answer, subject)} could not be evaluated`
+    : undefined;
+}
+
 /** One line, and the place where there is one. */
 function verdictText(answer: Answer, subject: Subject, columns: number, colors: Colors): string {
   const { verdict, message = '', error, property, search } = answer;
   const violated = colors.red(colors.bold('VIOLATED'));
+  const unknown = unevaluated(answer, subject);
+  if (unknown !== undefined) return `${colors.red(colors.bold('ERROR'))} ${unknown}\n${error?.render()}`;
   switch (verdict) {
     case 'ok':
       return `${colors.green(colors.bold('OK'))} ${search !== undefined && subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}`;
@@ -351,19 +368,21 @@ function successText(answer: Answer, subject: Subject): string {
   return `Explored ${explored}, but proved nothing: the configuration names no invariant or property.`;
 }
 
-function failureText(answer: Answer, { module, wanted, steps: random }: Subject): string {
+function failureText(answer: Answer, subject: Subject): string {
+  const { module, steps: random } = subject;
   const { trace, verdict, distinct = 0, depth = 0, message = 'the search is incomplete', search } = answer;
   const title = ENGINE_TITLES[answer.engine];
   const violated = `Violated for ${module}${search === undefined ? `, by ${title}` : ''}:`;
   const steps = counted((trace?.itf.states.length ?? 1) - 1, 'step');
   const way = search === undefined ? '' : random === undefined ? ', on a shortest path' : ', in a random behaviour';
   const after = trace === undefined && search === undefined ? '' : ` after ${steps}${way}`;
-  const { property = verdict === 'assumption' && search === undefined ? 'an assumption' : 'a property' } = answer;
+  const { property = 'a property' } = answer;
   const reached = `${counted(distinct, 'state')} ${distinct === 1 ? 'was' : 'were'} reached to depth ${depth}`;
   switch (verdict) {
     case 'assumption': {
-      const kind = wanted?.postconditions.includes(property) === true ? 'postcondition' : 'assumption';
-      return `${violated} ${search === undefined ? '' : `${kind} `}${property} does not hold.`;
+      const unknown = unevaluated(answer, subject);
+      if (unknown === undefined) return `${violated} ${formulaName(answer, subject)} does not hold.`;
+      return `Not proved for ${module}${search === undefined ? ` by ${title}` : ''}: ${unknown}.`;
     }
     case 'deadlock':
       return `${violated} a state without a successor is reached${after}.`;

@@ -5,7 +5,7 @@ import { type SpaceTime, spaceTime } from '../../report/index.ts';
 import { summarizeCoverage } from '../../tla-to-ts/index.ts';
 import { type CoverageDemand, meetsDemand } from '../../tla-to-ts/internal.ts';
 import type { Subject, Wanted } from '../check/subject.ts';
-import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, withoutTemporal } from '../print/check.ts';
+import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, unevaluated, withoutTemporal } from '../print/check.ts';
 import { coverageTable } from '../print/coverage.ts';
 import { colorsFor } from '../print/numbers.ts';
 import { actionText, traceText } from '../print/trace.ts';
@@ -110,9 +110,10 @@ function searchFindings(suite: string, answer: Answer, subject: Subject, { bound
       const known = verdict === 'deadlock' ? DEADLOCK : items.find((item) => item.property === property);
       const failed = known ?? { name: property ?? verdict, property };
       const others = [search, ...items].filter((item) => item !== failed);
+      const unknown = unevaluated(answer, subject);
       return [
-        problemFinding(of(failed, seconds), 'failed', { ...problemOf(answer, subject), explorer }),
-        ...others.map(undecided(`the search ended at the violation of ${failed.name}`)),
+        problemFinding(of(failed, seconds), unknown === undefined ? 'failed' : 'error', { ...problemOf(answer, subject), explorer }),
+        ...others.map(undecided(unknown ?? `the search ended at the violation of ${failed.name}`)),
       ];
     }
   }
@@ -149,17 +150,20 @@ function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Pr
     const loc = subject.definitionOf(name) ?? subject.formulaOf(name);
     return loc === undefined ? (search === undefined ? [whole] : []) : [placeAt(loc)];
   };
+  const unknown = unevaluated(answer, subject);
+  const failure = (text: string): ReturnType<typeof problemOf> => ({
+    rule: error?.errorClass ?? 'evaluation',
+    message: text,
+    places: [error?.loc === undefined ? whole : placeAt(error.loc)],
+    ...detailsOf(answer, subject, error?.render()),
+  });
+  if (unknown !== undefined) return failure(`${unknown}: ${error?.message}`);
   switch (verdict) {
     case 'ok':
     case 'incomplete':
       return { rule: 'incomplete', message: message ?? 'the search is incomplete', places: [whole] };
     case 'error':
-      return {
-        rule: error?.errorClass ?? 'evaluation',
-        message: error?.message ?? message ?? 'the specification cannot be evaluated',
-        places: [error?.loc === undefined ? whole : placeAt(error.loc)],
-        ...detailsOf(answer, subject, error?.render()),
-      };
+      return failure(error?.message ?? message ?? 'the specification cannot be evaluated');
     case 'deadlock': {
       const text = 'Deadlock: a state without a successor is reached';
       return { rule: verdict, message: text, places: at(subject.wanted?.next), ...detailsOf(answer, subject, undefined) };

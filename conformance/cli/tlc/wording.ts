@@ -214,7 +214,7 @@ const WORDINGS: readonly (readonly [RegExp, Wording])[] = [
     ([name, by]) => worded(SAYS.wrongReplacement, `The configuration file substitutes for ${name} with the undefined identifier ${by}.`),
   ],
   [
-    /^(\S+) has \d+ arguments, but ([^\s,]+), which is to replace it/,
+    /^(\S+) has \w+ arguments?, but ([^\s,]+), which is to replace it/,
     ([name, by]) =>
       worded(SAYS.wrongArguments, `The configuration file substitutes for ${name} with ${by} of different number of arguments.`),
   ],

@@ -11,7 +11,7 @@ import { assignedKey, type CompileAction, overElements, overOutcomes } from './c
 import { bindLet, genEq } from './expr.ts';
 import type { Gen } from './gen.ts';
 import { type ActionCounters, type Counter, isWholeGuard } from './guards.ts';
-import { bindArgs, follow, functionBehind, targetOf, variableOf } from './names.ts';
+import { bindArgs, follow, functionBehind, refusePart, targetOf, variableOf } from './names.ts';
 import { mayBranch } from './possible.ts';
 import { actionsGiven, type Parts, Recursion, withParameters } from './recursion.ts';
 import { onlyOf } from './segment-index.ts';
@@ -275,6 +275,7 @@ export class ActionCompiler {
       case '=': {
         const v = targetOf(this.g, this.init, a, ctx);
         if (v !== undefined && b !== undefined && !ctx.assigned.has(v.index)) return this.assign(v, b, ctx, rest);
+        refusePart(this.g, this.init, a, ctx);
         break;
       }
       case '\\in':
@@ -284,6 +285,7 @@ export class ActionCompiler {
           const set: X = x.op === '\\in' ? b : { k: 'prim', op: 'SUBSET', args: [b], loc: b.loc };
           return this.choose(v, set, ctx, rest);
         }
+        refusePart(this.g, this.init, a, ctx);
         break;
       }
       case 'UNCHANGED':
@@ -354,6 +356,7 @@ export class ActionCompiler {
     }
     const next = follow(this.g, x, ctx);
     if (next !== undefined) return this.unchanged(next.x, next.ctx, rest);
+    refusePart(this.g, true, x, ctx);
     this.predicate({ k: 'prim', op: 'UNCHANGED', args: [x], loc: x.loc }, ctx, rest);
   }
 

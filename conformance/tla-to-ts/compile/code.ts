@@ -148,6 +148,8 @@ export interface Ctx {
   readonly frozen: boolean;
   /** Variables that the action has fixed so far on this path, and where their next value stands. */
   readonly assigned: ReadonlyMap<number, Mode>;
+  /** The state that is being built is an initial state. */
+  readonly initial?: boolean;
   /** Within an expression whose values are kept in a table. */
   readonly tabulating?: boolean;
   /** Only where guards are counted. */

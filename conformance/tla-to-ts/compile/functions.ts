@@ -196,7 +196,10 @@ function functionMode(g: Gen, op: OpSym, ctx: Ctx, loc: Loc): Pick<Ctx, 'mode' |
   // Without parameters it has no end, which TLC finds out by the size of its stack.
   if (ctx.mode === 'T' && !ctx.frozen && op.recursive && op.params.length === 0) throw new RangeError('The call stack would have no end');
   if (ctx.mode === 'T' && !ctx.frozen)
-    throw g.unsupported('A recursive definition that reads the next state while it is being determined', loc);
+    throw g.unsupported(
+      `A recursive definition that reads the ${ctx.initial === true ? 'initial' : 'next'} state while it is being determined`,
+      loc,
+    );
   return { mode: ctx.mode, frozen: ctx.frozen };
 }
 

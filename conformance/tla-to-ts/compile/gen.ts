@@ -16,7 +16,12 @@ export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
 export type Handlers<K extends X['k'] = X['k']> = { readonly [J in K]: Handler<J> };
 
 /** What is said of a variable that an action reads before it assigns it. */
-export const NO_VALUE_YET = 'it has no value in the next state yet';
+export const NO_VALUE_YET = 'has no value in the next state yet';
+
+/** Says that a variable has no value in the state that is being built. */
+export function unset({ name }: VarSym, { initial }: Ctx): string {
+  return `The variable ${name} ${initial === true ? 'has no value yet in the initial state' : NO_VALUE_YET}`;
+}
 
 /** What generated code is given when it is linked. */
 export interface Linkage {
@@ -310,8 +315,10 @@ export class Gen {
   buffer(v: VarSym, ctx: Ctx, loc: Loc): Ctx['mode'] | undefined {
     if (ctx.mode === 'S' || ctx.frozen) return ctx.mode;
     const where = ctx.assigned.get(v.index);
-    if (where === undefined)
-      this.fail(ctx, `In evaluation, the identifier ${v.name} is either undefined or not an operator: ${NO_VALUE_YET}`, loc);
+    if (where === undefined) {
+      const set = ctx.initial === true ? v.name : `${v.name}'`;
+      this.fail(ctx, `${unset(v, ctx)}. An earlier conjunct must set it, with ${set} = e or ${set} \\in S`, loc);
+    }
     return where;
   }
 

@@ -3,7 +3,7 @@ import { nth } from '../cast.ts';
 import type { Arg, Binder, Callee, OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
 import { primed } from './analysis.ts';
 import { type Ctx, type Env, lookup } from './code.ts';
-import type { Gen } from './gen.ts';
+import { type Gen, unset } from './gen.ts';
 import { isShared } from './state.ts';
 
 /** Binds parameters to arguments that are evaluated where they are used. */
@@ -106,6 +106,24 @@ export function targetOf(g: Gen, init: boolean, x: X, ctx: Ctx): VarSym | undefi
   if (x.k === 'prim' && x.op === "'" && x.args[0] !== undefined) return variableOf(g, x.args[0], ctx);
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : targetOf(g, init, next.x, next.ctx);
+}
+
+/** The variable of which `x` names a part in the state that is being built: `f'[i]`, `r.a'`, or `f[i]` where `isBuilt`. */
+function ownerOf(g: Gen, isBuilt: boolean, x: X, ctx: Ctx, isPart = false): VarSym | undefined {
+  if (x.k === 'dot' || x.k === 'fcnApply') return ownerOf(g, isBuilt, x.k === 'dot' ? x.rec : x.fn, ctx, true);
+  if (x.k === 'prim' && x.op === "'") return ownerOf(g, true, nth(x.args, 0), ctx, isPart);
+  if (x.k === 'ref' && x.sym.k === 'var') return isBuilt && isPart ? x.sym : undefined;
+  const next = follow(g, x, ctx);
+  return next && ownerOf(g, isBuilt, next.x, next.ctx, isPart);
+}
+
+/** Writes an error where a conjunct tries to set only a part of a variable. */
+export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
+  const v = ownerOf(g, isBuilt, x, ctx);
+  if (v === undefined || ctx.assigned.has(v.index)) return;
+  const { name } = v;
+  const example = ctx.initial === true ? `${name} = [k \\in S |-> e]` : `${name}' = [${name} EXCEPT ![k] = e]`;
+  g.fail(ctx, `${unset(v, ctx)}, and a part of ${name} cannot be set alone. Set all of it, as in ${example}`, x.loc);
 }
 
 /** The variable that an expression is. */

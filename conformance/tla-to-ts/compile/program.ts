@@ -304,7 +304,7 @@ function emitNext(g: Gen, ctx: Ctx): void {
 
 function initCode(g: Gen): void {
   const { init, module } = g.model;
-  const ctx = g.root('T', false);
+  const ctx: Ctx = { ...g.root('T', false), initial: true };
   if (init !== undefined) {
     const compiler = new ActionCompiler(g, true, (at) => {
       const missing = module.variables.filter((v) => !at.assigned.has(v.index));

@@ -261,7 +261,8 @@ export function judged(
   what: 'assumption' | 'postcondition',
   onPrint: Print,
 ): Pick<CheckResult, 'verdict' | 'property' | 'message' | 'error'> | undefined {
-  const name = (x: Named): string => (what === 'postcondition' ? `Postcondition ${x.name}` : `Assumption ${x.name}`);
+  const name = (x: Named): string =>
+    what === 'postcondition' ? `Postcondition ${x.name}` : `Assumption ${x.name.replace(/^assumption /, '')}`;
   for (const formula of formulas) {
     try {
       if (isTrue(model, formula, what, onPrint)) continue;

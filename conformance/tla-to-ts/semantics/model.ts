@@ -18,6 +18,7 @@ import {
   type X,
 } from './ir.ts';
 import { counted, Run, witnessed } from './run.ts';
+import { checkSignature } from './substitutions.ts';
 
 export type { Named } from './ir.ts';
 
@@ -307,14 +308,8 @@ type Replaced = Pick<Config['replacements'][number], 'name' | 'module' | 'loc'>;
 
 function replaceBy(module: ResolvedModule, r: Replaced, by: OpSym, into: Given): void {
   const sym = replacedSymbol(module, r);
-  const arity = sym.k === 'op' ? sym.params.length - sym.instanceParams : sym.arity;
-  if (arity !== by.params.length)
-    throw new TlaError(
-      'config',
-      `${r.name} has ${arity} arguments, but ${by.name}, which is to replace it, has ${by.params.length}`,
-      r.loc,
-    );
-  if (sym.k === 'const' && arity === 0 && by.body !== undefined && levelOf(by.body) > 0) throw notConstant(r, by.name, by.body);
+  checkSignature(r, sym, by);
+  if (sym.k === 'const' && sym.arity === 0 && by.body !== undefined && levelOf(by.body) > 0) throw notConstant(r, by.name, by.body);
   // There is one symbol for what the engine computes itself, and for other definitions one in each instance.
   if (r.module !== undefined && r.module !== module.name && sym.k === 'op' && sym.native === undefined) {
     into.replacedIn.set(`${sym.module}!${r.name}`, by);

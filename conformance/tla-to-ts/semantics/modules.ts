@@ -1,22 +1,13 @@
 /** Module resolution: EXTENDS, INSTANCE (with substitution, parameters, LOCAL), nested modules, the standard modules. */
 import { type Loc, type Source, TlaError, withOthers } from '../errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
-import type { Expr, InstanceOf, Module, Unit } from '../syntax/ast.ts';
+import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
 import { asDefinition, type ConstSym, type OpSym, type ParamSym, type ResolvedModule, type VarSym, type X } from './ir.ts';
 import { checkLevels, checkSubstitutions } from './levels.ts';
 import { namesInOrder } from './names.ts';
-import { type ResolveContext, resolveDefinition, resolveExpr, resolveOperator } from './resolve.ts';
-import {
-  asSubstitution,
-  type Entry,
-  Mistakes,
-  nativeEntries,
-  nothing,
-  paramSym,
-  recursivePlaceholder,
-  Scope,
-  Unreadable,
-} from './scope.ts';
+import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.ts';
+import { type Entry, Mistakes, nativeEntries, paramSym, recursivePlaceholder, Scope, Unreadable } from './scope.ts';
+import { Substitutions } from './substitutions.ts';
 
 /** Where modules come from: the text of module `name` for a module that stands at `from`, or undefined. */
 export type ModuleReader = (name: string, from: Source) => Source | undefined;
@@ -37,6 +28,7 @@ interface Context {
   readonly modules: Map<string, ModuleScope>;
   readonly constants: ConstSym[];
   readonly variables: VarSym[];
+  readonly variablesByName: Map<string, VarSym>;
   readonly assumes: { name: string | undefined; body: X }[];
   /** The scopes of the modules of this context, with their names. */
   readonly scopes: Map<Scope, string>;
@@ -55,6 +47,7 @@ function newContext(parts: Partial<Context>): Context {
     modules: new Map(),
     constants: [],
     variables: [],
+    variablesByName: new Map(),
     assumes: [],
     scopes: new Map(),
     replaced: [],
@@ -345,10 +338,13 @@ class Loader {
     if (scope.declares(sym.name, sym)) return;
     if (ctx.substitution !== undefined) return scope.define(sym.name, replacedBy(ctx, ctx.substitution(sym), sym), sym.loc);
     // Modules that are extended together may declare the same variable: TLC knows it by its name.
-    const known = sym.k === 'var' ? ctx.variables.find((v) => v.name === sym.name) : undefined;
+    const known = sym.k === 'var' ? ctx.variablesByName.get(sym.name) : undefined;
     scope.define(sym.name, { k: 'sym', sym: known ?? sym, local: false }, sym.loc);
     if (sym.k === 'const') ctx.constants.push(sym);
-    else if (known === undefined) ctx.variables.push(sym);
+    else if (known === undefined) {
+      ctx.variables.push(sym);
+      ctx.variablesByName.set(sym.name, sym);
+    }
   }
 
   private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): Entry {
@@ -381,7 +377,9 @@ class Loader {
 
   /** The definitions of an instantiated module, with its declared names replaced. Declarations themselves are not exported. */
   private instance(instance: InstanceOf, module: Module, into: ModuleScope, ctx: Context, params: readonly ParamSym[]): Map<string, Entry> {
+    const substitutions = new Substitutions(instance, into.scope, this.resolveContext(module, into, ctx));
     const native = NATIVE_MODULES.get(instance.module);
+    if (native !== undefined) substitutions.finish();
     // An instance has definitions of its own: `Nat <- [Mod]Op` replaces what Mod instantiates, and nothing else.
     if (native !== undefined)
       return new Map(
@@ -392,20 +390,7 @@ class Loader {
       );
     const nested = into.nested.get(instance.module);
     const target = nested?.module ?? this.load(instance.module, module.source, instance.loc);
-    const rctx = this.resolveContext(module, into, ctx);
-    const given = new Map<string, Entry>();
-    for (const s of instance.substitutions) given.set(s.name, substitutionEntry(s.value, into.scope, rctx));
-    const declared = new Map<ConstSym | VarSym, Entry>();
-    const substitution = (sym: ConstSym | VarSym): Entry => {
-      const entry = given.get(sym.name) ?? into.scope.lookup(sym.name);
-      if (entry === undefined) {
-        const where = `declared at line ${sym.loc.line} of ${target.name}`;
-        into.scope.refuse(new TlaError('parse', `INSTANCE ${instance.module}: no value is given for ${sym.name} (${where})`, instance.loc));
-      }
-      const stands = asSubstitution(entry ?? { k: 'subst', value: nothing(instance.loc), local: false }, instance.loc);
-      declared.set(sym, stands);
-      return stands;
-    };
+    const substitution = (sym: ConstSym | VarSym): Entry => substitutions.of(sym);
     let second: Context | undefined;
     const again = (): Context => {
       second ??= this.again(target, { substitution, instanceParams: params, own: true }, nested?.scope);
@@ -413,11 +398,8 @@ class Loader {
     };
     const inner = newContext({ substitution, instanceParams: params, again });
     const resolved = this.module(target, inner, nested?.scope);
-    this.instances.push(() => checkSubstitutions(instance.module, declared, inner.assumes, instance.loc));
-    const declaredNames = new Set([...declared.keys()].map(({ name }) => name));
-    const unknown = instance.substitutions.find((s) => !declaredNames.has(s.name));
-    if (unknown !== undefined)
-      into.scope.refuse(new TlaError('parse', `Module ${instance.module} declares no constant or variable ${unknown.name}`, unknown.loc));
+    this.instances.push(() => checkSubstitutions(instance.module, substitutions.declared, inner.assumes, instance.loc));
+    const declaredNames = substitutions.finish();
     return new Map([...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)));
   }
 }
@@ -460,33 +442,4 @@ function samePlace(scope: Scope, from: Context, to: Context): Scope | undefined 
   const place = new Scope(outer);
   for (const [name, entry] of scope.names) place.names.set(name, entry);
   return place;
-}
-
-function substitutionEntry(value: Expr, scope: Scope, ctx: ResolveContext): Entry {
-  if (value.k === 'lambda') {
-    const inner = new Scope(scope);
-    const params = value.params.map(paramSym);
-    inner.bind(params);
-    const op: OpSym = {
-      k: 'op',
-      name: 'LAMBDA',
-      module: ctx.moduleName,
-      loc: value.loc,
-      params,
-      instanceParams: 0,
-      body: resolveExpr(value.body, inner, ctx),
-      native: undefined,
-      recursive: false,
-      captures: true,
-    };
-    return { k: 'substOp', op, local: true };
-  }
-  if (value.k === 'id') {
-    const entry = scope.lookup(value.name);
-    if (entry?.k === 'op' && entry.op.params.length > entry.prefix.length) return { k: 'substOp', op: entry.op, local: true };
-    if (entry?.k === 'substOp') return { ...entry, local: true };
-    if (entry?.k === 'sym' && entry.sym.k !== 'var' && entry.sym.arity > 0) return { k: 'substOp', op: entry.sym, local: true };
-  }
-  const op = value.k === 'path' ? resolveOperator(value.steps, scope, ctx) : undefined;
-  return op === undefined ? { k: 'subst', value: resolveExpr(value, scope, ctx), local: true } : { k: 'substOp', op, local: true };
 }

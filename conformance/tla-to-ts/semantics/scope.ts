@@ -299,19 +299,6 @@ export function passedOn(sym: ParamSym, loc: Loc): Arg {
   return sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc };
 }
 
-/** What a name of the surroundings is where an INSTANCE puts it in the place of a declared one. */
-export function asSubstitution(entry: Entry, loc: Loc): Entry {
-  if (entry.k === 'sym') {
-    const { sym } = entry;
-    if (sym.k !== 'var' && sym.arity > 0) return { k: 'substOp', op: sym, local: false };
-    return { k: 'subst', value: { k: 'ref', sym, loc }, local: false };
-  }
-  if (entry.k !== 'op') return { ...entry, local: false };
-  if (ownArity(entry) > 0) return { k: 'substOp', op: entry.op, local: false };
-  const args = entry.prefix.map((sym) => passedOn(sym, loc));
-  return { k: 'subst', value: { k: 'call', op: entry.op, args, loc }, local: false };
-}
-
 /** An operator of an instance with parameters is passed with these filled in. */
 export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
   if (prefix.length === 0) return op;
