@@ -1,5 +1,7 @@
 /** What a command gets from the program around it, what it may do with the world, and how its options are read. Tests put their own world in its place. */
+
 import { availableParallelism } from 'node:os';
+import { oneLine, terminalText } from '../text/escape.ts';
 import { allOf, TlaError } from '../tla-to-ts/errors.ts';
 import type { InParts } from '../tla-to-ts/internal.ts';
 import type { Report } from './reporters/finding.ts';
@@ -123,7 +125,15 @@ function integerFrom(least: number, need: string): (text: string) => number {
 
 /** The command line as a shell reads it. */
 export function shellLine(argv: readonly string[]): string {
-  return ['lockstep', ...argv].map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
+  return ['lockstep', ...argv].map(shellWord).join(' ');
+}
+
+function shellWord(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (terminalText(oneLine(word)) === word) return `'${word.replaceAll("'", "'\\''")}'`;
+  // Printing would change this word, so its bytes are spelled out.
+  const spelled = (text: string): string => Buffer.from(text).toString('hex').replace(/../g, '\\x$&');
+  return `$'${word.replace(/[^\w ./=-]+/g, spelled)}'`;
 }
 
 /** What is said if the command cannot speak for itself any more, because it was stopped by force. */

@@ -2,12 +2,14 @@
  * The command, without the process around it: arguments in, text and an exit code out. Tests call it as it is. Each subcommand is loaded when it is
  * needed.
  */
+
 import { Command, CommanderError } from 'commander';
 import { packageOf } from '../engines/package.ts';
 import { outOfMemory } from '../engines/threads.ts';
 import { exitCodeOf, TlaError } from '../tla-to-ts/errors.ts';
-import { EXIT, errorDocument, type Host, Interrupted, type Io } from './host.ts';
+import { EXIT, errorDocument, type Host, Interrupted, type Io, type LastWords } from './host.ts';
 import { colorsFor } from './print/numbers.ts';
+import { escaping } from './print/terminal.ts';
 import { placeAt } from './reporters/finding.ts';
 import { type Failure as ReportedFailure, Reporting } from './reporters/reporting.ts';
 
@@ -16,7 +18,15 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   let code: number = EXIT.ok;
   let answered = false;
   const { GITHUB_WORKSPACE: workspace, GITHUB_STEP_SUMMARY: summary } = process.env;
-  const reporting = new Reporting(argv, io, packageOf().version, { workspace, summary });
+  const safe = escaping(io);
+  // Reporters escape their documents themselves.
+  const documents = {
+    cwd: io.cwd,
+    out: (text: string) => io.out(text),
+    err: safe.err,
+    lastWords: (words: LastWords) => io.lastWords(words),
+  };
+  const reporting = new Reporting(argv, documents, packageOf().version, { workspace, summary });
   const counting: Io = {
     cwd: io.cwd,
     columns: io.columns,
@@ -28,12 +38,12 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     out(text) {
       answered = true;
       // A document takes the place of the text, which is worth reading all the same.
-      if (reporting.ownsStdout) io.err(text);
-      else io.out(text);
+      if (reporting.ownsStdout) safe.err(text);
+      else safe.out(text);
     },
-    err: (text) => io.err(text),
+    err: safe.err,
     interrupted: () => io.interrupted(),
-    lastWords: (words) => io.lastWords(reporting.lastWords(words)),
+    lastWords: (words) => io.lastWords(reporting.lastWords(safe.words(words))),
     ...(io.inParts && { inParts: io.inParts }),
     overflowed: () => io.overflowed?.(),
   };
@@ -51,8 +61,8 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     reporting.end(code);
     return code;
   } catch (error) {
-    const failure = explain(error, argv, io);
-    if (argv.includes('--json') && !answered && failure.document !== undefined) io.out(`${JSON.stringify(failure.document)}\n`);
+    const failure = explain(error, argv, counting);
+    if (argv.includes('--json') && !answered && failure.document !== undefined) safe.out(`${JSON.stringify(failure.document)}\n`);
     if (failure.problem !== undefined) reporting.fail(failure.problem, failure.code);
     return failure.code;
   }

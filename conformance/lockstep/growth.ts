@@ -7,7 +7,7 @@ import { asRecord } from '../../src/core/assert.ts';
 import type { Tagged } from '../../src/core/index.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
-import { K_FN, K_INT, K_REC, K_SEQ, K_SET } from '../tla-to-ts/internal.ts';
+import { K_FN, K_INT, K_REC, K_SEQ, K_SET, selectorText } from '../tla-to-ts/internal.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { type CodeSuccessor, type Pair, pairA, pairB, type Sides, STUTTER } from './sides.ts';
 
@@ -171,7 +171,7 @@ function sizesOfSpec(heap: Heap, variables: readonly string[], values: readonly 
       const domain = heap.domain(id);
       for (let i = 0; i < Math.min(heap.size(domain), ENTRIES); i++) {
         const key = heap.elem(domain, i);
-        visit(heap.fnValue(id, i), kind === K_REC ? `${text}.${heap.strVal(key)}` : `${text}[${heap.toText(key)}]`, depth + 1);
+        visit(heap.fnValue(id, i), text + selectorText(heap, key, kind === K_REC), depth + 1);
       }
     }
   };

@@ -1,5 +1,7 @@
 /** The two sides of a model, the specification and the code, ready to be stepped from a common state. */
+
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
+import { oneLine } from '../text/escape.ts';
 import { type ActionLabel, TlaError } from '../tla-to-ts/index.ts';
 import { Analysis, constantValue, decisiveVariables, type Predicate, type Program } from '../tla-to-ts/internal.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
@@ -464,7 +466,7 @@ function hasValues({ parameters }: SpecStep): boolean {
 
 /** `Phase1b(a1, 2)`. */
 export function callText(name: string, parameters: readonly string[]): string {
-  return parameters.length === 0 ? name : `${name}(${parameters.join(', ')})`;
+  return oneLine(parameters.length === 0 ? name : `${name}(${parameters.join(', ')})`);
 }
 
 function labelKey(label: ActionLabel): string {

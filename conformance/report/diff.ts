@@ -1,6 +1,7 @@
 /** Where two values differ: paths into them, as deep as both have the same shape. */
+
 import type { Heap } from '../tla-to-ts/index.ts';
-import { K_FN, K_REC, K_SEQ, K_SET, K_STR } from '../tla-to-ts/internal.ts';
+import { isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../tla-to-ts/internal.ts';
 
 /** One difference. A side is undefined where it has nothing at this path. Values are ids of the heap. */
 export interface Difference {
@@ -87,7 +88,7 @@ function collectKeys(heap: Heap, path: string, left: number, right: number, out:
 
 function collectEntries(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
   heap.shapeFields(heap.domain(left)).forEach((key, i) => {
-    const entry = heap.kind(left) === K_REC ? `${path}.${heap.strVal(key)}` : `${path}[${heap.toText(key)}]`;
+    const entry = path + selectorText(heap, key, heap.kind(left) === K_REC);
     collect(heap, entry, heap.fnValue(left, i), heap.fnValue(right, i), out);
   });
 }
@@ -104,11 +105,19 @@ export function receiverOf(heap: Heap, message: number): number | undefined {
   return at < 0 ? undefined : heap.fnValue(message, at);
 }
 
+/** A string, without quotes where it is one word. */
+function nameText(heap: Heap, string: number): string {
+  const text = heap.strVal(string);
+  return isPlainName(text.replaceAll('-', '')) ? text : heap.toText(string);
+}
+
 /** `s1 -> s2 Vote [term |-> 1]`; undefined where it is no message, or nobody knows who sent it. @param actor who took the step that did */
 export function messageText(heap: Heap, message: number, actor: number | undefined): string | undefined {
   const to = receiverOf(heap, message);
   if (to === undefined) return undefined;
-  const fields = heap.shapeFields(heap.domain(message)).map((field, i) => ({ name: heap.strVal(field), value: heap.fnValue(message, i) }));
+  const fields = heap
+    .shapeFields(heap.domain(message))
+    .map((field, i) => ({ name: nameText(heap, field), value: heap.fnValue(message, i) }));
   const from = fields.find(({ name }) => SENDER.test(name));
   const type = fields.find(({ name, value }) => TYPE.test(name) && heap.kind(value) === K_STR);
   const sender = from?.value ?? actor;
@@ -116,5 +125,5 @@ export function messageText(heap: Heap, message: number, actor: number | undefin
   const rest = fields.filter((field) => field !== from && field !== type && !RECEIVER.test(field.name));
   const said = rest.map(({ name, value }) => `${name} |-> ${heap.toText(value)}`).join(', ');
   const head = `${heap.toText(sender)} -> ${heap.toText(to)}`;
-  return [head, ...(type === undefined ? [] : [heap.strVal(type.value)]), ...(said === '' ? [] : [`[${said}]`])].join(' ');
+  return [head, ...(type === undefined ? [] : [nameText(heap, type.value)]), ...(said === '' ? [] : [`[${said}]`])].join(' ');
 }

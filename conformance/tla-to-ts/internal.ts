@@ -67,6 +67,7 @@ export { parseModule, parseModules } from './syntax/parser.ts';
 export { nextModule, type Token, tokensOf } from './syntax/tokens.ts';
 export { Random } from './values/chance.ts';
 export { type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation, TRUE } from './values/heap.ts';
+export { isPlainName, selectorText } from './values/paths.ts';
 // Values, and how threads share them or send them to one another.
 export type { Gate } from './values/shared.ts';
 export { imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';

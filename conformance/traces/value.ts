@@ -129,8 +129,17 @@ export class ValueReader {
       const c = text[this.at++];
       if (c === '"') return hasInvalidBytes(value) ? this.fail(`this string ${NOT_UTF8}`, start) : value;
       if (c === undefined || c === '\n') this.fail('this string is not closed; the file may be truncated', start);
-      value += c === '\\' ? (ESCAPES[text[this.at++] ?? ''] ?? this.fail('invalid escape in a string', this.at - 2)) : c;
+      value += c === '\\' ? this.escaped() : c;
     }
+  }
+
+  /** `\uXXXX` is how `lockstep tlc` prints a character that would act on a terminal. */
+  private escaped(): string {
+    const { text } = this.source;
+    const digits = /^u([0-9a-f]{4})/.exec(text.slice(this.at, this.at + 5))?.[1];
+    if (digits === undefined) return ESCAPES[text[this.at++] ?? ''] ?? this.fail('invalid escape in a string', this.at - 2);
+    this.at += 5;
+    return String.fromCharCode(Number.parseInt(digits, 16));
   }
 
   private fields(): ReadonlyMap<string, TlaNode> {

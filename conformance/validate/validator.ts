@@ -3,6 +3,7 @@
  * only one: what is received was sent before. An action reads and changes variables of its process alone, and takes a message that was sent,
  * so whatever order is chosen within these bounds, the same steps are allowed. docs/adr/0017 has the argument.
  */
+import { oneLine } from '../text/escape.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
 import { unpackValues, ValuePacker } from '../tla-to-ts/internal.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
@@ -353,7 +354,7 @@ export class Validator {
       const text = `the specification does not allow this action here${message}`;
       throw this.unexplained(process, event, text, { guards }, error === undefined ? 'no step' : 'no value');
     }
-    const names = differences.map(({ variable }) => variable).join(', ');
+    const names = differences.map(({ variable }) => oneLine(variable)).join(', ');
     throw this.unexplained(process, event, `the specification has another ${names} after this action`, { differences });
   }
 
@@ -474,7 +475,7 @@ export class Validator {
     const { name: file, header } = process.log;
     const { process: _, ...own } = event.parameters;
     const parameters = Object.values(own).map((x) => JSON.stringify(x));
-    const action = `${event.action}(${[header.process, ...parameters].join(', ')})`;
+    const action = oneLine(`${event.action}(${[header.process, ...parameters].join(', ')})`);
     const place = { file, line: event.line, group: this.group, process: header.process };
     return new Stuck({ ...place, action, message, differences: [], guards: [], ...more }, why);
   }

@@ -1,9 +1,11 @@
 /** `lockstep validate`: the logs of running servers are a behaviour of the specification. */
+
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { foreignFormats, traceSpecifications } from '../../bindings/traces.ts';
 import { workInThreads } from '../../engines/threads.ts';
+import { oneLine } from '../../text/escape.ts';
 import { loadModule } from '../../tla-to-ts/index.ts';
 import { foreignConstants, processesIn } from '../../validate/foreign.ts';
 import { commonHeader } from '../../validate/log.ts';
@@ -274,7 +276,7 @@ function cut(text: string): string {
 /** A line that is not explained, with what the specification says there. */
 export function unexplainedText(at: Unexplained, colors: Colors): string {
   const rows = at.differences.map(({ variable, log, spec }) => [
-    `  ${colors.bold(variable)}`,
+    `  ${colors.bold(oneLine(variable))}`,
     `    log:           ${log === undefined ? 'as before' : cut(JSON.stringify(log))}`,
     `    specification: ${spec === undefined ? 'there is no such variable' : cut(spec)}`,
   ]);
@@ -290,14 +292,14 @@ function actionTable({ groups }: ValidateReport, colors: Colors): string {
   for (const { actions } of groups) for (const [name, n] of actions) counts.set(name, (counts.get(name) ?? 0) + n);
   if (counts.size === 0) return '';
   const left = Math.max('action'.length, ...[...counts.keys()].map((name) => name.length));
-  const line = (name: string, n: string): string => `${name.padEnd(left)}  ${n.padStart(12)}`;
+  const line = (name: string, n: string): string => `${oneLine(name).padEnd(left)}  ${n.padStart(12)}`;
   return [colors.bold(line('action', 'lines')), ...[...counts].map(([name, n]) => line(name, grouped(n)))].join('\n');
 }
 
 /** The last line: what was shown, and of what. */
 export function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
-  const of = processes.length === 0 ? '' : ` of ${processes.join(', ')}`;
+  const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
   const size = `${counted(eventsOf(report), 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
   const at = firstUnexplained(report);
   const skips = notesOf(report).length === 0 ? '' : ' Some lines were skipped.';

@@ -1,7 +1,8 @@
 /** What `lockstep review` found: for people in a terminal and under a pull request, and as a document for programs. */
+import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../text/escape.ts';
 import { linkText } from '../explorer-link.ts';
 import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../reporters/finding.ts';
-import { cell, seeMarkdown } from '../reporters/github.ts';
+import { seeMarkdown } from '../reporters/github.ts';
 import type { Outcome } from '../review/examples.ts';
 import type { ModelChange, ModelReview } from '../review/model.ts';
 import type { Slip } from '../review/mutants.ts';
@@ -306,26 +307,26 @@ export function reviewMarkdown(review: Review): string {
     const text = changeText(review, { ...change, link: undefined }, plain);
     return details(
       headline(change, plain),
-      `${link === undefined ? '' : `${seeMarkdown(link)}\n\n`}${fenced(text.split('\n').slice(1).join('\n'))}`,
+      `${link === undefined ? '' : `${seeMarkdown(link)}\n\n`}${markdownBlock(text.split('\n').slice(1).join('\n'))}`,
       i === 0,
     );
   });
   const rows = review.counterparts.map(({ name, code, specification, source, rules }) => {
     const sides = [code, specification].map((side) => (side === undefined ? '' : `${side.file}:${side.line}, ${side.change}`));
-    return `| ${[name, ...sides, [source ?? '', ...rules].filter((text) => text !== '').join('; ')].map(cell).join(' | ')} |`;
+    return `| ${[name, ...sides, [source ?? '', ...rules].filter((text) => text !== '').join('; ')].map(markdownText).join(' | ')} |`;
   });
   const table = ['| function | code | specification | source |', '|---|---|---|---|', ...rows].join('\n');
-  const list = (lines: readonly string[]): string => lines.map((line) => `- ${cell(line)}`).join('\n');
+  const list = (lines: readonly string[]): string => lines.map((line) => `- ${markdownText(line)}`).join('\n');
   const parts = [
     MARK,
-    `### ${cell(claim(review))}`,
+    `### ${markdownText(claim(review))}`,
     ...told,
-    ...[...differences(review, plain), ...violations(review, plain)].map(fenced),
+    ...[...differences(review, plain), ...violations(review, plain)].map(markdownBlock),
     ...(rows.length === 0 ? [] : [details('Where it is', table, false)]),
     ...(review.slips.length === 0 ? [] : [details('Would anybody notice?', list(slipLines(review)), false)]),
     ...(review.apart.length === 0 ? [] : [details('What no model combines', list(apartLines(review)), false)]),
-    ...[besidesText(review), ...review.notes, ...unread(review)].filter((text) => text !== '').map(cell),
-    `\`${review.command}\``,
+    ...[besidesText(review), ...review.notes, ...unread(review)].filter((text) => text !== '').map(markdownText),
+    markdownCode(review.command),
   ];
   return `${shortened(parts).join('\n\n')}\n`;
 }
@@ -343,11 +344,7 @@ function shortened(parts: readonly string[]): readonly string[] {
 }
 
 function details(title: string, body: string, isOpen: boolean): string {
-  return `<details${isOpen ? ' open' : ''}><summary>${cell(title)}</summary>\n\n${body}\n\n</details>`;
-}
-
-function fenced(text: string): string {
-  return `~~~text\n${text.replace(/^~~~/gm, ' ~~~')}\n~~~`;
+  return `<details${isOpen ? ' open' : ''}><summary>${htmlLine(title)}</summary>\n\n${body}\n\n</details>`;
 }
 
 /** The same for programs. */

@@ -1,5 +1,7 @@
 /** A behaviour for the reader of a terminal: the action of each step, and what it changed. Values are broken where a line would be too long. */
+
 import { type Difference, differences, messageText } from '../../report/index.ts';
+import { oneLine } from '../../text/escape.ts';
 import type { ActionLabel, Heap, Trace } from '../../tla-to-ts/index.ts';
 import { K_FN, K_REC, K_SEQ, K_SET } from '../../tla-to-ts/internal.ts';
 import type { Colors } from './numbers.ts';
@@ -52,9 +54,11 @@ function variableLines(
   style: StepStyle,
 ): string[] {
   const { colors, whole = false } = style;
-  const longest = Math.max(...trace.variables.map((v) => v.length));
+  // An ALIAS may give a variable any name.
+  const variables = trace.variables.map(oneLine);
+  const longest = Math.max(...variables.map((v) => v.length));
   const lines: string[] = [];
-  trace.variables.forEach((variable, i) => {
+  variables.forEach((variable, i) => {
     const value = values[i];
     if (value === undefined) return;
     const old = before?.[i];

@@ -1,8 +1,10 @@
 /** The report of a run: one page of HTML that needs no network and no script, and the same in few lines of Markdown for the summary of a job. */
+
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import type { MutantReport } from '../../mutation/verdict.ts';
 import type { SpaceTime, SpaceTimeStep } from '../../report/index.ts';
+import { htmlText, markdownText } from '../../text/escape.ts';
 import { type ActionCoverage, summarizeCoverage } from '../../tla-to-ts/index.ts';
 import { coverageLine, type ProtocolCoverage } from '../print/coverage.ts';
 import { colorsFor, counted, duration, grouped } from '../print/numbers.ts';
@@ -17,7 +19,7 @@ import {
   type Run,
   wordOf,
 } from '../reporters/finding.ts';
-import { cell, githubSummary, verdictOf } from '../reporters/github.ts';
+import { githubSummary, verdictOf } from '../reporters/github.ts';
 
 /** The page. */
 export function page(run: Run): string {
@@ -164,7 +166,8 @@ export function summary(run: Run): string {
 function models({ models: all }: Exhibits): readonly string[] {
   if (all.length === 0) return [];
   const rows = all.map(
-    (m) => `| ${cell(m.name)} | ${cell(m.verdict)} | ${grouped(m.states)} | ${grouped(m.steps)} | ${m.depth} | ${cell(m.bounds)} |`,
+    (m) =>
+      `| ${markdownText(m.name)} | ${markdownText(m.verdict)} | ${grouped(m.states)} | ${grouped(m.steps)} | ${m.depth} | ${markdownText(m.bounds)} |`,
   );
   return ['| model | verdict | states | steps | depth | bounds |', '|---|---|--:|--:|--:|---|', ...rows, ''];
 }
@@ -172,17 +175,22 @@ function models({ models: all }: Exhibits): readonly string[] {
 /** How much was seen, and all that was not. */
 function unseen({ protocol, actions }: ProtocolCoverage): readonly string[] {
   const items = actions.flatMap(({ name, fired, guards }) => [
-    ...(fired === 0 ? [`- ${cell(name)} was never taken`] : []),
+    ...(fired === 0 ? [`- ${markdownText(name)} was never taken`] : []),
     ...guards
       .filter((g) => g.true === 0 || g.false === 0)
-      .map((g) => `- ${cell(name)}: ${cell(g.text)} was never ${g.true === 0 ? 'true' : 'false'} (${cell(g.at)})`),
+      .map((g) => `- ${markdownText(name)}: ${markdownText(g.text)} was never ${g.true === 0 ? 'true' : 'false'} (${markdownText(g.at)})`),
   ]);
   const mark = summarizeCoverage(actions).full ? '' : '**';
-  return [`${mark}${cell(coverageLine(actions, protocol, colorsFor(false)))}${mark}`, '', ...items, ...(items.length === 0 ? [] : [''])];
+  return [
+    `${mark}${markdownText(coverageLine(actions, protocol, colorsFor(false)))}${mark}`,
+    '',
+    ...items,
+    ...(items.length === 0 ? [] : ['']),
+  ];
 }
 
 function score({ mutants }: Exhibits): readonly string[] {
-  return mutants.length === 0 ? [] : [cell(scoreText(mutants)), ''];
+  return mutants.length === 0 ? [] : [markdownText(scoreText(mutants)), ''];
 }
 
 /** Did a mutant come out as it should: a bug caught, a control not? */
@@ -322,13 +330,7 @@ interface Html {
 
 /** A text as it is. */
 function text(value: string | number): Html {
-  const escaped = String(value)
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
-    .replaceAll("'", '&#39;');
-  return { html: escaped };
+  return { html: htmlText(String(value)).replaceAll('"', '&quot;').replaceAll("'", '&#39;') };
 }
 
 type Part = Html | string | number | readonly Html[];

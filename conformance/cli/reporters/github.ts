@@ -2,6 +2,7 @@
  * A run for GitHub Actions: workflow commands, which become annotations of the files that they name, and a summary in Markdown.
  * https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
+import { annotationProperty, annotationText, htmlLine, htmlText, markdownCode, markdownLink, markdownText } from '../../text/escape.ts';
 import { type Finding, isAddress, type Place, problemsOf, type Run, type SharedProblem, seeText, wordOf } from './finding.ts';
 
 /** So many steps of a trace are named in an annotation. */
@@ -45,43 +46,37 @@ function placeProperties(place: Place | undefined): Readonly<Record<string, stri
 }
 
 function command(name: 'error' | 'warning' | 'notice', properties: Readonly<Record<string, string>>, message: string): string {
-  const given = Object.entries(properties).map(([key, value]) => `${key}=${escapedProperty(value)}`);
-  return `::${name}${given.length === 0 ? '' : ` ${given.join(',')}`}::${escapedData(message)}`;
-}
-
-function escapedData(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-}
-
-function escapedProperty(text: string): string {
-  return escapedData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+  const given = Object.entries(properties).map(([key, value]) => `${key}=${annotationProperty(value)}`);
+  return `::${name}${given.length === 0 ? '' : ` ${given.join(',')}`}::${annotationText(message)}`;
 }
 
 /** The summary of a run, for GITHUB_STEP_SUMMARY. */
 export function githubSummary(run: Run): string {
   const problems = problemsOf(run);
   const { word: verdict } = verdictOf(problems);
-  const rows = run.findings.map((f) => `| ${cell(f.suite)} | ${cell(f.name)} | ${cell(outcomeText(f))} | ${f.seconds.toFixed(2)} |`);
+  const rows = run.findings.map(
+    (f) => `| ${markdownText(f.suite)} | ${markdownText(f.name)} | ${markdownText(outcomeText(f))} | ${f.seconds.toFixed(2)} |`,
+  );
   const details = problems.flatMap(({ suite, names, problem }) => [
-    `<details><summary>${html(`${suite}: ${names.join(', ')}`)}</summary>`,
+    `<details><summary>${htmlLine(`${suite}: ${names.join(', ')}`)}</summary>`,
     // Without an empty line here, Markdown would end the HTML at the first empty line of the report.
     '',
-    `<pre>${html(cut([problem.message, problem.details].filter((part) => part !== '').join('\n\n')))}</pre>`,
+    `<pre>${htmlText(cut([problem.message, problem.details].filter((part) => part !== '').join('\n\n')))}</pre>`,
     '</details>',
     '',
     ...(problem.explorer === undefined ? [] : [seeMarkdown(problem.explorer), '']),
   ]);
   return [
-    `### ${cell(run.title)}: ${verdict}`,
+    `### ${markdownText(run.title)}: ${verdict}`,
     '',
-    cell(run.claim),
+    markdownText(run.claim),
     '',
     '| | check | verdict | seconds |',
     '|---|---|---|---|',
     ...rows,
     '',
     ...details,
-    `<pre>${html(run.command)}</pre>`,
+    `<pre>${htmlText(run.command)}</pre>`,
     '',
     '',
   ].join('\n');
@@ -89,7 +84,7 @@ export function githubSummary(run: Run): string {
 
 /** A link where there is an address, and otherwise the command. */
 export function seeMarkdown(explorer: string): string {
-  return isAddress(explorer) ? `[See it in the explorer](${explorer})` : `See it in the explorer: \`${explorer}\``;
+  return isAddress(explorer) ? markdownLink('See it in the explorer', explorer) : `See it in the explorer: ${markdownCode(explorer)}`;
 }
 
 interface RunVerdict {
@@ -120,15 +115,4 @@ function outcomeText(finding: Finding): string {
 
 function cut(text: string): string {
   return text.length <= DETAILS ? text : `${text.slice(0, DETAILS)}\n... (${text.length - DETAILS} more characters)`;
-}
-
-/** Text in one line of Markdown, with nothing in it that Markdown would take for its own. */
-export function cell(text: string): string {
-  return html(text)
-    .replace(/[\\`*_[\]|~#]/g, '\\$&')
-    .replace(/\s+/g, ' ');
-}
-
-function html(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

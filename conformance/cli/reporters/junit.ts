@@ -1,4 +1,5 @@
 /** A run as JUnit XML, which continuous integration servers read: a test suite for each model, a test case for each check. */
+import { xmlAttribute, xmlText } from '../../text/escape.ts';
 import { type Finding, type Run, seeText } from './finding.ts';
 
 /** The document. What could not be decided is an error; nothing is skipped without a reason. */
@@ -46,7 +47,8 @@ function counts(findings: readonly Finding[]): Readonly<Record<string, string>> 
 
 function caseText(finding: Finding): string {
   const { suite, name } = finding;
-  const common = { name, classname: suite, time: seconds(finding.seconds) };
+  // Readers of JUnit take what stands before a dot for a Java package.
+  const common = { name, classname: suite.replaceAll('.', '_'), time: seconds(finding.seconds) };
   switch (finding.verdict) {
     case 'passed':
       return `    <testcase${attributes(common)}/>`;
@@ -54,7 +56,7 @@ function caseText(finding: Finding): string {
       return `    <testcase${attributes(common)}><skipped${attributes({ message: finding.message })}/></testcase>`;
     case 'noted': {
       const { message, details } = finding.problem;
-      return `    <testcase${attributes(common)}><system-out>${escaped(`${message}\n${details}`)}</system-out></testcase>`;
+      return `    <testcase${attributes(common)}><system-out>${xmlText(`${message}\n${details}`)}</system-out></testcase>`;
     }
     case 'failed':
     case 'error': {
@@ -72,7 +74,7 @@ function caseText(finding: Finding): string {
       ]
         .filter((part) => part !== '')
         .join('\n');
-      const body = `<${element}${attributes({ type: rule, message })}>${escaped(text)}</${element}>`;
+      const body = `<${element}${attributes({ type: rule, message })}>${xmlText(text)}</${element}>`;
       return `    <testcase${attributes({ ...common, ...at })}>${body}</testcase>`;
     }
   }
@@ -84,19 +86,6 @@ function seconds(n: number): string {
 
 function attributes(values: Readonly<Record<string, string>>): string {
   return Object.entries(values)
-    .map(([name, value]) => ` ${name}="${escaped(value).replaceAll('\n', '&#10;').replaceAll('\t', '&#9;')}"`)
+    .map(([name, value]) => ` ${name}="${xmlAttribute(value)}"`)
     .join('');
-}
-
-/** XML 1.0 has no form for most control characters, nor for half of a surrogate pair: they are left out. */
-const FORBIDDEN = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu;
-
-function escaped(text: string): string {
-  return text
-    .replace(FORBIDDEN, '')
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;')
-    .replaceAll('\r', '&#13;');
 }

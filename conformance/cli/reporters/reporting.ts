@@ -22,19 +22,21 @@ interface Actions {
   readonly summary: string | undefined;
 }
 
+type Output = Pick<Io, 'cwd' | 'out' | 'err' | 'lastWords'>;
+
 /** A problem of the run itself. */
 export type Failure = Pick<Problem, 'rule' | 'message'> & Partial<Problem>;
 
 export class Reporting {
   private readonly argv: readonly string[];
-  private readonly io: Io;
+  private readonly io: Output;
   private readonly version: string;
   private readonly actions: Actions;
   private readonly wanted: readonly Wanted[];
   private found: Report | undefined;
   private begun = false;
 
-  constructor(argv: readonly string[], io: Io, version: string, actions: Actions) {
+  constructor(argv: readonly string[], io: Output, version: string, actions: Actions) {
     this.argv = argv;
     this.io = io;
     this.version = version;

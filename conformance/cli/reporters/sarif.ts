@@ -2,9 +2,11 @@
  * A run as SARIF 2.1.0, the form in which code scanning shows problems beside the code.
  * https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html
  */
+
 import { createHash } from 'node:crypto';
 import { isAbsolute, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { terminalText } from '../../text/escape.ts';
 import { isAddress, type Place, problemsOf, RULES, type RuleId, type Run, type SharedProblem, type TraceStep } from './finding.ts';
 
 /** The usual name for the folder that files are named from. */
@@ -51,7 +53,7 @@ export function sarif(run: Run): string {
       },
     ],
   };
-  return `${JSON.stringify(document, undefined, 2)}\n`;
+  return terminalText(`${JSON.stringify(document, undefined, 2)}\n`);
 }
 
 /** What has no answer is a result where it has a place, which code scanning needs; what has an answer is one in any case. */
@@ -59,11 +61,16 @@ function isResult({ problem: { rule, places } }: SharedProblem): boolean {
   return !OF_THE_RUN.includes(rule) && (places.length > 0 || !NO_ANSWER.includes(rule));
 }
 
+/** In a message, `[text](target)` would be a link. */
+function messageOf(text: string): unknown {
+  return { text: text.includes('](') ? text.replace(/[\\[\]]/g, '\\$&') : text };
+}
+
 function notification({ problem }: SharedProblem): unknown {
   const { rule, message, places } = problem;
   return {
     level: 'error',
-    message: { text: message },
+    message: messageOf(message),
     associatedRule: { id: rule, index: ruleIds.indexOf(rule) },
     locations: places.slice(0, 1).map((place) => location(place)),
   };
@@ -73,11 +80,12 @@ function result({ suite, names, problem, isNoted }: SharedProblem): unknown {
   const { rule, message, places, trace, details, explorer } = problem;
   const properties = { ...(details === '' ? {} : { details }), ...(explorer === undefined ? {} : { explorer }) };
   const [first, ...others] = places;
+  const identity = fingerprint([rule, suite, ...names]);
   return {
     ruleId: rule,
     ruleIndex: ruleIds.indexOf(rule),
     level: isNoted ? (rule === 'changed' ? 'note' : 'warning') : 'error',
-    message: { text: `${suite}: ${names.join(', ')}: ${message}` },
+    message: messageOf(`${suite}: ${names.join(', ')}: ${message}`),
     locations: first === undefined ? [] : [location(first)],
     ...(others.length === 0 ? {} : { relatedLocations: others.map((place, i) => ({ id: i + 1, ...location(place, place.role) })) }),
     // Code scanning refuses a step without a file, and a result without a place is of no use to it.
@@ -85,7 +93,8 @@ function result({ suite, names, problem, isNoted }: SharedProblem): unknown {
       ? {}
       : { codeFlows: [{ threadFlows: [{ locations: trace.map((step, i) => flowLocation(step, i, { file: first.file, line: 1 })) }] }] }),
     // What stays the same when lines move and values change: which check of which model has which kind of problem.
-    partialFingerprints: { 'lockstepCheck/v1': fingerprint([rule, suite, ...names]) },
+    // GitHub reads only `primaryLocationLineHash`. Its default, a hash of the line, is the same for two models that violate one invariant.
+    partialFingerprints: { 'lockstepCheck/v1': identity, primaryLocationLineHash: `${identity.slice(0, 16)}:1` },
     ...(explorer === undefined || !isAddress(explorer) ? {} : { hostedViewerUri: explorer }),
     ...(Object.keys(properties).length === 0 ? {} : { properties }),
   };
@@ -93,7 +102,7 @@ function result({ suite, names, problem, isNoted }: SharedProblem): unknown {
 
 /** @param otherwise for a step that has no place of its own */
 function flowLocation({ label, place }: TraceStep, index: number, otherwise: Place): unknown {
-  return { location: { ...location(place ?? otherwise), message: { text: label } }, executionOrder: index + 1 };
+  return { location: { ...location(place ?? otherwise), message: messageOf(label) }, executionOrder: index + 1 };
 }
 
 function location({ file, line, column }: Place, role?: string): Readonly<Record<string, unknown>> {

@@ -1,10 +1,12 @@
 /** Why a formula is false: which part of it, and for which values of its quantifiers. */
+
 import { plainLayout } from '../compile/layout.ts';
 import { compileProgram } from '../compile/program.ts';
 import { type Loc, orUndefined, TlaError } from '../errors.ts';
 import { type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET, TRUE } from '../values/heap.ts';
+import { selectorText } from '../values/paths.ts';
 import type { CheckResult } from './result.ts';
 import { loadValues } from './stepper.ts';
 
@@ -316,8 +318,9 @@ function partsOf(heap: Heap, value: Id, path: string): readonly Part[] {
   if (kind === K_SEQ || kind === K_LONG)
     return Array.from({ length: heap.len(value) }, (_, i) => ({ path: `${path}[${i + 1}]`, value: heap.fnValue(value, i) }));
   if (kind !== K_FN && kind !== K_REC) return [];
-  const name = (key: Id): string => (kind === K_REC ? `.${heap.strVal(key)}` : `[${heap.toText(key)}]`);
-  return heap.shapeFields(heap.domain(value)).map((key, i) => ({ path: `${path}${name(key)}`, value: heap.fnValue(value, i) }));
+  return heap
+    .shapeFields(heap.domain(value))
+    .map((key, i) => ({ path: `${path}${selectorText(heap, key, kind === K_REC)}`, value: heap.fnValue(value, i) }));
 }
 
 function elementsOf(heap: Heap, value: Id): readonly Part[] {

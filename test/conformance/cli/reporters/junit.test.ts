@@ -41,6 +41,12 @@ describe('a JUnit document', () => {
     expect(three?.children).toMatchObject([{ name: 'skipped', attributes: { message: 'the search ended' } }]);
   });
 
+  it('has no dots in a class name, which readers would take for packages', () => {
+    const root = readXml(junit(run([passed('spec/M.v2.cfg', 'one')])));
+    expect(elements(root, 'testcase')[0]?.attributes).toMatchObject({ classname: 'spec/M_v2_cfg' });
+    expect(elements(root, 'testsuite')[0]?.attributes).toMatchObject({ name: 'spec/M.v2.cfg' });
+  });
+
   it('is well-formed with any text, and keeps all of it that XML can hold', () => {
     const allowed = (text: string): string =>
       [...text].filter((c) => /[\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u.test(c)).join('');

@@ -143,8 +143,9 @@ describe('a SARIF document', () => {
 
   it('knows a problem again when lines move and values change, and tells problems apart', () => {
     const fingerprint = (...args: Parameters<typeof failed>): unknown =>
-      read(sarif(run([failed(...args)]))).results[0]?.partialFingerprints;
+      read(sarif(run([failed(...args)]))).results[0]?.partialFingerprints['primaryLocationLineHash'];
     const one = fingerprint('A', 'one');
+    expect(one).toMatch(/^[0-9a-f]{16}:1$/);
     expect(fingerprint('A', 'one', { message: 'other', places: [{ file: 'M.tla', line: 99 }], details: '' })).toEqual(one);
     expect(fingerprint('A', 'two')).not.toEqual(one);
     expect(fingerprint('A', 'one', { rule: 'liveness' })).not.toEqual(one);
