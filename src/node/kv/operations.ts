@@ -64,6 +64,10 @@ export interface PipelineResponse {
 
 export type KvResponse = KeyResponse | TransactionResponse | PipelineResponse;
 
+export function isWrongType(response: KvResponse): boolean {
+  return response.type === 'error' && response.message.startsWith('WRONGTYPE ');
+}
+
 /** The longest key, in bytes. */
 export const MAX_KEY = 4096;
 /** The longest value, in bytes. */

@@ -3,8 +3,9 @@ import type { Store } from '../kv/store.ts';
 import { isList, type KeyPlaces, keysIn, type Said, SYNTAX } from '../kv/structures/call.ts';
 import { idText } from '../kv/structures/stream-ids.ts';
 import { readRequest, type StreamRequest } from '../kv/structures/stream-request.ts';
-import { type KeyCommand, type Plan, type Read, refuse, told } from './plan.ts';
-import type { Patience } from './waits.ts';
+import type { StructureType } from '../kv/structures/types.ts';
+import { type KeyCommand, one, type Plan, type Read, refuse, told } from './plan.ts';
+import type { Awaited, Patience } from './waits.ts';
 
 /** The commands of Redis that wait until there is something. Each is one that does not wait, which is asked again and again. */
 
@@ -27,35 +28,47 @@ function flat(said: Said): readonly Said[] {
 /** The first item, without the list that it stands in. */
 const first = told((said) => (isList(said) ? flat(said) : said));
 
-function waiting(limit: number | string, words: readonly string[], places: KeyPlaces, read: Read): Plan {
+type Pop = 'lmpop' | 'zmpop';
+
+function waiting(limit: number | string, type: StructureType, op: StoreKeyOp, awaited: readonly Awaited[], read: Read): Plan {
   if (typeof limit === 'string') return refuse(limit);
-  const op: StoreKeyOp = { type: 'call', key: keysIn(words, places)[0] ?? '', words };
-  return {
-    ops: [op],
-    patience: { limit, takes: true },
-    answer: ([response], version) => (response === undefined ? '' : read(response, version)),
-  };
+  const plan = one(op, read);
+  return plan.refusal === undefined ? { ...plan, patience: { limit, takes: true, type, awaited } } : plan;
 }
 
-const KEYS: KeyPlaces = { count: 1 };
+const call = (key: string, words: readonly string[]): StoreKeyOp => ({ type: 'call', key, words });
+
+/** @param args `numkeys key... side [COUNT count]` */
+function pop(name: Pop, timeout: string, args: readonly string[], read: Read): Plan {
+  const keys = keysIn([name, ...args], { count: 1 });
+  // A valid command has at most three words after its keys, and an invalid one never waits.
+  const options = args.slice(1 + keys.length, 4 + keys.length);
+  const awaited = keys.map((key) => ({ key, op: call(key, [name, '1', key, ...options]) }));
+  return waiting(limitOf(timeout), name === 'lmpop' ? 'list' : 'zset', call(keys[0] ?? '', [name, ...args]), awaited, read);
+}
+
+/** Waits for the source alone. */
+function move(name: string, timeout: string, from: string, ...args: readonly string[]): Plan {
+  const op = call(from, [name, from, ...args]);
+  return waiting(limitOf(timeout), 'list', op, [{ key: from, op }], asIs);
+}
+
 const BOTH: KeyPlaces = [1, 2, 1];
 
 /** Takes one item of the first key that has some: `BLPOP key... timeout`. */
-function takeFirst(name: string, side: string): KeyCommand {
-  const plan = (args: readonly string[]): Plan => {
-    const keys = args.slice(0, -1);
-    return waiting(limitOf(args.at(-1) ?? ''), [name, String(keys.length), ...keys, side], KEYS, first);
-  };
+function takeFirst(name: Pop, side: string): KeyCommand {
+  const plan = (args: readonly string[]): Plan =>
+    pop(name, args.at(-1) ?? '', [String(args.length - 1), ...args.slice(0, -1), side], first);
   return { arity: -3, writes: true, waits: true, keys: [1, -2, 1], plan };
 }
 
 /** `BLMPOP timeout numkeys key... side`. */
-const takeSeveral = (name: string): KeyCommand => ({
+const takeSeveral = (name: Pop): KeyCommand => ({
   arity: -5,
   writes: true,
   waits: true,
   keys: { count: 2 },
-  plan: ([timeout = '', ...args]) => waiting(limitOf(timeout), [name, ...args], KEYS, asIs),
+  plan: ([timeout = '', ...args]) => pop(name, timeout, args, asIs),
 });
 
 /** The last ID that a stream has given. */
@@ -85,16 +98,26 @@ function patienceOf(name: 'xread' | 'xreadgroup', args: readonly string[]): Pati
     // The command says what is wrong.
     return undefined;
   }
-  const { block, streams } = request;
+  const { block, streams, count, group, isDone } = request;
   if (block === undefined) return undefined;
-  const [first, limit] = [args.length - streams.length, block === 0 ? Number.POSITIVE_INFINITY : block];
-  if (name === 'xreadgroup') return { limit, takes: true };
-  // What is new is new since the beginning.
-  const from = (store: Store): StoreKeyOp => {
-    const ids = streams.map(([key, id]) => (id === '$' ? lastOf(store, key) : id));
-    return { type: 'ask', key: streams[0]?.[0] ?? '', words: [name, ...args.slice(0, first), ...ids] };
+  const limit = block === 0 ? Number.POSITIVE_INFINITY : block;
+  const options = [
+    ...(group ? ['GROUP', ...group] : []),
+    ...(isDone ? ['NOACK'] : []),
+    ...(Number.isFinite(count) ? ['COUNT', String(count)] : []),
+  ];
+  const read = (some: StreamRequest['streams']): StoreKeyOp => ({
+    type: name === 'xread' ? 'ask' : 'call',
+    key: some[0]?.[0] ?? '',
+    words: [name, ...options, 'STREAMS', ...some.map(([key]) => key), ...some.map(([, id]) => id)],
+  });
+  const each = (some: StreamRequest['streams']): readonly Awaited[] => some.map((stream) => ({ key: stream[0], op: read([stream]) }));
+  if (name === 'xreadgroup') return { limit, takes: true, type: 'stream', hasGroup: true, awaited: each(streams) };
+  const from: Patience['from'] = (store) => {
+    const known = streams.map(([key, id]) => [key, id === '$' ? lastOf(store, key) : id] as const);
+    return [read(known), each(known)];
   };
-  return { limit, takes: false, ...(streams.some(([, id]) => id === '$') && { from }) };
+  return { limit, takes: false, type: 'stream', awaited: each(streams), ...(streams.some(([, id]) => id === '$') && { from }) };
 }
 
 /** By name. */
@@ -112,7 +135,7 @@ export const blockingCommands: readonly (readonly [name: string, command: KeyCom
       writes: true,
       waits: true,
       keys: BOTH,
-      plan: ([from = '', to = '', timeout = '']) => waiting(limitOf(timeout), ['rpoplpush', from, to], BOTH, asIs),
+      plan: ([from = '', to = '', timeout = '']) => move('rpoplpush', timeout, from, to),
     },
   ],
   [
@@ -123,9 +146,7 @@ export const blockingCommands: readonly (readonly [name: string, command: KeyCom
       waits: true,
       keys: BOTH,
       plan: ([from = '', to = '', side = '', toSide = '', timeout = '']) =>
-        [side, toSide].every((word) => /^(left|right)$/i.test(word))
-          ? waiting(limitOf(timeout), ['lmove', from, to, side, toSide], BOTH, asIs)
-          : refuse(SYNTAX),
+        [side, toSide].every((word) => /^(left|right)$/i.test(word)) ? move('lmove', timeout, from, to, side, toSide) : refuse(SYNTAX),
     },
   ],
 ];

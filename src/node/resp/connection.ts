@@ -12,7 +12,7 @@ import {
 import type { Result, Server } from '../server.ts';
 import { forbidden } from './access.ts';
 import { planOf } from './client-commands.ts';
-import { type Client, type Host, type Plan, refuse, type Watched } from './plan.ts';
+import { type Client, type Host, misread, type Plan, refuse, type Watched } from './plan.ts';
 import * as reply from './replies.ts';
 import { type Limits, type Request, RequestReader } from './requests.ts';
 import { expectedOf, Transaction } from './transaction.ts';
@@ -156,11 +156,14 @@ function distribute(round: readonly Part[], result: Result<KvResponse>): number 
 }
 
 /** A word may be longer than a value: what is refused has an answer, and the connection goes on. */
-const LIMITS: Limits = { words: 65_536, word: 8_388_608, request: 8_388_608 };
+const LIMITS: Limits = { words: 65_536, request: 8_388_608 };
 /** So many commands may wait before no more are read. */
 const MAX_WAITING = 10_000;
 /** So many bytes of answers may wait to be read by the client before nothing more is done for it. */
 const MAX_UNREAD = 8_388_608;
+
+/** Milliseconds in which a client may finish sending after an error that ends its connection. */
+const LINGER = 5000;
 
 /** What all connections share. */
 export interface Shared extends Host {
@@ -185,6 +188,8 @@ export class Connection {
   private parts: (Part | Errand)[] = [];
   private isAsking = false;
   private hasEnded = false;
+  /** The server ends the connection with an error. */
+  private isRefused = false;
   private readonly gone: AbortController = new AbortController();
   private readonly transaction: Transaction;
 
@@ -217,18 +222,20 @@ export class Connection {
     const requests = this.reader.push(chunk);
     this.shared.held += this.reader.held - before;
     for (const request of requests) {
-      if (isOfBrowser(request)) return void this.socket.destroy();
-      this.take(request);
+      if ('refusal' in request) this.add(this.transaction.keep(misread(request.refusal)));
+      else if (isOfBrowser(request)) return void this.socket.destroy();
+      else this.take(request);
       if (this.client.isLeaving) break;
     }
     const { error } = this.reader;
     if (error !== undefined && !this.client.isLeaving) this.leave(error);
-    else if (this.shared.held > this.shared.maxHeld) this.leave('too many incomplete requests wait on this server');
+    else if (this.shared.held > this.shared.maxHeld)
+      this.leave(`too many incomplete requests wait on this server: at most ${this.shared.maxHeld} bytes`);
     this.advance();
   }
 
   private leave(message: string): void {
-    this.client.isLeaving = true;
+    [this.client.isLeaving, this.isRefused] = [true, true];
     this.add(refuse(message));
   }
 
@@ -264,7 +271,16 @@ export class Connection {
     if (!this.isAsking && !isBehind && this.parts.length > 0) this.ask();
     if (isBehind || this.commands.length > MAX_WAITING) this.socket.pause();
     else if (this.socket.isPaused()) this.socket.resume();
-    if (this.commands.length === 0 && (this.hasEnded || this.client.isLeaving)) this.socket.destroySoon();
+    if (this.commands.length === 0 && (this.hasEnded || this.client.isLeaving)) this.close();
+  }
+
+  private close(): void {
+    const { socket } = this;
+    if (this.hasEnded || !this.isRefused) return socket.destroySoon();
+    if (socket.writableEnded) return;
+    // The client may still be sending, and would get a broken pipe instead of the error.
+    socket.end();
+    setTimeout(() => socket.destroy(), LINGER).unref();
   }
 
   private ask(): void {

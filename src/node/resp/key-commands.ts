@@ -4,7 +4,9 @@ import {
   type Due,
   type DueCondition,
   decodeScan,
+  isWrongType,
   type KeyResponse,
+  MAX_ANSWER,
   MAX_KEY,
   MAX_VALUE,
   type RangeOp,
@@ -76,8 +78,11 @@ function setMany(args: readonly string[]): Plan {
 function getMany(keys: readonly string[]): Plan {
   return planned(
     keys.map((key) => ({ type: 'get', key })),
-    // As in Redis, what is no text is nothing here.
-    (responses, version) => reply.array(responses.map((r) => (r.type === 'error' ? reply.nothing(version) : plain(r, version)))),
+    (responses, version) => {
+      // As in Redis, a key of another type counts as missing. Any other error is the answer.
+      const values = responses.map((r): KeyResponse => (isWrongType(r) ? { type: 'value', value: null } : r));
+      return unlessFailed(values, () => reply.array(values.map((r) => plain(r, version))));
+    },
   );
 }
 
@@ -304,7 +309,8 @@ const keys: Run = ([match = ''], _, host) => {
     (responses) =>
       unlessFailed(responses, () => {
         const found = responses.map(scanOf);
-        if (found.some((scan) => scan?.next !== null)) return reply.error('ERR', 'there are too many keys for one answer: use SCAN');
+        if (found.some((scan) => scan?.next !== null))
+          return reply.error('ERR', `there are too many keys for one answer (at most ${MAX_ANSWER / 2} bytes): use SCAN`);
         return reply.array(found.flatMap((scan) => scan?.keys ?? []).map(reply.bulk));
       }),
   );

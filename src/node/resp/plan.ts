@@ -1,5 +1,5 @@
 import type { Access, User } from '../access/users.ts';
-import { type KeyResponse, refusalOf, type StoreKeyOp } from '../kv/operations.ts';
+import { type KeyResponse, keysOf, MAX_KEY, refusalOf, type StoreKeyOp } from '../kv/operations.ts';
 import { decodeSaid, type KeyPlaces, type Said } from '../kv/structures/call.ts';
 import * as reply from './replies.ts';
 import type { ScriptStep, Scripts } from './script/whole.ts';
@@ -179,7 +179,9 @@ export function unlessFailed(responses: readonly KeyResponse[], f: () => string)
 
 export function planned(ops: readonly StoreKeyOp[], answer: Plan['answer']): Plan {
   for (const op of ops) {
-    const refusal = refusalOf(op);
+    // The store checks only the first key of a command. A longer second key could be written, but neither read nor restored.
+    const long = 'words' in op ? keysOf(op).find((key) => key.length > MAX_KEY) : undefined;
+    const refusal = refusalOf(long === undefined ? op : { key: long });
     if (refusal !== undefined) return refuse(refusal);
   }
   return { ops, answer };

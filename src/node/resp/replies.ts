@@ -12,7 +12,7 @@ export function simple(text: string): string {
 }
 
 /** Errors of the store that have a code of their own, as their first word. */
-const CODED = /^(WRONGTYPE|NOGROUP|BUSYGROUP) /;
+const CODED = /^(WRONGTYPE|NOGROUP|BUSYGROUP|UNBLOCKED) /;
 
 /** An error of the store. */
 export function refused(message: string): string {

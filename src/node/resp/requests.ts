@@ -6,15 +6,21 @@
 /** A command and its arguments. */
 export type Request = readonly string[];
 
+/** Stands for a request beyond the limits. Its bytes are skipped, so the client gets an error and the connection goes on. */
+export interface Oversized {
+  readonly refusal: string;
+}
+
 /** What one client may send. */
 export interface Limits {
   /** Words of a request. */
   readonly words: number;
-  /** Bytes of one word. */
-  readonly word: number;
   /** Bytes of all words of a request. */
   readonly request: number;
 }
+
+/** As in Redis, a greater number in a head is a protocol error. */
+const MAX_HEAD = { multibulk: 2 ** 31 - 1, bulk: 536_870_912 } as const;
 
 /** The longest line; as in Redis. */
 const MAX_LINE = 65_536;
@@ -71,6 +77,9 @@ export class RequestReader {
   private words: string[] = [];
   private missing = 0;
   private length = 0;
+  /** Why the array that is being read is refused, and how many bytes of its current word remain to be skipped. */
+  private refusal: string | undefined;
+  private skipping = 0;
 
   constructor(limits: Limits) {
     this.limits = limits;
@@ -82,7 +91,7 @@ export class RequestReader {
   }
 
   /** The requests that are complete with this chunk. */
-  push(chunk: string): readonly Request[] {
+  push(chunk: string): readonly (Request | Oversized)[] {
     if (this.error !== undefined) return [];
     this.text = this.text === '' ? chunk : this.text + chunk;
     const isWaiting = this.inLine && this.text.length <= MAX_LINE && !chunk.includes('\n');
@@ -92,7 +101,7 @@ export class RequestReader {
       return [];
     }
     [this.wanted, this.inLine] = [1, false];
-    const requests: Request[] = [];
+    const requests: (Request | Oversized)[] = [];
     const known = this.words.length;
     while (this.missing === 0 ? this.begin(requests) : this.nextWord(requests));
     this.keep(requests.length === 0 ? known : 0);
@@ -109,17 +118,18 @@ export class RequestReader {
   }
 
   /** Reads a line, or the head of an array. Each of these methods says whether there may be more to read. */
-  private begin(requests: Request[]): boolean {
+  private begin(requests: (Request | Oversized)[]): boolean {
     if (this.at >= this.text.length) return false;
     if (this.text.charAt(this.at) !== '*') return this.inline(requests);
-    const count = this.head('multibulk', this.limits.words);
+    const count = this.head('multibulk');
     if (count === undefined) return false;
     // An array without words asks for nothing, and gets no answer.
     [this.missing, this.words, this.length] = [count, [], 0];
+    this.refusal = count > this.limits.words ? `a request of ${count} words is too long: at most ${this.limits.words}` : undefined;
     return true;
   }
 
-  private inline(requests: Request[]): boolean {
+  private inline(requests: (Request | Oversized)[]): boolean {
     const end = this.text.indexOf('\n', this.at);
     if ((end < 0 ? this.text.length : end) - this.at > MAX_LINE) return this.fail('too big inline request');
     this.inLine = end < 0;
@@ -131,13 +141,18 @@ export class RequestReader {
     return true;
   }
 
-  private nextWord(requests: Request[]): boolean {
+  private nextWord(requests: (Request | Oversized)[]): boolean {
     const { text, at, limits } = this;
     if (at >= text.length) return false;
+    if (this.skipping > 0) return this.skip(requests);
     if (text.charAt(at) !== '$') return this.fail(`expected '$', got '${text.charAt(at)}'`);
-    const size = this.head('bulk', limits.word);
+    const size = this.head('bulk');
     if (size === undefined) return false;
-    if (this.length + size > limits.request) return this.fail(`a request of more than ${limits.request} bytes`);
+    if (this.length + size > limits.request) this.refusal ??= `the request is too long: at most ${limits.request} bytes`;
+    if (this.refusal !== undefined) {
+      [this.words, this.length, this.skipping] = [[], 0, size + 2];
+      return true;
+    }
     const end = this.at + size;
     if (end + 2 > text.length) {
       // The head is read again when the rest is there.
@@ -154,8 +169,18 @@ export class RequestReader {
     return true;
   }
 
+  private skip(requests: (Request | Oversized)[]): boolean {
+    const skipped = Math.min(this.skipping, this.text.length - this.at);
+    this.at += skipped;
+    this.skipping -= skipped;
+    if (this.skipping > 0) return false;
+    this.missing -= 1;
+    if (this.missing === 0 && this.refusal !== undefined) requests.push({ refusal: this.refusal });
+    return true;
+  }
+
   /** The number in a head, which it steps over; `undefined`: there is no more to read. */
-  private head(kind: 'multibulk' | 'bulk', limit: number): number | undefined {
+  private head(kind: keyof typeof MAX_HEAD): number | undefined {
     const { text } = this;
     const first = this.at + 1;
     let [at, n] = [first, 0];
@@ -166,7 +191,7 @@ export class RequestReader {
     }
     // Where it ends is not there yet.
     if (at === text.length && at - first < MAX_DIGITS) return undefined;
-    if (at === first || n > limit || text.charCodeAt(at) !== CR) {
+    if (at === first || n > MAX_HEAD[kind] || text.charCodeAt(at) !== CR) {
       this.fail(`invalid ${kind} length`);
       return undefined;
     }

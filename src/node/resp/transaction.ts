@@ -1,5 +1,5 @@
 import { type Expected, keysOf } from '../kv/operations.ts';
-import { type Client, type Host, misread, type Plan, planned, refuse, say, type Watched } from './plan.ts';
+import { type Client, type Host, misread, type Plan, planned, refuse, say, unlessFailed, type Watched } from './plan.ts';
 import * as reply from './replies.ts';
 
 /** Commands that are done as one whole: those between `MULTI` and `EXEC`, and those with scripts among them. */
@@ -44,6 +44,8 @@ export function wholeOf(
 
 /** So many commands a transaction has at most. */
 const MAX_COMMANDS = 10_000;
+/** Bytes of a transaction as JSON. It is one entry of the log, and a longer entry may not fit into a message between servers. */
+const MAX_SIZE = 125_829_120;
 
 /** They begin or end a transaction, or say what it depends on. */
 export const BRACKETS = ['multi', 'exec', 'discard', 'watch', 'unwatch'] as const;
@@ -53,6 +55,9 @@ type Bracket = (typeof BRACKETS)[number];
 export class Transaction {
   /** The commands since `MULTI`. */
   private plans: Plan[] | undefined;
+  private size = 0;
+  /** The limit that the transaction has passed. */
+  private excess: string | undefined;
   private watched: Map<string, string | null | undefined> = new Map();
   private readonly client: Client;
   private readonly host: Host;
@@ -76,13 +81,18 @@ export class Transaction {
   /** What is done for a command now: in a transaction it waits for its end. */
   keep(plan: Plan): Plan {
     if (this.plans === undefined) return plan;
-    if (this.plans.length === MAX_COMMANDS) this.plans.push(misread(`more than ${MAX_COMMANDS} commands`));
-    if (this.plans.length < MAX_COMMANDS) this.plans.push(plan);
+    if (this.excess === undefined) {
+      this.plans.push(plan);
+      this.size += JSON.stringify(plan.ops).length;
+      if (this.plans.length > MAX_COMMANDS) this.excess = `a transaction has at most ${MAX_COMMANDS} commands`;
+      if (this.size > MAX_SIZE) this.excess = `a transaction has at most ${MAX_SIZE} bytes as JSON`;
+    }
+    if (this.excess !== undefined) return refuse(this.excess);
     return plan.aborts === true ? plan : say(reply.simple('QUEUED'));
   }
 
   private run(name: Bracket, args: readonly string[]): Plan {
-    const { plans, watched } = this;
+    const { plans, watched, excess } = this;
     switch (name) {
       case 'multi':
         if (plans !== undefined) return refuse('MULTI calls can not be nested');
@@ -96,12 +106,13 @@ export class Transaction {
       default:
         if (plans === undefined) return refuse(`${name.toUpperCase()} without MULTI`);
         this.end();
-        return name === 'discard' ? say(reply.OK) : this.together(plans, watched);
+        if (name === 'discard') return say(reply.OK);
+        return excess === undefined ? this.together(plans, watched) : refuse(`Transaction discarded because of: ${excess}`, 'EXECABORT');
     }
   }
 
   private end(): void {
-    [this.plans, this.watched] = [undefined, new Map()];
+    [this.plans, this.watched, this.size, this.excess] = [undefined, new Map(), 0, undefined];
   }
 
   private watch(keys: readonly string[]): Plan {
@@ -114,7 +125,7 @@ export class Transaction {
       (responses) => {
         for (const [n, response] of responses.entries())
           watched.set(added[n] ?? '', response.type === 'value' ? response.value : undefined);
-        return reply.OK;
+        return unlessFailed(responses, () => reply.OK);
       },
     );
   }

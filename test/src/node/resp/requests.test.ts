@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Limits, type Request, RequestReader } from '../../../../src/node/resp/requests.ts';
+import { type Limits, type Oversized, type Request, RequestReader } from '../../../../src/node/resp/requests.ts';
 
-const LIMITS: Limits = { words: 10, word: 100, request: 300 };
+const LIMITS: Limits = { words: 10, request: 300 };
 const bytes = fc.string({ unit: fc.integer({ min: 0, max: 255 }).map((n) => String.fromCharCode(n)), maxLength: 20 });
 const request = fc.array(bytes, { minLength: 1, maxLength: 5 });
 
@@ -15,7 +15,7 @@ function cut(text: string, places: readonly number[]): readonly string[] {
 }
 
 interface Read {
-  readonly requests: readonly Request[];
+  readonly requests: readonly (Request | Oversized)[];
   readonly error: string | undefined;
 }
 
@@ -63,13 +63,12 @@ describe('the requests of a connection', () => {
   });
 
   it.each([
-    ['*11\r\n', 'invalid multibulk length'],
+    ['*2147483648\r\n', 'invalid multibulk length'],
     ['*x\r\n', 'invalid multibulk length'],
     ['*00000000000000000001\r\n', 'invalid multibulk length'],
     ['*1\r\n+a\r\n', "expected '$', got '+'"],
-    ['*1\r\n$101\r\n', 'invalid bulk length'],
+    ['*1\r\n$536870913\r\n', 'invalid bulk length'],
     ['*1\r\n$-1\r\n', 'invalid bulk length'],
-    [`*4\r\n${`$100\r\n${'x'.repeat(100)}\r\n`.repeat(3)}$1\r\n`, 'a request of more than 300 bytes'],
     ['set "a\r\n', 'unbalanced quotes in request'],
     ['set "a"b\r\n', 'unbalanced quotes in request'],
     ['x'.repeat(65_537), 'too big inline request'],
@@ -79,8 +78,20 @@ describe('the requests of a connection', () => {
     expect(read([ping + text, ping])).toEqual({ requests: [['ping']], error: `Protocol error: ${error}` });
   });
 
+  it('are skipped beyond the limits, however they are cut, and the next one is read', () => {
+    const [most, many] = [['x'.repeat(150), 'y'.repeat(150)], Array.from({ length: 11 }, () => '')];
+    const text = [most, [...most, '\n', '*1'], ['\r\n'.repeat(151)], many, many.slice(1)].map(encoded).join('');
+    const long = { refusal: 'the request is too long: at most 300 bytes' };
+    const requests = [most, long, long, { refusal: 'a request of 11 words is too long: at most 10' }, many.slice(1)];
+    fc.assert(fc.property(fc.array(fc.nat()), (places) => void expect(read(cut(text, places))).toEqual({ requests, error: undefined })));
+    expect(read([...text]).requests).toEqual(requests);
+    const reader = new RequestReader(LIMITS);
+    reader.push(`*2\r\n$3\r\nset\r\n$9999\r\n${'x'.repeat(5000)}`);
+    expect(reader.held).toBe(0);
+  });
+
   it('hold no more than what is incomplete', () => {
-    const reader = new RequestReader({ words: 1000, word: 1_000_000, request: 10_000_000 });
+    const reader = new RequestReader({ words: 1000, request: 10_000_000 });
     expect(reader.push(`${encoded(['ping']).repeat(1000)}*3\r\n$3\r\nset\r\n$1\r\na\r\n$1`)).toHaveLength(1000);
     expect(reader.held).toBe(6);
     expect(reader.push('\r\nb\r\n')).toEqual([['set', 'a', 'b']]);
@@ -88,7 +99,7 @@ describe('the requests of a connection', () => {
   });
 
   it('take a time that grows with their length, whatever comes one byte at a time', () => {
-    const reader = new RequestReader({ words: 100_000, word: 1_000_000, request: 10_000_000 });
+    const reader = new RequestReader({ words: 100_000, request: 10_000_000 });
     const many = Array.from({ length: 20_000 }, () => 'word');
     const text = [encoded(many), encoded(['x'.repeat(200_000)]), `set ${' '.repeat(60_000)}"a`].join('');
     const begin = process.cpuUsage();
