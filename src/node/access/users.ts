@@ -1,11 +1,9 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { matcher } from '../kv/pattern.ts';
 import { OptionError } from '../options.ts';
+import { CATEGORIES, categoriesOf } from './categories.ts';
 
 /** Who may connect as a client, and what each may do: a file of access control lists as Redis has it (`aclfile`), as far as its rules have a meaning here. */
-
-/** Whether a command reads keys, writes them, is about scripts, or about something else. */
-export type Kind = 'read' | 'write' | 'scripting' | 'other';
 
 /** What a user may do, as rules have it. */
 export interface Rights {
@@ -18,8 +16,8 @@ export interface User {
   readonly name: string;
   /** With them another thread has the same user. */
   readonly rights: Rights;
-  /** @param command in lower case */
-  mayRun(command: string, kind: Kind): boolean;
+  /** @param command in lower case @param argument its first argument, which may name a subcommand */
+  mayRun(command: string, argument?: string): boolean;
   mayUse(key: string): boolean;
   /** Everything, on all keys: what operators need. */
   readonly isFree: boolean;
@@ -52,28 +50,51 @@ const WORDS: ReadonlyMap<string, Partial<Draft>> = new Map<string, Partial<Draft
   ['resetkeys', { patterns: [] }],
   ['allcommands', { commands: [{ isAllowed: true, of: '@all' }] }],
   ['nocommands', { commands: [] }],
-  // There are no channels.
-  ['allchannels', {}],
-  ['resetchannels', {}],
+  ['reset', NEW],
+  // These change nothing, because a node has one database, and no channels, selectors or RESTORE payloads.
+  ...['allchannels', 'resetchannels', 'alldbs', 'clearselectors', 'sanitize-payload', 'skip-sanitize-payload'].map(
+    (word) => [word, {}] as const,
+  ),
 ]);
 
 const RULES =
-  'rules are on, off, nopass, >PASSWORD, #SHA256, ~PATTERN, allkeys, and + or - before @all, @read, @write, @scripting or a command';
+  'rules are on, off, nopass, >PASSWORD, #SHA256, ~PATTERN, allkeys, and + or - before a category, a command or COMMAND|SUBCOMMAND';
 
-const CATEGORIES: readonly string[] = ['@all', '@read', '@write', '@scripting'];
+/** Rules of Redis and Valkey that a node cannot enforce. */
+const UNSUPPORTED: readonly (readonly [rule: RegExp, what: string])[] = [
+  [/^%[rw]~/i, 'keys that may only be read or only be written'],
+  [/^\(/, 'selectors'],
+  [/^(resetdbs$|db=)/i, 'permissions for databases'],
+];
+
+function whyRefused(rule: string): string {
+  if (/^[<!]/.test(rule)) return `a rule with ${rule.charAt(0)} removes a password that the user does not have`;
+  const [, what] = UNSUPPORTED.find(([pattern]) => pattern.test(rule)) ?? [];
+  return `${JSON.stringify(rule)} ${what === undefined ? `is not a rule; ${RULES}` : `cannot be enforced: lockstep does not support ${what}`}`;
+}
+
+/** The hash of the password that a rule adds (`>`, `#`) or removes (`<`, `!`). */
+function passwordIn(rule: string): Buffer | undefined {
+  if (/^[<>]/.test(rule)) return hashOf(Buffer.from(rule.slice(1)));
+  return /^[#!][\da-f]{64}$/i.test(rule) ? Buffer.from(rule.slice(1), 'hex') : undefined;
+}
 
 /** @returns undefined where it is no rule */
 function ruled(draft: Draft, rule: string): Draft | undefined {
   const word = WORDS.get(rule.toLowerCase());
   if (word !== undefined) return { ...draft, ...word };
-  const [sign, rest] = [rule.charAt(0), rule.slice(1)];
-  const of = rest.toLowerCase();
-  const withPassword = (hash: Buffer): Draft => ({ ...draft, needsPassword: true, passwords: [...draft.passwords, hash] });
-  if (sign === '>') return withPassword(hashOf(Buffer.from(rest)));
-  if (sign === '#' && /^[\da-f]{64}$/.test(of)) return withPassword(Buffer.from(of, 'hex'));
-  if (sign === '~') return { ...draft, patterns: [...draft.patterns, Buffer.from(rest).toString('latin1')] };
+  const [sign, of] = [rule.charAt(0), rule.slice(1).toLowerCase()];
+  const hash = passwordIn(rule);
+  if (hash !== undefined) {
+    const others = draft.passwords.filter((known) => !known.equals(hash));
+    if (sign === '>' || sign === '#') return { ...draft, needsPassword: true, passwords: [...others, hash] };
+    return others.length < draft.passwords.length ? { ...draft, passwords: others } : undefined;
+  }
+  const [, pattern] = /^(?:%rw|%wr)?~(.*)$/is.exec(rule) ?? [];
+  if (pattern !== undefined) return { ...draft, patterns: [...draft.patterns, Buffer.from(pattern).toString('latin1')] };
   if (sign === '&') return draft;
-  if ((sign !== '+' && sign !== '-') || !(CATEGORIES.includes(of) || /^[a-z]+$/.test(of))) return undefined;
+  const isKnown = of === '@all' || CATEGORIES.includes(of) || /^[a-z][\w.-]*(\|[!-{]+)?$/.test(of);
+  if ((sign !== '+' && sign !== '-') || !isKnown) return undefined;
   return { ...draft, commands: [...draft.commands, { isAllowed: sign === '+', of }] };
 }
 
@@ -83,8 +104,14 @@ function hashOf(password: Buffer): Buffer {
 
 export function userOf(name: string, { patterns, commands }: Rights): User {
   const matches = patterns.map(matcher);
-  const mayRun = (command: string, kind: Kind): boolean =>
-    commands.findLast(({ of }) => of === '@all' || of === command || of === `@${kind}`)?.isAllowed === true;
+  const mayRun = (command: string, argument = ''): boolean => {
+    const full = `${command}|${argument.toLowerCase()}`;
+    const names = ['@all', command, full, ...(categoriesOf(full) ?? categoriesOf(command) ?? [])];
+    // Redis does not know CAS, so its files forbid only SET.
+    const isAbout = ({ of, isAllowed }: Rights['commands'][number]): boolean =>
+      names.includes(of) || (command === 'cas' && of === 'set' && !isAllowed);
+    return commands.findLast(isAbout)?.isAllowed === true;
+  };
   const last = commands.findLastIndex(({ of }) => of === '@all');
   const isFree = patterns.includes('*') && last >= 0 && commands.slice(last).every(({ isAllowed }) => isAllowed);
   return { name, rights: { patterns, commands }, mayRun, mayUse: (key) => matches.some((test) => test(key)), isFree };
@@ -108,7 +135,7 @@ export function accessOf(text: string): Access {
     if (drafts.has(name)) throw wrong(`${name} already has a line`);
     const draft = rules.reduce((before, rule) => {
       const after = ruled(before, rule);
-      if (after === undefined) throw wrong(`${JSON.stringify(rule)} is not a rule; ${RULES}`);
+      if (after === undefined) throw wrong(whyRefused(rule));
       return after;
     }, NEW);
     drafts.set(name, draft);

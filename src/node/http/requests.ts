@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
-import type { Access, Kind, User } from '../access/users.ts';
+import type { Access, User } from '../access/users.ts';
 
 /** What every request goes through before anything is done for it: where it comes from, whose it is, and its body; and what an answer is. */
 
@@ -74,12 +74,7 @@ export async function bodyOf(request: IncomingMessage, limit: number = MAX_BODY)
 }
 
 /** What a method does with a key, as a command. */
-const COMMANDS: Readonly<Record<string, readonly [command: string, kind: Kind]>> = {
-  GET: ['get', 'read'],
-  HEAD: ['get', 'read'],
-  PUT: ['set', 'write'],
-  DELETE: ['del', 'write'],
-};
+const COMMANDS: Readonly<Record<string, string>> = { GET: 'get', HEAD: 'get', PUT: 'set', DELETE: 'del' };
 
 /** The users of the commands of Redis are those of HTTP, too: by `Authorization: Basic`. */
 function userOf({ headers }: IncomingMessage, access: Access): User | undefined {
@@ -98,9 +93,8 @@ export function checkUser(request: IncomingMessage, path: string, key: string | 
   if (path === '/health') return;
   const user = userOf(request, access);
   if (user === undefined) throw new HttpError(401, 'no-user', 'a name and a password are required (Authorization: Basic)');
-  const [command, kind] = COMMANDS[request.method ?? ''] ?? ['', 'other'];
-  const may =
-    key === undefined ? user.isFree || (isOnlyRead(path) && user.mayRun('info', 'other')) : user.mayRun(command, kind) && user.mayUse(key);
+  const command = COMMANDS[request.method ?? ''] ?? '';
+  const may = key === undefined ? user.isFree || (isOnlyRead(path) && user.mayRun('info')) : user.mayRun(command) && user.mayUse(key);
   if (!may) throw new HttpError(403, 'not-allowed', `${user.name} may not do that`);
 }
 

@@ -1,8 +1,7 @@
-import type { Access, Kind, User } from '../access/users.ts';
-import { integerOf } from '../kv/numbers.ts';
-import { keysIn } from '../kv/structures/call.ts';
+import type { Access, User } from '../access/users.ts';
+import { type KeyPlaces, keysIn } from '../kv/structures/call.ts';
 import { keyCommands } from './key-commands.ts';
-import { type Client, type KeyCommand, type Plan, refuse, say } from './plan.ts';
+import { type Client, type Plan, refuse, say } from './plan.ts';
 import * as reply from './replies.ts';
 
 /** What the user of a connection may do, in the words of Redis. */
@@ -10,37 +9,18 @@ import * as reply from './replies.ts';
 /** Those by which a client says who it is, or leaves. */
 const FREE: ReadonlySet<string> = new Set(['auth', 'hello', 'quit']);
 
-/** `WATCH` names keys, too. */
-const WATCHED: KeyCommand['keys'] = [1, -1, 1];
-
-/** Those that say how many keys they name, as `EVAL` does after the script; the keys come next. */
-const SCRIPTS: ReadonlySet<string> = new Set(['eval', 'evalsha', 'eval_ro', 'evalsha_ro']);
-
-/** The keys that a command names. */
-function keysOf(request: readonly string[], name: string, found: KeyCommand | undefined): readonly string[] {
-  if (SCRIPTS.has(name)) return request.slice(3, 3 + (integerOf(request[2] ?? '') ?? 0));
-  const places = name === 'watch' ? WATCHED : found?.keys;
-  return places === undefined ? [] : keysIn(request, places);
+/** Where the keys of a command stand, if it names any. @param name in lower case */
+export function placesOf(name: string): KeyPlaces | undefined {
+  if (name === 'watch') return [1, -1, 1];
+  return /^eval(sha)?(_ro)?$/.test(name) ? { count: 2 } : keyCommands.get(name)?.keys;
 }
-
-/** Those that have no place for keys: they are about all of them, or about none. */
-const KINDS: ReadonlyMap<string, Kind> = new Map<string, Kind>([
-  ['dbsize', 'read'],
-  ['keys', 'read'],
-  ['scan', 'read'],
-  ['flushall', 'write'],
-  ['flushdb', 'write'],
-  ['script', 'scripting'],
-  ...[...SCRIPTS].map((name) => [name, 'scripting'] as const),
-]);
 
 /** What a user may not do of what it asks for: run the command, or name one of its keys. */
 export function denied(request: readonly string[], user: User): 'command' | 'key' | undefined {
   const name = request[0]?.toLowerCase() ?? '';
-  const found = keyCommands.get(name);
-  const kind = found === undefined ? (KINDS.get(name) ?? 'other') : found.writes ? 'write' : 'read';
-  if (!user.mayRun(name, kind)) return 'command';
-  return keysOf(request, name, found).every((key) => user.mayUse(key)) ? undefined : 'key';
+  if (!user.mayRun(name, request[1])) return 'command';
+  const places = placesOf(name);
+  return places === undefined || keysIn(request, places).every((key) => user.mayUse(key)) ? undefined : 'key';
 }
 
 /** Why a client may not do what it asks for; `undefined`: it may. */

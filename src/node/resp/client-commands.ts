@@ -1,12 +1,12 @@
 import { NO_INTEGER } from '../kv/numbers.ts';
 import { auth, enter } from './access.ts';
+import { description, type Shape, shapeOf } from './command-info.ts';
 import { keyCommands, scanCommands } from './key-commands.ts';
 import {
   type Client,
   fits,
   type Host,
   isInteger,
-  type KeyCommand,
   misread,
   one,
   type Plan,
@@ -19,6 +19,7 @@ import {
 } from './plan.ts';
 import * as reply from './replies.ts';
 import { scriptCommands } from './script-commands.ts';
+import { BRACKETS } from './transaction.ts';
 
 /** The commands of Redis that are about the connection, or the server, and no key. */
 
@@ -87,36 +88,35 @@ const about = parted(
   ]),
 );
 
-function describe(name: string, { arity, writes, keys }: KeyCommand): string {
-  const flags = reply.array([reply.simple(writes ? 'write' : 'readonly')]);
-  // Where other words say where the keys are, as in Redis, nothing is said of their places.
-  return reply.array([
-    reply.bulk(name),
-    reply.integer(arity),
-    flags,
-    ...('count' in keys || 'after' in keys ? [0, 0, 0] : keys).map(reply.integer),
+/** All commands of a node, by name. */
+const allCommands = (): ReadonlyMap<string, Shape> =>
+  new Map<string, Shape>([
+    ...keyCommands,
+    ...[...clientCommands].map(([name, one]) => [name, shapeOf(one)] as const),
+    ...BRACKETS.map((name) => [name, { arity: name === 'watch' ? -2 : 1 }] as const),
   ]);
-}
 
-const describeAll: Run = () => say(reply.array([...keyCommands].map(([name, c]) => describe(name, c))));
+/** `COMMAND INFO`. Without names it describes all commands. */
+const describeSome: Run = (names, { version }) => {
+  const all = allCommands();
+  const wanted = names.length === 0 ? [...all.keys()] : names.map((name) => name.toLowerCase());
+  return say(
+    reply.said(
+      wanted.map((name) => description(name, all)),
+      version,
+    ),
+  );
+};
 
-const command = parted(
+const [, , command, commandParts] = parted(
   'command',
   new Map<string, ServerCommand>([
-    ['count', [0, 0, () => say(reply.integer(keyCommands.size + clientCommands.size))]],
+    ['count', [0, 0, () => say(reply.integer(allCommands().size))]],
     // redis-cli has descriptions of its own where it is given none.
     ['docs', [0, Number.POSITIVE_INFINITY, (_, client) => say(reply.map([], client.version))]],
-    [
-      'info',
-      [0, Number.POSITIVE_INFINITY, (names, client, host) => (names.length === 0 ? describeAll([], client, host) : some(names, client))],
-    ],
+    ['info', [0, Number.POSITIVE_INFINITY, describeSome]],
   ]),
 );
-
-function some(names: readonly string[], { version }: Client): Plan {
-  const found = names.map((name) => [name.toLowerCase(), keyCommands.get(name.toLowerCase())] as const);
-  return say(reply.array(found.map(([name, c]) => (c === undefined ? reply.nothing(version) : describe(name, c)))));
-}
 
 /** What programs ask for before they begin; redis-benchmark does. */
 const getConfig: Run = (names, client, host) => {
@@ -176,20 +176,13 @@ export const clientCommands: ReadonlyMap<string, ServerCommand> = new Map([
   ...plainCommands,
   ['hello', [0, Number.POSITIVE_INFINITY, hello]],
   ['auth', [1, Number.POSITIVE_INFINITY, (words, client, { access }) => auth(words, client, access)]],
+  ['acl', parted('acl', new Map([['whoami', [0, 0, (_, client) => say(reply.bulk(client.user?.name ?? 'default'))]]]))],
+  ['client', about],
   [
-    'acl',
-    [
-      1,
-      1,
-      ([sub = ''], client) =>
-        sub.toUpperCase() === 'WHOAMI'
-          ? say(reply.bulk(client.user?.name ?? 'default'))
-          : refuse(`unknown subcommand '${sub}' of ACL; there is WHOAMI`),
-    ],
+    'command',
+    [0, Number.POSITIVE_INFINITY, (args, client, host) => (args.length === 0 ? describeSome : command)(args, client, host), commandParts],
   ],
-  ['client', [1, Number.POSITIVE_INFINITY, about]],
-  ['command', [0, Number.POSITIVE_INFINITY, (args, client, host) => (args.length === 0 ? describeAll : command)(args, client, host)]],
-  ['config', [1, Number.POSITIVE_INFINITY, config]],
+  ['config', config],
   [
     'info',
     [

@@ -97,7 +97,7 @@ export interface Host {
 }
 
 /** A command that is about no key, or about all. */
-export type ServerCommand = readonly [least: number, most: number, run: Run];
+export type ServerCommand = readonly [least: number, most: number, run: Run, parts?: ReadonlyMap<string, ServerCommand>];
 
 /** @param args the words after the name, as many as there may be */
 export type Run = (args: readonly string[], client: Client, host: Host) => Plan;
@@ -135,8 +135,8 @@ export function unlessPart(command: string, parts: ReadonlyMap<string, number>, 
 }
 
 /** A command whose first argument says which of these is meant. */
-export function parted(command: string, parts: ReadonlyMap<string, ServerCommand>): Run {
-  return ([word = '', ...args], client, host) => {
+export function parted(command: string, parts: ReadonlyMap<string, ServerCommand>): ServerCommand {
+  const choose: Run = ([word = '', ...args], client, host) => {
     const name = word.toLowerCase();
     if (name === 'help') return helpOf(parts);
     const found = parts.get(name);
@@ -145,6 +145,7 @@ export function parted(command: string, parts: ReadonlyMap<string, ServerCommand
     if (args.length < least || args.length > most) return otherWords(command, name);
     return run(args, client, host);
   };
+  return [1, Number.POSITIVE_INFINITY, choose, parts];
 }
 
 export type Read = (response: KeyResponse, version: reply.Version) => string;

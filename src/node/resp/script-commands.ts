@@ -103,5 +103,5 @@ export const scriptCommands: readonly (readonly [name: string, command: ServerCo
   ['evalsha', [2, Number.POSITIVE_INFINITY, evaluate(true, false)]],
   ['eval_ro', [2, Number.POSITIVE_INFINITY, evaluate(false, true)]],
   ['evalsha_ro', [2, Number.POSITIVE_INFINITY, evaluate(true, true)]],
-  ['script', [1, Number.POSITIVE_INFINITY, script]],
+  ['script', script],
 ];

@@ -25,17 +25,20 @@ describe('a file of users', () => {
     expect(access.enter('default', '')).toBeUndefined();
     expect(access.enter('bob', 'b1')).toBeUndefined();
     const alice = access.enter('alice', 'a1');
-    expect([alice?.mayRun('get', 'read'), alice?.mayRun('set', 'write'), alice?.mayUse('app:1'), alice?.mayUse('b')]).toEqual([
-      true,
-      false,
-      true,
-      false,
-    ]);
-    expect(access.enter('ops', 'o1')?.mayRun('info', 'other')).toBe(true);
+    expect([alice?.mayRun('get'), alice?.mayRun('set'), alice?.mayUse('app:1'), alice?.mayUse('b')]).toEqual([true, false, true, false]);
+    expect(access.enter('ops', 'o1')?.mayRun('info')).toBe(true);
+  });
+
+  it('may have flags that grant nothing, and rules that undo earlier ones', () => {
+    const access = accessOf('user a on >old +@all reset on sanitize-payload >one >two <one %RW~k* resetchannels &* alldbs +@string -set');
+    expect(['old', 'one'].map((password) => access.enter('a', password))).toEqual([undefined, undefined]);
+    const user = access.enter('a', 'two');
+    expect(['get', 'set', 'cas', 'del'].map((name) => user?.mayRun(name))).toEqual([true, false, false, false]);
+    expect(['k1', 'x'].map((key) => user?.mayUse(key))).toEqual([true, false]);
   });
 
   it('lets anybody in where the default user needs no password', () => {
-    expect(accessOf('user default on nopass ~* +@all -flushall').guest?.mayRun('flushall', 'write')).toBe(false);
+    expect(accessOf('user default on nopass ~* +@all -flushall').guest?.mayRun('flushall')).toBe(false);
     expect(accessOf('user default on nopass ~* +@all -flushall').guest?.isFree).toBe(false);
     expect(accessBy('пароль').enter('default', Buffer.from('пароль').toString('latin1'))?.isFree).toBe(true);
   });
@@ -44,7 +47,11 @@ describe('a file of users', () => {
     ['', /no user may connect/],
     ['user a off', /no user may connect/],
     ['{}', /line 1 of the users: it must begin with "user NAME"/],
-    ['\nuser a on +@hash', /line 2 of the users: "\+@hash" is not a rule/],
+    ['\nuser a on -@hashes', /line 2 of the users: "-@hashes" is not a rule/],
+    ['user a on %R~app:* +@all', /"%R~app:\*" cannot be enforced: .* only be read/],
+    ['user a on (~b resetchannels -@all +get)', /"\(~b" cannot be enforced: .* selectors/],
+    ['user a on resetdbs', /"resetdbs" cannot be enforced: .* databases/],
+    ['user a on >one <two', /removes a password that the user does not have$/],
     ['user a on constructor', /"constructor" is not a rule/],
     ['user a on nopass\nuser a on nopass', /line 2 of the users: a already has a line/],
   ])('is refused by a reason: %j', (text, why) => {

@@ -167,7 +167,10 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
   SELECT: ['select 0; select 0 0; select x; select 99; select -1; select ""'],
   QUIT: ['quit; get s', 'quit now', 'multi; set a 1; quit; exec'],
   INFO: ['info nonsense'],
-  COMMAND: ['command nonsense; command count x; command docs nonsense; command info nonsense'],
+  COMMAND: [
+    'command nonsense; command count x; command docs nonsense; command info nonsense',
+    'command info get hget lrange xinfo|groups get|x',
+  ],
   CONFIG: ['config get nonsense; config get save; config get; config; config nonsense'],
 };
 
@@ -205,7 +208,7 @@ export const INTENDED: readonly (readonly [line: string, reason: string])[] = [
   ['config set save 1', 'a node is configured where it is started'],
   ['command', 'a node has other commands'],
   ['command count', 'a node has other commands'],
-  ['command info get', 'a node describes how many words a command has, whether it writes, and where its keys stand'],
+  ['command info set', 'a node has no flags about memory or replicas, no tips, and the same flags for all keys of a command'],
   ['hello', 'a node says that it is one'],
   ['info server', 'a node says that it is one'],
   ['cas s text new', 'Redis does not have it'],

@@ -287,7 +287,7 @@ describe('commands about the connection', () => {
       'CONFIG GET save -> *2 $4 save $0',
       'CONFIG GET appendonly -> *2 $10 appendonly $3 yes',
       'COMMAND DOCS -> *0',
-      'COMMAND INFO get none -> *2 *6 $3 get :2 *1 +readonly :1 :1 :1 $-1',
+      'COMMAND INFO ping none -> *2 *10 $4 ping :-1 *1 +fast :0 :0 :0 *2 +@fast +@connection *0 *0 *0 $-1',
       'AUTH default x -> +OK',
     );
     expect(await ask('COMMAND COUNT')).toMatch(/^:\d+\r\n$/);

@@ -1,0 +1,86 @@
+import { categoriesOf } from '../access/categories.ts';
+import type { KeyPlaces, Said } from '../kv/structures/call.ts';
+import { placesOf } from './access.ts';
+import type { KeyCommand, ServerCommand } from './plan.ts';
+
+/** Describes commands in the ten fields of `COMMAND` (https://redis.io/docs/latest/commands/command). */
+
+/** How many words a command has, and each of its subcommands. */
+export type Shape = Pick<KeyCommand, 'arity' | 'parts'>;
+
+export function shapeOf([least, most, , parts]: ServerCommand): Shape {
+  const arityOf = (from: number, to: number, names: number): number => (from === to ? from + names : -from - names);
+  return { arity: arityOf(least, most, 1), parts: parts && new Map([...parts].map(([name, [from, to]]) => [name, arityOf(from, to, 2)])) };
+}
+
+const words = (all: readonly string[]): Said => ({ set: all.map((ok) => ({ ok })) });
+
+/** The flags that follow from a category, in the order of Redis. */
+const FLAGS = [
+  ['@write', 'write'],
+  ['@read', 'readonly'],
+  ['@admin', 'admin'],
+  ['@blocking', 'blocking'],
+  ['@fast', 'fast'],
+] as const;
+
+const step = (type: string, spec: readonly Said[]): Said => ({ map: ['type', type, 'spec', { map: spec }] });
+const index = (at: number): Said => step('index', ['index', at]);
+const range = (last: number, distance: number, limit = 0): Said => step('range', ['lastkey', last, 'keystep', distance, 'limit', limit]);
+
+/** For each run of keys: where the search begins, and how the keys are found from there. */
+function searchesOf(name: string, places: KeyPlaces): readonly (readonly [begin: Said, find: Said])[] {
+  // The group or the consumer of XREADGROUP may be called STREAMS.
+  if ('after' in places) return [[step('keyword', ['keyword', places.after, 'startfrom', name === 'xreadgroup' ? 4 : 1]), range(-1, 1, 2)]];
+  if ('count' in places) {
+    const counted = [index(places.count), step('keynum', ['keynumidx', 0, 'firstkey', 1, 'keystep', 1])] as const;
+    return places.first === undefined ? [counted] : [[index(places.first), range(0, 1)], counted];
+  }
+  const [first, last, distance] = places;
+  return [[index(first), range(last < 0 ? last : last - first, distance)]];
+}
+
+/** The first key, the last key and their distance, as far as they do not depend on other words. */
+function fixedOf(places: KeyPlaces | undefined): readonly number[] {
+  if (places === undefined || 'after' in places) return [0, 0, 0];
+  if (!('count' in places)) return places;
+  return places.first === undefined ? [0, 0, 0] : [places.first, places.first, 1];
+}
+
+function fieldsOf(name: string, arity: number, places: KeyPlaces | undefined, subcommands: readonly Said[]): Said {
+  const categories = categoriesOf(name) ?? [];
+  const flags = name.endsWith('_ro') ? ['readonly'] : FLAGS.flatMap(([category, flag]) => (categories.includes(category) ? [flag] : []));
+  const isMovable = places !== undefined && ('count' in places || 'after' in places);
+  // Redis has flags for each key. These are the most that the command does with any of its keys.
+  const use = words(flags.includes('readonly') || name === 'watch' ? ['RO', 'access'] : ['RW', 'access', 'update']);
+  const specs = (places === undefined ? [] : searchesOf(name, places)).map(
+    ([begin, find]): Said => ({ map: ['flags', use, 'begin_search', begin, 'find_keys', find] }),
+  );
+  // Tips tell a proxy how to spread a command over shards. Any node runs every command, so there are none.
+  const tips = words([]);
+  return [
+    name,
+    arity,
+    words(isMovable ? [...flags, 'movablekeys'] : flags),
+    ...fixedOf(places),
+    words(categories),
+    tips,
+    { set: specs },
+    subcommands.length === 0 ? { set: [] } : subcommands,
+  ];
+}
+
+/** @param name in lower case; a subcommand is `client|id` @returns null where there is no such command */
+export function description(name: string, all: ReadonlyMap<string, Shape>): Said {
+  const [command = '', ...rest] = name.split('|');
+  const { arity, parts } = all.get(command) ?? {};
+  const own = rest.length === 0 ? arity : parts?.get(rest.join('|'));
+  if (own === undefined) return null;
+  if (rest.length > 0 || parts === undefined) return fieldsOf(name, own, placesOf(command), []);
+  return fieldsOf(
+    name,
+    own,
+    undefined,
+    [...parts.keys()].map((part) => description(`${name}|${part}`, all)),
+  );
+}
