@@ -168,9 +168,11 @@ function compared<V, O, R>(
   executed: readonly string[][],
   groupOf: (key: string) => number,
 ): Application<Counted<V>, O, R> {
+  const { formats, ...rest } = app;
   const { machine } = app;
   return {
-    ...app,
+    ...rest,
+    ...(formats && { formats: { ...formats, ofValue: ({ value }) => formats.ofValue(value) } }),
     machine: {
       init: { count: 0, value: machine.init },
       execute: ({ count, value }, op, time) => {

@@ -23,6 +23,37 @@ export interface Application<V, O, R> {
   save(value: V): Iterable<unknown>;
   /** From all pieces, which are data of unknown origin. */
   load(pieces: readonly unknown[]): V | undefined;
+  /** Lets servers of different versions of the application run together. Without it, a server stops at a command that it cannot decode. */
+  readonly formats?: LogFormats<V, O>;
+}
+
+/** Numbers the sets of operations that the versions of an application support, from 1. Each format includes the earlier ones. */
+export interface LogFormats<V, O> {
+  /** The newest format that this version supports. */
+  readonly latest: number;
+  /** The oldest format that has this operation. */
+  of(op: O): number;
+  /** The oldest format that can hold this value. */
+  ofValue(value: V): number;
+  /** A read that makes other servers answer. A server that answers it without announcing its formats supports the format of this read. */
+  readonly probe: O;
+}
+
+/** The log or a snapshot has something that this version cannot execute. The server stops, because skipping it would lose committed writes. */
+export class UnreadableError extends Error {
+  constructor(cause: string) {
+    super(`${cause}. The data of this server is kept: start it with the version that the other servers run`);
+    this.name = 'UnreadableError';
+  }
+}
+
+/** Would every server read this operation back from the log? If not, it must not be appended, because it would stop all of them. */
+export function isDecodable<O>(op: O, decodeOp: (x: unknown) => O | undefined): boolean {
+  try {
+    return decodeOp(JSON.parse(JSON.stringify(op))) !== undefined;
+  } catch {
+    return false;
+  }
 }
 
 /**
@@ -61,7 +92,7 @@ function entryOf<O>(row: readonly unknown[], decodeOp: (x: unknown) => O | undef
   return row.length === 6 ? { type: 'command', client, time, session, serial, lowest, op } : undefined;
 }
 
-/** The entries of a value; `undefined` where it is no batch, which is the same for all servers, so that all of them pass over it. */
+/** Decodes a log value into its entries. Returns `undefined` if the value is not a valid batch. */
 export function decodeBatch<O>(value: string, decodeOp: (x: unknown) => O | undefined): readonly Entry<O>[] | undefined {
   const entry = (x: unknown): Entry<O> | undefined => (Array.isArray(x) ? entryOf(x, decodeOp) : undefined);
   return list(entry)(parsed(value));

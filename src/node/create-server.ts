@@ -1,15 +1,18 @@
 import type { LoggedRequest, Reply } from '../client/index.ts';
 import { assert, type Tagged } from '../core/index.ts';
-import type { Application } from './application.ts';
+import { type Application, isDecodable, UnreadableError } from './application.ts';
 import { Cuts } from './cuts.ts';
 import type { Envelope } from './envelope.ts';
 import { Group, type Parts } from './group.ts';
 import { openReplica } from './replica.ts';
-import type { LeaseTimes, NewVoters, Runnable } from './runnable.ts';
+import type { LeaseTimes, NewVoters, Runnable, View } from './runnable.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, replicated } from './state-machine.ts';
 import type { Tracer } from './trace/tracer.ts';
+import { isFormatRecord, Versions } from './versions.ts';
 import type { Cancel, Change, World } from './world.ts';
+
+const UNDECODABLE = 'it was not executed: the application cannot decode this operation from JSON';
 
 /** What a server can say of all of its groups at once. */
 export interface Cutting<V> {
@@ -32,6 +35,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
   private readonly protocol: string;
   private readonly groups: readonly Group<V, O, R>[];
   private readonly cuts: Cuts<V>;
+  private readonly versions: Versions<V, O> | undefined;
   private readonly flush: () => void;
   private readonly outbox: Map<string, Envelope[]> = new Map();
   private state: 'running' | 'stopping' | 'stopped' = 'running';
@@ -49,40 +53,52 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     world: World,
     protocol: string,
     flush: () => void,
+    storedFormat: string | undefined,
     open: (parts: Omit<Parts<V, O, R>, 'replica' | 'machine' | 'group'>) => readonly Group<V, O, R>[],
   ) {
     [this.settings, this.app, this.world, this.protocol, this.flush] = [settings, app, world, protocol, flush];
+    const send = (to: string, envelope: Envelope): void => this.send(to, envelope);
+    const groups = (): readonly { readonly view: View; readonly value: V }[] => this.groups.map((g) => g.current());
+    this.versions = app.formats && new Versions({ formats: app.formats, settings, world, stored: storedFormat, groups, send });
     this.groups = open({
       settings,
       app,
       world,
-      send: (to, envelope) => this.send(to, envelope),
+      send,
+      admit: (kind, op, leader) => this.versions?.admit(kind, op, leader) ?? 'send',
       wake: () => this.wake(),
     });
-    const send = (to: string, envelope: Envelope): void => this.send(to, envelope);
     this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups: this.groups, world, send });
     this.flush();
     this.beatAt = world.now() + settings.heartbeat;
     this.tickLater();
+    this.versions?.beat();
   }
 
   submit(op: O, done: (result: Result<R>) => void): void {
+    if (!this.app.isRead(op) && !isDecodable(op, this.app.decode)) return this.refuse(UNDECODABLE, done);
     this.group(this.groupOf(this.app.key(op)), done)?.submit(op, done);
   }
 
   request(group: number, { client, command }: SessionRequest<O>, done: (result: Result<Reply<R>>) => void): void {
     const request: LoggedRequest<O> =
       command === undefined ? { type: 'RegisterRequest', client } : { type: 'CommandRequest', client, ...command };
+    const refusal = command && this.whyNotAppend(command.op);
+    if (refusal !== undefined) return this.refuse(refusal, done);
     this.group(group, done)?.relay(request, done);
   }
 
   cut(done: (result: Result<readonly V[]>) => void): void {
-    if (this.state === 'running') this.cuts.take(done);
+    const refusal = this.whyNoSurvey(this.groups);
+    if (refusal !== undefined) this.refuse(refusal, done);
+    else if (this.state === 'running') this.cuts.take(done);
     else this.world.soon(() => done({ type: 'stopped', message: 'the server is stopping' }));
   }
 
   look(group: number, done: (result: Result<V>) => void): void {
-    if (this.state === 'running') this.cuts.look(group, done);
+    const refusal = this.whyNoSurvey(this.groups.slice(group, group + 1));
+    if (refusal !== undefined) this.refuse(refusal, done);
+    else if (this.state === 'running') this.cuts.look(group, done);
     else this.world.soon(() => done({ type: 'stopped', message: 'the server is stopping' }));
   }
 
@@ -98,16 +114,20 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
   change(group: number, wanted: Wanted | NewVoters, done: (refusal: string | undefined) => void): void {
     const found = this.groups[group];
     const unknown = ('j' in wanted ? [wanted.j] : wanted.voters).find((name) => !this.settings.servers.includes(name));
+    // The first release knew only Raft's changes of one server. It would ignore any other change, and go on counting the old majorities.
+    const isLater = wanted.type === 'ChangeVoters' || (wanted.type !== 'TransferLeadership' && this.protocol !== 'raft');
+    const outdated = this.versions?.outdated().find((name) => isLater && !(wanted.type === 'RemoveServer' && wanted.j === name));
     if (this.state !== 'running' || found === undefined) {
       this.world.soon(() => done(found === undefined ? `there is no group ${group}` : 'the server is stopping'));
     } else if (unknown !== undefined) this.world.soon(() => done(`${unknown} is not a server that this one knows`));
+    else if (outdated !== undefined) this.world.soon(() => done(`${outdated} is not known to support this change: upgrade it first`));
     else found.change(wanted, done);
   }
 
   status(): Status {
     const { self, members, boundaries } = this.settings;
     const groups = this.groups.map((g, n) => ({ group: n, from: n === 0 ? '' : (boundaries[n - 1] ?? ''), ...g.status() }));
-    return { self, protocol: this.protocol, members, groups, ...this.counts };
+    return { self, protocol: this.protocol, members, groups, ...(this.versions && { format: this.versions.status() }), ...this.counts };
   }
 
   receive(from: string, envelopes: readonly Envelope[]): void {
@@ -125,6 +145,29 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     this.state = 'stopping';
     this.cancelTick();
     if (this.phase !== 'writing') this.world.soon(() => this.stopped());
+  }
+
+  private refuse(message: string, done: (result: Result<never>) => void): void {
+    this.world.soon(() => done({ type: 'timeout', message }));
+  }
+
+  /** Checks a command that does not pass this server's gateway. */
+  private whyNotAppend(op: O): string | undefined {
+    if (!isDecodable(op, this.app.decode)) return UNDECODABLE;
+    const admission = this.versions?.admit('command', op, this.settings.self) ?? 'send';
+    if (admission === 'wait') return 'it was not executed: the versions of the other members are not known yet';
+    return admission === 'send' ? undefined : admission.refusal;
+  }
+
+  /** A leader that cannot decode the probe drops surveys, too. */
+  private whyNoSurvey(groups: readonly Group<V, O, R>[]): string | undefined {
+    const { formats } = this.app;
+    for (const group of groups) {
+      const { leader } = group.current().view;
+      const admission = formats && leader !== undefined ? this.versions?.admit('read', formats.probe, leader) : undefined;
+      if (typeof admission === 'object') return admission.refusal;
+    }
+    return undefined;
   }
 
   /** The group, if the server still takes requests. */
@@ -153,6 +196,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     const drop = (): void => {
       this.counts.dropped += 1;
     };
+    if (this.versions?.heard(from, envelope) === true) return;
     if (group === undefined) return drop();
     switch (envelope.kind) {
       case 'protocol':
@@ -162,7 +206,9 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
         const { request } = envelope;
         if (request.type === 'RegisterRequest') return group.request(from, request);
         const op = this.app.decode(request.op);
-        return op === undefined ? drop() : group.request(from, { ...request, op });
+        // The sender may be of a release that checks nothing. It is not told, because another leader may have taken the same command.
+        if (op === undefined || (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)) return drop();
+        return group.request(from, { ...request, op });
       }
       case 'reply': {
         if (this.cuts.surveys.reply(envelope)) return;
@@ -187,7 +233,9 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     if (this.outbox.size === 0) return;
     const mail = [...this.outbox];
     this.outbox.clear();
-    for (const [to, envelopes] of mail) {
+    for (const [to, all] of mail) {
+      const envelopes = this.versions?.outgoing(to, all) ?? all;
+      if (envelopes.length === 0) continue;
       this.counts.sent += envelopes.length;
       this.world.send(to, envelopes);
     }
@@ -204,6 +252,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     try {
       f();
     } catch (error) {
+      if (error instanceof UnreadableError) return this.fail(error);
       // Whoever reads this has nothing else to find the place by.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
     }
@@ -221,6 +270,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     this.counts.turns += 1;
     const changes: Change[] = [];
     for (const g of this.groups) changes.push(...g.turn());
+    changes.push(...(this.versions?.changes() ?? []));
     this.flush();
     if (changes.length === 0) return this.release();
     this.phase = 'writing';
@@ -261,6 +311,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
       if (beat) this.beatAt += heartbeat * Math.ceil((this.world.now() - this.beatAt + 1) / heartbeat);
       this.guard(() => {
         for (const g of this.groups) g.tick(beat, period);
+        if (beat) this.versions?.beat();
       });
       if (this.state === 'running') this.tickLater();
     });
@@ -304,13 +355,14 @@ export function createServer<C, S, M, I extends Tagged, D, V, O, R>(
   const stray = records.find(([key]) => key.group >= count);
   if (stray !== undefined) throw new Error(`the disk has records of group ${stray[0].group}, but there are only ${count} groups`);
   const own = Array.from({ length: count }, (): (typeof records)[number][] => []);
-  for (const record of records) own[record[0].group]?.push(record);
+  for (const record of records) if (!isFormatRecord(record[0])) own[record[0].group]?.push(record);
   return new LockstepServer(
     settings,
     app,
     world,
     runnable.name,
     () => tracer?.flush(),
+    records.find(([key]) => isFormatRecord(key))?.[1],
     (parts) =>
       own.map((recordsOfGroup, group) => {
         const machine = replicated(app, sessionTimeout);

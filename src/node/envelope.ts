@@ -38,7 +38,12 @@ export interface RefusalEnvelope {
   readonly deaf?: boolean;
 }
 
-export type Envelope = ProtocolEnvelope | RequestEnvelope | ReplyEnvelope | RefusalEnvelope;
+/** What a server says of its version, in envelopes of every kind. Releases before 0.2.0 neither send it nor read it. */
+interface Announcement {
+  readonly formats?: readonly [supported: number, enabled: number];
+}
+
+export type Envelope = (ProtocolEnvelope | RequestEnvelope | ReplyEnvelope | RefusalEnvelope) & Announcement;
 
 const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x) >= 0;
 
@@ -64,8 +69,9 @@ function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, un
 
 function isEnvelope(x: unknown): x is Envelope {
   if (typeof x !== 'object' || x === null) return false;
-  const { kind, group, m, request, reply } = asRecord(x);
+  const { kind, group, m, request, reply, formats } = asRecord(x);
   if (!isIndex(group)) return false;
+  if (formats !== undefined && !(Array.isArray(formats) && isIndex(formats[0]) && isIndex(formats[1]))) return false;
   switch (kind) {
     case 'protocol':
       return m !== undefined;

@@ -25,6 +25,11 @@ import type { GatewaySettings, Result } from './server.ts';
 /** What a client may ask a leader for. */
 export type Request<O> = LoggedRequest<O> | ReadRequest<O>;
 
+/** May an operation go to the leader now? */
+export type Admission = 'send' | 'wait' | { readonly refusal: string };
+
+export type Admit<O> = (kind: 'command' | 'read', op: O, leader: string) => Admission;
+
 interface Waiting<T> {
   readonly kind: 'command' | 'read';
   readonly deadline: number;
@@ -53,6 +58,7 @@ export class Gateway<O, R> {
   private readonly settings: GatewaySettings;
   private readonly config: ClientConfig;
   private readonly keepAlive: number;
+  private readonly admit: Admit<O>;
   private readonly waiting: Map<Serial, Waiting<R>> = new Map();
   private readonly relayed: Map<string, Relayed<O, R>> = new Map();
   /** When each request was last sent, by its serial number or its key. */
@@ -71,8 +77,9 @@ export class Gateway<O, R> {
   private registering = false;
 
   /** @param keepAlive milliseconds without a command after which the gateway asks for its session again, which renews it */
-  constructor(settings: GatewaySettings, keepAlive: number) {
+  constructor(settings: GatewaySettings, keepAlive: number, admit: Admit<O>) {
     this.settings = settings;
+    this.admit = admit;
     this.keepAlive = keepAlive;
     this.config = { window: settings.window, retries: true };
   }
@@ -101,7 +108,7 @@ export class Gateway<O, R> {
       this.outgoing = [];
       if (leader !== undefined) this.askAgain(now, now);
     } else if (leader !== undefined && now - this.lookedAt >= retry / 2) this.askAgain(now, now - retry);
-    if (leader !== undefined && this.queue.length > 0) this.sendQueued(now);
+    if (leader !== undefined && this.queue.length > 0) this.sendQueued(leader, now);
     if (this.state.session !== NO_SESSION && now - this.renewedAt >= this.keepAlive) {
       this.renewedAt = now;
       this.send(registerRequest(this.settings.client));
@@ -185,13 +192,16 @@ export class Gateway<O, R> {
     else this.relayed.delete(key);
   }
 
-  private sendQueued(now: number): void {
+  private sendQueued(leader: string, now: number): void {
     const { client } = this.settings;
     const left: Queued<O, R>[] = [];
+    const refused: (readonly [Queued<O, R>, string])[] = [];
     for (const q of this.queue) {
+      const admission = this.admit(q.kind, q.op, leader);
       const serial = this.state.next;
       const send = q.kind === 'read' ? actions.SendRead<O> : actions.SendCommand<O>;
-      if (!this.act(send(this.config, client, this.state, q.op))) left.push(q);
+      if (typeof admission === 'object') refused.push([q, admission.refusal]);
+      else if (admission === 'wait' || !this.act(send(this.config, client, this.state, q.op))) left.push(q);
       else {
         this.waiting.set(serial, q);
         this.asked.set(serial, now);
@@ -199,6 +209,7 @@ export class Gateway<O, R> {
       }
     }
     this.queue = left;
+    for (const [q, message] of refused) q.done({ type: 'timeout', message });
     if (this.registering || this.state.session !== NO_SESSION || !left.some((q) => q.kind === 'command')) return;
     this.asked.set(client, now);
     this.register();

@@ -4,8 +4,8 @@ import { type Application, encodeBatch, encodeEntry } from './application.ts';
 import { electors, LeaseClock, Timers } from './elections.ts';
 import type { ProtocolEnvelope, RefusalEnvelope, ReplyEnvelope, RequestEnvelope } from './envelope.ts';
 import { Flow } from './flow.ts';
-import { Gateway, type Request } from './gateway.ts';
-import { Commands, isMember, LogClock, Outsiders, Pace, Reads } from './leader.ts';
+import { type Admit, Gateway, type Request } from './gateway.ts';
+import { Commands, isMember, LogClock, Origins, Outsiders, Pace, Reads } from './leader.ts';
 import { Mail } from './mail.ts';
 import { type Handled, type Outgoing, type Replica, shorten } from './replica.ts';
 import type { NewVoters, ReplicaEvent, View } from './runnable.ts';
@@ -36,6 +36,7 @@ export interface Parts<V, O, R> {
   readonly replica: Replica;
   readonly machine: Replicated<O, R, V>;
   readonly send: Send;
+  readonly admit: Admit<O>;
   /** There is something to do at the next turn. */
   readonly wake: () => void;
 }
@@ -69,9 +70,6 @@ const MAX_BEHIND = 64;
 
 const NO_MEMBER = 'it was not executed: this server is no longer a member of the cluster';
 
-/** The most clients whose servers are remembered, to send them their answers. */
-const MAX_ORIGINS = 100_000;
-
 export class Group<V, O, R> {
   private readonly gateway: Gateway<O, R>;
   private readonly p: Parts<V, O, R>;
@@ -81,8 +79,7 @@ export class Group<V, O, R> {
   private readonly commands: Commands = new Commands();
   private readonly pace: Pace;
   private readonly reads: Reads<Reader<O> | Surveyor> = new Reads();
-  /** The server by which each client came. */
-  private readonly origins: Map<string, string> = new Map();
+  private readonly origins: Origins = new Origins();
   /** The messages of the last turn. They may leave the server once its changes are on the disk. */
   private outgoing: Outgoing[] = [];
   /** Is the disk behind what the replica has done? */
@@ -116,7 +113,7 @@ export class Group<V, O, R> {
     this.clock = new LogClock(world);
     this.leaseClock = new LeaseClock(settings, world);
     this.timers = new Timers(settings, world, this.view);
-    this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3);
+    this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
     this.outsiders = new Outsiders(
       () => this.view,
       (tell) => this.survey(tell),
@@ -146,7 +143,7 @@ export class Group<V, O, R> {
     const { machine, wake } = this.p;
     const { client } = request;
     if (this.view.role !== 'leader') return this.refuse(from, client);
-    this.remember(client, from);
+    this.origins.remember(client, from);
     if (request.type === 'ReadRequest') this.reads.add({ from, client, serial: request.serial, op: request.op });
     else {
       // It was executed, and that is committed: the same answer again, without another entry. To ask for a session again renews it.
@@ -286,6 +283,10 @@ export class Group<V, O, R> {
     if (this.hasWork()) this.p.wake();
   }
 
+  current(): { readonly view: View; readonly value: V } {
+    return { view: this.view, value: this.p.machine.value() };
+  }
+
   /** The server ends: nobody who waits here gets another answer. */
   stop(): void {
     this.gateway.stop();
@@ -391,7 +392,7 @@ export class Group<V, O, R> {
   private giveUpLeading(): void {
     for (const { client } of this.commands.clear()) this.refuse(this.origins.get(client), client);
     for (const { from, client } of this.reads.clear()) this.refuse(from, client);
-    if (this.origins.size > 0) this.origins.clear();
+    this.origins.clear();
   }
 
   private applyCommitted(): void {
@@ -463,11 +464,6 @@ export class Group<V, O, R> {
     if (role === 'leader')
       return `the leader cannot do that now: ${this.p.replica.whyRefused(event) ?? 'its protocol does not support this change'}`;
     return leader === undefined ? 'no leader is known' : `${leader} leads`;
-  }
-
-  private remember(client: string, from: string): void {
-    if (this.origins.size >= MAX_ORIGINS) this.origins.clear();
-    this.origins.set(client, from);
   }
 
   /** Sends the requests of this server's own clients to the leader, which may be this server. */

@@ -1,5 +1,5 @@
 /** Servers that run: a replicated application in a process of its own, with its disk and its connections; and the key-value store that `lockstep node` is. */
-export type { Application } from './application.ts';
+export type { Application, LogFormats } from './application.ts';
 export { createServer } from './create-server.ts';
 export { StoreError } from './disk/identity.ts';
 export type { Envelope } from './envelope.ts';
@@ -8,7 +8,7 @@ export type { KvOp, KvResponse } from './kv/operations.ts';
 export { OptionError, type ServerOptions } from './options.ts';
 export { PROTOCOLS, type ProtocolName, withProtocol } from './protocols/index.ts';
 export type { NewVoters, Runnable } from './runnable.ts';
-export type { Change, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server.ts';
+export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server.ts';
 export { type NodeOptions, type RunningNode, type RunningServer, startNode, startServer } from './start.ts';
 export type { Certificates } from './tcp/peers.ts';
 export type { Disk, World } from './world.ts';

@@ -62,6 +62,27 @@ export class Commands {
   }
 }
 
+/** The most clients whose servers are remembered. */
+const MAX_ORIGINS = 100_000;
+
+/** The server that each client came through, where its answers go. A client that was forgotten asks again. */
+export class Origins {
+  private readonly servers: Map<string, string> = new Map();
+
+  remember(client: string, server: string): void {
+    if (this.servers.size >= MAX_ORIGINS) this.servers.clear();
+    this.servers.set(client, server);
+  }
+
+  get(client: string): string | undefined {
+    return this.servers.get(client);
+  }
+
+  clear(): void {
+    if (this.servers.size > 0) this.servers.clear();
+  }
+}
+
 /** A leader's own write, and so many times that, is over before others confirm a batch: otherwise the next one would only be in the way of their answers. */
 const WRITES = 4;
 /** Milliseconds: where a batch is committed sooner, the next one waits for that. */

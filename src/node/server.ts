@@ -68,11 +68,23 @@ export interface GroupStatus extends View {
   readonly sessions: number;
 }
 
+/** How far an upgrade has come. */
+export interface FormatStatus {
+  /** The newest log format that this server supports. */
+  readonly supported: number;
+  /** Commands of this format and earlier ones are accepted. */
+  readonly enabled: number;
+  /** The members that are not known to support the format `supported`. */
+  readonly lacking: readonly string[];
+}
+
 export interface Status {
   readonly self: string;
   readonly protocol: string;
   readonly members: readonly string[];
   readonly groups: readonly GroupStatus[];
+  /** Absent if the application has no log formats. */
+  readonly format?: FormatStatus;
   /** Since the start. */
   readonly turns: number;
   readonly writes: number;

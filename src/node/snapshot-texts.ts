@@ -1,6 +1,6 @@
 import type { Machine, Response, Session } from '../client/index.ts';
 import { read } from '../core/index.ts';
-import { type Application, encodeBatch, parsed } from './application.ts';
+import { type Application, encodeBatch, parsed, UnreadableError } from './application.ts';
 import type { Change, Key } from './world.ts';
 
 /**
@@ -89,7 +89,7 @@ export function readTexts<V, O, R>(
     const value = texts.length > pieces ? app.load(texts.slice(1, pieces + 1).map(parsed)) : undefined;
     if (value !== undefined) return { start: { count, machine: { time, sessions, value } }, batches: texts.slice(pieces + 1) };
   }
-  throw new Error('a snapshot is not one of this application');
+  throw new UnreadableError('a snapshot is not one of this application');
 }
 
 /** A machine whose pieces are being made. The machine itself never changes. */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Access, accessBy, accessOf } from './access/users.ts';
-import type { Application } from './application.ts';
+import { type Application, UnreadableError } from './application.ts';
 import { type Cutting, createServer, leaseTimesFor } from './create-server.ts';
 import { StoreError } from './disk/identity.ts';
 import { openStore, type Store } from './disk/store.ts';
@@ -145,7 +145,7 @@ function create<V, O, R>(
   fail: (error: Error) => void,
   trace?: TraceFile,
 ): Server<O, R> & Cutting<V> {
-  const world = realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail);
+  const world = { ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail), upgraded: () => store.raiseFormat() };
   const protocol = protocolName(store.identity.agreed.protocol ?? '');
   if (protocol === undefined) throw new Error(`there is no protocol ${store.identity.agreed.protocol}`);
   return withProtocol(protocol, (runnable, traced) => {
@@ -230,7 +230,7 @@ export async function startServer<V, O, R>(options: ServerOptions, app: Applicat
     };
   } catch (error) {
     await closing.run();
-    throw error;
+    throw error instanceof UnreadableError ? new StoreError(`${options.data}: ${error.message}`) : error;
   }
 }
 

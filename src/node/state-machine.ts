@@ -1,5 +1,5 @@
 import { ApplyEntry, type Entry, InitMachine, type LoggedRequest, type Reply, type SessionConfig, TableReplies } from '../client/index.ts';
-import { type Application, decodeBatch } from './application.ts';
+import { type Application, decodeBatch, UnreadableError } from './application.ts';
 import type { Condense, MachineAt } from './runnable.ts';
 import type { Settings } from './server.ts';
 import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-texts.ts';
@@ -19,7 +19,10 @@ export interface Replicated<O, R, V = unknown> {
   /** How many entries of clients that were. */
   commands(): number;
   sessions(): number;
-  /** Applies the next entry of the log; `undefined`: it is not a client's. What to tell the clients, if this server leads. */
+  /**
+   * Applies the next entry of the log; `undefined`: it is not a client's. Returns what to tell the clients, if this server leads.
+   * @throws UnreadableError
+   */
   apply(value: string | undefined): readonly Reply<R>[];
   /** Takes what a snapshot has in place of what was applied. @throws Error if it is none of this application */
   install(at: MachineAt): void;
@@ -46,9 +49,13 @@ function configOf<V, O, R>(app: Application<V, O, R>, timeout: number): SessionC
   return { machine: app.machine, timeout, filters: true };
 }
 
-/** All servers pass over what is no batch. */
-function entriesOf<V, O, R>(app: Application<V, O, R>, value: string): readonly Entry<O>[] {
-  return decodeBatch(value, app.decode) ?? [];
+/** @param index of the value in the log; `undefined` in a snapshot @throws UnreadableError */
+function entriesOf<V, O, R>(app: Application<V, O, R>, value: string, index?: number): readonly Entry<O>[] {
+  const entries = decodeBatch(value, app.decode);
+  if (entries !== undefined) return entries;
+  throw new UnreadableError(
+    `${index === undefined ? 'a snapshot' : `committed entry ${index}`} has a command that this version cannot decode`,
+  );
 }
 
 /** @param replies gets what the clients are told */
@@ -109,9 +116,9 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   }
 
   apply(value: string | undefined): readonly Reply<R>[] {
+    const entries = value === undefined ? [] : entriesOf(this.app, value, this.last + 1);
     this.last += 1;
     if (value === undefined) return [];
-    const entries = entriesOf(this.app, value);
     const replies: Reply<R>[] = [];
     this.live = execute(this.config, this.live, entries, replies);
     this.texts.add(value, entries.length > 0);

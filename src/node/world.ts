@@ -48,6 +48,8 @@ export interface World {
   /** To another server: they may come late, twice, in another order, or never; whole, or not at all. */
   send(to: string, envelopes: readonly Envelope[]): void;
   readonly disk: Disk;
+  /** Every member announces its log formats, so releases that skip unknown commands must not run on this disk again. */
+  upgraded?(): void;
   /** The server cannot go on: its process must end. Nothing of it is called after that. */
   fail(error: Error): void;
 }

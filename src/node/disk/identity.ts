@@ -7,12 +7,16 @@ import { syncFolder } from './files.ts';
 
 /** Whose folder it is: one file of JSON beside the records, written whole. */
 
-/** The version of everything in a folder. */
-const FORMAT = 1;
+/**
+ * The newest format of a folder. A folder begins with format 1. Format 2 has the same files, and keeps out the releases before 0.2.0, which skip
+ * commands that they cannot decode.
+ */
+export const FORMAT = 2;
 export const FILE = 'server.json';
 
 /** What a server knows of itself and of the others, whatever its protocol. */
 export interface Identity {
+  readonly format: number;
   readonly name: string;
   /** A name that no other store has: a server that comes back with another one has lost its disk. */
   readonly store: string;
@@ -75,20 +79,21 @@ export function readIdentity(folder: string): Identity | undefined {
     );
   const [, ...fields] = fieldsOf(said, ['format', 'name', 'store', 'joined', 'agreed', 'peers']) ?? [];
   const found = [name(fields[0]), name(fields[1]), flag(fields[2]), record(text)(fields[3]), record(name)(fields[4])] as const;
-  if (format !== FORMAT || !isWhole(written) || !read.all(found)) throw new StoreError(`${path} is damaged, or is not a lockstep file`);
+  if ((format !== 1 && format !== FORMAT) || !isWhole(written) || !read.all(found))
+    throw new StoreError(`${path} is damaged, or is not a lockstep file`);
   const [server, store, joined, agreed, peers] = found;
-  return { name: server, store, joined, agreed, peers };
+  return { format, name: server, store, joined, agreed, peers };
 }
 
 /** @throws Error where the disk does not take it */
 export function writeIdentity(folder: string, identity: Identity): void {
-  const said = JSON.stringify({ format: FORMAT, ...identity }, undefined, 2);
+  const said = JSON.stringify(identity, undefined, 2);
   writeDurably(folder, FILE, `${said}\n${sealOf(said)}\n`);
 }
 
 /** An identity for a folder that has none. */
 export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>): Identity {
-  const identity = { name: server, store: randomUUID(), joined: false, agreed, peers: {} };
+  const identity = { format: 1, name: server, store: randomUUID(), joined: false, agreed, peers: {} };
   writeIdentity(folder, identity);
   return identity;
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../core/index.ts';
 import { syncFolder } from './files.ts';
-import { FILE, type Identity, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
+import { FILE, FORMAT, type Identity, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
 /** The folder of a server: who it is, whom it knows, and its records. One process has it at a time. */
@@ -91,6 +91,14 @@ export class Store {
     this.change((known) => {
       known.joined = true;
     });
+  }
+
+  /** From now on, earlier releases refuse the folder. */
+  raiseFormat(): void {
+    if (this.known.format < FORMAT)
+      this.change((known) => {
+        known.format = FORMAT;
+      });
   }
 
   /**

@@ -1,5 +1,6 @@
 import { asRecord } from '../../core/assert.ts';
 import type { Application } from '../application.ts';
+import { formats } from './formats.ts';
 import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './key-value.ts';
 import {
   type Due,
@@ -177,7 +178,7 @@ function countOf(op: StoreOp): number {
 const PIECE = 131_072;
 
 /**
- * Keys and values in turn, as in version 0.1.0; those that expire apart from them, each with its time; structures in parts. Last, where there was one, how
+ * Keys and values in turn, as in log format 1; those that expire apart from them, each with its time; structures in parts. Last, where there was one, how
  * many changes of structures there were.
  */
 function* save(store: Store): Generator<readonly string[] | Readonly<Record<string, unknown>>> {
@@ -251,4 +252,5 @@ export const keyStore: Application<Store, StoreOp, KvResponse> = {
   decodeResponse,
   save,
   load,
+  formats,
 };

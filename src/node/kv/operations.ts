@@ -97,7 +97,7 @@ export function refusalOf(op: {
 }
 
 /**
- * What a node's store can do beyond `KvOp`: keys expire. Servers of version 0.1.0 do not know these operations, and pass over the whole batch that has one.
+ * What a node's store can do beyond `KvOp`: keys expire, and hold structures. These operations need log format 2 (formats.ts).
  * Times are those of the log, in milliseconds.
  */
 

@@ -97,6 +97,10 @@ export class Store {
     return now === this.now ? this : new Store(this.content, now);
   }
 
+  hasExpiringKeys(): boolean {
+    return firstItem(this.content.due) !== undefined;
+  }
+
   /** Does a read at another time find something gone that was there at this one? */
   changes(now: number, read: (store: Store) => void): boolean {
     const first = firstItem(this.content.due)?.[0];

@@ -77,6 +77,8 @@ describe('a cluster of servers', () => {
     expect(running.get('n1')?.server.status().groups).toHaveLength(2);
     // A follower applies a command a moment after the leader has answered.
     await expect.poll(() => running.get('n1')?.server.status().groups[1]?.first).toBeGreaterThan(1);
+    // All members announce their log formats, so the releases that read only format 1 are kept out.
+    await expect.poll(() => JSON.parse(readFileSync(join(scratch, cluster, 'n1', 'server.json'), 'utf8')).format).toBe(2);
     for (const name of NAMES) await stop(name);
 
     // What was agreed on is in the folder.
@@ -151,7 +153,7 @@ describe('a start', () => {
 
     const path = join(folder, 'server.json');
     const text = readFileSync(path, 'utf8');
-    writeFileSync(path, text.replace('"format": 1', '"format": 2'));
+    writeFileSync(path, text.replace(/"format": \d/, '"format": 3'));
     await expect(other({})).rejects.toThrow('was written by a newer version of lockstep');
     writeFileSync(path, text.slice(0, 100));
     await expect(other({})).rejects.toThrow(`${path} cannot be read`);

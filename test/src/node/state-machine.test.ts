@@ -128,9 +128,12 @@ describe('a replicated state machine', () => {
     expect(applied()).toBeGreaterThan(20 * sizes.leastSnapshotSize);
   });
 
-  it('passes over a value that is no batch, and counts the index', () => {
+  it('counts an entry without commands, and never skips one that it cannot decode', () => {
     const m = replicated(counters, TIMEOUT);
-    expect([m.apply('garbage'), m.apply(undefined), m.applied(), m.commands()]).toEqual([[], [], 2, 0]);
+    expect([m.apply(undefined), m.applied(), m.commands()]).toEqual([[], 1, 0]);
+    expect(() => m.apply('garbage')).toThrow('committed entry 2 has a command that this version cannot decode');
+    expect(m.applied()).toBe(1);
+    expect(() => m.install({ index: 3, machine: ['[["x"]]'] })).toThrow('a snapshot has a command that this version cannot decode');
   });
 
   it('refuses what is no snapshot', () => {
