@@ -100,7 +100,26 @@ const STRINGS: Contents = {
   [Buffer.from('grüße').toString('base64')]: ['string', Buffer.from('☃').toString('base64'), 4_102_444_800_000],
 };
 
-it.each([[1, STRINGS]])('a backup of format version %i is restored', (version, contents) =>
+const STRUCTURES: Contents = {
+  ...STRINGS,
+  [btoa('list')]: ['list', [btoa('a'), btoa('b')], -1],
+  [btoa('hash')]: ['hash', [[btoa('f'), btoa('v')]], -1],
+  [btoa('set')]: ['set', [btoa('m')], -1],
+  [btoa('zset')]: [
+    'zset',
+    [
+      [btoa('m'), 1.5],
+      [btoa('top'), Number.POSITIVE_INFINITY],
+    ],
+    -1,
+  ],
+  [btoa('stream')]: ['stream', [[['1-1', [[btoa('f'), btoa('v')]]]], [[btoa('g'), 1, '1-1']]], -1],
+};
+
+it.each([
+  [1, STRINGS],
+  [2, STRUCTURES],
+])('a backup of format version %i is restored', (version, contents) =>
   withServers(join(scratch, `restored-${version}`), ['n1'], async ([node]) => {
     const restore = ['restore', `${version}.ndjson`, `http://127.0.0.1:${node?.httpPort}`];
     expect(await new Folder(join(scratch, '13ecaca0', 'backups')).run(restore)).toMatchObject({ code: 0 });
