@@ -213,8 +213,8 @@ export class Cluster {
   }
 
   /** Starts the process; whether it serves is another question. */
-  start(server: number): void {
-    const { program, protocol, folder, died, traces } = this.options;
+  start(server: number, program: string = this.options.program): void {
+    const { protocol, folder, died, traces } = this.options;
     const name = this.name(server);
     mkdirSync(this.dataOf(server), { recursive: true });
     const ports = ['--resp-port', String(this.respPort(server)), '--http-port', String(this.httpPort(server))];

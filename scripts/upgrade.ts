@@ -1,0 +1,145 @@
+/**
+ * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is lost: `npm run upgrade-check -- --from CLONE`,
+ * where CLONE is a built clone of an earlier release. Runs take turns among the protocols; the seed decides the order, the signals and the leaders.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { PROTOCOLS, startNode } from '../src/node/index.ts';
+import { type Random, randomOf } from '../src/node/simulation/random.ts';
+import { Cluster, ELECTION } from './nemesis/cluster.ts';
+import { connect, differing, Load } from './upgrade/load.ts';
+
+const { values } = parseArgs({
+  options: {
+    from: { type: 'string' },
+    to: { type: 'string', default: fileURLToPath(new URL('..', import.meta.url)) },
+    runs: { type: 'string', default: '20' },
+    seed: { type: 'string', default: '1' },
+    port: { type: 'string', default: '24000' },
+  },
+});
+
+/** Milliseconds of load in each stage of the upgrade. */
+const STAGE = 2000;
+const PATIENCE = 120_000;
+
+const programOf = (clone: string): string => resolve(clone, 'dist/conformance/cli/main.js');
+const urlOf = (cluster: Cluster, server: number): string => `http://127.0.0.1:${cluster.httpPort(server)}`;
+
+async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
+  const end = performance.now() + PATIENCE;
+  while (!(await isSo().catch(() => false))) {
+    if (performance.now() > end) throw new Error(`gave up waiting until ${what}`);
+    await sleep(100);
+  }
+}
+
+function untilServing(cluster: Cluster, server: number): Promise<void> {
+  return until(`${cluster.name(server)} serves`, async () => (await fetch(`${urlOf(cluster, server)}/kv/none`)).status === 404);
+}
+
+/**
+ * Tries to get a leader of the version that `to` runs. f39d29c knows transfers only in Raft, so a leader that stays is restarted.
+ * @param old the servers that are not upgraded yet
+ */
+async function moveLeader(cluster: Cluster, to: number, old: readonly number[]): Promise<void> {
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' } };
+  for (let attempt = 0; attempt < 4; attempt++) {
+    await untilServing(cluster, to);
+    const leader = await cluster.leader();
+    if (leader === undefined) continue;
+    if (old.includes(leader) === old.includes(to)) return;
+    if (attempt === 0)
+      await fetch(`${urlOf(cluster, leader)}/leader`, { ...request, body: JSON.stringify({ server: cluster.name(to), group: 0 }) });
+    else {
+      await cluster.end(leader);
+      await untilServing(cluster, to);
+      cluster.start(leader, old.includes(leader) ? undefined : programOf(values.to));
+      await untilServing(cluster, leader);
+    }
+    await sleep(ELECTION);
+  }
+}
+
+async function upgrade(cluster: Cluster, load: Load, random: Random): Promise<void> {
+  const waiting = [...cluster.servers];
+  await sleep(STAGE);
+  while (waiting.length > 0) {
+    const [server = 0] = waiting.splice(random.below(waiting.length), 1);
+    await cluster.end(server, random.chance(0.5) ? 'SIGTERM' : 'SIGKILL');
+    cluster.start(server, programOf(values.to));
+    await untilServing(cluster, server);
+    for (const leader of [server, ...waiting.slice(0, 1)]) {
+      await moveLeader(cluster, leader, waiting);
+      await sleep(STAGE);
+    }
+  }
+  const { whole } = load;
+  await until('every command is accepted', async () => load.whole > whole);
+}
+
+/** The keys in a server's own copy of the store: a backup is made from that copy. */
+async function copyOf(cluster: Cluster, server: number): Promise<string> {
+  const response = await fetch(`${urlOf(cluster, server)}/backup`);
+  if (!response.ok) throw new Error(`${cluster.name(server)} makes no backup: ${await response.text()}`);
+  return (await response.text()).split('\n').slice(1, -2).toSorted().join('\n');
+}
+
+/** What is wrong with the data after the upgrade. */
+async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<readonly string[]> {
+  const copies = new Set(await Promise.all(cluster.servers.map((server) => copyOf(cluster, server))));
+  const peers = { alone: `127.0.0.1:${Number(values.port) - 1}` };
+  const node = await startNode({ self: 'alone', peers, data: join(folder, 'reference'), respPort: 0, httpPort: 0 });
+  const [actual, reference] = await Promise.all([connect(cluster.respPort(0)), connect(node.respPort)]);
+  try {
+    const wrong = await differing(load.passes, actual, reference);
+    return [
+      ...(load.lost > 0 ? [`${load.lost} acknowledged increments were lost`] : []),
+      ...(copies.size > 1 ? ['the servers have different data'] : []),
+      ...(wrong.length > 0 ? [`${wrong.length} of ${load.passes.length} passes lost or gained writes`] : []),
+    ];
+  } finally {
+    for (const redis of [actual, reference]) redis.disconnect();
+    await node.stop();
+  }
+}
+
+/** @returns whether the run passed */
+async function run(from: string, seed: number): Promise<boolean> {
+  const protocol = PROTOCOLS[seed % PROTOCOLS.length] ?? 'raft';
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-upgrade-'));
+  const faults: string[] = [];
+  const cluster = new Cluster({
+    ...{ program: programOf(from), protocol, nodes: 3, folder, port: Number(values.port), spares: 0, traces: false },
+    args: () => ({ node: [], command: [] }),
+    died: (server, how) => void faults.push(`${server} ended with ${how}`),
+  });
+  await cluster.links.listen();
+  for (const server of cluster.servers) cluster.start(server);
+  const load = new Load(cluster.servers.map((server) => cluster.respPort(server)));
+  try {
+    for (const server of cluster.servers) await untilServing(cluster, server);
+    await upgrade(cluster, load, randomOf(seed, 'upgrade'));
+    await load.stop();
+    faults.push(...(await faultsIn(cluster, load, folder)));
+  } catch (error) {
+    faults.push(String(error));
+  }
+  await Promise.all([load.stop(), cluster.close()]);
+  const acknowledged = load.passes.reduce((sum, pass) => sum + pass.acknowledged.length, load.increments);
+  const outcome = faults.length === 0 ? 'nothing lost' : `FAILED: ${faults.join('; ')}; the data is in ${folder}`;
+  console.log(`seed ${seed}, ${protocol}: ${acknowledged} commands acknowledged, ${load.refused} refused for their format; ${outcome}`);
+  if (faults.length === 0) rmSync(folder, { recursive: true, force: true });
+  return faults.length === 0;
+}
+
+if (values.from === undefined) throw new Error('--from names a built clone of the release to upgrade from');
+const runs = Number(values.runs);
+let passed = 0;
+for (let n = 0; n < runs; n++) if (await run(values.from, Number(values.seed) + n)) passed += 1;
+console.log(`${passed} passed, ${runs - passed} failed`);
+process.exitCode = passed === runs ? 0 : 1;
