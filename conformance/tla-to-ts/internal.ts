@@ -72,4 +72,5 @@ export { isPlainName, selectorText } from './values/paths.ts';
 export type { Gate } from './values/shared.ts';
 export { imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';
 export { spread } from './values/storage.ts';
+export type { Thresholds } from './values/thresholds.ts';
 export { type PackedValues, unpackValues, ValuePacker } from './values/transfer.ts';

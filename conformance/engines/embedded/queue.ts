@@ -10,13 +10,14 @@ import { readAll, writeAll } from './bytes.ts';
 /** The buffers. They can be sent to other threads. */
 export interface SharedQueue {
   readonly folder: string;
-  /** Blocks of BLOCK words: where its rows end, where the next row to be expanded begins; then the rows, each after its number and fingerprint. */
+  /** Blocks of `blockWords` words: where its rows end, where the next row to be expanded begins; then the rows, each after its number and fingerprint. */
   readonly blocks: SharedArrayBuffer;
   /** The two lists of blocks, of this level and of the next; free blocks; free places in the file. A block in the file is ~(its place). */
   readonly lists: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
   /** Blocks that memory is to hold. */
   readonly resident: number;
+  readonly blockWords: number;
 }
 
 /** Words of the control buffer. */
@@ -42,8 +43,7 @@ const DEPTH = 14;
 const PAUSED = 15;
 const CONTROL_WORDS = 17;
 
-/** Words of a block. */
-const BLOCK = 1 << 13;
+/** The first words of a block. */
 const USED = 0;
 const NEXT = 1;
 const HEAD = 2;
@@ -57,15 +57,16 @@ const MEMORY = 2 ** 32;
 const LOOK = 100;
 
 /** Reserves the buffers. @param bytes how much memory the blocks are to take before they go to disk */
-export function reserveQueue(bytes: number, folder: string): SharedQueue {
+export function reserveQueue(bytes: number, folder: string, blockWords: number): SharedQueue {
   const blocks = reserve(MEMORY);
-  const most = Math.floor(blocks.byteLength / (BLOCK * 4)) - 64;
+  const most = Math.floor(blocks.byteLength / (blockWords * 4)) - 64;
   return {
     folder,
+    blockWords,
     blocks,
     lists: reserve(LIST * 4 * 4),
     control: new SharedArrayBuffer(CONTROL_WORDS * 4),
-    resident: Math.max(4, Math.min(most, Math.floor(bytes / (BLOCK * 4)))),
+    resident: Math.max(4, Math.min(most, Math.floor(bytes / (blockWords * 4)))),
   };
 }
 
@@ -92,11 +93,14 @@ export class WorkQueue implements Waiting {
   /** The block that is being filled. */
   private output = -1;
   private file: number | undefined;
-  private readonly copy: Int32Array = new Int32Array(BLOCK);
+  private readonly copy: Int32Array;
+  private readonly blockWords: number;
 
   constructor(shared: SharedQueue, gate: Gate, maxDepth: number) {
     this.shared = shared;
     this.gate = gate;
+    this.blockWords = shared.blockWords;
+    this.copy = new Int32Array(shared.blockWords);
     this.maxDepth = maxDepth;
     this.control = new Int32Array(shared.control);
     this.words = new Int32Array(shared.blocks);
@@ -112,10 +116,10 @@ export class WorkQueue implements Waiting {
   push(program: Program, n: number, a: number, b: number): void {
     const { words } = this;
     const need = LABEL + program.rowLength();
-    if (HEAD + need > BLOCK) return this.pushLarge(program, n, a, b, need);
-    if (this.output >= 0 && (words[this.output * BLOCK] as number) + need > BLOCK) this.finish();
+    if (HEAD + need > this.blockWords) return this.pushLarge(program, n, a, b, need);
+    if (this.output >= 0 && (words[this.output * this.blockWords] as number) + need > this.blockWords) this.finish();
     if (this.output < 0) this.output = this.fresh(1);
-    const at = this.output * BLOCK;
+    const at = this.output * this.blockWords;
     words[at] = this.write(program, at, words[at] as number, n, a, b);
   }
 
@@ -129,9 +133,9 @@ export class WorkQueue implements Waiting {
 
   /** A row that no block holds gets several. */
   private pushLarge(program: Program, n: number, a: number, b: number, need: number): void {
-    const at = this.fresh(Math.ceil((HEAD + need) / BLOCK)) * BLOCK;
+    const at = this.fresh(Math.ceil((HEAD + need) / this.blockWords)) * this.blockWords;
     this.words[at] = this.write(program, at, HEAD, n, a, b);
-    locked(this.control, LOCK, () => this.list(at / BLOCK, 1 - (this.control[WHICH] as number)));
+    locked(this.control, LOCK, () => this.list(at / this.blockWords, 1 - (this.control[WHICH] as number)));
   }
 
   /** An empty block; several at once always come from memory that was never used. */
@@ -148,9 +152,10 @@ export class WorkQueue implements Waiting {
       control[BLOCKS_TOP] = top + count;
       return top;
     });
-    if ((block + count) * BLOCK > words.length) throw new RangeError('Array buffer allocation failed: no room for the states that wait');
-    words[block * BLOCK + USED] = HEAD;
-    words[block * BLOCK + NEXT] = HEAD;
+    if ((block + count) * this.blockWords > words.length)
+      throw new RangeError('Array buffer allocation failed: no room for the states that wait');
+    words[block * this.blockWords + USED] = HEAD;
+    words[block * this.blockWords + NEXT] = HEAD;
     return block;
   }
 
@@ -177,7 +182,7 @@ export class WorkQueue implements Waiting {
       control[FILE_TOP] = (control[FILE_TOP] as number) + 1;
       return (control[FILE_TOP] as number) - 1;
     });
-    writeAll(this.handle(), words.subarray(block * BLOCK, (block + 1) * BLOCK), place * BLOCK * 4);
+    writeAll(this.handle(), words.subarray(block * this.blockWords, (block + 1) * this.blockWords), place * this.blockWords * 4);
     locked(control, LOCK, () => {
       this.list(~place, which);
       this.release(block, 1);
@@ -253,12 +258,12 @@ export class WorkQueue implements Waiting {
 
   private inMemory(block: number): Block {
     const { words } = this;
-    return { words, at: block * BLOCK, count: Math.ceil((words[block * BLOCK + USED] as number) / BLOCK) };
+    return { words, at: block * this.blockWords, count: Math.ceil((words[block * this.blockWords + USED] as number) / this.blockWords) };
   }
 
   private fromFile(place: number): Block {
     const { control, copy } = this;
-    readAll(this.handle(), copy, place * BLOCK * 4);
+    readAll(this.handle(), copy, place * this.blockWords * 4);
     locked(control, LOCK, () => {
       this.fileFree[control[FILE_FREE] as number] = place;
       control[FILE_FREE] = (control[FILE_FREE] as number) + 1;
@@ -279,7 +284,7 @@ export class WorkQueue implements Waiting {
 
   /** All rows of the block were expanded. */
   done(block: Block): void {
-    if (block.count > 0) locked(this.control, LOCK, () => this.release(block.at / BLOCK, block.count));
+    if (block.count > 0) locked(this.control, LOCK, () => this.release(block.at / this.blockWords, block.count));
   }
 
   /** This thread has nothing more to do in the level; whoever finds that nobody has begins the next. */
@@ -330,11 +335,11 @@ export class WorkQueue implements Waiting {
     const { control, words } = this;
     const which = control[WHICH] as number;
     if (block.count > 0) {
-      locked(control, LOCK, () => this.list(block.at / BLOCK, which));
+      locked(control, LOCK, () => this.list(block.at / this.blockWords, which));
       return;
     }
     const fresh = this.fresh(1);
-    words.set(block.words.subarray(block.at, block.at + BLOCK), fresh * BLOCK);
+    words.set(block.words.subarray(block.at, block.at + this.blockWords), fresh * this.blockWords);
     locked(control, LOCK, () => this.list(fresh, which));
   }
 
@@ -366,8 +371,8 @@ export class WorkQueue implements Waiting {
       const list = this.listOf(which);
       for (let i = level === 0 ? (control[TAKEN] as number) : 0; i < (control[LENGTHS + which] as number); i++) {
         const block = list[i] as number;
-        if (block < 0) readAll(this.handle(), this.copy, ~block * BLOCK * 4);
-        const [words, at] = block < 0 ? [this.copy, 0] : [this.words, block * BLOCK];
+        if (block < 0) readAll(this.handle(), this.copy, ~block * this.blockWords * 4);
+        const [words, at] = block < 0 ? [this.copy, 0] : [this.words, block * this.blockWords];
         yield { level, words: words.subarray(at, at + (words[at] as number)) };
       }
     }
@@ -378,9 +383,9 @@ export class WorkQueue implements Waiting {
     const { control } = this;
     control[DEPTH] = depth;
     for (const { level, words } of blocks) {
-      const count = Math.ceil(words.length / BLOCK);
+      const count = Math.ceil(words.length / this.blockWords);
       const block = this.fresh(count);
-      this.words.set(words, block * BLOCK);
+      this.words.set(words, block * this.blockWords);
       const which = level === 0 ? (control[WHICH] as number) : 1 - (control[WHICH] as number);
       if (count === 1) this.hand(block, which);
       else locked(control, LOCK, () => this.list(block, which));
@@ -417,11 +422,11 @@ export class WorkQueue implements Waiting {
 
   /** Most bytes that blocks took. */
   peakBytes(): number {
-    return (this.control[PEAK] as number) * BLOCK * 4;
+    return (this.control[PEAK] as number) * this.blockWords * 4;
   }
 
   diskBytes(): number {
-    return (this.control[FILE_TOP] as number) * BLOCK * 4;
+    return (this.control[FILE_TOP] as number) * this.blockWords * 4;
   }
 
   close(): void {

@@ -10,6 +10,7 @@ import {
   type PackedValues,
   type Run,
   type RunOptions,
+  type Thresholds,
   unpackValues,
   ValuePacker,
   type Walker,
@@ -22,6 +23,7 @@ import type { ModelSources } from './load.ts';
 export interface WalkStart {
   readonly index: number;
   readonly sources: ModelSources;
+  readonly thresholds: Thresholds;
   readonly layout: PackedLayout;
   readonly run: RunOptions;
   readonly options: WalkOptions;

@@ -86,8 +86,8 @@ export class ParallelSearch implements Explored {
     const { budget, folder, workers } = setup;
     this.shared = {
       values: heap.share(budget.values),
-      states: reserveStates(budget.states, folder),
-      queue: reserveQueue(budget.queue, folder),
+      states: reserveStates(budget.states, folder, heap.thresholds.fingerprintChunk),
+      queue: reserveQueue(budget.queue, folder, heap.thresholds.queueBlock),
       control: new SharedArrayBuffer(CONTROL_BYTES),
       tallies: new SharedArrayBuffer(tallyBytes(program, workers)),
     };
@@ -172,8 +172,19 @@ export class ParallelSearch implements Explored {
     const { setup, options, shared, program } = this;
     this.helpers = Array.from({ length: setup.workers - 1 }, (_, i): Helper => {
       const { sources, coverage } = setup;
+      const { thresholds } = program.model.heap;
       const { checkDeadlock, maxStates, maxDepth } = options;
-      const start: WorkerStart = { index: i + 1, sources, layout: program.layout, shared, checkDeadlock, maxStates, maxDepth, coverage };
+      const start: WorkerStart = {
+        index: i + 1,
+        sources,
+        thresholds,
+        layout: program.layout,
+        shared,
+        checkDeadlock,
+        maxStates,
+        maxDepth,
+        coverage,
+      };
       return startHelper(new URL('./thread.ts', import.meta.url), start);
     });
   }

@@ -108,6 +108,7 @@ class Team implements Crew {
       const start: WalkStart = {
         index: i + 1,
         sources,
+        thresholds: duty.program.model.heap.thresholds,
         layout,
         run: duty.program.model.run.options,
         options: duty.options,

@@ -16,6 +16,8 @@ export interface SharedStates {
   /** Three words for each place: both halves of the fingerprint, and the parent's number plus 2 (0: the place is not in use). */
   readonly words: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
+  /** Places that a thread takes for itself at once. */
+  readonly chunk: number;
   readonly archive: SharedArchive;
 }
 
@@ -28,10 +30,8 @@ const CONTROL_WORDS = 4;
 const WORDS = 3;
 /** The file with the words of the states on disk, by their numbers. */
 const PARENTS = 'parents';
-/** Places that a thread takes for itself at once. */
-const CHUNK = 1024;
 /** Places beyond the capacity, for chunks that several threads take at the same time. */
-const SLACK = 64 * CHUNK;
+const SLACK = 2 ** 16;
 const MIN_TABLE_BITS = 18;
 /** More states than this are not kept in memory, whatever it has. */
 const MOST_PLACES = 2 ** 27 - SLACK;
@@ -39,14 +39,15 @@ const MOST_PLACES = 2 ** 27 - SLACK;
 const BYTES_A_STATE = WORDS * 4 + 4 * 4 + 4 * 4 + 8;
 
 /** Reserves the buffers. @param bytes how much memory the states are to take before they go to disk @param folder for the files */
-export function reserveStates(bytes: number, folder: string): SharedStates {
-  const places = Math.max(CHUNK, Math.min(MOST_PLACES, Math.floor(bytes / BYTES_A_STATE)));
+export function reserveStates(bytes: number, folder: string, chunk: number): SharedStates {
+  const places = Math.max(chunk, Math.min(MOST_PLACES, Math.floor(bytes / BYTES_A_STATE)));
   const control = new SharedArrayBuffer(CONTROL_WORDS * 4);
   new Int32Array(control)[TABLE_BITS] = MIN_TABLE_BITS;
   return {
     table: reserve(2 ** (Math.max(MIN_TABLE_BITS, Math.ceil(Math.log2((places + SLACK) * 2))) + 1) * 4),
     words: reserve((places + SLACK) * WORDS * 4),
     control,
+    chunk,
     archive: Archive.reserve(folder),
   };
 }
@@ -146,8 +147,8 @@ export class KnownStates implements Known, Reached {
       this.gate.alone(crowded, () => this.growTable());
       return true;
     }
-    this.next = Atomics.add(this.control, NEXT, CHUNK);
-    this.limit = this.next + CHUNK;
+    this.next = Atomics.add(this.control, NEXT, this.shared.chunk);
+    this.limit = this.next + this.shared.chunk;
     return false;
   }
 

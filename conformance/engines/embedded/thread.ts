@@ -11,7 +11,7 @@ const { sources, shared } = start;
 const control = new Int32Array(shared.control);
 const say = (message: WorkerMessage): void => port.postMessage(message);
 
-const heap = new Heap(shared.values);
+const heap = new Heap(shared.values, start.thresholds);
 Atomics.add(control, JOINED, 1);
 heap.gate?.enter();
 try {

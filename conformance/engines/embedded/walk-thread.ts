@@ -1,5 +1,6 @@
 /** A thread that helps with a simulation: it makes the model once more, with values of its own, and goes through behaviours when it is told to. */
 import { type MessagePort, workerData } from 'node:worker_threads';
+import { Heap } from '../../tla-to-ts/index.ts';
 import { compileProgram, Transcript, Visited, Walker } from '../../tla-to-ts/internal.ts';
 import { packError } from '../threads.ts';
 import { modelAgain } from './load.ts';
@@ -17,7 +18,7 @@ function say(message: WalkMessage): void {
 /** Makes all that is needed. @returns what goes through a round */
 function prepare(): (round: RoundMessage) => void {
   const { sources, run, options, layout, coverage, index } = start;
-  const model = modelAgain(sources);
+  const model = modelAgain(sources, new Heap(undefined, start.thresholds));
   // As the thread does that this one helps, and at the same point: so names have the same order.
   model.heap.sealNames();
   model.run.start(run);

@@ -13,6 +13,7 @@ import {
   type SharedValues,
   type Stop,
   type Tally,
+  type Thresholds,
 } from '../../tla-to-ts/internal.ts';
 import { type PackedError, packError, unpackError } from '../threads.ts';
 import type { ModelSources } from './load.ts';
@@ -172,6 +173,7 @@ export class SearchWorker {
 export interface WorkerStart {
   readonly index: number;
   readonly sources: ModelSources;
+  readonly thresholds: Thresholds;
   readonly layout: Layout;
   readonly shared: SharedSearch;
   readonly checkDeadlock: boolean;

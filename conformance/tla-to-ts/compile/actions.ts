@@ -28,9 +28,6 @@ function later(x: X, { env, path }: Pick<Ctx, 'env' | 'path'>): Item {
   return { k: 'x', x, env, path };
 }
 
-/** Rests of an action larger than this become a function when more than one branch leads to them. */
-const INLINE_REST = 12;
-
 /** A control-flow description of one predicate: `init` assigns unprimed variables, otherwise primed ones. */
 export class ActionCompiler {
   private readonly g: Gen;
@@ -227,7 +224,7 @@ export class ActionCompiler {
    */
   private continuation(rest: readonly Item[], ctx: Ctx): readonly Item[] {
     const size = rest.reduce((n, i) => n + (i.k === 'x' ? this.g.analysis.size(i.x) : 0), 0);
-    if (size <= INLINE_REST) return rest;
+    if (size <= this.g.heap.thresholds.inlinedRest) return rest;
     const functions = new Map<string, string>();
     const out = new Out();
     ctx.block.out.parts.push(out);

@@ -112,8 +112,6 @@ function genPrimitive(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
 // Tables of values. An expression may depend only on constants of its action, elements of constant sets and one element of a set variable, such as the
 // message `[type |-> "1a", bal |-> b]`. Each of its values is then computed once, when it is first needed.
 
-/** More values than this (for one element) are not kept. */
-const MAX_TABLE = 1 << 14;
 /** Smaller tests are as fast as a table. */
 const MIN_TEST = 4;
 
@@ -135,7 +133,7 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
   if (!axesOf(g, x, ctx.env, axes)) return undefined;
   if (x.k === 'prim' && (axes.member === undefined || g.analysis.size(x) < MIN_TEST)) return undefined;
   const size = [...axes.constant.values()].reduce((n, m) => n * m, 1);
-  if (size > MAX_TABLE) return undefined;
+  if (size > g.heap.thresholds.maxTable) return undefined;
   const inner: Ctx = { ...g.branch(ctx), tabulating: true };
   const value = compute(inner);
   const { out } = ctx.block;

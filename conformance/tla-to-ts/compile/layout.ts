@@ -67,14 +67,11 @@ export function movedLayout(layout: Layout, image: (id: number) => number): Layo
   return { ...layout, shapes: layout.shapes.map(moved) };
 }
 
-/** More slots than this and a variable stays in one: copying would cost more than interning. */
-const MAX_SLOTS = 64;
-
 /** The shape that all sampled values of a variable have. `samples`: interned ids. */
 export function learnShape(heap: Heap, samples: readonly number[]): Shape {
   if (samples.length > 0 && samples.every((v) => heap.kind(v) === K_SET)) return growingSet(heap, samples) ? { k: 'set', size: 0 } : ATOM;
   const shape = commonShape(heap, samples, 0);
-  return shape.size > MAX_SLOTS ? ATOM : shape;
+  return shape.size > heap.thresholds.maxSlots ? ATOM : shape;
 }
 
 /** Sets of structured elements are worth a segment when there are many different ones. */
@@ -86,7 +83,7 @@ function growingSet(heap: Heap, samples: readonly number[]): boolean {
     }
     return false;
   });
-  return structured && new Set(samples).size > 16;
+  return structured && new Set(samples).size > heap.thresholds.segmentSamples;
 }
 
 function commonShape(heap: Heap, values: readonly number[], depth: number): Shape {

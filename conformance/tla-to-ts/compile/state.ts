@@ -6,9 +6,6 @@ import { type Code, type Ctx, type Instances, lookup } from './code.ts';
 import type { Gen } from './gen.ts';
 import { LayoutMismatch, type Shape } from './layout.ts';
 
-/** Smaller definitions are cheaper to repeat than to keep. */
-const SHARE_FROM = 6;
-
 /** Is this definition (without parameters) computed once for each state, by a function of its own? */
 export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (op.captures || op.recursive || op.params.length > 0 || op.body === undefined || op.body.k === 'tuple') return false;
@@ -17,7 +14,12 @@ export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (g.analysis.dependsOnRun(op.body)) return false;
   // An expression that an instance repeats prints each time.
   if (op.substitute === true && g.analysis.shows(op.body)) return false;
-  if (g.analysis.size(op.body) < SHARE_FROM || !g.analysis.loops(op.body) || !g.analysis.varies(op.body) || g.analysis.hasPrime(op.body))
+  if (
+    g.analysis.size(op.body) < g.heap.thresholds.sharedDefinition ||
+    !g.analysis.loops(op.body) ||
+    !g.analysis.varies(op.body) ||
+    g.analysis.hasPrime(op.body)
+  )
     return false;
   // A function over a set that cannot be enumerated is only ever applied.
   return op.body.k !== 'fcn' || op.body.bounds.every((b) => enumerable(g, b.set));
@@ -126,7 +128,7 @@ export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, 
     return `(${t} >= ${low} && ${t} <= ${low + n - 1} ? ${low === 0 ? t : `${t} - ${low}`} : ${fallback(`I(${t})`)})`;
   }
   const t = g.tmp(ctx, { js: g.toId(a), rep: 'id' }).js;
-  if (n > 8) return fallback(t);
+  if (n > g.heap.thresholds.unrolled) return fallback(t);
   return `(${shape.keys.map((k, i) => `${t} === ${k} ? ${i} : `).join('')}${fallback(t)})`;
 }
 

@@ -44,7 +44,7 @@ function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): Region | undefined {
   const at: Ctx = { ...unfolded, block: ctx.block };
   const from = pathOf(g, e, at);
   if (from !== undefined && shapeKey(from.shape) === shapeKey(to.shape)) {
-    copySlots(from, to, ctx);
+    copySlots(g, from, to, ctx);
     return undefined;
   }
   switch (e.k) {
@@ -62,7 +62,7 @@ function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): Region | undefined {
     case 'except': {
       const base = pathOf(g, e.fn, at);
       if (base === undefined || shapeKey(base.shape) !== shapeKey(to.shape)) break;
-      copySlots(base, to, ctx);
+      copySlots(g, base, to, ctx);
       const regions = e.updates.map((u) => storeUpdate(g, to, u, 0, at));
       return regions.length === 1 && base.buffer === 'S' && base.offset === to.offset ? regions[0] : undefined;
     }
@@ -78,12 +78,14 @@ function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): Region | undefined {
   return undefined;
 }
 
-function copySlots(from: Path, to: Path, ctx: Ctx): void {
+function copySlots(g: Gen, from: Path, to: Path, ctx: Ctx): void {
   const { size } = to.shape;
   if (from.buffer === 'T' && from.offset === to.offset) return;
   const lines = Array.from({ length: size }, (_, i) => `T[${to.offset} + ${i}] = ${from.buffer}[${from.offset} + ${i}];`);
   ctx.block.out.line(
-    size <= 8 ? lines.join(' ') : `for (let i = 0; i < ${size}; i++) T[${to.offset} + i] = ${from.buffer}[${from.offset} + i];`,
+    size <= g.heap.thresholds.unrolled
+      ? lines.join(' ')
+      : `for (let i = 0; i < ${size}; i++) T[${to.offset} + i] = ${from.buffer}[${from.offset} + i];`,
   );
 }
 
@@ -109,7 +111,7 @@ function storeFunction(g: Gen, to: Path, e: XOf<'fcn'>, ctx: Ctx): boolean {
     return false;
   const [sym] = b.syms;
   if (sym === undefined) return false;
-  if (shape.keys.length <= 4) {
+  if (shape.keys.length <= g.heap.thresholds.unrolled / 2) {
     shape.keys.forEach((key, i) => {
       const element: Code = { js: String(key), rep: 'id', konst: key, pos: { set: shape.dom, js: String(i) } };
       storeSlots(
@@ -294,7 +296,8 @@ export function copyCode(g: Gen, v: number): string {
   const shape = g.layout.shapes[v];
   const base = g.layout.base[v] ?? 0;
   if (shape === undefined || shape.k === 'set') return `copy${v}();`;
-  if (shape.size <= 8) return Array.from({ length: shape.size }, (_, i) => `T[${base + i}] = S[${base + i}];`).join(' ');
+  if (shape.size <= g.heap.thresholds.unrolled)
+    return Array.from({ length: shape.size }, (_, i) => `T[${base + i}] = S[${base + i}];`).join(' ');
   return `for (let k = ${base}; k < ${base + shape.size}; k++) T[k] = S[k];`;
 }
 

@@ -365,9 +365,6 @@ export class Search implements Explored {
   }
 }
 
-/** States that are looked at before the layout is fixed. */
-const SAMPLES = 1500;
-
 /** The values of the first states, by variables. */
 export class Samples {
   readonly plain: Layout;
@@ -381,7 +378,7 @@ export class Samples {
     const { variables } = model.module;
     this.plain = plainLayout({ variables });
     this.values = variables.map(() => []);
-    this.options = { enough: SAMPLES, onState: (values) => values.forEach((v, i) => this.values[i]?.push(v)) };
+    this.options = { enough: model.heap.thresholds.sampledStates, onState: (values) => values.forEach((v, i) => this.values[i]?.push(v)) };
   }
 
   layout(): Layout {

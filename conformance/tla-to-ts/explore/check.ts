@@ -300,7 +300,7 @@ export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
 /** A search that keeps the graph, and what the graph says of the temporal properties. */
 function* withLiveness(program: Program, temporal: Temporal, options: SearchOptions, seconds: () => number): InParts<CheckResult> {
   const graph = new BehaviourGraph(temporal.atoms);
-  const judge = new TemporalJudge(temporal, graph, options.cycles === undefined ? JUDGED_FIRST : Infinity);
+  const judge = new TemporalJudge(temporal, graph, options.cycles === undefined ? program.model.heap.thresholds.firstCycleCheck : Infinity);
   if (judge.isIdle && options.cycles === 'never') return resultOf(program, yield* breadthFirst(program, options), seconds());
   const search: Search = new Search(program, { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) });
   yield* search.parts();
@@ -341,8 +341,7 @@ function violationOf(
   return { verdict: isOfCycles ? 'liveness' : 'safety', property, message: `Property ${property} is violated` };
 }
 
-/** So many states are expanded before temporal properties are judged for the first time, and then so many times more each time. */
-const JUDGED_FIRST = 100_000;
+/** Temporal properties are judged again when the graph has grown by this factor. */
 const JUDGED_AGAIN = 4;
 
 /** Judges temporal properties while the graph grows: at once what a path of states violates, and now and then what only a cycle does. */

@@ -6,8 +6,6 @@ import type { Cursor } from './cursors.ts';
 import { FilterCursor, ListCursor, ProductCursor, RangeCursor, SubsetCursor } from './cursors.ts';
 import type { Id } from './kinds.ts';
 import {
-  INTERVAL_BOUND,
-  INTERVAL_EAGER,
   K_FN,
   K_LAZY,
   K_MODEL,
@@ -27,8 +25,6 @@ import {
   L_SEQ,
   L_SUBSET,
   NONE,
-  SET_BOUND,
-  SUBSET_BOUND,
 } from './kinds.ts';
 import { HeapSets } from './sets.ts';
 import { fail } from './store.ts';
@@ -40,20 +36,20 @@ const DEFERRED = 10_000;
 export abstract class HeapEnumerate extends HeapSets {
   private readonly explicit: Map<Id, Id> = new Map();
   /** The sets 1..n that were asked for, or `NONE`. */
-  private readonly initial: Int32Array = new Int32Array(INTERVAL_EAGER + 1).fill(NONE);
+  private readonly initial: Int32Array = new Int32Array(this.thresholds.listedInterval + 1).fill(NONE);
 
   // ---- constructors -----------------------------------------------------------------------------------------------------
 
   /** The set a..b, for JavaScript integers a and b: explicit when it is small, else lazy. */
   interval(a: number, b: number): Id {
-    if (a === 1 && b <= INTERVAL_EAGER && b > 0) {
+    if (a === 1 && b <= this.thresholds.listedInterval && b > 0) {
       const known = this.initial[b] as number;
       if (known !== NONE) return known;
     }
     const size = b - a + 1;
     if (size <= 0) return this.emptySet;
     const base = this.begin();
-    if (size > INTERVAL_EAGER) {
+    if (size > this.thresholds.listedInterval) {
       const low = this.int(a);
       const high = this.int(b);
       this.push(low);
@@ -174,7 +170,7 @@ export abstract class HeapEnumerate extends HeapSets {
   private enumerate(id: Id): Id {
     const kind = this.kind(id);
     if (kind === L_CUP) return this.union(this.norm(this.part(id, 0)), this.norm(this.part(id, 1)));
-    const bound = listingBound(kind);
+    const bound = this.listingBound(kind);
     const estimate = this.sizeBound(id);
     if (estimate > bound && estimate < Infinity && kind !== L_CAP && kind !== L_DIFF) this.tooMany(bound);
     const cursor = this.cursor(id);
@@ -192,9 +188,16 @@ export abstract class HeapEnumerate extends HeapSets {
    */
   protected settle(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;
-    if (this.explicit.has(id) || this.sizeBound(id) <= listingBound(this.kindOf(id))) return this.norm(id);
+    if (this.explicit.has(id) || this.sizeBound(id) <= this.listingBound(this.kindOf(id))) return this.norm(id);
     this.unlisted = true;
     return id;
+  }
+
+  /** The most elements that are listed of a lazy set of this kind. */
+  private listingBound(kind: number): number {
+    const { maxInterval, maxPowerSet, maxSet } = this.thresholds;
+    if (kind === L_INTERVAL) return maxInterval;
+    return kind === L_SUBSET ? maxPowerSet : maxSet;
   }
 
   private tooMany(bound: number): never {
@@ -298,7 +301,7 @@ export abstract class HeapEnumerate extends HeapSets {
   // ---- size -------------------------------------------------------------------------------------------------------------
 
   isEnumerable(id: Id): boolean {
-    return this.sizeBound(id) <= (this.kind(id) === L_INTERVAL ? INTERVAL_BOUND : SET_BOUND);
+    return this.sizeBound(id) <= (this.kind(id) === L_INTERVAL ? this.thresholds.maxInterval : this.thresholds.maxSet);
   }
 
   /** An upper bound for the number of elements, exact except for \cup, \cap and \; Infinity when it is not a set, or infinite. */
@@ -391,12 +394,6 @@ export abstract class HeapEnumerate extends HeapSets {
         return false;
     }
   }
-}
-
-/** So many elements are listed at most. */
-function listingBound(kind: number): number {
-  if (kind === L_INTERVAL) return INTERVAL_BOUND;
-  return kind === L_SUBSET ? SUBSET_BOUND : SET_BOUND;
 }
 
 /** Numbers that left the range of doubles are still finite set sizes. */

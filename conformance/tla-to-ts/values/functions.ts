@@ -7,8 +7,6 @@ import { BLOCK, HEADER_BITS, K_FN, K_LONG, K_REC, K_SEQ, K_STR, KIND_MASK, kindT
 import { HeapLazy } from './lazy.ts';
 import { fail } from './store.ts';
 
-/** Domains with fewer elements are searched by comparing ids one by one. */
-const SHORT = 12;
 /** The id of the integer 1. */
 const ONE = 3;
 
@@ -112,7 +110,7 @@ export abstract class HeapFunctions extends HeapLazy {
     const keys = arena[o] as number;
     const k = this.offset(keys);
     const n = this.words(keys);
-    if (n < SHORT) {
+    if (n < this.thresholds.linearDomain) {
       for (let i = 0; i < n; i++) if (arena[k + i] === x) return i + 1;
     }
     if (this.kindOf(f) === K_REC && this.kind(x) !== K_STR) {
@@ -138,7 +136,7 @@ export abstract class HeapFunctions extends HeapLazy {
       if (kind === K_SEQ) {
         const i = x >> 1;
         if ((x & 1) !== 0 && i > 0 && i <= header >>> HEADER_BITS) return arena[at + BLOCK - 1 + i] as number;
-      } else if ((kind === K_FN || kind === K_REC) && header >>> HEADER_BITS <= SHORT) {
+      } else if ((kind === K_FN || kind === K_REC) && header >>> HEADER_BITS <= this.thresholds.linearDomain) {
         const keys = this.offset(arena[at + BLOCK] as number);
         const n = (header >>> HEADER_BITS) - 1;
         for (let i = 0; i < n; i++) if (arena[keys + i] === x) return arena[at + BLOCK + 1 + i] as number;

@@ -64,15 +64,6 @@ export const BLOCK = 4;
 export const HEADER_BITS = 5;
 export const KIND_MASK = 31;
 
-/** An interval with at most this many elements is made explicit at once. */
-export const INTERVAL_EAGER = 1024;
-/** TLC's bound on the size of a set that it enumerates (tlc2.TLCGlobals.setBound). */
-export const SET_BOUND = 1_000_000;
-/** The bound for SUBSET S, whose elements TLC counts before it lists them. */
-export const SUBSET_BOUND: number = 2 ** 22;
-/** The bound for intervals, which TLC does not limit: they take four bytes an element here. */
-export const INTERVAL_BOUND: number = 2 ** 24;
-
 /** How TLC names the kind of a value in its messages (tlc2.value.impl.Value). */
 export function kindText(kind: number): string {
   return KIND_TEXT[kind] ?? 'a value';

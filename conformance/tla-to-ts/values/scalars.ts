@@ -6,6 +6,7 @@ import type { Id } from './kinds.ts';
 import { K_INT, K_MODEL, K_SEQ, K_SET, K_STR, kindText, L_ANY, L_INT, L_NAT, L_STRING } from './kinds.ts';
 import { locked, NAMES_END, NAMES_LOCK, type SharedValues } from './shared.ts';
 import { fail } from './store.ts';
+import { THRESHOLDS, type Thresholds } from './thresholds.ts';
 import { HeapTrees } from './trees.ts';
 
 /** The rank of every name that came after `sealNames`. */
@@ -29,8 +30,8 @@ export abstract class HeapScalars extends HeapTrees {
   readonly stringSet: Id;
   readonly anySet: Id;
 
-  constructor(shared?: SharedValues) {
-    super(shared);
+  constructor(shared?: SharedValues, thresholds: Thresholds = THRESHOLDS) {
+    super(shared, thresholds);
     if (shared !== undefined) this.attachNames(shared);
     this.emptySet = this.intern(K_SET, 0);
     this.emptySeq = this.intern(K_SEQ, 0);

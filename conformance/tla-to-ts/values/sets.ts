@@ -15,10 +15,6 @@ const OP_DIFF = 6;
 const OP_BIG_UNION = 7;
 
 const CACHE_BITS = 15;
-/** Up to this size values are sorted by insertion. */
-const SHORT = 24;
-/** Up to this size a set is searched by comparing ids one by one. */
-const LINEAR = 16;
 const EMPTY = new Int32Array(0);
 
 export abstract class HeapSets extends HeapOrder {
@@ -42,7 +38,7 @@ export abstract class HeapSets extends HeapOrder {
   /** The set of the values `st[base .. sp)`, in any order, with duplicates; pops them. */
   setFrom(base: number): Id {
     const n = this.sp - base;
-    if (n > SHORT) this.sort(base);
+    if (n > this.thresholds.insertionSort) this.sort(base);
     else if (n > 1) this.insertionSort(base);
     return this.intern(K_SET, base);
   }
@@ -160,7 +156,7 @@ export abstract class HeapSets extends HeapOrder {
     const { arena } = this;
     const o = this.offset(set);
     const n = this.words(set);
-    if (n <= LINEAR) {
+    if (n <= this.thresholds.linearSet) {
       for (let i = 0; i < n; i++) if (arena[o + i] === x) return i;
       return n === 0 ? -1 : this.absent(set, o, n, x);
     }

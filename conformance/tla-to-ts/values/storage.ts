@@ -14,6 +14,7 @@
 import { TlaError } from '../errors.ts';
 import { BLOCK, HEADER_BITS, type Id, K_BOOL, K_INT, K_LAZY, K_LONG, K_MODEL, K_SEQ, K_SET, K_STR, KIND_MASK } from './kinds.ts';
 import { ARENA_TOP, Gate, reserveValues, type SharedValues, TABLE_BITS, UNSETTLED, VALUES } from './shared.ts';
+import type { Thresholds } from './thresholds.ts';
 
 // The mixing functions of the two hashes (see store.ts).
 
@@ -70,13 +71,14 @@ const MIN_TABLE_BITS = 14;
 
 /** Storage, interning and the building stack. */
 export abstract class HeapStorage {
+  readonly thresholds: Thresholds;
   /** All values. Replaced when it grows: read it again after every call that can create a value. */
-  arena: Int32Array = new Int32Array(1 << 15);
+  arena: Int32Array;
   /** The number of values. */
   count = 0;
 
   /** The building stack. Replaced when it grows. After an error that escapes, set `sp` back to 0 (or to the saved mark). */
-  st: Int32Array = new Int32Array(1 << 10);
+  st: Int32Array;
   sp = 0;
 
   /** The texts of strings and model values, whose payload is the index in here. */
@@ -98,7 +100,10 @@ export abstract class HeapStorage {
   private limit = 0;
 
   /** @param buffers the values of another thread, which are to be this one's too */
-  constructor(buffers?: SharedValues) {
+  constructor(buffers: SharedValues | undefined, thresholds: Thresholds) {
+    this.thresholds = thresholds;
+    this.arena = new Int32Array(thresholds.initialWords);
+    this.st = new Int32Array(thresholds.initialWords);
     if (buffers !== undefined) {
       this.attach(buffers);
       return;

@@ -1,7 +1,7 @@
 /**
  * Long sequences as trees. Usually a sequence is one block of its elements, and Append copies all of them. That is cheap for the short logs of a model,
- * but the log of a running server has thousands of entries and changes by one at a time. Where `lists` is on, a sequence of more than `FLAT` elements is
- * a node: a tree of full blocks, their number, and the elements after them, of which there are 1 to `WIDTH`. Append copies those alone. Reading,
+ * but the log of a running server has thousands of entries and changes by one at a time. Where `lists` is on, a sequence of more than `flatSequence` elements is
+ * a node: a tree of full blocks, their number, and the elements after them, of which there are 1 to `width`. Append copies those alone. Reading,
  * replacing and taking a beginning go down one path of the tree, so they take a number of steps that grows with the logarithm of the length; and logs
  * that differ in a few places share all other blocks.
  *
@@ -12,28 +12,24 @@ import type { Id } from './kinds.ts';
 import { BLOCK, K_LONG, K_SEQ } from './kinds.ts';
 import { HeapStore } from './store.ts';
 
-/** 2 to this power elements are a block, and as many nodes have one above them. */
-const BITS = 3;
-const WIDTH: number = 1 << BITS;
-
-/** The longest sequence that is one block. */
-export const FLAT = 32;
-
 /** The words of a node: the tree, the number of its blocks (an integer of TLA+), and the elements that follow. */
 const TREE = 0;
 const BLOCKS = 1;
 const REST = 2;
 
-/** How many levels a tree with so many blocks has above them. */
-function heightOf(blocks: number): number {
-  let height = 1;
-  while (blocks > 1 << (BITS * height)) height += 1;
-  return height;
-}
-
 export abstract class HeapTrees extends HeapStore {
   /** Are there long lists, which are to be trees? To be set before there is any. */
   lists = false;
+  private readonly bits: number = this.thresholds.treeBits;
+  /** The elements of a block, and the children of a node. */
+  private readonly width: number = 1 << this.bits;
+
+  /** How many levels a tree with so many blocks has above them. */
+  private heightOf(blocks: number): number {
+    let height = 1;
+    while (blocks > 1 << (this.bits * height)) height += 1;
+    return height;
+  }
 
   private word(id: Id, i: number): Id {
     return this.arena[(id << 1) + BLOCK + i] as number;
@@ -45,22 +41,22 @@ export abstract class HeapTrees extends HeapStore {
 
   /** The number of elements of a sequence in either form. */
   protected lengthOf(s: Id): number {
-    return this.kindOf(s) === K_LONG ? this.blocksOf(s) * WIDTH + this.words(s) - REST : this.words(s);
+    return this.kindOf(s) === K_LONG ? this.blocksOf(s) * this.width + this.words(s) - REST : this.words(s);
   }
 
   /** A block of a long sequence, or the node that is so many levels above it. */
   private block(s: Id, n: number, level = 0): Id {
     let at = this.word(s, TREE);
-    for (let k = heightOf(this.blocksOf(s)) - 1; k >= level; k--) at = this.word(at, (n >> (BITS * k)) & (WIDTH - 1));
+    for (let k = this.heightOf(this.blocksOf(s)) - 1; k >= level; k--) at = this.word(at, (n >> (this.bits * k)) & (this.width - 1));
     return at;
   }
 
   /** Element `i`, from 0, of a sequence that has it. */
   protected itemOf(s: Id, i: number): Id {
     if (this.kindOf(s) !== K_LONG) return this.word(s, i);
-    const n = i >> BITS;
+    const n = i >> this.bits;
     const m = this.blocksOf(s);
-    return n < m ? this.word(this.block(s, n), i & (WIDTH - 1)) : this.word(s, REST + i - m * WIDTH);
+    return n < m ? this.word(this.block(s, n), i & (this.width - 1)) : this.word(s, REST + i - m * this.width);
   }
 
   /** Pushes the elements `from .. to - 1`. */
@@ -71,11 +67,11 @@ export abstract class HeapTrees extends HeapStore {
     }
     const blocks = this.blocksOf(s);
     let i = from;
-    for (; i < to && i >> BITS < blocks; i = ((i >> BITS) + 1) << BITS) {
-      const first = i & (WIDTH - 1);
-      this.pushWords(this.block(s, i >> BITS), first, Math.min(to - i, WIDTH - first));
+    for (; i < to && i >> this.bits < blocks; i = ((i >> this.bits) + 1) << this.bits) {
+      const first = i & (this.width - 1);
+      this.pushWords(this.block(s, i >> this.bits), first, Math.min(to - i, this.width - first));
     }
-    if (i < to) this.pushWords(s, REST + i - blocks * WIDTH, to - i);
+    if (i < to) this.pushWords(s, REST + i - blocks * this.width, to - i);
   }
 
   private pushWords(id: Id, first: number, n: number): void {
@@ -100,23 +96,23 @@ export abstract class HeapTrees extends HeapStore {
   /** The sequence of the values `st[base .. sp)`; pops them. */
   protected sequenceFrom(base: number): Id {
     const length = this.sp - base;
-    if (!this.lists || length <= FLAT) return this.intern(K_SEQ, base);
-    const blocks = (length - 1) >> BITS;
-    const rest = this.st.slice(base + blocks * WIDTH, this.sp);
-    this.sp = base + blocks * WIDTH;
-    for (let level = heightOf(blocks); level >= 0; level--) this.gather(base);
+    if (!this.lists || length <= this.thresholds.flatSequence) return this.intern(K_SEQ, base);
+    const blocks = (length - 1) >> this.bits;
+    const rest = this.st.slice(base + blocks * this.width, this.sp);
+    this.sp = base + blocks * this.width;
+    for (let level = this.heightOf(blocks); level >= 0; level--) this.gather(base);
     const tree = this.st[base] as number;
     this.sp = base;
     for (const item of rest) this.push(item);
     return this.long(tree, blocks, base);
   }
 
-  /** Puts a node in the place of each `WIDTH` values from `base` on. */
+  /** Puts a node in the place of each `width` values from `base` on. */
   private gather(base: number): void {
     const end = this.sp;
     let to = base;
-    for (let from = base; from < end; from += WIDTH) {
-      for (let i = from; i < Math.min(from + WIDTH, end); i++) this.push(this.st[i] as number);
+    for (let from = base; from < end; from += this.width) {
+      for (let i = from; i < Math.min(from + this.width, end); i++) this.push(this.st[i] as number);
       const node = this.intern(K_SEQ, end);
       this.st[to++] = node;
     }
@@ -125,17 +121,17 @@ export abstract class HeapTrees extends HeapStore {
 
   /** The sequence with one more element. */
   protected extended(s: Id, word: Id): Id {
-    if (!this.lists || this.lengthOf(s) < FLAT) return this.internAppended(s, word);
+    if (!this.lists || this.lengthOf(s) < this.thresholds.flatSequence) return this.internAppended(s, word);
     const isLong = this.kindOf(s) === K_LONG;
-    if (isLong && this.words(s) < REST + WIDTH) return this.internAppended(s, word);
+    if (isLong && this.words(s) < REST + this.width) return this.internAppended(s, word);
     const base = this.begin();
     if (!isLong) {
-      this.pushItems(s, 0, FLAT);
+      this.pushItems(s, 0, this.thresholds.flatSequence);
       this.push(word);
       return this.sequenceFrom(base);
     }
     const blocks = this.blocksOf(s);
-    this.pushItems(s, blocks * WIDTH, (blocks + 1) * WIDTH);
+    this.pushItems(s, blocks * this.width, (blocks + 1) * this.width);
     const tree = this.grown(this.word(s, TREE), blocks, this.intern(K_SEQ, base));
     this.push(word);
     return this.long(tree, blocks + 1, base);
@@ -143,8 +139,8 @@ export abstract class HeapTrees extends HeapStore {
 
   /** A tree of so many blocks with one more. */
   private grown(tree: Id, blocks: number, block: Id): Id {
-    const height = heightOf(blocks);
-    if (blocks < 1 << (BITS * height)) return this.withBlock(tree, height, blocks, block);
+    const height = this.heightOf(blocks);
+    if (blocks < 1 << (this.bits * height)) return this.withBlock(tree, height, blocks, block);
     const base = this.begin();
     this.push(tree);
     this.push(this.tower(height, block));
@@ -153,7 +149,7 @@ export abstract class HeapTrees extends HeapStore {
 
   /** A node with so many levels above the blocks, with a new block that is number `n` of the tree. */
   private withBlock(node: Id, height: number, n: number, block: Id): Id {
-    const at = (n >> (BITS * (height - 1))) & (WIDTH - 1);
+    const at = (n >> (this.bits * (height - 1))) & (this.width - 1);
     if (at === this.words(node)) return this.internAppended(node, this.tower(height - 1, block));
     return this.internReplaced(node, at, this.withBlock(this.word(node, at), height - 1, n, block));
   }
@@ -173,21 +169,21 @@ export abstract class HeapTrees extends HeapStore {
   private beginning(s: Id, n: number): Id {
     if (n === this.lengthOf(s)) return s;
     const base = this.begin();
-    if (n <= FLAT || this.kindOf(s) !== K_LONG) {
+    if (n <= this.thresholds.flatSequence || this.kindOf(s) !== K_LONG) {
       this.pushItems(s, 0, n);
       return this.intern(K_SEQ, base);
     }
-    const blocks = (n - 1) >> BITS;
-    const height = heightOf(blocks);
+    const blocks = (n - 1) >> this.bits;
+    const height = this.heightOf(blocks);
     const tree = this.cut(this.block(s, 0, height), height, blocks);
-    this.pushItems(s, blocks * WIDTH, n);
+    this.pushItems(s, blocks * this.width, n);
     return this.long(tree, blocks, base);
   }
 
   /** The first blocks of a node with so many levels above them. */
   private cut(node: Id, height: number, blocks: number): Id {
     if (height === 0) return node;
-    const bits = BITS * (height - 1);
+    const bits = this.bits * (height - 1);
     const last = (blocks - 1) >> bits;
     const part = this.cut(this.word(node, last), height - 1, blocks - (last << bits));
     if (last === this.words(node) - 1 && part === this.word(node, last)) return node;
@@ -199,7 +195,7 @@ export abstract class HeapTrees extends HeapStore {
 
   /** A long sequence without the elements after its last full block: sequences that grow have it in common for a while. */
   beginningOf(s: Id): Id {
-    return this.beginning(s, this.blocksOf(s) * WIDTH);
+    return this.beginning(s, this.blocksOf(s) * this.width);
   }
 
   /** The elements `from .. to - 1` of a sequence. */
@@ -227,12 +223,12 @@ export abstract class HeapTrees extends HeapStore {
   /** A long sequence with another element at a place, from 0. */
   protected replacedIn(s: Id, i: number, word: Id): Id {
     const blocks = this.blocksOf(s);
-    if (i >= blocks * WIDTH) return this.internReplaced(s, REST + i - blocks * WIDTH, word);
-    return this.internReplaced(s, TREE, this.replacedBelow(this.word(s, TREE), heightOf(blocks), i, word));
+    if (i >= blocks * this.width) return this.internReplaced(s, REST + i - blocks * this.width, word);
+    return this.internReplaced(s, TREE, this.replacedBelow(this.word(s, TREE), this.heightOf(blocks), i, word));
   }
 
   private replacedBelow(node: Id, height: number, i: number, word: Id): Id {
-    const at = (i >> (BITS * height)) & (WIDTH - 1);
+    const at = (i >> (this.bits * height)) & (this.width - 1);
     return this.internReplaced(node, at, height === 0 ? word : this.replacedBelow(this.word(node, at), height - 1, i, word));
   }
 
@@ -240,11 +236,11 @@ export abstract class HeapTrees extends HeapStore {
   protected firstDifference(a: Id, b: Id): number {
     const blocks = this.blocksOf(a);
     let [x, y] = [this.word(a, TREE), this.word(b, TREE)];
-    if (x === y) return blocks * WIDTH + this.firstOther(a, b) - REST;
+    if (x === y) return blocks * this.width + this.firstOther(a, b) - REST;
     let at = 0;
-    for (let level = heightOf(blocks); level >= 0; level--) {
+    for (let level = this.heightOf(blocks); level >= 0; level--) {
       const i = this.firstOther(x, y);
-      at = at * WIDTH + i;
+      at = at * this.width + i;
       [x, y] = [this.word(x, i), this.word(y, i)];
     }
     return at;

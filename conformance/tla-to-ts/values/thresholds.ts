@@ -1,0 +1,79 @@
+/**
+ * The sizes at which the engine changes a representation or an algorithm. A heap carries them to the compiler, the search and other threads.
+ * No answer may depend on them, except that a model is refused beyond a limit. The differential tests lower them, so that small models cross each one.
+ */
+export interface Thresholds {
+  /** An interval with more elements is stored as its two ends. */
+  readonly listedInterval: number;
+  /** A larger set is searched by bisection. */
+  readonly linearSet: number;
+  /** A function with a domain of this size is applied by bisection. */
+  readonly linearDomain: number;
+  /** More elements are sorted by merging. */
+  readonly insertionSort: number;
+  /** Where `Heap.lists` is on, a longer sequence is a tree. At least `2 ** treeBits`. */
+  readonly flatSequence: number;
+  /** The nodes of that tree have `2 ** treeBits` children. */
+  readonly treeBits: number;
+  /** The arena and the building stack start with this many words, and double when they are full. At least 8. */
+  readonly initialWords: number;
+
+  /** A larger lazy set is never listed: the limit of TLC (tlc2.TLCGlobals.setBound). */
+  readonly maxSet: number;
+  /** The same limit for `SUBSET S`, which TLC counts before it lists it. */
+  readonly maxPowerSet: number;
+  /** The same limit for intervals, which TLC does not limit. They take four bytes per element here. */
+  readonly maxInterval: number;
+
+  /** The layout of states is learned from this many states. */
+  readonly sampledStates: number;
+  /** A variable that needs more slots gets only one, because copying them would cost more than interning. */
+  readonly maxSlots: number;
+  /** A set variable with more different samples gets a segment. */
+  readonly segmentSamples: number;
+
+  /** A larger constant set is not listed during compilation. */
+  readonly listedConstant: number;
+  /** Generated code has a loop or a search for more slots or elements, and one statement for each below that. */
+  readonly unrolled: number;
+  /** A smaller definition is evaluated at each use instead of once per state. */
+  readonly sharedDefinition: number;
+  /** An expression with more possible arguments gets no table of results. */
+  readonly maxTable: number;
+  /** A larger rest of an action becomes a function if several branches lead to it. */
+  readonly inlinedRest: number;
+  /** `[x \in S |-> e][a]` builds the function if `e` is larger. */
+  readonly inlinedFunction: number;
+
+  /** Temporal properties are first judged after this many states. */
+  readonly firstCycleCheck: number;
+  /** The words in a block of the shared queue. A larger state takes several blocks. */
+  readonly queueBlock: number;
+  /** The number of fingerprints that a thread reserves at once, and the fewest that go to disk at once. */
+  readonly fingerprintChunk: number;
+}
+
+export const THRESHOLDS: Thresholds = {
+  listedInterval: 1024,
+  linearSet: 16,
+  linearDomain: 12,
+  insertionSort: 24,
+  flatSequence: 32,
+  treeBits: 3,
+  initialWords: 2 ** 13,
+  maxSet: 1_000_000,
+  maxPowerSet: 2 ** 22,
+  maxInterval: 2 ** 24,
+  sampledStates: 1500,
+  maxSlots: 64,
+  segmentSamples: 16,
+  listedConstant: 4096,
+  unrolled: 8,
+  sharedDefinition: 6,
+  maxTable: 2 ** 14,
+  inlinedRest: 12,
+  inlinedFunction: 12,
+  firstCycleCheck: 100_000,
+  queueBlock: 2 ** 13,
+  fingerprintChunk: 1024,
+};
