@@ -2,12 +2,14 @@
 
 import { TlaError } from '../../../conformance/tla-to-ts/errors.ts';
 import { evaluateDefinition } from '../../../conformance/tla-to-ts/evaluate.ts';
-import { loadModule } from '../../../conformance/tla-to-ts/index.ts';
+import { Heap, loadModule } from '../../../conformance/tla-to-ts/index.ts';
 import type { ResolvedModule } from '../../../conformance/tla-to-ts/semantics/ir.ts';
+import type { Thresholds } from '../../../conformance/tla-to-ts/values/thresholds.ts';
 import { COMMUNITY_MODULES } from './community.ts';
 import { Interpreter, type Reading } from './evaluate.ts';
 import { DEFINITIONS, EMPTY, Writer } from './expressions.ts';
 import type { Tape } from './tape.ts';
+import { isOverLimit, withLowLimits } from './thresholds.ts';
 import { randomType } from './types.ts';
 import { OracleError, OutOfReach, Universe } from './values.ts';
 
@@ -27,20 +29,27 @@ function ofOracle(module: ResolvedModule, reading: Reading): Outcome {
   }
 }
 
-function ofEngine(module: ResolvedModule): string {
+const REFUSED = 'refused';
+
+function ofEngine(module: ResolvedModule, heap: Heap): string {
   try {
-    return evaluateDefinition(module, 'Value').text;
+    return evaluateDefinition(module, 'Value', undefined, heap).text;
   } catch (e) {
     if (!(e instanceof TlaError)) throw e;
+    if (isOverLimit(e.message)) return REFUSED;
     return e.errorClass === 'evaluation' ? 'error' : `${e.errorClass}: ${e.message}`;
   }
 }
 
-/** What the engine says, with what it may say: the one thing, or any between the two readings. */
-export function compareExpression(expression: string): { readonly engine: string; readonly oracle: readonly Outcome[] } {
+/** The engine's results, first with the real thresholds, and the oracle's results with eager and with lazy evaluation. */
+export function compareExpression(expression: string, thresholds: Thresholds): { readonly engine: readonly string[]; readonly oracle: readonly Outcome[] } {
   const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, ${COMMUNITY_MODULES}\n${DEFINITIONS}\nValue == <<${expression}>>\n====\n`;
   const module = loadModule({ path: 'M.tla', text }, () => undefined);
-  return { engine: ofEngine(module), oracle: [ofOracle(module, 'eager'), ofOracle(module, 'lazy')] };
+  const withTrees = new Heap(undefined, thresholds);
+  withTrees.lists = true;
+  const heaps = [new Heap(), withTrees, new Heap(undefined, withLowLimits(thresholds))];
+  const engine = heaps.map((heap) => ofEngine(module, heap)).filter((result) => result !== REFUSED);
+  return { engine, oracle: [ofOracle(module, 'eager'), ofOracle(module, 'lazy')] };
 }
 
 /** A random expression. */

@@ -1,46 +1,65 @@
-/** One specification, explored by the engine in each of its ways, and by the oracle. */
-import { type CheckOptions, checkModel, loadModel, TlaError } from '../../../conformance/tla-to-ts/index.ts';
+/** One random specification, loaded for the engine and for the oracle. */
+import { type ModelSources, modelAgain } from '../../../conformance/engines/embedded/load.ts';
+import { Heap, type Model } from '../../../conformance/tla-to-ts/index.ts';
+import type { ResolvedModule } from '../../../conformance/tla-to-ts/semantics/ir.ts';
+import { THRESHOLDS, type Thresholds } from '../../../conformance/tla-to-ts/values/thresholds.ts';
 import type { Reading } from './evaluate.ts';
-import { ActionInterpreter, type Answer, explore } from './explore.ts';
+import { ActionInterpreter, type Answer, explore, OracleSteps } from './explore.ts';
 import { PROCESSES, type Specification } from './specs.ts';
-import { OutOfReach, Universe, type Value } from './values.ts';
+import { OracleError, OutOfReach, Universe, type Value } from './values.ts';
 
-/** The counts of a search that ended with an error are not compared: how far it got depends on the reading. */
-function text({ verdict, generated, distinct, depth }: Answer): string {
+/** The counts of a search that ended with an error are not compared, because they depend on the order of evaluation. */
+export function answerText({ verdict, generated, distinct, depth }: Omit<Answer, 'verdict'> & { readonly verdict: string }): string {
   return verdict === 'error' ? verdict : `${verdict} ${generated} ${distinct} ${depth}`;
 }
 
-function ofEngine(spec: Specification, options: CheckOptions): string {
-  const model = loadModel({ path: 'M.tla', text: spec.text }, { path: 'M.cfg', text: spec.config }, () => undefined);
+/** @returns undefined if the work is too large for the oracle */
+function withinReach<T>(work: () => T): T | undefined {
   try {
-    const { verdict, generated, distinct, depth } = checkModel(model, { ...options, maxStates: 2000 });
-    return verdict === 'error' ? verdict : `${verdict} ${generated} ${distinct} ${depth}`;
-  } catch (e) {
-    if (!(e instanceof TlaError)) throw e;
-    return e.errorClass === 'evaluation' ? 'error' : `${e.errorClass}: ${e.message}`;
+    return work();
+  } catch (error) {
+    if (error instanceof OutOfReach || error instanceof RangeError) return undefined;
+    throw error;
   }
 }
 
-function ofOracle(spec: Specification, reading: Reading): string | undefined {
-  const { module } = loadModel({ path: 'M.tla', text: spec.text }, { path: 'M.cfg', text: spec.config }, () => undefined);
-  const u = new Universe([...PROCESSES, ...module.names]);
-  const processes = PROCESSES.map((v): Value => ({ k: 'model', v }));
-  try {
-    return text(explore(new ActionInterpreter(u, reading, new Map([['P', u.set(processes)]])), module, spec.question));
-  } catch (e) {
-    if (e instanceof OutOfReach || e instanceof RangeError) return undefined;
-    throw e;
-  }
-}
+export class Subject {
+  readonly spec: Specification;
+  readonly sources: ModelSources;
+  private readonly module: ResolvedModule;
+  private readonly steps: OracleSteps;
 
-/** "verdict generated distinct depth" of the engine, on both layouts and with all alternatives as functions of their own, and in both readings of the oracle; undefined: out of its reach, or refused. */
-export function compareSpecification(
-  spec: Specification,
-): { readonly engine: readonly string[]; readonly oracle: readonly string[] } | undefined {
-  const eager = ofOracle(spec, 'eager');
-  const lazy = eager === undefined ? undefined : ofOracle(spec, 'lazy');
-  if (eager === undefined || lazy === undefined) return undefined;
-  const engine = [ofEngine(spec, { layout: 'learned' }), ofEngine(spec, { layout: 'plain' }), ofEngine(spec, { heavy: 1 })];
-  // What the engine refuses by name it does not answer wrongly.
-  return engine.some((answer) => answer.startsWith('unsupported')) ? undefined : { engine, oracle: [eager, lazy] };
+  constructor(spec: Specification, config: string = spec.config) {
+    this.spec = spec;
+    this.sources = { cwd: '.', spec: { path: 'M.tla', text: spec.text }, config: { path: 'M.cfg', text: config }, modules: new Map() };
+    this.module = this.model().module;
+    this.steps = new OracleSteps(this.interpreter('eager'), this.module);
+  }
+
+  /** A new model for the engine. */
+  model(thresholds: Thresholds = THRESHOLDS): Model {
+    return modelAgain(this.sources, new Heap(undefined, thresholds));
+  }
+
+  /** The oracle's answers with eager and with lazy evaluation. The engine must give one of them. */
+  answers(): readonly string[] | undefined {
+    const answer = (reading: Reading): string => answerText(explore(this.interpreter(reading), this.module, this.spec.question));
+    return withinReach(() => [answer('eager'), answer('lazy')]);
+  }
+
+  /** The oracle's successors of a state, or its initial states. Undefined if it has no answer, or eager evaluation fails. */
+  successors(state: string | undefined): readonly string[] | undefined {
+    try {
+      return withinReach(() => this.steps.from(state));
+    } catch (error) {
+      if (error instanceof OracleError) return undefined;
+      throw error;
+    }
+  }
+
+  private interpreter(reading: Reading): ActionInterpreter {
+    const u = new Universe([...PROCESSES, ...this.module.names]);
+    const processes = PROCESSES.map((v): Value => ({ k: 'model', v }));
+    return new ActionInterpreter(u, reading, new Map([['P', u.set(processes)]]));
+  }
 }

@@ -347,6 +347,36 @@ function permuted(u: Universe, v: Value, p: ReadonlyMap<string, Value>): Value {
   return v.k === 'bool' || v.k === 'int' || v.k === 'str' || v.k === 'all' ? v : permuted(u, u.set(u.list(v)), p);
 }
 
+/** The steps of a specification, one state at a time. A state is the text of its values. */
+export class OracleSteps {
+  private readonly i: Interpreter;
+  private readonly module: ResolvedModule;
+  private readonly states: Map<string, State> = new Map();
+
+  constructor(i: Interpreter, module: ResolvedModule) {
+    this.i = i;
+    this.module = module;
+  }
+
+  /** The successors of a state that an earlier call returned, or the initial states. @throws OracleError, OutOfReach */
+  from(text: string | undefined): readonly string[] {
+    const now = text === undefined ? undefined : this.states.get(text);
+    if (text !== undefined && now === undefined) throw new Error(`The oracle has not reached the state ${text}`);
+    const found: string[] = [];
+    const emit = (state: State): void => {
+      complete(state);
+      const shown = state.map((v) => (v === undefined ? '' : this.i.u.show(v))).join(' | ');
+      this.states.set(shown, state);
+      found.push(shown);
+    };
+    this.i.restart();
+    const action = { x: definition(this.module, now === undefined ? 'Init' : 'Next'), env: undefined };
+    const nothing = this.module.variables.map(() => undefined);
+    new Solver(this.i, now, emit).all([action], nothing);
+    return found;
+  }
+}
+
 /** Explores a specification. @throws OutOfReach where it is too large for this. */
 export function explore(i: Interpreter, module: ResolvedModule, q: Question): Answer {
   const search = new Search(i, module, q);

@@ -3,18 +3,19 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareExpression, randomExpression } from './compare-expressions.ts';
 import { MORE, tapes } from './tape.ts';
+import { lowThresholds } from './thresholds.ts';
 
 describe('random expressions', () => {
   it('have the value that the definitions say', () => {
     const seen = { values: 0, errors: 0, unknown: 0 };
     fc.assert(
-      fc.property(tapes(160).map(randomExpression), (expression) => {
-        const { engine, oracle } = compareExpression(expression);
+      fc.property(tapes(160).map(randomExpression), lowThresholds, (expression, thresholds) => {
+        const { engine, oracle } = compareExpression(expression, thresholds);
         if (oracle.includes(undefined)) seen.unknown += 1;
         else {
-          if (engine === 'error') seen.errors += 1;
+          if (engine[0] === 'error') seen.errors += 1;
           else seen.values += 1;
-          expect(oracle).toContain(engine);
+          for (const result of engine) expect(oracle).toContain(result);
         }
       }),
       { numRuns: 300 * MORE },

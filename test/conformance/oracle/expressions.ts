@@ -54,7 +54,7 @@ export class Writer {
     const part = (p: Type): string => this.expr(p, Math.min(depth - 1, 0), s);
     switch (type.k) {
       case 'int':
-        return this.risk(60) ? t.of(['2147483647', '(-2147483647)', '65536']) : t.of(['0', '1', '2', '3', '5', '(-1)']);
+        return this.risk(60) ? t.of(['2147483647', '(-2147483647)', '65536', '1073741823']) : t.of(['0', '1', '2', '3', '5', '(-1)']);
       case 'bool':
         return t.of(['TRUE', 'FALSE']);
       case 'str':
@@ -100,7 +100,7 @@ export class Writer {
         return `(CHOOSE ${x} \\in ${this.filled(type, depth, s)} : ${this.risk(2) ? this.expr(BOOL, depth, extend(s, x, type)) : 'TRUE'})`;
       }
       case 5: {
-        const domain = t.of<Domain>(['small', 'pair', 'words', 'truth', 'grid']);
+        const domain = t.of<Domain>(['small', 'pair', 'triple', 'words', 'truth', 'grid']);
         return `${e({ k: 'fn', domain, to: type })}[${this.key(domain, depth, s)}]`;
       }
       case 6:
@@ -169,6 +169,8 @@ export class Writer {
         return modulo(3);
       case 'pair':
         return `(1 + ${modulo(2)})`;
+      case 'triple':
+        return `(1 + ${modulo(3)})`;
       case 'words':
         return wordly();
       case 'truth':
@@ -393,6 +395,7 @@ export class Writer {
     const set = (p: Type): string => this.expr(setOf(p), Math.min(depth, 1), s);
     switch (of.k) {
       case 'int':
+        if (t.rarely(3)) return `(DOMAIN ${this.expr(t.of<Type>([seqOf(INT), { k: 'fn', domain: 'triple', to: INT }]), depth, s)})`;
         return `(${this.expr(INT, depth, s)} .. ${t.of(['2', this.expr(INT, depth, s)])})`;
       case 'bool':
         return 'BOOLEAN';

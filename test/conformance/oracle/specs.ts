@@ -3,7 +3,7 @@ import { COMMUNITY_MODULES } from './community.ts';
 import type { Question } from './explore.ts';
 import { DEFINITIONS, EMPTY, extend, type Scope, Writer } from './expressions.ts';
 import type { Tape } from './tape.ts';
-import { BOOL, DOMAINS, INT, PROC, randomType, STR, type Type } from './types.ts';
+import { BOOL, DOMAINS, INT, PROC, randomType, STR, same, type Type } from './types.ts';
 import { nth } from './values.ts';
 
 interface Variable {
@@ -14,6 +14,8 @@ interface Variable {
 export interface Specification {
   readonly text: string;
   readonly config: string;
+  /** Another configuration, which asks for a temporal property. */
+  readonly temporalConfig: string;
   readonly question: Question;
 }
 
@@ -26,6 +28,8 @@ const VARIABLE_TYPES: readonly [Type, ...Type[]] = [
   { k: 'set', of: INT },
   { k: 'fn', domain: 'procs', to: INT },
   { k: 'seq', of: STR },
+  { k: 'fn', domain: 'triple', to: INT },
+  { k: 'rec', a: { k: 'fn', domain: 'triple', to: BOOL }, b: { k: 'set', of: INT } },
   STR,
   { k: 'fn', domain: 'small', to: BOOL },
   { k: 'rec', a: INT, b: STR },
@@ -94,6 +98,7 @@ class SpecWriter {
       case 'proc':
         return this.w.expr(type, depth, s);
       case 'set':
+        if (type.of.k === 'int' && t.below(2) === 1) return this.interval(depth, s);
         return `{${Array.from({ length: t.below(3) }, () => part(type.of)).join(', ')}}`;
       case 'seq':
         return `<<${Array.from({ length: t.below(3) }, () => part(type.of)).join(', ')}>>`;
@@ -105,6 +110,21 @@ class SpecWriter {
         return `[a |-> ${part(type.a)}, b |-> ${part(type.b)}]`;
       case 'tuple':
         return `<<${part(type.first)}, ${part(type.second)}>>`;
+    }
+  }
+
+  /** A set of integers that the engine may store as its two ends. */
+  private interval(depth: number, s: Scope): string {
+    const { t } = this;
+    switch (t.below(4)) {
+      case 0:
+        return t.of(['(1 .. 2)', '(0 .. 2)']);
+      case 1:
+        return `(1 .. ${this.bounded(INT, depth - 1, s)})`;
+      case 2:
+        return `(DOMAIN (<<${this.bounded(INT, depth - 1, s)}>> \\o ${this.bounded({ k: 'seq', of: INT }, 0, s)}))`;
+      default:
+        return `(IF ${this.w.expr(BOOL, 1, s)} THEN 1 .. 2 ELSE {2, 1})`;
     }
   }
 
@@ -126,6 +146,8 @@ class SpecWriter {
   private changed({ name, type }: Variable, s: Scope): string {
     const { t } = this;
     if (t.rarely(6)) return this.bounded(type, 2, s);
+    const alike = s.names.find((other) => other.text !== name && /^a\d$/.test(other.text) && type.k === 'set' && same(other.type, type));
+    if (alike !== undefined && t.below(2) === 0) return alike.text;
     switch (type.k) {
       case 'set':
         switch (t.below(4)) {
@@ -142,7 +164,7 @@ class SpecWriter {
         }
       case 'seq':
         return t.of([
-          `IF Len(${name}) < 2 THEN Append(${name}, ${this.bounded(type.of, 1, s)}) ELSE ${name}`,
+          `IF Len(${name}) < ${t.of([2, 3])} THEN Append(${name}, ${this.bounded(type.of, 1, s)}) ELSE ${name}`,
           `IF ${name} = <<>> THEN ${name} ELSE Tail(${name})`,
           `[${name} EXCEPT ![1] = ${this.bounded(type.of, 1, extend(s, '@', type.of))}]`,
         ]);
@@ -220,7 +242,7 @@ class SpecWriter {
   /** One action: guards, then a value for every variable in any order, now and then a test of what came out. */
   private action(i: number): string {
     const { t } = this;
-    const params = Array.from({ length: t.below(3) }, (_, n) => ({ name: `a${n + 1}`, type: t.of([PROC, INT, BOOL, STR]) }));
+    const params = Array.from({ length: t.below(3) }, (_, n) => ({ name: `a${n + 1}`, type: t.of<Type>([PROC, INT, BOOL, STR, { k: 'set', of: INT }]) }));
     let s = params.reduce((scope, p) => extend(scope, p.name, p.type), this.state);
     const conjuncts: string[] = [];
     for (let n = t.below(3); n > 0; n--) conjuncts.push(`(${this.w.expr(BOOL, 1, s)} \\/ ${this.w.expr(BOOL, 1 + t.below(2), s)})`);
@@ -236,8 +258,11 @@ class SpecWriter {
     const name = `A${i}`;
     const args = params.length === 0 ? '' : `(${params.map((p) => p.name).join(', ')})`;
     this.definitions.push(`${name}${args} ==\n${conjuncts.map((c) => `  /\\ ${c}`).join('\n')}`);
-    const quantified = params.map((p) => `\\E ${p.name} \\in ${this.choices(p.type, EMPTY)} : `).join('');
-    const step = `(${quantified}${name}${args})`;
+    // A set is passed as it is written, because a quantifier would list it.
+    const bound = params.filter((p) => p.type.k !== 'set');
+    const quantified = bound.map((p) => `\\E ${p.name} \\in ${this.choices(p.type, EMPTY)} : `).join('');
+    const given = params.map((p) => (bound.includes(p) ? p.name : this.bounded(p.type, 1, EMPTY)));
+    const step = `(${quantified}${name}${args && `(${given.join(', ')})`})`;
     this.steps.push(step);
     if (!t.rarely(3)) return step;
     const other = t.of([step, ...this.steps]);
@@ -317,6 +342,8 @@ class SpecWriter {
     if (view !== undefined)
       this.definitions.push(`View == <<${this.w.expr(randomType(t, 1), 2, this.state)}, ${helpers > 0 ? 'w1' : 'vars'}>>`);
     const checkDeadlock = t.below(2) === 1;
+    const [p, q] = [predicate('First'), predicate('Second')];
+    this.definitions.push(`Fair == Spec /\\ WF_vars(Next)`, `Live == ${t.of([`[]<>${p}`, `<>[]${p}`, `${p} ~> ${q}`])}`);
     const cells = this.variables.map((v) => `C${v.name} == INSTANCE Cell WITH cell <- ${v.name}`).join('\n');
     const lines = [
       `CONSTANT P = {${PROCESSES.join(', ')}}`,
@@ -333,6 +360,7 @@ class SpecWriter {
     return {
       text,
       config: `${lines.join('\n')}\n`,
+      temporalConfig: `${lines[0]}\nSPECIFICATION Fair\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n`,
       question: { init: 'Init', next: 'Next', invariants, steps, constraints, actionConstraints, view, symmetry, checkDeadlock },
     };
   }

@@ -9,7 +9,7 @@ export type Type =
   | { readonly k: 'tuple'; readonly first: Type; readonly second: Type };
 
 /** The domains of functions: a function over 1..2 is a sequence, one over strings is a record. */
-export type Domain = 'small' | 'pair' | 'words' | 'truth' | 'grid' | 'procs';
+export type Domain = 'small' | 'pair' | 'triple' | 'words' | 'truth' | 'grid' | 'procs';
 
 export const INT: Type = { k: 'int' };
 export const BOOL: Type = { k: 'bool' };
@@ -21,6 +21,7 @@ export const PROC: Type = { k: 'proc' };
 export const DOMAINS: Readonly<Record<Domain, string>> = {
   small: '(0 .. 2)',
   pair: '(1 .. 2)',
+  triple: '(1 .. 3)',
   words: '{"a", "b"}',
   truth: 'BOOLEAN',
   grid: '({0, 1} \\X {"a", "b"})',
@@ -31,6 +32,7 @@ export const DOMAINS: Readonly<Record<Domain, string>> = {
 export const KEYS: Readonly<Record<Domain, Type>> = {
   small: INT,
   pair: INT,
+  triple: INT,
   words: STR,
   truth: BOOL,
   grid: { k: 'tuple', first: INT, second: STR },
@@ -57,7 +59,7 @@ export function randomType(t: Tape, depth: number): Type {
     case 4:
       return seqOf(part());
     case 5:
-      return { k: 'fn', domain: t.of(['small', 'pair', 'words', 'truth', 'grid']), to: part() };
+      return { k: 'fn', domain: t.of(['small', 'pair', 'triple', 'words', 'truth', 'grid']), to: part() };
     case 6:
       return { k: 'rec', a: part(), b: part() };
     default:
