@@ -54,7 +54,12 @@ export function evaluateExpression(expression: string, options: EvaluateOptions 
 }
 
 /** Evaluates a definition without arguments, of a module without constants. @throws TlaError */
-export function evaluateDefinition(module: ResolvedModule, name: string, onPrint: (text: string) => void = () => {}, heap: Heap = new Heap()): Evaluated {
+export function evaluateDefinition(
+  module: ResolvedModule,
+  name: string,
+  onPrint: (text: string) => void = () => {},
+  heap: Heap = new Heap(),
+): Evaluated {
   const model = buildModel(module, parseConfig({ path: `${module.name}.cfg`, text: '' }), heap);
   const op = module.lookup(name);
   if (op?.k !== 'op') throw new Error(`internal: ${name} is no definition`);

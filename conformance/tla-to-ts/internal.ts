@@ -7,7 +7,7 @@
 export { Analysis, hasEffects } from './compile/analysis.ts';
 export { drawConstants } from './compile/evaluate.ts';
 export type { Counted } from './compile/guards.ts';
-export { ATOM, type Layout, LayoutMismatch, layoutOf, learnShape, movedLayout, plainLayout } from './compile/layout.ts';
+export { ATOM, coversDomains, type Layout, LayoutMismatch, layoutOf, learnShape, movedLayout, plainLayout } from './compile/layout.ts';
 export { aroundStep } from './compile/natives-run.ts';
 export { decisiveVariables } from './compile/possible.ts';
 export { compileProgram, type Predicate, type Program, type Sink } from './compile/program.ts';

@@ -53,7 +53,7 @@ export function checkInParallel(model: Model, sources: ModelSources, options: Pa
   const workers = options.workers ?? availableParallelism();
   const budget = budgetOf(options.memory, workers);
   const saved = checkpointOf(sources, options);
-  if (saved?.resume !== undefined) restoreCheckpointValues(saved.folder, saved.resume, model.heap.share(budget.values), model.heap.gate);
+  if (saved?.resume !== undefined) restoreCheckpointValues(saved.folder, saved.resume, model.heap, model.heap.share(budget.values));
   const folder = join(tmpdir(), `lockstep-${randomUUID()}`);
   let search: ParallelSearch | undefined;
   try {

@@ -19,9 +19,9 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { TlaError } from '../../tla-to-ts/index.ts';
+import { type Heap, TlaError } from '../../tla-to-ts/index.ts';
 import {
-  type Gate,
+  coversDomains,
   imageOf,
   type Layout,
   restoreValues,
@@ -137,11 +137,11 @@ function isComplete(head: Partial<CheckpointHead>): head is CheckpointHead {
 }
 
 /** Puts the values back; the model must have been loaded, and nothing else done. @throws TlaError where they are not this model's */
-export function restoreCheckpointValues(folder: string, head: CheckpointHead, values: SharedValues, gate: Gate | undefined): void {
+export function restoreCheckpointValues(folder: string, head: CheckpointHead, heap: Heap, values: SharedValues): void {
   const at = (file: keyof ValuesImage): Int32Array => read(join(folder, head.folder, file));
   const image = { control: at('control'), arena: at('arena'), table: at('table'), names: at('names') };
   let fits = false;
-  gate?.alone(
+  heap.gate?.alone(
     () => true,
     () => {
       fits = restoreValues(values, image);
@@ -151,6 +151,11 @@ export function restoreCheckpointValues(folder: string, head: CheckpointHead, va
     throw new TlaError(
       'usage',
       `The checkpoint in ${folder} was made by another version: its values are not numbered as this one numbers them`,
+    );
+  if (!coversDomains(heap, head.layout))
+    throw new TlaError(
+      'usage',
+      `The checkpoint in ${folder} cannot be resumed, because version 0.1.0 stored only two elements of each sequence with more than 1,024. Remove it and start the search again`,
     );
 }
 

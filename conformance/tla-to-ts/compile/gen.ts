@@ -4,7 +4,7 @@ import { handlerFor } from '../cast.ts';
 import { type Loc, TlaError } from '../errors.ts';
 import type { OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
-import { FALSE, type Heap, TRUE } from '../values/heap.ts';
+import { FALSE, type Heap, K_LAZY, TRUE } from '../values/heap.ts';
 import { Analysis, primed } from './analysis.ts';
 import { type Block, type Closure, type Code, type Ctx, type Env, isSimple, konst, Out } from './code.ts';
 import type { Layout } from './layout.ts';
@@ -90,7 +90,9 @@ export class Gen {
   /** Compiles an expression in the representation that comes naturally. */
   gen(x: X, ctx: Ctx): Code {
     const known = this.constantOf(x);
-    return known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
+    const code = known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
+    // The mark survives where the constant is lost, as in a branch of IF.
+    return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
   }
 
   /** The value of a closed constant expression, computed once while compiling; undefined where it is none, or fails. */

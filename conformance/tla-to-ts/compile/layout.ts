@@ -67,6 +67,15 @@ export function movedLayout(layout: Layout, image: (id: number) => number): Layo
   return { ...layout, shapes: layout.shapes.map(moved) };
 }
 
+/** Whether each flattened function has a slot for every element of its domain. */
+export function coversDomains(heap: Heap, { shapes }: Layout): boolean {
+  const covers = (s: Shape): boolean => {
+    if (s.k === 'fn') return heap.kind(s.dom) === K_SET && covers(s.elem);
+    return s.k !== 'rec' || s.elems.every(covers);
+  };
+  return shapes.every(covers);
+}
+
 /** The shape that all sampled values of a variable have. `samples`: interned ids. */
 export function learnShape(heap: Heap, samples: readonly number[]): Shape {
   if (samples.length > 0 && samples.every((v) => heap.kind(v) === K_SET)) return growingSet(heap, samples) ? { k: 'set', size: 0 } : ATOM;
@@ -90,7 +99,7 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
   const [first] = values;
   if (first === undefined || depth > 2) return ATOM;
   const kind = heap.kind(first);
-  if (kind === K_REC && heap.domain(first) !== -1 && values.every((v) => heap.kind(v) === K_REC && heap.domain(v) === heap.domain(first))) {
+  if (kind === K_REC && values.every((v) => heap.kind(v) === K_REC && heap.domain(v) === heap.domain(first))) {
     const shape = heap.domain(first);
     const fields = heap.shapeFields(shape);
     const elems = fields.map((_, i) =>
@@ -107,7 +116,9 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
     return { k: 'rec', size: elems.reduce((n, e) => n + e.size, 0), shape, fields, elems };
   }
   const isFunction = kind === K_FN || (kind === K_SEQ && heap.len(first) > 0);
-  if (!isFunction || !values.every((v) => heap.kind(v) === kind && heap.domain(v) === heap.domain(first))) return ATOM;
+  if (!isFunction || heap.fnSize(first) > heap.thresholds.maxSlots) return ATOM;
+  if (!values.every((v) => heap.kind(v) === kind && heap.fnSize(v) === heap.fnSize(first) && heap.domain(v) === heap.domain(first)))
+    return ATOM;
   // A sequence that has had one length so far may still grow: only when there is more than one value is it taken for a function.
   const dom = heap.domain(first);
   const n = heap.size(dom);

@@ -205,7 +205,7 @@ function areDistinct(heap: Heap, values: readonly number[]): boolean {
 /** From each value back to the argument that has it. As TLC, it refuses a value that occurs twice. */
 function antiFunction(heap: Heap, f: number): number {
   if (!heap.isFn(f)) wrongArgument(heap, 'first', 'AntiFunction', 'function', f);
-  const keys = elementsOf(heap, heap.norm(heap.domain(f)));
+  const keys = elementsOf(heap, heap.domain(f));
   const back = new Map(keys.map((key, i) => [heap.fnValue(f, i), key] as const));
   if (back.size < keys.length)
     throw new TlaError('evaluation', `A value occurs multiple times in the function domain, in AntiFunction of\n${heap.toText(f)}`);
@@ -230,7 +230,7 @@ export function permutations(heap: Heap, set: number): number {
 const chooseUnique: Native = (g, args, ctx, loc) => {
   const set = g.tmpJs(ctx, g.id(value(args, 0), ctx));
   const test = passed(g, operator(args, 1), 1, ctx, loc);
-  return id(g.at(loc, `${shared(g, 'ChooseUnique', unique)}(H, ${set}, ${test})`));
+  return id(g.at(loc, `${shared(g, 'ChooseUnique', unique)}(H, SET(${set}, ${g.loc(loc)}), ${test})`));
 };
 
 function unique(heap: Heap, set: number, test: (e: number) => number): number {
@@ -288,7 +288,7 @@ function isABag(heap: Heap, b: number): boolean {
 /** The elements of a function with their numbers; `check` refuses what is no bag. */
 function copiesOf(heap: Heap, b: number, which: string, name: string, check: 'function' | 'bag'): Copies {
   if (!heap.isFn(b) || (check === 'bag' && !isABag(heap, b))) wrongArgument(heap, which, name, check, b);
-  const keys = heap.norm(heap.domain(b));
+  const keys = heap.domain(b);
   const out: Copies = new Map();
   for (let i = 0; i < heap.size(keys); i++) out.set(heap.elem(keys, i), heap.intVal(heap.fnValue(b, i)));
   return out;
@@ -339,7 +339,7 @@ function bagCardinality(heap: Heap, b: number): number {
 
 function copiesIn(heap: Heap, e: number, b: number): number {
   if (!heap.isFn(b)) wrongArgument(heap, 'second', 'CopiesIn', 'bag', b);
-  const i = heap.posIn(heap.norm(heap.domain(b)), e);
+  const i = heap.posIn(heap.domain(b), e);
   if (i < 0) return 0;
   const n = heap.fnValue(b, i);
   return heap.isInt(n) ? heap.intVal(n) : wrongArgument(heap, 'second', 'CopiesIn', 'bag', b);
@@ -378,7 +378,7 @@ function foldBag(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 
 function bagList(heap: Heap, b: number): readonly number[] {
   if (!heap.isFn(b)) wrongArgument(heap, 'third', 'FoldBag', 'bag', b);
-  return elementsOf(heap, heap.norm(heap.domain(b))).flatMap((e, i) => {
+  return elementsOf(heap, heap.domain(b)).flatMap((e, i) => {
     const n = heap.fnValue(b, i);
     if (heap.isInt(n) && heap.intVal(n) > 0) return Array.from({ length: heap.intVal(n) }, () => e);
     const copies = heap.toText(n);

@@ -65,7 +65,8 @@ export function method(name: string, result: Code['rep'] = 'id', lazy = false): 
 /** An operator on values that a plain function computes; sets in lazy form reach it enumerated. */
 export function library(name: string, f: (heap: Heap, ...args: number[]) => number | boolean, result: Code['rep'] = 'id'): Native {
   return (g, args, ctx, loc) => {
-    const values = args.map((_, i) => g.tmpJs(ctx, g.id(value(args, i), ctx)));
+    // A part of another value, such as `r.field`, may be a lazy set too.
+    const values = args.map((_, i) => `H.norm(${g.tmpJs(ctx, g.any(value(args, i), ctx))})`);
     return { js: g.at(loc, `${shared(g, name, f)}(${['H', ...values].join(', ')})`), rep: result };
   };
 }
@@ -142,7 +143,7 @@ function hasNeighbours(heap: Heap, v: number): boolean {
   if (set && first !== undefined && heap.isInt(first)) return parts.every((n, i) => heap.intVal(n) === heap.intVal(first) + i);
   return (
     parts.some((part) => hasNeighbours(heap, part)) ||
-    (!set && !heap.isSeq(v) && elementsOf(heap, heap.norm(heap.domain(v))).some((key) => hasNeighbours(heap, key)))
+    (!set && !heap.isSeq(v) && elementsOf(heap, heap.domain(v)).some((key) => hasNeighbours(heap, key)))
   );
 }
 
@@ -155,7 +156,7 @@ export function items(heap: Heap, v: number): number[] {
 
 /** The arguments and values of a function. */
 export function entries(heap: Heap, f: number): (readonly [key: number, value: number])[] {
-  return items(heap, heap.norm(heap.domain(f))).map((key, i) => [key, heap.fnValue(f, i)] as const);
+  return items(heap, heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)] as const);
 }
 
 /** What TLC reports when an argument is of the wrong kind. `which`: empty where there is one argument only. */

@@ -3,6 +3,7 @@ import { linked, nth } from '../cast.ts';
 import { type Loc, TlaError, withPlace } from '../errors.ts';
 import { bodyOf, levelOf, type OpSym, variableIn, withoutValue, type X } from '../semantics/ir.ts';
 import type { Model, Named } from '../semantics/model.ts';
+import { K_LAZY } from '../values/heap.ts';
 import { ActionCompiler } from './actions.ts';
 import { type Ctx, type Mode, Out } from './code.ts';
 import { orRefused } from './enabled.ts';
@@ -367,7 +368,8 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
   inst.bindings.forEach((b, i) => {
     const values = group.map((one) => nth(one.bindings, i).value);
     const js = nth(params, i);
-    ctx = g.bind(ctx, b.sym, { js, rep: 'id', instance: { js: number, values, positions: new Map(), head } });
+    const lazy = values.some((value) => g.heap.kind(value) >= K_LAZY);
+    ctx = g.bind(ctx, b.sym, { js, rep: 'id', lazy, instance: { js: number, values, positions: new Map(), head } });
   });
   const counters = guards?.action(inst.name, inst.root);
   const emit = (at: Ctx): void => (counters === undefined ? emitNext(g, at) : counters.step(at.block.out, () => emitNext(g, at)));

@@ -303,6 +303,9 @@ export function memberOf(g: Gen, e: Code, set: X, ctx: Ctx): Code {
         const union = memberOfUnion(g, e, a, at);
         if (union !== undefined) return union;
       }
+      // The indices of a long sequence need not be listed to find one of them.
+      if (a !== undefined && x.op === 'DOMAIN' && (pathOf(g, a, at)?.shape.k ?? 'atom') === 'atom')
+        return bool(g.at(set.loc, `H.has(H.lazyDomain(${g.any(a, at)}), ${g.toPart(e)})`));
       if (a === undefined || b === undefined) break;
       if (x.op === '\\cup' || x.op === '\\cap' || x.op === '\\') {
         const [one, other] = x.op === '\\cup' && isFormed(g, a, at) && !isFormed(g, b, at) ? [b, a] : [a, b];

@@ -4,7 +4,7 @@
  */
 
 import type { Id } from './kinds.ts';
-import { K_SET, NONE } from './kinds.ts';
+import { K_SEQ, K_SET, NONE } from './kinds.ts';
 import type { HeapSets } from './sets.ts';
 
 /** `next` returns the next element, or `NONE`. Other values may be built between two calls. */
@@ -133,7 +133,7 @@ export class ProductCursor implements Cursor {
     const base = heap.begin();
     if (this.keys !== NONE) heap.push(this.keys);
     for (let i = 0; i < at.length; i++) heap.push(heap.elem(sets[i] ?? NONE, at[i] as number));
-    const value = heap.intern(this.kind, base);
+    const value = this.kind === K_SEQ ? heap.seqFrom(base) : heap.intern(this.kind, base);
     this.advance();
     return value;
   }

@@ -13,11 +13,6 @@ const ONE = 3;
 export abstract class HeapFunctions extends HeapLazy {
   // ---- building ---------------------------------------------------------------------------------------------------------
 
-  /** The sequence of the values `st[base .. sp)`; pops them. */
-  seqFrom(base: number): Id {
-    return this.sequenceFrom(base);
-  }
-
   /** The record of this shape with the values `st[base .. sp)`, in the order of the shape; pops them. */
   recFrom(shape: Id, base: number): Id {
     return shape === this.emptySet ? this.emptySeq : this.internKeyed(K_REC, shape, base);
@@ -33,7 +28,7 @@ export abstract class HeapFunctions extends HeapLazy {
     if (n === 0) return this.emptySeq;
     const first = this.elem(keys, 0);
     // The domain is ordered: its first and last element tell whether it is 1..n, or consists of strings only.
-    if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.sequenceFrom(base);
+    if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.seqFrom(base);
     const isRecord = (first & 1) === 0 && this.kindOf(first) === K_STR;
     return this.internKeyed(isRecord ? K_REC : K_FN, keys, base);
   }
@@ -82,8 +77,13 @@ export abstract class HeapFunctions extends HeapLazy {
     return kind >= K_SEQ && kind <= K_LONG;
   }
 
-  /** DOMAIN f. Raises TLC's error when `f` is not a function. */
+  /** DOMAIN f, as an explicit set unless `f` is itself lazy. Raises TLC's error when `f` is not a function. */
   domain(f: Id): Id {
+    return this.isSeq(f) ? this.norm(this.lazyDomain(f)) : this.lazyDomain(f);
+  }
+
+  /** As `domain`, but the domain of a long sequence is not listed. */
+  protected lazyDomain(f: Id): Id {
     if ((f & 1) === 0) {
       const kind = this.kindOf(f);
       if (kind === K_SEQ || kind === K_LONG) return this.interval(1, this.lengthOf(f));
@@ -222,8 +222,8 @@ export abstract class HeapFunctions extends HeapLazy {
   fnMerge(f: Id, g: Id): Id {
     if (!this.isFn(f)) fail(`The first argument of @@ should be a function, but instead it is:\n${this.toText(f)}`);
     if (!this.isFn(g)) fail(`The second argument of @@ should be a function, but instead it is:\n${this.toText(g)}`);
-    const df = this.norm(this.domain(f));
-    const dg = this.norm(this.domain(g));
+    const df = this.domain(f);
+    const dg = this.domain(g);
     if (df === dg) return f;
     const both = this.union(df, dg);
     const base = this.begin();

@@ -112,8 +112,7 @@ function expanded(heap: HeapFunctions, id: Id): Id | undefined {
 function lazyText(heap: HeapFunctions, id: Id, kind: number): string {
   const explicit = kind === L_INTERVAL ? undefined : expanded(heap, id);
   if (explicit !== undefined) return valueText(heap, explicit);
-  const o = heap.offset(id);
-  const texts = Array.from(heap.arena.subarray(o, o + heap.size(id)), (part) => valueText(heap, part));
+  const texts = heap.parts(id).map((part) => valueText(heap, part));
   const [first = '', second = ''] = texts;
   switch (kind) {
     case L_INTERVAL:
@@ -123,7 +122,7 @@ function lazyText(heap: HeapFunctions, id: Id, kind: number): string {
     case L_FCNSET:
       return `[${first} -> ${second}]`;
     case L_RECSET: {
-      const names = heap.shapeFields(heap.arena[o] as number).map((name) => heap.strVal(name));
+      const names = heap.shapeFields(heap.arena[heap.offset(id)] as number).map((name) => heap.strVal(name));
       return `[${names.map((name, i) => `${name}: ${texts[i + 1] ?? ''}`).join(', ')}]`;
     }
     case L_PROD:
@@ -192,7 +191,7 @@ export class Heap extends HeapFunctions {
         return this.intern(K_SEQ, base);
       case K_LONG:
         for (let i = 0; i < this.lengthOf(id); i++) this.push(this.permute(this.itemOf(id, i), perm));
-        return this.sequenceFrom(base);
+        return this.seqFrom(base);
       case K_REC:
         this.push(this.domain(id));
         this.pushImages(id, 1, perm);

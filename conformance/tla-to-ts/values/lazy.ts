@@ -142,13 +142,12 @@ export abstract class HeapLazy extends HeapEnumerate {
     const kind = this.kind(x);
     if (kind === K_MODEL) return this.modelNotMember(set, x);
     const n = this.words(set);
-    if (kind === K_LONG) return false;
-    if (kind !== K_SEQ) {
+    if (kind !== K_SEQ && kind !== K_LONG) {
       if (kind === K_FN && this.isInt(this.elem(this.part(x, 0), 0))) return false;
       fail(`Attempted to check if non-tuple\n${this.toText(x)}\nis in the set of tuples:\n${this.toText(set)}`);
     }
-    if (this.words(x) !== n) return false;
-    for (let i = 0; i < n; i++) if (!this.has(this.part(set, i), this.part(x, i))) return false;
+    if (this.lengthOf(x) !== n) return false;
+    for (let i = 0; i < n; i++) if (!this.has(this.part(set, i), this.itemOf(x, i))) return false;
     return true;
   }
 

@@ -143,6 +143,8 @@ export abstract class HeapSets extends HeapOrder {
 
   /** The number of elements of an explicit set, or of a sequence. */
   size(set: Id): number {
+    // The words of a lazy set are its operands. A caller that took them for elements would give a wrong verdict.
+    if (this.kindOf(set) >= K_LAZY) throw new Error('internal: a lazy set was read as a list of elements');
     return this.words(set);
   }
 

@@ -42,7 +42,10 @@ function ofEngine(module: ResolvedModule, heap: Heap): string {
 }
 
 /** The engine's results, first with the real thresholds, and the oracle's results with eager and with lazy evaluation. */
-export function compareExpression(expression: string, thresholds: Thresholds): { readonly engine: readonly string[]; readonly oracle: readonly Outcome[] } {
+export function compareExpression(
+  expression: string,
+  thresholds: Thresholds,
+): { readonly engine: readonly string[]; readonly oracle: readonly Outcome[] } {
   const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, ${COMMUNITY_MODULES}\n${DEFINITIONS}\nValue == <<${expression}>>\n====\n`;
   const module = loadModule({ path: 'M.tla', text }, () => undefined);
   const withTrees = new Heap(undefined, thresholds);

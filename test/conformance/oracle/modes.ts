@@ -125,7 +125,8 @@ export function simulated(workers: number): Mode {
     const found = simulation(trial, trial.thresholds, workers);
     const plain = simulation(trial, PLAIN, 1);
     // Behaviours go on where the search has stopped, and may meet an error there that only one order of evaluation raises.
-    if (trial.answers.every((answer) => answer.startsWith('ok')) || ![found.answer, plain.answer].includes('error')) expect(found).toEqual(plain);
+    if (trial.answers.every((answer) => answer.startsWith('ok')) || ![found.answer, plain.answer].includes('error'))
+      expect(found).toEqual(plain);
     if (found.answer !== 'error') for (const states of found.behaviours) expectBehaviour(trial, states);
   };
 }

@@ -242,7 +242,10 @@ class SpecWriter {
   /** One action: guards, then a value for every variable in any order, now and then a test of what came out. */
   private action(i: number): string {
     const { t } = this;
-    const params = Array.from({ length: t.below(3) }, (_, n) => ({ name: `a${n + 1}`, type: t.of<Type>([PROC, INT, BOOL, STR, { k: 'set', of: INT }]) }));
+    const params = Array.from({ length: t.below(3) }, (_, n) => ({
+      name: `a${n + 1}`,
+      type: t.of<Type>([PROC, INT, BOOL, STR, { k: 'set', of: INT }]),
+    }));
     let s = params.reduce((scope, p) => extend(scope, p.name, p.type), this.state);
     const conjuncts: string[] = [];
     for (let n = t.below(3); n > 0; n--) conjuncts.push(`(${this.w.expr(BOOL, 1, s)} \\/ ${this.w.expr(BOOL, 1 + t.below(2), s)})`);
