@@ -13,9 +13,9 @@ export { decisiveVariables } from './compile/possible.ts';
 export { compileProgram, type Predicate, type Program, type Sink } from './compile/program.ts';
 export { type ActionInstance, placeOfAction } from './compile/split.ts';
 // The parts of a search and of a random walk.
-export { type Explored, limitReached, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
+export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
 export { checkInParts, counterexampleOf, joinsStates, judged, postconditionsAfter, withoutSearch } from './explore/check.ts';
-export { Expander, type ExpandOptions, type Known, type Stop, type Tally, type Waiting } from './explore/expand.ts';
+export { Expander, type ExpandOptions, type Known, limitReached, type Stop, type Tally, type Waiting } from './explore/expand.ts';
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
 export { type InParts, whole } from './explore/parts.ts';

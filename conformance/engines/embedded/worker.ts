@@ -76,7 +76,7 @@ export class SearchWorker {
   init(): void {
     this.declare(this.expander.init());
     this.publish();
-    this.queue.begin();
+    if (this.stop === undefined) this.queue.begin();
   }
 
   /** Works until the search is over. @param look called now and then, and while there is nothing to do */

@@ -375,6 +375,7 @@ export class ActionCompiler {
     const captured = op.captures ? lookup(ctx.env, op) : undefined;
     if (captured?.binding.k === 'closure') return this.item(captured.binding.x, { ...ctx, env: captured.binding.env }, rest);
     if (captured?.binding.k === 'function') return this.predicate(x, from, rest);
+    g.site = g.usersPlace(x.loc);
     this.item(op.body, { ...ctx, env: bindArgs(g, op, x.args, captured?.at, ctx) }, rest);
   }
 

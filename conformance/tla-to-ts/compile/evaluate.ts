@@ -13,7 +13,7 @@ import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from './funct
 import { Gen, type Handler, type Handlers } from './gen.ts';
 import { type Layout, plainLayout } from './layout.ts';
 import { link } from './runtime.ts';
-import { forEach, genMember, memberOf, SETS } from './sets.ts';
+import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from './sets.ts';
 import { pathOf } from './state.ts';
 
 type Primitive = (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code;
@@ -91,7 +91,7 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
         rest.reduce((a, b): X => ({ k: 'prim', op: '\\cup', args: [a, b], loc: x.loc }), first),
         ctx,
       );
-    return bigUnion(g, x, ctx);
+    return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
   },
   DOMAIN: genDomain,
   BOOLEAN: (g) => konst(g.heap.booleanSet),

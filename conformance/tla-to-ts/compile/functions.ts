@@ -430,7 +430,9 @@ function deferFunction(g: Gen, bounds: readonly Binder[], name: string, ctx: Ctx
 }
 
 /** The predicate of the set is evaluated for each value that may be an element. */
-export function genEndlessSet(g: Gen, { bound, body }: XOf<'setFilter'>, ctx: Ctx): Code {
+export function genEndlessSet(g: Gen, x: XOf<'setFilter'>, ctx: Ctx): Code {
+  const { bound, body } = x;
+  const constant = g.analysis.isClosedConstant(x) ? g.ref('kept', {}) : '{}';
   const [e, name] = [g.name('e'), g.name('l')];
   const inner = g.loop(ctx);
   const test = g.bool(body, bindElement(g, bound, { js: e, rep: 'id' }, inner));
@@ -438,7 +440,7 @@ export function genEndlessSet(g: Gen, { bound, body }: XOf<'setFilter'>, ctx: Ct
   out.line(`const ${name} = (${e}) => {`);
   out.parts.push(inner.block.out);
   out.line(`return ${test} ? ${TRUE} : ${FALSE};\n};`);
-  return g.tmp(ctx, { js: `H.defer(${L_FILTER}, ${g.any(bound.set, ctx)}, ${name})`, rep: 'id', lazy: true });
+  return g.tmp(ctx, { js: `H.defer(${L_FILTER}, ${g.any(bound.set, ctx)}, ${name}, ${constant})`, rep: 'id', lazy: true });
 }
 
 /** Binds the names of a function to its argument `a`, once that is known to be in the domain. */

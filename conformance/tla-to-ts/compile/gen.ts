@@ -2,6 +2,7 @@
 
 import { handlerFor } from '../cast.ts';
 import { type Loc, TlaError } from '../errors.ts';
+import { isStandardText } from '../modules/index.ts';
 import type { OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { FALSE, type Heap, K_LAZY, TRUE } from '../values/heap.ts';
@@ -51,6 +52,8 @@ export class Gen {
   private readonly opKeys: Map<OpSym, number> = new Map();
   private readonly ordinals: Map<X, number> = new Map();
   private counter = 0;
+  /** The innermost expression being compiled that the user wrote. */
+  site: Loc | undefined;
 
   constructor(parts: {
     heap: Heap;
@@ -90,7 +93,10 @@ export class Gen {
   /** Compiles an expression in the representation that comes naturally. */
   gen(x: X, ctx: Ctx): Code {
     const known = this.constantOf(x);
+    const outer = this.site;
+    this.site = this.usersPlace(x.loc);
     const code = known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
+    this.site = outer;
     // The mark survives where the constant is lost, as in a branch of IF.
     return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
   }
@@ -123,12 +129,12 @@ export class Gen {
 
   /** An interned value, sets in lazy form enumerated: what may be stored and compared. */
   id(x: X, ctx: Ctx): string {
-    return this.toId(this.gen(x, ctx));
+    return this.toId(this.gen(x, ctx), x.loc);
   }
 
   /** A value that becomes a part of another one, or a variable's: as `id`, but Nat and what else cannot be listed may be in it. */
   part(x: X, ctx: Ctx): string {
-    return this.toPart(this.gen(x, ctx));
+    return this.toPart(this.gen(x, ctx), x.loc);
   }
 
   /** An interned value, possibly a set in lazy form. */
@@ -145,18 +151,22 @@ export class Gen {
     return this.toInt(this.gen(x, ctx), x.loc);
   }
 
-  toId(c: Code): string {
+  toId(c: Code, loc: Loc | undefined = this.site): string {
     if (c.rep === 'int') return /^-?\d+$/.test(c.js) ? String(this.heap.int(Number(c.js))) : `I(${c.js})`;
     if (c.rep === 'bool') return c.js === 'true' ? String(TRUE) : c.js === 'false' ? String(FALSE) : `(${c.js} ? ${TRUE} : ${FALSE})`;
     // A constant set that cannot be listed fails only when its elements are asked for.
     if (c.konst !== undefined)
-      return this.heap.isSettled(c.konst) ? c.js : this.heap.isEnumerable(c.konst) ? String(this.heap.norm(c.konst)) : `H.norm(${c.js})`;
-    return c.lazy === true ? `H.norm(${c.js})` : c.js;
+      return this.heap.isSettled(c.konst)
+        ? c.js
+        : this.heap.isEnumerable(c.konst)
+          ? String(this.heap.norm(c.konst))
+          : `NORM(${c.js}, ${this.loc(loc)})`;
+    return c.lazy === true ? `NORM(${c.js}, ${this.loc(loc)})` : c.js;
   }
 
-  toPart(c: Code): string {
+  toPart(c: Code, loc: Loc | undefined = this.site): string {
     const isUnlisted = c.konst === undefined ? c.lazy === true : !this.heap.isSettled(c.konst) && !this.heap.isEnumerable(c.konst);
-    return isUnlisted ? `H.settle(${c.js})` : this.toId(c);
+    return isUnlisted ? `SETTLE(${c.js}, ${this.loc(loc)})` : this.toId(c, loc);
   }
 
   toBool(c: Code, loc: Loc): string {
@@ -280,12 +290,19 @@ export class Gen {
   }
 
   /** The index of a place, for errors. */
-  loc(loc: Loc): number {
+  loc(place: Loc | undefined): number {
+    if (place === undefined) return -1;
+    const loc = this.usersPlace(place);
     const known = this.locIndex.get(loc);
     if (known !== undefined) return known;
     this.link.locs.push(loc);
     this.locIndex.set(loc, this.link.locs.length - 1);
     return this.link.locs.length - 1;
+  }
+
+  /** Users cannot open the engine's own modules, so an error inside one is reported where its operator was used. */
+  usersPlace(loc: Loc): Loc {
+    return isStandardText(loc.source.text) ? (this.site ?? loc) : loc;
   }
 
   /** `(P = place, js)`: remembers where an evaluation error would be. */

@@ -80,7 +80,7 @@ export function unfold(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } {
 }
 
 /** Is it written as a set that has far more elements than what it is made of? To ask for one element is then much less than to list it. */
-function isPower(set: X): boolean {
+export function isPower(set: X): boolean {
   return set.k === 'fcnSet' || set.k === 'recordSet' || set.k === 'times' || (set.k === 'prim' && set.op === 'SUBSET');
 }
 

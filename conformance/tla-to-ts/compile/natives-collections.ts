@@ -1,13 +1,14 @@
 /** Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes itself, in TLC's order and with TLC's errors. */
 import { type Loc, TlaError } from '../errors.ts';
 import type { Arg } from '../semantics/ir.ts';
-import { type Heap, K_LONG, TRUE } from '../values/heap.ts';
+import { FALSE, type Heap, K_LONG, L_FILTER, TRUE } from '../values/heap.ts';
 import type { Code, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 import { unfold } from './names.ts';
 import {
   accumulate,
   applyOperator,
+  binomial,
   bool,
   elementsOf,
   id,
@@ -153,6 +154,9 @@ function kSubset(heap: Heap, k: number, set: number): number {
   if (!heap.isInt(k)) wrongArgument(heap, 'first', 'kSubset', 'natural number', k);
   const size = heap.intVal(k);
   const n = heap.size(set);
+  // Too many to list, but membership can still be decided.
+  if (binomial(n, size) > heap.thresholds.maxPowerSet)
+    return heap.defer(L_FILTER, heap.subsetOf(set), (subset) => (heap.cardinality(subset) === size ? TRUE : FALSE));
   const out: number[] = [];
   const picked: number[] = [];
   const pick = (from: number): void => {
@@ -218,7 +222,7 @@ function antiFunction(heap: Heap, f: number): number {
 /** TLC's Permutations(S): all bijections of a finite set onto itself, as functions. */
 export function permutations(heap: Heap, set: number): number {
   if (!heap.isSet(set)) wrongArgument(heap, 'first', 'Permutations', 'finite set', set);
-  const images = orders(elementsOf(heap, set)).map((order) => {
+  const images = orders(heap, elementsOf(heap, set)).map((order) => {
     const base = heap.begin();
     for (const v of order) heap.push(v);
     return heap.fnFrom(set, base);
@@ -259,7 +263,7 @@ export const FINITE_SETS_EXT: NativeTable = {
   ChooseUnique: chooseUnique,
   FoldSet: foldSet,
   Quantify: quantify,
-  kSubset: library('kSubset', kSubset),
+  kSubset: (g, args, ctx, loc) => ({ ...library('kSubset', kSubset)(g, args, ctx, loc), lazy: true }),
   Max: library('Max', extreme('Max', 1), 'int'),
   Min: library('Min', extreme('Min', -1), 'int'),
 };
@@ -435,7 +439,7 @@ function setToSeqs(heap: Heap, set: number): number {
   if (!heap.isSet(set)) wrongArgument(heap, 'first', 'SetToSeqs', 'finite set', set);
   return setOf(
     heap,
-    orders(elementsOf(heap, set)).map((s) => sequenceOf(heap, s)),
+    orders(heap, elementsOf(heap, set)).map((s) => sequenceOf(heap, s)),
   );
 }
 

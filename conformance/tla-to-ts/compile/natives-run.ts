@@ -4,11 +4,11 @@ import { levelOf, type Named, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { FIELDS } from '../semantics/names.ts';
 import type { Run, StepTaken } from '../semantics/run.ts';
-import { type Chance, someOf } from '../values/chance.ts';
-import { FALSE, type Heap, type Id, K_STR, L_FCNSET, L_INTERVAL, L_PROD, L_RECSET, TRUE } from '../values/heap.ts';
+import { FALSE, type Heap, type Id, K_STR, TRUE } from '../values/heap.ts';
 import type { Code, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 import { polynomialOf } from './java-values.ts';
+import { randomElement, randomSetOfSubsets, randomSubset } from './natives-random.ts';
 import {
   applyOperator,
   id,
@@ -24,105 +24,6 @@ import {
   value,
   wrongArgument,
 } from './natives-support.ts';
-
-// Chance: RandomElement of TLC, and Randomization.
-
-/** Sets of no more elements than this are listed when some of them are to be chosen. */
-const LISTED = 1 << 16;
-
-/** RandomElement(S): as in TLC, functions, records and tuples are put together from elements that are chosen one by one. */
-function randomElement(heap: Heap, chance: Chance, set: Id): Id {
-  const parts = (from: Id, sets: readonly Id[]): Id => {
-    const values = sets.map((s) => randomElement(heap, chance, s));
-    const base = heap.begin();
-    for (const v of values) heap.push(v);
-    return heap.kind(set) === L_PROD
-      ? heap.seqFrom(base)
-      : heap.kind(set) === L_RECSET
-        ? heap.recFrom(from, base)
-        : heap.fnFrom(from, base);
-  };
-  switch (heap.kind(set)) {
-    case L_FCNSET: {
-      const [from = set, range = set] = heap.parts(set);
-      const domain = finite(heap, from, 'RandomElement');
-      return parts(
-        domain,
-        Array.from({ length: heap.size(domain) }, () => range),
-      );
-    }
-    case L_RECSET: {
-      const [shape = set, ...sets] = heap.parts(set);
-      return parts(shape, sets);
-    }
-    case L_PROD:
-      return parts(set, heap.parts(set));
-    case L_INTERVAL: {
-      // It may be too long to be listed.
-      const [low = set] = heap.parts(set);
-      return heap.int(heap.intVal(low) + Math.floor(chance.double() * heap.sizeBound(set)));
-    }
-    default: {
-      const s = finite(heap, set, 'RandomElement');
-      if (heap.size(s) === 0) throw new TlaError('evaluation', 'RandomElement was applied to the empty set.');
-      return heap.elem(s, Math.floor(chance.double() * heap.size(s)));
-    }
-  }
-}
-
-/** RandomSubset(k, S): k elements, all of S if it has no more; for a seed those that TLC draws, unless S is too large to be listed and no interval. */
-function randomSubset(heap: Heap, chance: Chance, k: Id, set: Id): Id {
-  const size = natural(heap, k, 'first', 'RandomSubset');
-  const n = heap.isSet(set) ? heap.sizeBound(set) : Infinity;
-  if (n === Infinity) return wrongArgument(heap, 'second', 'RandomSubset', 'finite set', set);
-  if (heap.kind(set) === L_INTERVAL) {
-    const [low = set] = heap.parts(set);
-    return setOf(
-      heap,
-      someOf(chance, size, n).map((i) => heap.int(heap.intVal(low) + i)),
-    );
-  }
-  if (n > Math.max(LISTED, 2 * size)) return drawn(heap, chance, size, set);
-  const all = heap.norm(set);
-  return setOf(
-    heap,
-    someOf(chance, size, heap.size(all)).map((i) => heap.elem(all, i)),
-  );
-}
-
-/** One element after another, until there are enough different ones. */
-function drawn(heap: Heap, chance: Chance, k: number, set: Id): Id {
-  const found = new Set<Id>();
-  while (found.size < k) found.add(randomElement(heap, chance, set));
-  return setOf(heap, [...found]);
-}
-
-/** RandomSetOfSubsets(k, n, S): k times a subset in which each element is with probability n / |S|; equal ones count once. */
-function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set: Id): Id {
-  const times = natural(heap, k, 'first', 'RandomSetOfSubsets');
-  const mean = natural(heap, n, 'second', 'RandomSetOfSubsets');
-  if (!heap.isSet(set) || !heap.isEnumerable(set)) return wrongArgument(heap, 'third', 'RandomSetOfSubsets', 'finite set', set);
-  const s = heap.norm(set);
-  const size = heap.size(s);
-  if (times > 2 ** size)
-    return wrongArgument(heap, 'first', 'RandomSetOfSubsets', `nonnegative integer that is smaller than the subset's size of 2^${size}`, k);
-  if (mean > size) return wrongArgument(heap, 'second', 'RandomSetOfSubsets', 'nonnegative integer in range 0..Cardinality(S)', n);
-  const subset = (): Id => {
-    const chosen: Id[] = [];
-    for (let i = 0; i < size; i++) if (chance.double() < mean / size) chosen.push(heap.elem(s, i));
-    return setOf(heap, chosen);
-  };
-  return setOf(heap, Array.from({ length: times }, subset));
-}
-
-function finite(heap: Heap, set: Id, name: string): Id {
-  if (heap.isSet(set) && heap.isEnumerable(set)) return heap.norm(set);
-  throw new TlaError('evaluation', `Applying ${name} to the following value,\nwhich is not a finite set:\n${heap.toText(set)}`);
-}
-
-function natural(heap: Heap, v: Id, which: string, name: string): number {
-  return heap.isInt(v) && heap.intVal(v) >= 0 ? heap.intVal(v) : wrongArgument(heap, which, name, 'nonnegative integer', v);
-}
 
 /** The run, in generated code. */
 export function runOf(g: Gen): string {

@@ -2,6 +2,7 @@
 import { nth } from '../cast.ts';
 import { type Loc, TlaError } from '../errors.ts';
 import type { Arg, ParamSym, X } from '../semantics/ir.ts';
+import { tooMany } from '../values/enumerate.ts';
 import { type Heap, K_SET } from '../values/heap.ts';
 import type { Code, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
@@ -66,7 +67,7 @@ export function method(name: string, result: Code['rep'] = 'id', lazy = false): 
 export function library(name: string, f: (heap: Heap, ...args: number[]) => number | boolean, result: Code['rep'] = 'id'): Native {
   return (g, args, ctx, loc) => {
     // A part of another value, such as `r.field`, may be a lazy set too.
-    const values = args.map((_, i) => `H.norm(${g.tmpJs(ctx, g.any(value(args, i), ctx))})`);
+    const values = args.map((_, i) => g.tmpJs(ctx, `NORM(${g.any(value(args, i), ctx)}, ${g.loc(value(args, i).loc)})`));
     return { js: g.at(loc, `${shared(g, name, f)}(${['H', ...values].join(', ')})`), rep: result };
   };
 }
@@ -81,8 +82,18 @@ export function shared(g: Gen, name: string, f: unknown): string {
   return js;
 }
 
+/** The number of ways to choose k of n things. */
+export function binomial(n: number, k: number): number {
+  if (k < 0 || k > n) return 0;
+  let out = 1;
+  for (let i = 1; i <= Math.min(k, n - k); i++) out = (out * (n - i + 1)) / i;
+  return out;
+}
+
 /** All orders of some values. */
-export function orders(values: readonly number[]): number[][] {
+export function orders(heap: Heap, values: readonly number[]): number[][] {
+  const { maxPowerSet } = heap.thresholds;
+  if (values.reduce((count, _, i) => count * (i + 1), 1) > maxPowerSet) tooMany(maxPowerSet);
   const out: number[][] = [];
   const go = (chosen: readonly number[]): void => {
     if (chosen.length === values.length) out.push([...chosen]);

@@ -1,7 +1,18 @@
 /** Operators on single values: their text and back (SVG, atoi, model values of TLCExt), their bits (Bitwise), and Combinatorics. */
 import { TlaError } from '../errors.ts';
 import { type Heap, K_STR } from '../values/heap.ts';
-import { entries, int, library, type Native, type NativeTable, recordOf, shared, value, wrongArgument } from './natives-support.ts';
+import {
+  binomial,
+  entries,
+  int,
+  library,
+  type Native,
+  type NativeTable,
+  recordOf,
+  shared,
+  value,
+  wrongArgument,
+} from './natives-support.ts';
 
 /** The text of an element: attributes in single quotes, `_` of a name as `-`. */
 function svgText(heap: Heap, element: number): string {
@@ -70,9 +81,7 @@ export const BITWISE: NativeTable = {
 
 function choose(n: number, k: number): number {
   if (n < 0 || k < 0) throw new TlaError('evaluation', 'The arguments of choose should be natural numbers');
-  if (k > n) return 0;
-  let out = 1;
-  for (let i = 1; i <= Math.min(k, n - k); i++) out = (out * (n - i + 1)) / i;
+  const out = binomial(n, k);
   if (out > 2147483647) throw new TlaError('evaluation', `Overflow when computing ${n} choose ${k}`);
   return out;
 }

@@ -2,12 +2,13 @@
 import { linked } from '../cast.ts';
 import { formatLoc, type Loc, TlaError } from '../errors.ts';
 import type { Run } from '../semantics/run.ts';
-import { FALSE, Heap, K_FN, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET, TRUE } from '../values/heap.ts';
+import { FALSE, Heap, TRUE } from '../values/heap.ts';
 import type { Gen } from './gen.ts';
 import { LayoutMismatch } from './layout.ts';
+import { type Listing, listing } from './listing.ts';
 
 /** The functions that generated code sees, by the names that it uses. */
-interface Runtime {
+interface Runtime extends Listing {
   readonly I: (n: number) => number;
   readonly N: (id: number, loc: number) => number;
   readonly B: (id: number, loc: number) => boolean;
@@ -16,7 +17,6 @@ interface Runtime {
   readonly DIV: (a: number, b: number, loc: number) => number;
   readonly MOD: (a: number, b: number, loc: number) => number;
   readonly POW: (a: number, b: number, loc: number) => number;
-  readonly SET: (id: number, loc: number) => number;
   readonly AT: (f: number, n: number) => number;
   readonly CAT: (a: number, b: number) => number;
   readonly TUPLE: (id: number, n: number, loc: number) => void;
@@ -24,7 +24,6 @@ interface Runtime {
   readonly LAZY: (f: () => number) => () => number;
   readonly FORCE: (p: number | (() => number)) => number;
   readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number, loc: number) => boolean;
-  readonly LISTED: (sink: { passed?(states: number): void }, slots: Int32Array, from: number, n: number) => void;
   readonly KEEP: (table: { of: Int32Array }, at: number, id: number) => void;
   readonly among: (elements: Int32Array, id: number) => boolean;
   readonly inSeg: (elements: Int32Array, n: number, id: number) => boolean;
@@ -65,7 +64,7 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
   return {
     ...arithmetic(heap, fail),
     ...sequences(heap, fail),
-    LISTED: listedIn(heap),
+    ...listing(heap, locs),
     LAZY: (f) => {
       let value: number | undefined;
       return () => {
@@ -125,33 +124,6 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
   };
 }
 
-/** Fails where a value that is to stand in a state cannot be listed. TLC finds that out when it computes the fingerprint, so the state counts. */
-function listedIn(heap: Heap): Runtime['LISTED'] {
-  return (sink, slots, from, n) => {
-    for (let i = from; i < from + n; i++) {
-      const id = slots[i] as number;
-      if (heap.isSettled(id)) continue;
-      sink.passed?.(1);
-      throw new TlaError('evaluation', notListed(heap, id));
-    }
-  };
-}
-
-/** What TLC says of a value that no state can have. */
-function notListed(heap: Heap, id: number): string {
-  const kind = heap.kind(id);
-  const parts =
-    kind === K_REC || kind === K_FN
-      ? heap.parts(id).slice(1)
-      : kind === L_FILTER || kind === L_FUNCTION
-        ? heap.parts(id).slice(0, 1)
-        : heap.parts(id);
-  const part = parts.find((one) => !heap.isSettled(one));
-  if (part !== undefined && (kind !== L_SUBSET || heap.sizeBound(part) >= 2 ** 31)) return notListed(heap, part);
-  if (kind === L_SUBSET) return `Overflow when computing the number of elements in:\n${heap.toText(id)}`;
-  return `TLC has found a state in which the value of a variable contains ${heap.toText(id)}`;
-}
-
 /** Warns of an EXCEPT for a key that is not in the domain, once for each place. */
 function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): Runtime['unchanged'] {
   const known = new Set<number>();
@@ -201,13 +173,9 @@ function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV
   };
 }
 
-function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'SET' | 'AT' | 'CAT' | 'TUPLE' | 'SORT'> {
+function sequences(heap: Heap, fail: Fail): Pick<Runtime, 'AT' | 'CAT' | 'TUPLE' | 'SORT'> {
   const I = (n: number): number => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n));
   return {
-    SET: (id, loc) => {
-      const s = heap.norm(id);
-      return heap.kind(s) === K_SET ? s : fail(`A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`, loc);
-    },
     AT: (f, n) => heap.apply(f, I(n)),
     CAT: (a, b) =>
       heap.kind(a) === heap.kind(heap.str('')) && heap.kind(b) === heap.kind(a)

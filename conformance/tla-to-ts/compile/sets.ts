@@ -6,7 +6,7 @@ import { K_SET, L_INTERVAL } from '../values/heap.ts';
 import { type Code, type Ctx, konst, Out } from './code.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { memberOfKnown } from './membership.ts';
-import { unfold, unfoldCalls } from './names.ts';
+import { isPower, unfold, unfoldCalls } from './names.ts';
 import type { Only } from './segment-index.ts';
 import { MAX_FIELDS, SegmentIndex } from './segment-index.ts';
 import { elementsOf, isOld, type Path, pathOf, readPath } from './state.ts';
@@ -340,7 +340,7 @@ function isFormed(g: Gen, set: X, ctx: Ctx): boolean {
   if (known !== undefined) return ![K_SET, L_INTERVAL].includes(g.heap.kind(known));
   const { x, ctx: at } = unfold(g, set, ctx);
   if (x.k === 'prim' && x.op === '\\cup') return x.args.some((part) => isFormed(g, part, at));
-  return x.k === 'recordSet' || x.k === 'fcnSet' || x.k === 'times' || (x.k === 'prim' && x.op === 'SUBSET');
+  return isPower(x);
 }
 
 /** `f \in [S -> {x \in T : P(x)}]`: value by value, as T may be infinite. */
@@ -390,7 +390,7 @@ function both(g: Gen, first: string, sub: Ctx, second: string, ctx: Ctx, op: '&&
 }
 
 /** The value of a set-building expression, walked with `push`. */
-function build(g: Gen, ctx: Ctx, loc: Loc, fill: (scope: Ctx) => void): Code {
+function build(g: Gen, ctx: Ctx, loc: Loc, fill: (scope: Ctx) => void, method = 'setFrom'): Code {
   const scope = g.branch(ctx);
   fill(scope);
   const base = g.name('z');
@@ -398,8 +398,17 @@ function build(g: Gen, ctx: Ctx, loc: Loc, fill: (scope: Ctx) => void): Code {
   const { out } = ctx.block;
   out.line(`const ${base} = H.begin();`);
   out.parts.push(scope.block.out);
-  out.line(`const ${t} = ${g.at(loc, `H.setFrom(${base})`)};`);
+  out.line(`const ${t} = ${g.at(loc, `H.${method}(${base})`)};`);
   return { js: t, rep: 'id' };
+}
+
+/** `UNION {S(x) : x \in D}`, where each S(x) is written as a set that may be too large to list. Undefined for other operands. */
+export function genUnionOfPowers(g: Gen, sets: X, ctx: Ctx): Code | undefined {
+  const { x, ctx: at } = unfold(g, sets, ctx);
+  if (x.k !== 'setMap' || !isPower(x.body.k === 'call' && x.body.op.k === 'op' ? (x.body.op.body ?? x.body) : x.body)) return undefined;
+  const fill = (scope: Ctx): void =>
+    forEachBinding(g, x.bounds, scope, (inner) => inner.block.out.line(`H.push(${g.any(x.body, inner)});`));
+  return { ...build(g, { ...at, block: ctx.block }, x.loc, fill, 'unionFrom'), lazy: true };
 }
 
 export const SETS: Handlers<'setEnum' | 'setFilter' | 'setMap' | 'quant' | 'choose' | 'unboundedQuant' | 'times' | 'fcnSet' | 'recordSet'> =

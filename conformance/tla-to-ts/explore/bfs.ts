@@ -9,7 +9,7 @@ import { compileProgram, type Program } from '../compile/program.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
 import type { Permutation } from '../values/heap.ts';
-import { Expander, type ExpandOptions, type Stop } from './expand.ts';
+import { Expander, type ExpandOptions, limitReached, type Stop } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { behaviourOf, traceOf } from './paths.ts';
 import type { CheckResult, Progress, Trace } from './result.ts';
@@ -77,11 +77,6 @@ export interface Explored {
 
 /** The specification asked for the end, which is no violation. */
 const ENDED: Stop = { verdict: 'ok', message: 'the specification ended the search by TLCSet("exit", TRUE)', at: -1 };
-
-/** What was asked for is more than was allowed. */
-export function limitReached(limit: number, what: string): Stop {
-  return { verdict: 'incomplete', message: `the limit of ${limit} ${what} was reached`, at: -1 };
-}
 
 /** Less probable collisions are not worth a look at all fingerprints. */
 const NEGLIGIBLE = 1e-10;

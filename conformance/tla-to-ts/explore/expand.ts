@@ -43,6 +43,11 @@ export interface Stop {
   readonly fresh?: boolean;
 }
 
+/** What was asked for is more than was allowed. */
+export function limitReached(limit: number, what: string): Stop {
+  return { verdict: 'incomplete', message: `the limit of ${limit} ${what} was reached`, at: -1 };
+}
+
 /** Thrown to leave generated code when the search is over. */
 class Halt extends Error {
   readonly stop: Stop;
@@ -71,6 +76,8 @@ export interface ExpandOptions {
   readonly witness?: Witness | undefined;
   /** Stop, incomplete, in the middle of a state's successors or of the initial states, when more states than this were found. */
   readonly enough?: number;
+  /** Stop, incomplete, when the initial predicate or the steps from one state alone have found more states than this. */
+  readonly maxStates?: number;
   /** Called with the values of every state that is found; used to learn a layout. */
   readonly onState?: (values: readonly number[]) => void;
 }
@@ -114,6 +121,8 @@ export class Expander implements Sink {
   private readonly enough: number;
   private readonly isWitnessed: boolean;
   private successors = 0;
+  /** The count of distinct states beyond which the state at hand is not expanded further. */
+  private most = Infinity;
   /** The number of the state that is being judged, where it is new. */
   private n = -1;
   private a = 0;
@@ -209,6 +218,7 @@ export class Expander implements Sink {
     if (this.action >= 0) this.found[this.action] = (this.found[this.action] as number) + 1;
     this.waiting.push(this.program, n, this.a, this.b);
     this.n = -1;
+    if (this.distinct > this.most) throw new Halt({ ...limitReached(this.options.maxStates ?? Infinity, 'distinct states'), fresh: true });
   }
 
   private check(n: number): void {
@@ -262,6 +272,7 @@ export class Expander implements Sink {
   length = 0;
 
   private guarded(work: () => void): Stop | undefined {
+    this.most = this.distinct + (this.options.maxStates ?? Infinity);
     try {
       work();
       return undefined;

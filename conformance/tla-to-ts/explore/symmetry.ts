@@ -15,7 +15,11 @@ export function permutationsOf(model: Model): readonly Permutation[] {
   if (symmetry === undefined) return [];
   const set = evaluateConstant(createGen(model, plainLayout(model.module)), symmetry.x, undefined);
   if (set === undefined || !heap.isSet(set))
-    throw new TlaError('config', `The symmetry ${symmetry.name} is not a set of permutations`, symmetry.x.loc);
+    throw new TlaError(
+      'config',
+      `The symmetry ${symmetry.name} is not a set of permutations${set === undefined ? ', or is too large to list' : ''}`,
+      symmetry.x.loc,
+    );
   const explicit = heap.norm(set);
   const generators: Permutation[] = [];
   for (let i = 0; i < heap.size(explicit); i++) {
@@ -30,30 +34,37 @@ export function permutationsOf(model: Model): readonly Permutation[] {
     }
     generators.push(map);
   }
-  return closure(generators);
+  const group = closure(generators, heap.thresholds.maxSet);
+  if (group !== undefined) return group;
+  throw new TlaError(
+    'config',
+    `The symmetry ${symmetry.name} has more than ${heap.thresholds.maxSet} permutations. Make it smaller`,
+    symmetry.x.loc,
+  );
 }
 
-function closure(generators: readonly Permutation[]): readonly Permutation[] {
-  const keyOf = (p: Permutation): string =>
-    [...p]
-      .filter(([a, b]) => a !== b)
-      .sort(([a], [b]) => a - b)
-      .join(';');
-  const found = new Map<string, Permutation>();
-  const queue: Permutation[] = [new Map()];
-  const seen = new Set(['']);
-  for (let p = queue.pop(); p !== undefined; p = queue.pop()) {
-    for (const g of generators) {
-      const next = new Map<number, number>(g);
-      for (const [a, b] of p) next.set(a, g.get(b) ?? b);
-      const key = keyOf(next);
-      if (seen.has(key)) continue;
-      seen.add(key);
-      found.set(key, next);
-      queue.push(next);
+/**
+ * All products of the generators except the identity, or undefined if there are more than `limit`. Only generators that are no product of earlier
+ * ones are multiplied: `Permutations(S)` needs fewer than S has elements.
+ */
+function closure(generators: readonly Permutation[], limit: number): readonly Permutation[] | undefined {
+  const values = [...new Set(generators.flatMap((p) => [...p].flat()))];
+  const positions = new Map(values.map((value, i) => [value, i]));
+  // A permutation is a string with the position of each value's image, so that a Set finds it.
+  const encoded = (p: Permutation): string =>
+    values.map((value) => String.fromCharCode(positions.get(p.get(value) ?? value) ?? 0)).join('');
+  const group = new Set([encoded(new Map())]);
+  const needed: string[] = [];
+  for (const generator of generators.map(encoded)) {
+    if (group.has(generator)) continue;
+    needed.push(generator);
+    // The loop also visits the products that it adds.
+    for (const p of group) {
+      for (const g of needed) group.add(String.fromCharCode(...values.map((_, i) => g.charCodeAt(p.charCodeAt(i)))));
+      if (group.size > limit) return undefined;
     }
   }
-  return [...found.values()];
+  return [...group].slice(1).map((p) => new Map(values.map((value, i) => [value, nth(values, p.charCodeAt(i))])));
 }
 
 /** A layout in which every flattened domain is closed under the permutations. */
@@ -140,7 +151,7 @@ function slotMap(program: Program, p: Permutation): Int32Array {
     if (s.k === 'atom') out[from] = to;
     const parts = elementsOf(s);
     for (const { key, elem, offset } of parts) {
-      const target = s.k === 'fn' ? parts.find((e) => e.key === model.heap.permute(key, p)) : undefined;
+      const target = s.k === 'fn' ? parts[model.heap.posIn(s.dom, model.heap.permute(key, p))] : undefined;
       walk(elem, from + offset, to + (target?.offset ?? offset));
     }
   };

@@ -64,6 +64,12 @@ export const STANDARD_SOURCES: ReadonlyMap<string, string> = new Map(
   [...COLLECTIONS, ...MATHEMATICS, ...TOOLS, HTML, ...PROOFS].map((text) => [/MODULE (\w+)/.exec(text)?.[1] ?? '', text]),
 );
 
+const STANDARD_TEXTS: ReadonlySet<string> = new Set(STANDARD_SOURCES.values());
+
+export function isStandardText(text: string): boolean {
+  return STANDARD_TEXTS.has(text);
+}
+
 /**
  * Operators of these modules that the engine computes itself (compile/natives-*.ts), for speed or because TLC's result is not
  * that of a definition.

@@ -6,6 +6,7 @@
 import type { Id } from './kinds.ts';
 import { K_SEQ, K_SET, NONE } from './kinds.ts';
 import type { HeapSets } from './sets.ts';
+import { fail } from './store.ts';
 
 /** `next` returns the next element, or `NONE`. Other values may be built between two calls. */
 export interface Cursor {
@@ -47,25 +48,44 @@ export class RangeCursor implements Cursor {
   }
 }
 
-/** The elements of another cursor that are in `set`, or (`keep` false) that are not. */
+/** The elements of another cursor that pass a test. */
 export class FilterCursor implements Cursor {
-  private readonly heap: HeapSets;
   private readonly source: Cursor;
-  private readonly set: Id;
-  private readonly keep: boolean;
+  private readonly test: (x: Id) => boolean;
 
-  constructor(heap: HeapSets, source: Cursor, set: Id, keep: boolean) {
-    this.heap = heap;
+  constructor(source: Cursor, test: (x: Id) => boolean) {
     this.source = source;
-    this.set = set;
-    this.keep = keep;
+    this.test = test;
   }
 
   next(): Id {
     for (;;) {
       const x = this.source.next();
-      if (x === NONE || this.heap.has(this.set, x) === this.keep) return x;
+      if (x === NONE || this.test(x)) return x;
     }
+  }
+}
+
+/** The elements of several cursors, merged in order and without duplicates. */
+export class UnionCursor implements Cursor {
+  private readonly heap: HeapSets;
+  private readonly sources: readonly { readonly cursor: Cursor; head: Id }[];
+  private count = 0;
+
+  constructor(heap: HeapSets, cursors: readonly Cursor[]) {
+    this.heap = heap;
+    this.sources = cursors.map((cursor) => ({ cursor, head: cursor.next() }));
+  }
+
+  next(): Id {
+    const { heap, sources } = this;
+    let least = NONE;
+    for (const { head } of sources) if (head !== NONE && (least === NONE || heap.cmp(head, least) < 0)) least = head;
+    if (least === NONE) return NONE;
+    const { maxUnionWalk } = heap.thresholds;
+    if (++this.count > maxUnionWalk) fail(`Attempted to go through too many elements of a union (>${maxUnionWalk}).`);
+    for (const source of sources) if (source.head === least) source.head = source.cursor.next();
+    return least;
   }
 }
 

@@ -1,14 +1,13 @@
 /**
- * From lazy sets to explicit ones, and what can be said of a lazy set without enumerating it.
+ * From lazy sets to explicit ones.
  */
 
 import type { Cursor } from './cursors.ts';
-import { FilterCursor, ListCursor, ProductCursor, RangeCursor, SubsetCursor } from './cursors.ts';
+import { FilterCursor, ListCursor, ProductCursor, RangeCursor, SubsetCursor, UnionCursor } from './cursors.ts';
 import type { Id } from './kinds.ts';
 import {
   K_FN,
   K_LAZY,
-  K_MODEL,
   K_REC,
   K_SEQ,
   K_SET,
@@ -18,23 +17,31 @@ import {
   L_DIFF,
   L_FCNSET,
   L_FILTER,
-  type L_FUNCTION,
+  L_FUNCTION,
   L_INTERVAL,
   L_PROD,
   L_RECSET,
   L_SEQ,
   L_SUBSET,
   NONE,
+  TRUE,
 } from './kinds.ts';
-import { HeapSets } from './sets.ts';
+import { HeapSizes } from './sizes.ts';
 import { fail } from './store.ts';
 
 const MAX_INT = 2 ** 31 - 1;
 /** So many functions and sets that are asked element by element are kept at least. */
 const DEFERRED = 10_000;
 
-export abstract class HeapEnumerate extends HeapSets {
+/** TLC's error for a set beyond the limit. */
+export function tooMany(bound: number): never {
+  return fail(`Attempted to construct a set with too many elements (>${bound}).`);
+}
+
+export abstract class HeapEnumerate extends HeapSizes {
   private readonly explicit: Map<Id, Id> = new Map();
+  /** Sets that `isListable` has tried in vain. */
+  private readonly tooLarge: Set<Id> = new Set();
   /** The sets 1..n that were asked for, or `NONE`. */
   private readonly initial: Int32Array = new Int32Array(this.thresholds.listedInterval + 1).fill(NONE);
 
@@ -123,10 +130,13 @@ export abstract class HeapEnumerate extends HeapSets {
   private readonly deferred: Map<Id, (x: Id) => Id> = new Map();
   private deferrals = 0;
 
-  /** A set or a function over `set`, which cannot be listed. `f` gives the value for an element: of a set, whether it is one. */
-  protected defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id): Id {
-    this.deferrals += 1;
-    const id = this.lazy2(kind, set, this.int(this.deferrals));
+  /**
+   * A set or a function over `set`, which cannot be listed. `f` gives the value for an element: of a set, whether it is one.
+   * @param constant keeps the id of a constant expression from state to state, so that it is listed only once
+   */
+  defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id, constant: { id?: Id } = {}): Id {
+    constant.id ??= this.lazy2(kind, set, this.int(++this.deferrals));
+    const { id } = constant;
     this.deferred.set(id, f);
     return id;
   }
@@ -170,25 +180,77 @@ export abstract class HeapEnumerate extends HeapSets {
   private enumerate(id: Id): Id {
     const kind = this.kind(id);
     if (kind === L_CUP) return this.union(this.norm(this.part(id, 0)), this.norm(this.part(id, 1)));
-    const bound = this.listingBound(kind);
+    if (kind === L_FUNCTION && this.sizeBound(this.part(id, 0)) < Infinity) return this.tabulate(id);
+    return this.listed(id, this.listingBound(kind)) ?? this.refuse(id, this.listingBound(kind));
+  }
+
+  /** The explicit form of a lazy set, or undefined if it has more than `bound` elements or too many candidates. */
+  private listed(id: Id, bound: number): Id | undefined {
+    const most = isSelection(this.kind(id)) ? this.thresholds.maxTested : bound;
     const estimate = this.sizeBound(id);
-    if (estimate > bound && estimate < Infinity && kind !== L_CAP && kind !== L_DIFF) this.tooMany(bound);
+    if (estimate > most && estimate < Infinity && this.candidates(id) > most) return undefined;
     const cursor = this.cursor(id);
     const base = this.begin();
     for (let x = cursor.next(); x !== NONE; x = cursor.next()) {
       this.push(x);
-      if (this.sp - base > bound) this.tooMany(bound);
+      if (this.sp - base <= bound) continue;
+      this.sp = base;
+      return undefined;
     }
     return this.intern(K_SET, base);
   }
+
+  private refuse(id: Id, bound: number): never {
+    const { maxTested } = this.thresholds;
+    if (!isSelection(this.kind(id)) || this.candidates(id) <= maxTested) return tooMany(bound);
+    return fail(`Attempted to construct a set by testing too many elements (>${maxTested}).`);
+  }
+
+  /** As `sizeBound`, but operands of unknown size are listed and counted where that is possible. */
+  private candidates(id: Id): number {
+    return this.sizeFrom(id, (operand) => this.closeSize(operand));
+  }
+
+  /** The exact size of a finite set that can be listed, and an upper bound above the limit for other sets. */
+  closeSize(id: Id): number {
+    const kind = this.kind(id);
+    if (kind === K_SET) return this.words(id);
+    return (kind === L_CUP || isSelection(kind)) && this.isListable(id) ? this.words(this.norm(id)) : this.candidates(id);
+  }
+
+  /** Whether `norm` stays within the limits. Unlike `isEnumerable`, this tries to list the set if its form leaves that open. */
+  private isListable(id: Id): boolean {
+    const kind = this.kind(id);
+    if (kind === L_FUNCTION) return this.closeSize(this.part(id, 0)) <= this.thresholds.maxPowerSet;
+    const [estimate, bound] = [this.sizeBound(id), this.listingBound(kind)];
+    if (kind === K_SET || estimate <= bound || this.explicit.has(id)) return true;
+    if (estimate === Infinity || this.tooLarge.has(id)) return false;
+    if (kind === L_CUP) return this.isListable(this.part(id, 0)) && this.isListable(this.part(id, 1));
+    if (!isSelection(kind)) return this.candidates(id) <= bound;
+    const set = this.listed(id, bound);
+    if (set === undefined) this.tooLarge.add(id);
+    else this.explicit.set(id, set);
+    return set !== undefined;
+  }
+
+  /** A lazy function with all its values. As in TLC, its domain may be larger than other sets. */
+  private tabulate(f: Id): Id {
+    const [set, bound] = [this.part(f, 0), this.thresholds.maxPowerSet];
+    const domain = this.isListable(set) ? this.norm(set) : (this.listed(set, bound) ?? this.refuse(set, bound));
+    const base = this.begin();
+    for (let i = 0; i < this.words(domain); i++) this.push(this.settle(this.ask(f, this.elem(domain, i))));
+    return this.fnFrom(domain, base);
+  }
+
+  abstract fnFrom(domain: Id, base: number): Id;
 
   /**
    * What may stand in another value, or be a variable's: the explicit set of a lazy one that can be listed. As in TLC, Nat may, too, as long as
    * nobody asks for its elements; no state of the search may have it (`unlisted`).
    */
-  protected settle(id: Id): Id {
+  settle(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;
-    if (this.explicit.has(id) || this.sizeBound(id) <= this.listingBound(this.kindOf(id))) return this.norm(id);
+    if (this.isListable(id)) return this.norm(id);
     this.unlisted = true;
     return id;
   }
@@ -198,10 +260,6 @@ export abstract class HeapEnumerate extends HeapSets {
     const { maxInterval, maxPowerSet, maxSet } = this.thresholds;
     if (kind === L_INTERVAL) return maxInterval;
     return kind === L_SUBSET ? maxPowerSet : maxSet;
-  }
-
-  private tooMany(bound: number): never {
-    return fail(`Attempted to construct a set with too many elements (>${bound}).`);
   }
 
   /** The elements one by one, in TLC's order. Raises TLC's error when the set cannot be enumerated, or is not a set. */
@@ -222,16 +280,26 @@ export abstract class HeapEnumerate extends HeapSets {
       case L_PROD:
         return this.productCursor(s);
       case L_CUP:
-        return new ListCursor(this, this.norm(s));
+        return this.unionCursor(s);
       case L_CAP:
         return this.capCursor(s);
       case L_DIFF:
-        return new FilterCursor(this, this.cursor(first), this.part(s, 1), false);
+        return new FilterCursor(this.cursor(first), (x) => !this.has(this.part(s, 1), x));
       case L_FILTER:
+        if (this.sizeBound(first) < Infinity) return new FilterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
         return fail(`Attempted to enumerate { x \\in S : p(x) } when S:\n${this.toText(first)}\nis not enumerable`);
       default:
         return fail(`Attempted to enumerate the nonenumerable set:\n${this.toText(s)}`);
     }
+  }
+
+  private unionCursor(s: Id): Cursor {
+    if (this.isEnumerable(s) || this.sizeBound(s) === Infinity) return new ListCursor(this, this.norm(s));
+    const members = (id: Id): Id[] => (this.kind(id) === L_CUP ? this.parts(id).flatMap(members) : [id]);
+    return new UnionCursor(
+      this,
+      members(s).map((member) => this.cursor(member)),
+    );
   }
 
   private powerBase(s: Id): Id {
@@ -283,8 +351,8 @@ export abstract class HeapEnumerate extends HeapSets {
 
   private capCursor(s: Id): Cursor {
     const [a, b] = [this.part(s, 0), this.part(s, 1)];
-    if (this.sizeBound(a) < Infinity) return new FilterCursor(this, this.cursor(a), b, true);
-    if (this.sizeBound(b) < Infinity) return new FilterCursor(this, this.cursor(b), a, true);
+    const [walked, tested] = this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
+    if (this.sizeBound(walked) < Infinity) return new FilterCursor(this.cursor(walked), (x) => this.has(tested, x));
     return fail(`Attempted to enumerate S \\cap T when neither S:\n${this.toText(a)}\nnor T:\n${this.toText(b)}\nis enumerable`);
   }
 
@@ -298,105 +366,20 @@ export abstract class HeapEnumerate extends HeapSets {
     return false;
   }
 
-  // ---- size -------------------------------------------------------------------------------------------------------------
-
-  isEnumerable(id: Id): boolean {
-    return this.sizeBound(id) <= (this.kind(id) === L_INTERVAL ? this.thresholds.maxInterval : this.thresholds.maxSet);
-  }
-
-  /** An upper bound for the number of elements, exact except for \cup, \cap and \; Infinity when it is not a set, or infinite. */
-  sizeBound(id: Id): number {
-    const kind = this.kind(id);
-    if (kind === K_SET) return this.words(id);
-    switch (kind) {
-      case L_INTERVAL:
-        return this.intVal(this.part(id, 1)) - this.intVal(this.part(id, 0)) + 1;
-      case L_SUBSET:
-        return this.sizeBound(this.part(id, 0)) === Infinity ? Infinity : finite(2 ** this.sizeBound(this.part(id, 0)));
-      case L_FCNSET: {
-        const [from, to] = [this.sizeBound(this.part(id, 0)), this.sizeBound(this.part(id, 1))];
-        return from === Infinity || to === Infinity ? Infinity : finite(to ** from);
-      }
-      case L_RECSET:
-        return this.estimateProduct(id, 1);
-      case L_PROD:
-        return this.estimateProduct(id, 0);
-      case L_CUP:
-        return this.sizeBound(this.part(id, 0)) + this.sizeBound(this.part(id, 1));
-      case L_CAP:
-        return Math.min(this.sizeBound(this.part(id, 0)), this.sizeBound(this.part(id, 1)));
-      case L_DIFF:
-        return this.sizeBound(this.part(id, 0));
-      default:
-        return Infinity;
-    }
-  }
-
-  private estimateProduct(id: Id, first: number): number {
-    let product = 1;
-    for (let i = first; i < this.words(id); i++) {
-      const factor = this.sizeBound(this.part(id, i));
-      if (factor === Infinity) return Infinity;
-      product = finite(product * factor);
-    }
-    return product;
-  }
-
-  /** Cardinality(s), without enumerating where possible. Raises TLC's errors for what is not a finite set, and on overflow. */
+  /** Cardinality(s), without listing the set where possible. Raises TLC's errors for what is not a finite set, and on overflow. */
   cardinality(s: Id): number {
     const kind = this.kind(s);
     if (kind === K_SET) return this.words(s);
     if (kind < K_LAZY || this.sizeBound(s) === Infinity) {
       return fail(`Attempted to compute cardinality of the value\n${this.toText(s)}`);
     }
-    if (kind === L_CUP || kind === L_CAP || kind === L_DIFF) return this.words(this.norm(s));
-    const size = this.exactSize(s, kind);
+    if (kind === L_CUP || isSelection(kind)) return this.words(this.norm(s));
+    const size = this.sizeFrom(s, (operand) => this.cardinality(operand));
     return size <= MAX_INT ? size : fail(`Overflow when computing the number of elements in:\n${this.toText(s)}`);
-  }
-
-  private exactSize(s: Id, kind: number): number {
-    if (kind === L_SUBSET) return 2 ** this.cardinality(this.part(s, 0));
-    if (kind === L_FCNSET) return this.cardinality(this.part(s, 1)) ** this.cardinality(this.part(s, 0));
-    if (kind === L_INTERVAL) return this.sizeBound(s);
-    let product = 1;
-    for (let i = kind === L_RECSET ? 1 : 0; i < this.words(s); i++) product *= this.cardinality(this.part(s, i));
-    return product;
-  }
-
-  /** IsFiniteSet(s). As in TLC, a function counts as finite. Raises TLC's error for other values that are not sets. */
-  isFiniteSet(s: Id): boolean {
-    const kind = this.kind(s);
-    if (kind >= K_SET && kind < K_LAZY) return true;
-    if (kind < K_SET) {
-      const name = kind === K_MODEL ? 'model value' : (['boolean', 'integer', 'string'][kind] ?? '');
-      return fail(`Attempted to check if the ${name} ${this.toText(s)} is a finite set.`);
-    }
-    switch (kind) {
-      case L_INTERVAL:
-        return true;
-      case L_SUBSET:
-        return this.isFiniteSet(this.part(s, 0));
-      case L_CUP:
-      case L_FCNSET:
-        return this.isFiniteSet(this.part(s, 0)) && this.isFiniteSet(this.part(s, 1));
-      case L_RECSET:
-      case L_PROD:
-        for (let i = kind === L_RECSET ? 1 : 0; i < this.words(s); i++) if (!this.isFiniteSet(this.part(s, i))) return false;
-        return true;
-      case L_CAP:
-        if (this.isFiniteSet(this.part(s, 0)) || this.isFiniteSet(this.part(s, 1))) return true;
-        return fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
-      case L_DIFF:
-        if (this.isFiniteSet(this.part(s, 0))) return true;
-        if (this.isFiniteSet(this.part(s, 1))) return false;
-        return fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
-      default:
-        return false;
-    }
   }
 }
 
-/** Numbers that left the range of doubles are still finite set sizes. */
-function finite(n: number): number {
-  return Math.min(n, Number.MAX_VALUE);
+/** The elements of such a set are found by testing the elements of an operand, so its size is not known in advance. */
+function isSelection(kind: number): boolean {
+  return kind === L_CAP || kind === L_DIFF || kind === L_FILTER;
 }

@@ -7,6 +7,7 @@
  * whoever catches it resets `sp`.
  */
 import { HeapFunctions } from './functions.ts';
+import { Images } from './images.ts';
 import {
   type Id,
   K_BOOL,
@@ -150,7 +151,7 @@ export * from './kinds.ts';
 export type Permutation = ReadonlyMap<Id, Id>;
 
 export class Heap extends HeapFunctions {
-  private readonly images: WeakMap<Permutation, Int32Array> = new WeakMap();
+  private readonly images: Images = new Images(this.thresholds.tabledPermutations, () => this.extent() >> 2);
 
   toText(id: Id): string {
     return valueText(this, id);
@@ -159,30 +160,17 @@ export class Heap extends HeapFunctions {
   /** The value with every model value replaced by its image; model values that `perm` does not name stay. */
   permute(id: Id, perm: Permutation): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_MODEL) return id;
-    const memo = this.imagesOf(perm, id);
-    const known = memo[id >> 1] as number;
-    if (known !== 0) return known - 1;
+    if (this.kindOf(id) === K_MODEL) return perm.get(id) ?? id;
+    const known = this.images.get(perm, id);
+    if (known !== NONE) return known;
     const image = this.permuted(this.norm(id), perm);
-    const after = this.imagesOf(perm, id);
-    after[id >> 1] = image + 1;
+    this.images.set(perm, id, image);
     return image;
-  }
-
-  /** The table of images (plus 1; 0: not known), large enough for `id`. */
-  private imagesOf(perm: Permutation, id: Id): Int32Array {
-    const memo = this.images.get(perm);
-    if (memo !== undefined && memo.length > id >> 1) return memo;
-    const larger = new Int32Array(Math.max((memo?.length ?? 512) * 2, this.extent() >> 2));
-    if (memo !== undefined) larger.set(memo);
-    this.images.set(perm, larger);
-    return larger;
   }
 
   private permuted(id: Id, perm: Permutation): Id {
     const base = this.begin();
     switch (this.kind(id)) {
-      case K_MODEL:
-        return perm.get(id) ?? id;
       case K_SET:
         this.pushImages(id, 0, perm);
         return this.setFrom(base);

@@ -244,6 +244,14 @@ export abstract class HeapLazy extends HeapEnumerate {
     return all;
   }
 
+  /** The union of the sets `st[base .. sp)`; pops them. Unlike `bigUnion`, it needs no order of these sets, which may be too large to list. */
+  protected unionFrom(base: number): Id {
+    const sets = Array.from(this.st.subarray(base, this.sp));
+    if (sets.reduce((size, set) => size + this.sizeBound(set), 0) <= this.thresholds.maxSet) return this.bigUnion(this.setFrom(base));
+    this.sp = base;
+    return sets.reduce((all, set) => this.union(all, set), this.emptySet);
+  }
+
   protected subseteqLazy(a: Id, b: Id): boolean {
     const kind = this.kind(a);
     if (kind === L_INTERVAL) return this.intervalIncluded(a, b);

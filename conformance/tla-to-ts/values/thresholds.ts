@@ -17,6 +17,8 @@ export interface Thresholds {
   readonly treeBits: number;
   /** The arena and the building stack start with this many words, and double when they are full. At least 8. */
   readonly initialWords: number;
+  /** This many permutations get a table of images each. The others share a cache. */
+  readonly tabledPermutations: number;
 
   /** A larger lazy set is never listed: the limit of TLC (tlc2.TLCGlobals.setBound). */
   readonly maxSet: number;
@@ -24,6 +26,10 @@ export interface Thresholds {
   readonly maxPowerSet: number;
   /** The same limit for intervals, which TLC does not limit. They take four bytes per element here. */
   readonly maxInterval: number;
+  /** A filter, intersection or difference is listed only if it has at most this many candidates. Each candidate stays in memory. */
+  readonly maxTested: number;
+  /** A quantifier gives up after this many elements of a union that is too large to list. */
+  readonly maxUnionWalk: number;
 
   /** The layout of states is learned from this many states. */
   readonly sampledStates: number;
@@ -61,9 +67,12 @@ export const THRESHOLDS: Thresholds = {
   flatSequence: 32,
   treeBits: 3,
   initialWords: 2 ** 13,
+  tabledPermutations: 720,
   maxSet: 1_000_000,
   maxPowerSet: 2 ** 22,
   maxInterval: 2 ** 24,
+  maxTested: 2 ** 25,
+  maxUnionWalk: 2 ** 22,
   sampledStates: 1500,
   maxSlots: 64,
   segmentSamples: 16,

@@ -4,7 +4,7 @@ import { TlaError } from '../../../conformance/tla-to-ts/errors.ts';
 import { evaluateDefinition } from '../../../conformance/tla-to-ts/evaluate.ts';
 import { Heap, loadModule } from '../../../conformance/tla-to-ts/index.ts';
 import type { ResolvedModule } from '../../../conformance/tla-to-ts/semantics/ir.ts';
-import type { Thresholds } from '../../../conformance/tla-to-ts/values/thresholds.ts';
+import { THRESHOLDS, type Thresholds } from '../../../conformance/tla-to-ts/values/thresholds.ts';
 import { COMMUNITY_MODULES } from './community.ts';
 import { Interpreter, type Reading } from './evaluate.ts';
 import { DEFINITIONS, EMPTY, Writer } from './expressions.ts';
@@ -33,7 +33,9 @@ const REFUSED = 'refused';
 
 function ofEngine(module: ResolvedModule, heap: Heap): string {
   try {
-    return evaluateDefinition(module, 'Value', undefined, heap).text;
+    const { value, text } = evaluateDefinition(module, 'Value', undefined, heap);
+    // A set beyond the low limits is printed as a formula.
+    return heap.isSettled(value) || heap.thresholds.maxSet === THRESHOLDS.maxSet ? text : REFUSED;
   } catch (e) {
     if (!(e instanceof TlaError)) throw e;
     if (isOverLimit(e.message)) return REFUSED;

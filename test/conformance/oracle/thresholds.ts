@@ -16,10 +16,13 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   flatSequence: fc.constant(2),
   treeBits: fc.constant(1),
   initialWords: low('initialWords', 8),
+  tabledPermutations: low('tabledPermutations', 2),
   // See `withLowLimits`.
   maxSet: fc.constant(THRESHOLDS.maxSet),
   maxPowerSet: fc.constant(THRESHOLDS.maxPowerSet),
   maxInterval: fc.constant(THRESHOLDS.maxInterval),
+  maxTested: fc.constant(THRESHOLDS.maxTested),
+  maxUnionWalk: fc.constant(THRESHOLDS.maxUnionWalk),
   sampledStates: low('sampledStates', 1, 3, 8),
   maxSlots: fc.constantFrom(THRESHOLDS.maxSlots, THRESHOLDS.maxSlots, 3),
   segmentSamples: low('segmentSamples', 0, 2),
@@ -39,7 +42,7 @@ export const lowThresholds: fc.Arbitrary<Thresholds> = fc.record(LOWERED, { noNu
 
 /** With these limits, most sets count as too large to list. The engine may refuse a model then, but not give another answer. */
 export function withLowLimits(thresholds: Thresholds): Thresholds {
-  return { ...thresholds, maxSet: 3, maxPowerSet: 4 };
+  return { ...thresholds, maxSet: 3, maxPowerSet: 6, maxTested: 30, maxUnionWalk: 12 };
 }
 
 /** Whether an error message is such a refusal. */

@@ -1,0 +1,91 @@
+/** What the form of a lazy set says about its size. Nothing here enumerates a set. */
+import type { Id } from './kinds.ts';
+import { K_LAZY, K_MODEL, K_SET, L_CAP, L_CUP, L_DIFF, L_FCNSET, L_FILTER, L_INTERVAL, L_PROD, L_RECSET, L_SUBSET } from './kinds.ts';
+import { HeapSets } from './sets.ts';
+import { fail } from './store.ts';
+
+export abstract class HeapSizes extends HeapSets {
+  isEnumerable(id: Id): boolean {
+    return this.sizeBound(id) <= (this.kind(id) === L_INTERVAL ? this.thresholds.maxInterval : this.thresholds.maxSet);
+  }
+
+  /** An upper bound for the number of elements, exact without \cup, \cap, \ and filters. Infinity if it is not a set, or infinite. */
+  sizeBound(id: Id): number {
+    return this.kind(id) === K_SET ? this.words(id) : this.sizeFrom(id, (operand) => this.sizeBound(operand));
+  }
+
+  /** The bound for a lazy set, given the sizes of its operands. */
+  protected sizeFrom(id: Id, sizeOf: (operand: Id) => number): number {
+    const operand = (i: number): number => sizeOf(this.part(id, i));
+    const kind = this.kind(id);
+    switch (kind) {
+      case L_INTERVAL:
+        return this.intVal(this.part(id, 1)) - this.intVal(this.part(id, 0)) + 1;
+      case L_SUBSET:
+        return power(2, operand(0));
+      case L_FCNSET:
+        return power(operand(1), operand(0));
+      case L_RECSET:
+      case L_PROD: {
+        const factors = this.parts(id)
+          .slice(kind === L_RECSET ? 1 : 0)
+          .map(sizeOf);
+        return factors.includes(Infinity) ? Infinity : factors.reduce((product, factor) => finite(product * factor), 1);
+      }
+      case L_CUP: {
+        const [a, b] = [operand(0), operand(1)];
+        return a === Infinity || b === Infinity ? Infinity : finite(a + b);
+      }
+      case L_CAP:
+        return Math.min(operand(0), operand(1));
+      case L_DIFF:
+      case L_FILTER:
+        return operand(0);
+      default:
+        return Infinity;
+    }
+  }
+
+  /** IsFiniteSet(s). As in TLC, a function counts as finite. Raises TLC's error for other values that are not sets. */
+  isFiniteSet(s: Id): boolean {
+    const kind = this.kind(s);
+    if (kind >= K_SET && kind < K_LAZY) return true;
+    if (kind < K_SET) {
+      const name = kind === K_MODEL ? 'model value' : (['boolean', 'integer', 'string'][kind] ?? '');
+      return fail(`Attempted to check if the ${name} ${this.toText(s)} is a finite set.`);
+    }
+    switch (kind) {
+      case L_INTERVAL:
+        return true;
+      case L_SUBSET:
+        return this.isFiniteSet(this.part(s, 0));
+      case L_CUP:
+      case L_FCNSET:
+        return this.isFiniteSet(this.part(s, 0)) && this.isFiniteSet(this.part(s, 1));
+      case L_RECSET:
+      case L_PROD:
+        for (let i = kind === L_RECSET ? 1 : 0; i < this.words(s); i++) if (!this.isFiniteSet(this.part(s, i))) return false;
+        return true;
+      case L_CAP:
+        if (this.isFiniteSet(this.part(s, 0)) || this.isFiniteSet(this.part(s, 1))) return true;
+        return fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
+      case L_DIFF:
+        if (this.isFiniteSet(this.part(s, 0))) return true;
+        if (this.isFiniteSet(this.part(s, 1))) return false;
+        return fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
+      case L_FILTER:
+        return this.isFiniteSet(this.part(s, 0)) || fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
+      default:
+        return false;
+    }
+  }
+}
+
+/** Numbers that left the range of doubles are still finite set sizes. */
+function finite(n: number): number {
+  return Math.min(n, Number.MAX_VALUE);
+}
+
+function power(base: number, exponent: number): number {
+  return base === Infinity || exponent === Infinity ? Infinity : finite(base ** exponent);
+}
