@@ -2,7 +2,7 @@
  * Breadth-first search by several threads over shared memory. This thread begins alone; when the search turns out to be a long one others join it. All
  * threads expand states of the same level, so a violation is found at the same depth as by one; counts of a complete search are the same, too.
  */
-import { type ActionCoverage, mergeCoverage, type Trace } from '../../tla-to-ts/index.ts';
+import { type ActionCoverage, Heap, mergeCoverage, type Trace } from '../../tla-to-ts/index.ts';
 import {
   type Counted,
   type Explored,
@@ -86,8 +86,8 @@ export class ParallelSearch implements Explored {
     const { budget, folder, workers } = setup;
     this.shared = {
       values: heap.share(budget.values),
-      states: reserveStates(budget.states, folder, heap.thresholds.fingerprintChunk),
-      queue: reserveQueue(budget.queue, folder, heap.thresholds.queueBlock),
+      states: reserveStates(budget.states, folder, Heap.thresholdsOf(heap).fingerprintChunk),
+      queue: reserveQueue(budget.queue, folder, Heap.thresholdsOf(heap).queueBlock),
       control: new SharedArrayBuffer(CONTROL_BYTES),
       tallies: new SharedArrayBuffer(tallyBytes(program, workers)),
     };
@@ -172,7 +172,7 @@ export class ParallelSearch implements Explored {
     const { setup, options, shared, program } = this;
     this.helpers = Array.from({ length: setup.workers - 1 }, (_, i): Helper => {
       const { sources, coverage } = setup;
-      const { thresholds } = program.model.heap;
+      const thresholds = Heap.thresholdsOf(program.model.heap);
       const { checkDeadlock, maxStates, maxDepth } = options;
       const start: WorkerStart = {
         index: i + 1,

@@ -3,7 +3,7 @@
  * so the result is that of one thread.
  */
 import { availableParallelism } from 'node:os';
-import { type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../tla-to-ts/index.ts';
+import { Heap, type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../tla-to-ts/index.ts';
 import { type Counted, type Crew, type Duty, every, type Run, walkAlone } from '../../tla-to-ts/internal.ts';
 import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../threads.ts';
 import type { ModelSources } from './load.ts';
@@ -108,7 +108,7 @@ class Team implements Crew {
       const start: WalkStart = {
         index: i + 1,
         sources,
-        thresholds: duty.program.model.heap.thresholds,
+        thresholds: Heap.thresholdsOf(duty.program.model.heap),
         layout,
         run: duty.program.model.run.options,
         options: duty.options,

@@ -224,7 +224,7 @@ export class ActionCompiler {
    */
   private continuation(rest: readonly Item[], ctx: Ctx): readonly Item[] {
     const size = rest.reduce((n, i) => n + (i.k === 'x' ? this.g.analysis.size(i.x) : 0), 0);
-    if (size <= this.g.heap.thresholds.inlinedRest) return rest;
+    if (size <= this.g.thresholds.inlinedRest) return rest;
     const functions = new Map<string, string>();
     const out = new Out();
     ctx.block.out.parts.push(out);

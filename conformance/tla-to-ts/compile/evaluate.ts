@@ -133,7 +133,7 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
   if (!axesOf(g, x, ctx.env, axes)) return undefined;
   if (x.k === 'prim' && (axes.member === undefined || g.analysis.size(x) < MIN_TEST)) return undefined;
   const size = [...axes.constant.values()].reduce((n, m) => n * m, 1);
-  if (size > g.heap.thresholds.maxTable) return undefined;
+  if (size > g.thresholds.maxTable) return undefined;
   const inner: Ctx = { ...g.branch(ctx), tabulating: true };
   const value = compute(inner);
   const { out } = ctx.block;

@@ -103,7 +103,7 @@ function definitionBehind(g: Gen, x: X): X {
 function isBeta(g: Gen, fn: XOf<'fcn'>): boolean {
   if (fn.bounds.length !== 1 || fn.bounds[0]?.tuple === true) return false;
   const domain = g.constantOf(nth(fn.bounds, 0).set);
-  return g.analysis.size(fn.body) <= g.heap.thresholds.inlinedFunction || (domain !== undefined && !g.heap.isEnumerable(domain));
+  return g.analysis.size(fn.body) <= g.thresholds.inlinedFunction || (domain !== undefined && !g.heap.isEnumerable(domain));
 }
 
 function beta(g: Gen, fn: XOf<'fcn'>, at: Ctx, x: XOf<'fcnApply'>, ctx: Ctx): Code {
@@ -316,7 +316,7 @@ export function tabulate(g: Gen, bounds: readonly Binder[], ctx: Ctx, value: (ct
   if (names.length === 1 && only !== undefined) {
     const known = g.constantOf(only.set);
     const explicit =
-      known !== undefined && g.heap.isEnumerable(known) && g.heap.sizeBound(known) <= g.heap.thresholds.listedConstant
+      known !== undefined && g.heap.isEnumerable(known) && g.heap.sizeBound(known) <= g.thresholds.listedConstant
         ? g.heap.norm(known)
         : undefined;
     out.line(`const ${dom} = ${explicit ?? `SET(${g.any(only.set, ctx)}, ${g.loc(only.set.loc)})`};`);

@@ -5,7 +5,8 @@ import { type Loc, TlaError } from '../errors.ts';
 import { isStandardText } from '../modules/index.ts';
 import type { OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
-import { FALSE, type Heap, K_LAZY, TRUE } from '../values/heap.ts';
+import { FALSE, Heap, K_LAZY, TRUE } from '../values/heap.ts';
+import type { Thresholds } from '../values/thresholds.ts';
 import { Analysis, primed } from './analysis.ts';
 import { type Block, type Closure, type Code, type Ctx, type Env, isSimple, konst, Out } from './code.ts';
 import type { Layout } from './layout.ts';
@@ -36,6 +37,7 @@ export interface Linkage {
 
 export class Gen {
   readonly heap: Heap;
+  readonly thresholds: Thresholds;
   readonly model: Model;
   readonly layout: Layout;
   readonly link: Linkage;
@@ -66,6 +68,7 @@ export class Gen {
     places?: Gen;
   }) {
     this.heap = parts.heap;
+    this.thresholds = Heap.thresholdsOf(parts.heap);
     this.model = parts.model;
     this.layout = parts.layout;
     this.handlers = parts.handlers;

@@ -5,7 +5,7 @@
  * The layout is learned from the first states of a run and only a guess: code that meets a value which does not fit
  * raises `LayoutMismatch`, and the run starts again with that variable in one slot.
  */
-import { type Heap, K_FN, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
+import { Heap, K_FN, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 
 export type Shape =
   | { readonly k: 'atom'; readonly size: 1 }
@@ -80,7 +80,7 @@ export function coversDomains(heap: Heap, { shapes }: Layout): boolean {
 export function learnShape(heap: Heap, samples: readonly number[]): Shape {
   if (samples.length > 0 && samples.every((v) => heap.kind(v) === K_SET)) return growingSet(heap, samples) ? { k: 'set', size: 0 } : ATOM;
   const shape = commonShape(heap, samples, 0);
-  return shape.size > heap.thresholds.maxSlots ? ATOM : shape;
+  return shape.size > Heap.thresholdsOf(heap).maxSlots ? ATOM : shape;
 }
 
 /** Sets of structured elements are worth a segment when there are many different ones. */
@@ -92,7 +92,7 @@ function growingSet(heap: Heap, samples: readonly number[]): boolean {
     }
     return false;
   });
-  return structured && new Set(samples).size > heap.thresholds.segmentSamples;
+  return structured && new Set(samples).size > Heap.thresholdsOf(heap).segmentSamples;
 }
 
 function commonShape(heap: Heap, values: readonly number[], depth: number): Shape {
@@ -116,7 +116,7 @@ function commonShape(heap: Heap, values: readonly number[], depth: number): Shap
     return { k: 'rec', size: elems.reduce((n, e) => n + e.size, 0), shape, fields, elems };
   }
   const isFunction = kind === K_FN || (kind === K_SEQ && heap.len(first) > 0);
-  if (!isFunction || heap.fnSize(first) > heap.thresholds.maxSlots) return ATOM;
+  if (!isFunction || heap.fnSize(first) > Heap.thresholdsOf(heap).maxSlots) return ATOM;
   if (!values.every((v) => heap.kind(v) === kind && heap.fnSize(v) === heap.fnSize(first) && heap.domain(v) === heap.domain(first)))
     return ATOM;
   // A sequence that has had one length so far may still grow: only when there is more than one value is it taken for a function.

@@ -1,6 +1,6 @@
 /** What generated code calls to list a lazy set. An error names the place of the expression that is too large. */
 import { type Loc, TlaError, withPlace } from '../errors.ts';
-import { type Heap, K_FN, K_LAZY, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET } from '../values/heap.ts';
+import { Heap, K_FN, K_LAZY, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET } from '../values/heap.ts';
 
 export interface Listing {
   /** `Heap.norm`. */
@@ -26,7 +26,7 @@ export function listing(heap: Heap, locs: readonly Loc[]): Listing {
     );
   const settle = (id: number, loc: number): number => {
     const settled = withPlace(
-      () => heap.settle(id),
+      () => Heap.settle(heap, id),
       () => locs[loc],
     );
     if (settled === id) places.set(id, locs[loc]);

@@ -46,7 +46,7 @@ export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Cod
     const n = heap.size(set);
     const elements = Array.from({ length: n }, (_, i) => heap.elem(set, i));
     const scalar = elements.every((v) => (v & 1) === 1 || heap.kind(v) === K_STR || heap.kind(v) === K_MODEL || heap.isBool(v));
-    if (scalar && n <= heap.thresholds.unrolled) {
+    if (scalar && n <= g.thresholds.unrolled) {
       const listed = written(g, x);
       const has = listed === undefined ? `H.has(${set}, ${id})` : `among(${listed}, ${id})`;
       return bool(`(${elements.map((v) => `${id} === ${v} || `).join('')}${unlike(heap, elements, id)}${g.at(loc, has)})`);

@@ -1,7 +1,7 @@
 /** Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes itself, in TLC's order and with TLC's errors. */
 import { type Loc, TlaError } from '../errors.ts';
 import type { Arg } from '../semantics/ir.ts';
-import { FALSE, type Heap, K_LONG, L_FILTER, TRUE } from '../values/heap.ts';
+import { Heap, K_LONG, TRUE } from '../values/heap.ts';
 import type { Code, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 import { unfold } from './names.ts';
@@ -155,8 +155,8 @@ function kSubset(heap: Heap, k: number, set: number): number {
   const size = heap.intVal(k);
   const n = heap.size(set);
   // Too many to list, but membership can still be decided.
-  if (binomial(n, size) > heap.thresholds.maxPowerSet)
-    return heap.defer(L_FILTER, heap.subsetOf(set), (subset) => (heap.cardinality(subset) === size ? TRUE : FALSE));
+  if (binomial(n, size) > Heap.thresholdsOf(heap).maxPowerSet)
+    return Heap.filter(heap, heap.subsetOf(set), (subset) => heap.cardinality(subset) === size);
   const out: number[] = [];
   const picked: number[] = [];
   const pick = (from: number): void => {

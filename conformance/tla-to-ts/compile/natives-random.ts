@@ -1,7 +1,7 @@
 /** RandomElement of TLC, and the module Randomization. For a seed, they draw what TLC draws from intervals and from sets that they list. */
 import { TlaError } from '../errors.ts';
 import { type Chance, someOf } from '../values/chance.ts';
-import { type Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_PROD, L_RECSET, L_SUBSET } from '../values/heap.ts';
+import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_PROD, L_RECSET, L_SUBSET } from '../values/heap.ts';
 import { elementsOf, sequenceOf, setOf, wrongArgument } from './natives-support.ts';
 
 /** RandomSubset lists a set with at most this many elements. */
@@ -51,7 +51,7 @@ function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
       heap,
       elementsOf(heap, heap.norm(a)).filter(() => chance.double() < 0.5),
     );
-  const [sizeA, sizeB] = [heap.closeSize(a), kind === L_CUP || kind === L_CAP ? heap.closeSize(b) : Infinity];
+  const [sizeA, sizeB] = [Heap.closeSize(heap, a), kind === L_CUP || kind === L_CAP ? Heap.closeSize(heap, b) : Infinity];
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const isFromA = kind === L_CUP ? chance.double() < 1 / (1 + sizeB / sizeA) : sizeA <= sizeB;
     if ((isFromA ? sizeA : sizeB) === 0) return undefined;
@@ -74,7 +74,7 @@ export function randomSubset(heap: Heap, chance: Chance, k: Id, set: Id): Id {
       someOf(chance, size, n).map((i) => heap.int(heap.intVal(low) + i)),
     );
   }
-  const some = n > Math.max(LISTED, 2 * size) && heap.closeSize(set) > 2 * size ? drawn(heap, chance, size, set) : undefined;
+  const some = n > Math.max(LISTED, 2 * size) && Heap.closeSize(heap, set) > 2 * size ? drawn(heap, chance, size, set) : undefined;
   if (some !== undefined) return some;
   const all = heap.norm(set);
   return setOf(

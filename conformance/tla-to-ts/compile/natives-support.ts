@@ -3,7 +3,7 @@ import { nth } from '../cast.ts';
 import { type Loc, TlaError } from '../errors.ts';
 import type { Arg, ParamSym, X } from '../semantics/ir.ts';
 import { tooMany } from '../values/enumerate.ts';
-import { type Heap, K_SET } from '../values/heap.ts';
+import { Heap, K_SET } from '../values/heap.ts';
 import type { Code, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 
@@ -92,7 +92,7 @@ export function binomial(n: number, k: number): number {
 
 /** All orders of some values. */
 export function orders(heap: Heap, values: readonly number[]): number[][] {
-  const { maxPowerSet } = heap.thresholds;
+  const { maxPowerSet } = Heap.thresholdsOf(heap);
   if (values.reduce((count, _, i) => count * (i + 1), 1) > maxPowerSet) tooMany(maxPowerSet);
   const out: number[][] = [];
   const go = (chosen: readonly number[]): void => {

@@ -61,7 +61,7 @@ function overConstant(g: Gen, set: number, loc: Loc, ctx: Ctx, body: (element: C
 function tryNorm(g: Gen, set: number): number | undefined {
   if (!g.heap.isSet(set)) return undefined;
   if (g.heap.kind(set) === K_SET) return set;
-  return g.heap.isEnumerable(set) && g.heap.sizeBound(set) <= g.heap.thresholds.listedConstant ? g.heap.norm(set) : undefined;
+  return g.heap.isEnumerable(set) && g.heap.sizeBound(set) <= g.thresholds.listedConstant ? g.heap.norm(set) : undefined;
 }
 
 function overInterval(g: Gen, a: X, b: X, at: Ctx, ctx: Ctx, body: (element: Code, ctx: Ctx) => void): void {

@@ -15,7 +15,7 @@ export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   // An expression that an instance repeats prints each time.
   if (op.substitute === true && g.analysis.shows(op.body)) return false;
   if (
-    g.analysis.size(op.body) < g.heap.thresholds.sharedDefinition ||
+    g.analysis.size(op.body) < g.thresholds.sharedDefinition ||
     !g.analysis.loops(op.body) ||
     !g.analysis.varies(op.body) ||
     g.analysis.hasPrime(op.body)
@@ -128,7 +128,7 @@ export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, 
     return `(${t} >= ${low} && ${t} <= ${low + n - 1} ? ${low === 0 ? t : `${t} - ${low}`} : ${fallback(`I(${t})`)})`;
   }
   const t = g.tmp(ctx, { js: g.toId(a), rep: 'id' }).js;
-  if (n > g.heap.thresholds.unrolled) return fallback(t);
+  if (n > g.thresholds.unrolled) return fallback(t);
   return `(${shape.keys.map((k, i) => `${t} === ${k} ? ${i} : `).join('')}${fallback(t)})`;
 }
 

@@ -83,7 +83,7 @@ function copySlots(g: Gen, from: Path, to: Path, ctx: Ctx): void {
   if (from.buffer === 'T' && from.offset === to.offset) return;
   const lines = Array.from({ length: size }, (_, i) => `T[${to.offset} + ${i}] = ${from.buffer}[${from.offset} + ${i}];`);
   ctx.block.out.line(
-    size <= g.heap.thresholds.unrolled
+    size <= g.thresholds.unrolled
       ? lines.join(' ')
       : `for (let i = 0; i < ${size}; i++) T[${to.offset} + i] = ${from.buffer}[${from.offset} + i];`,
   );
@@ -111,7 +111,7 @@ function storeFunction(g: Gen, to: Path, e: XOf<'fcn'>, ctx: Ctx): boolean {
     return false;
   const [sym] = b.syms;
   if (sym === undefined) return false;
-  if (shape.keys.length <= g.heap.thresholds.unrolled / 2) {
+  if (shape.keys.length <= g.thresholds.unrolled / 2) {
     shape.keys.forEach((key, i) => {
       const element: Code = { js: String(key), rep: 'id', konst: key, pos: { set: shape.dom, js: String(i) } };
       storeSlots(
@@ -296,7 +296,7 @@ export function copyCode(g: Gen, v: number): string {
   const shape = g.layout.shapes[v];
   const base = g.layout.base[v] ?? 0;
   if (shape === undefined || shape.k === 'set') return `copy${v}();`;
-  if (shape.size <= g.heap.thresholds.unrolled)
+  if (shape.size <= g.thresholds.unrolled)
     return Array.from({ length: shape.size }, (_, i) => `T[${base + i}] = S[${base + i}];`).join(' ');
   return `for (let k = ${base}; k < ${base + shape.size}; k++) T[k] = S[k];`;
 }

@@ -8,7 +8,7 @@ import { type Layout, layoutOf, learnShape, plainLayout } from '../compile/layou
 import { compileProgram, type Program } from '../compile/program.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import type { Permutation } from '../values/heap.ts';
+import { Heap, type Permutation } from '../values/heap.ts';
 import { Expander, type ExpandOptions, limitReached, type Stop } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { behaviourOf, traceOf } from './paths.ts';
@@ -373,7 +373,10 @@ export class Samples {
     const { variables } = model.module;
     this.plain = plainLayout({ variables });
     this.values = variables.map(() => []);
-    this.options = { enough: model.heap.thresholds.sampledStates, onState: (values) => values.forEach((v, i) => this.values[i]?.push(v)) };
+    this.options = {
+      enough: Heap.thresholdsOf(model.heap).sampledStates,
+      onState: (values) => values.forEach((v, i) => this.values[i]?.push(v)),
+    };
   }
 
   layout(): Layout {

@@ -11,7 +11,7 @@ import { placeOfAction } from '../compile/split.ts';
 import type { Formula } from '../compile/temporal.ts';
 import { TlaError } from '../errors.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
-import type { Permutation } from '../values/heap.ts';
+import { Heap, type Permutation } from '../values/heap.ts';
 import { decidedEarly } from './automaton.ts';
 import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
 import { type Explored, learnLayout, Samples, Search, type SearchOptions } from './bfs.ts';
@@ -300,7 +300,11 @@ export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
 /** A search that keeps the graph, and what the graph says of the temporal properties. */
 function* withLiveness(program: Program, temporal: Temporal, options: SearchOptions, seconds: () => number): InParts<CheckResult> {
   const graph = new BehaviourGraph(temporal.atoms);
-  const judge = new TemporalJudge(temporal, graph, options.cycles === undefined ? program.model.heap.thresholds.firstCycleCheck : Infinity);
+  const judge = new TemporalJudge(
+    temporal,
+    graph,
+    options.cycles === undefined ? Heap.thresholdsOf(program.model.heap).firstCycleCheck : Infinity,
+  );
   if (judge.isIdle && options.cycles === 'never') return resultOf(program, yield* breadthFirst(program, options), seconds());
   const search: Search = new Search(program, { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) });
   yield* search.parts();

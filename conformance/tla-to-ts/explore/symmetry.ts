@@ -7,7 +7,7 @@ import { mixA, mixB } from '../compile/runtime.ts';
 import { elementsOf } from '../compile/state.ts';
 import { TlaError } from '../errors.ts';
 import type { Model } from '../semantics/model.ts';
-import { K_MODEL, type Permutation } from '../values/heap.ts';
+import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';
 
 /** The permutations that a model's SYMMETRY names, closed under composition, without the identity. Empty: no symmetry. */
 export function permutationsOf(model: Model): readonly Permutation[] {
@@ -34,11 +34,11 @@ export function permutationsOf(model: Model): readonly Permutation[] {
     }
     generators.push(map);
   }
-  const group = closure(generators, heap.thresholds.maxSet);
+  const group = closure(generators, Heap.thresholdsOf(heap).maxSet);
   if (group !== undefined) return group;
   throw new TlaError(
     'config',
-    `The symmetry ${symmetry.name} has more than ${heap.thresholds.maxSet} permutations. Make it smaller`,
+    `The symmetry ${symmetry.name} has more than ${Heap.thresholdsOf(heap).maxSet} permutations. Make it smaller`,
     symmetry.x.loc,
   );
 }

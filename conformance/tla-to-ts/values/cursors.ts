@@ -4,7 +4,7 @@
  */
 
 import type { Id } from './kinds.ts';
-import { K_SEQ, K_SET, NONE } from './kinds.ts';
+import { K_SET, NONE } from './kinds.ts';
 import type { HeapSets } from './sets.ts';
 import { fail } from './store.ts';
 
@@ -70,9 +70,11 @@ export class FilterCursor implements Cursor {
 export class UnionCursor implements Cursor {
   private readonly heap: HeapSets;
   private readonly sources: readonly { readonly cursor: Cursor; head: Id }[];
+  private readonly limit: number;
   private count = 0;
 
-  constructor(heap: HeapSets, cursors: readonly Cursor[]) {
+  constructor(heap: HeapSets, cursors: readonly Cursor[], limit: number) {
+    this.limit = limit;
     this.heap = heap;
     this.sources = cursors.map((cursor) => ({ cursor, head: cursor.next() }));
   }
@@ -82,8 +84,7 @@ export class UnionCursor implements Cursor {
     let least = NONE;
     for (const { head } of sources) if (head !== NONE && (least === NONE || heap.cmp(head, least) < 0)) least = head;
     if (least === NONE) return NONE;
-    const { maxUnionWalk } = heap.thresholds;
-    if (++this.count > maxUnionWalk) fail(`Attempted to go through too many elements of a union (>${maxUnionWalk}).`);
+    if (++this.count > this.limit) fail(`Attempted to go through too many elements of a union (>${this.limit}).`);
     for (const source of sources) if (source.head === least) source.head = source.cursor.next();
     return least;
   }
@@ -131,17 +132,15 @@ export class SubsetCursor implements Cursor {
 /** Sequences, records or functions whose i-th value comes from the i-th set; the last value varies fastest. */
 export class ProductCursor implements Cursor {
   private readonly heap: HeapSets;
-  private readonly kind: number;
-  /** The domain, for kinds that keep it in the payload; else `NONE`. */
-  private readonly keys: Id;
+  private readonly build: (base: number) => Id;
   private readonly sets: readonly Id[];
   private readonly at: Int32Array;
   private done: boolean;
 
-  constructor(heap: HeapSets, kind: number, keys: Id, sets: readonly Id[]) {
+  /** @param build makes an element of the values on the stack */
+  constructor(heap: HeapSets, sets: readonly Id[], build: (base: number) => Id) {
     this.heap = heap;
-    this.kind = kind;
-    this.keys = keys;
+    this.build = build;
     this.sets = sets;
     this.at = new Int32Array(sets.length);
     this.done = sets.some((set) => heap.size(set) === 0);
@@ -151,9 +150,8 @@ export class ProductCursor implements Cursor {
     if (this.done) return NONE;
     const { heap, sets, at } = this;
     const base = heap.begin();
-    if (this.keys !== NONE) heap.push(this.keys);
     for (let i = 0; i < at.length; i++) heap.push(heap.elem(sets[i] ?? NONE, at[i] as number));
-    const value = this.kind === K_SEQ ? heap.seqFrom(base) : heap.intern(this.kind, base);
+    const value = this.build(base);
     this.advance();
     return value;
   }

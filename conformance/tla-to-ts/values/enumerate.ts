@@ -6,12 +6,9 @@ import type { Cursor } from './cursors.ts';
 import { FilterCursor, ListCursor, ProductCursor, RangeCursor, SubsetCursor, UnionCursor } from './cursors.ts';
 import type { Id } from './kinds.ts';
 import {
-  K_FN,
+  FALSE,
   K_LAZY,
-  K_REC,
-  K_SEQ,
   K_SET,
-  K_STR,
   L_CAP,
   L_CUP,
   L_DIFF,
@@ -134,7 +131,7 @@ export abstract class HeapEnumerate extends HeapSizes {
    * A set or a function over `set`, which cannot be listed. `f` gives the value for an element: of a set, whether it is one.
    * @param constant keeps the id of a constant expression from state to state, so that it is listed only once
    */
-  defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id, constant: { id?: Id } = {}): Id {
+  protected defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id, constant: { id?: Id } = {}): Id {
     constant.id ??= this.lazy2(kind, set, this.int(++this.deferrals));
     const { id } = constant;
     this.deferred.set(id, f);
@@ -155,10 +152,22 @@ export abstract class HeapEnumerate extends HeapSizes {
     return false;
   }
 
-  // Programs that use this package see the members of a heap; these two are for the engine alone, and generated code.
+  // Programs that use this package see the members of a heap; these are for the engine alone, and generated code.
 
   static isDeferred(heap: HeapEnumerate, id: Id): boolean {
     return heap.isDeferred(id);
+  }
+
+  static settle(heap: HeapEnumerate, id: Id): Id {
+    return heap.settle(id);
+  }
+
+  static closeSize(heap: HeapEnumerate, id: Id): number {
+    return heap.closeSize(id);
+  }
+
+  static filter(heap: HeapEnumerate, set: Id, test: (x: Id) => boolean): Id {
+    return heap.defer(L_FILTER, set, (x) => (test(x) ? TRUE : FALSE));
   }
 
   /** Another state is looked at. */
@@ -212,7 +221,7 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   /** The exact size of a finite set that can be listed, and an upper bound above the limit for other sets. */
-  closeSize(id: Id): number {
+  private closeSize(id: Id): number {
     const kind = this.kind(id);
     if (kind === K_SET) return this.words(id);
     return (kind === L_CUP || isSelection(kind)) && this.isListable(id) ? this.words(this.norm(id)) : this.candidates(id);
@@ -242,13 +251,13 @@ export abstract class HeapEnumerate extends HeapSizes {
     return this.fnFrom(domain, base);
   }
 
-  abstract fnFrom(domain: Id, base: number): Id;
+  protected abstract fnFrom(domain: Id, base: number): Id;
 
   /**
    * What may stand in another value, or be a variable's: the explicit set of a lazy one that can be listed. As in TLC, Nat may, too, as long as
    * nobody asks for its elements; no state of the search may have it (`unlisted`).
    */
-  settle(id: Id): Id {
+  protected settle(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;
     if (this.isListable(id)) return this.norm(id);
     this.unlisted = true;
@@ -299,6 +308,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return new UnionCursor(
       this,
       members(s).map((member) => this.cursor(member)),
+      this.thresholds.maxUnionWalk,
     );
   }
 
@@ -315,11 +325,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     const keys = this.norm(from);
     const n = this.size(keys);
     const sets = new Array<Id>(n).fill(n === 0 ? NONE : this.norm(to));
-    const first = n === 0 ? this.int(1) : this.elem(keys, 0);
-    if (n === 0 || (first === this.int(1) && this.elem(keys, n - 1) === this.int(n))) {
-      return new ProductCursor(this, K_SEQ, NONE, sets);
-    }
-    return new ProductCursor(this, this.kind(first) === K_STR ? K_REC : K_FN, keys, sets);
+    return new ProductCursor(this, sets, (base) => this.fnFrom(keys, base));
   }
 
   private recordCursor(s: Id): Cursor {
@@ -334,7 +340,7 @@ export abstract class HeapEnumerate extends HeapSizes {
       }
       sets.push(this.norm(set));
     }
-    return sets.length === 0 ? new ProductCursor(this, K_SEQ, NONE, sets) : new ProductCursor(this, K_REC, shape, sets);
+    return new ProductCursor(this, sets, (base) => this.fnFrom(shape, base));
   }
 
   private productCursor(s: Id): Cursor {
@@ -346,7 +352,7 @@ export abstract class HeapEnumerate extends HeapSizes {
       }
       sets.push(this.norm(set));
     }
-    return new ProductCursor(this, K_SEQ, NONE, sets);
+    return new ProductCursor(this, sets, (base) => this.sequenceFrom(base));
   }
 
   private capCursor(s: Id): Cursor {

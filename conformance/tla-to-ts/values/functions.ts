@@ -13,6 +13,11 @@ const ONE = 3;
 export abstract class HeapFunctions extends HeapLazy {
   // ---- building ---------------------------------------------------------------------------------------------------------
 
+  /** The sequence of the values `st[base .. sp)`; pops them. */
+  seqFrom(base: number): Id {
+    return this.sequenceFrom(base);
+  }
+
   /** The record of this shape with the values `st[base .. sp)`, in the order of the shape; pops them. */
   recFrom(shape: Id, base: number): Id {
     return shape === this.emptySet ? this.emptySeq : this.internKeyed(K_REC, shape, base);
@@ -28,7 +33,7 @@ export abstract class HeapFunctions extends HeapLazy {
     if (n === 0) return this.emptySeq;
     const first = this.elem(keys, 0);
     // The domain is ordered: its first and last element tell whether it is 1..n, or consists of strings only.
-    if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.seqFrom(base);
+    if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.sequenceFrom(base);
     const isRecord = (first & 1) === 0 && this.kindOf(first) === K_STR;
     return this.internKeyed(isRecord ? K_REC : K_FN, keys, base);
   }

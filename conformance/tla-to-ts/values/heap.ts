@@ -179,7 +179,7 @@ export class Heap extends HeapFunctions {
         return this.intern(K_SEQ, base);
       case K_LONG:
         for (let i = 0; i < this.lengthOf(id); i++) this.push(this.permute(this.itemOf(id, i), perm));
-        return this.seqFrom(base);
+        return this.sequenceFrom(base);
       case K_REC:
         this.push(this.domain(id));
         this.pushImages(id, 1, perm);

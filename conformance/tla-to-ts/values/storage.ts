@@ -71,7 +71,7 @@ const MIN_TABLE_BITS = 14;
 
 /** Storage, interning and the building stack. */
 export abstract class HeapStorage {
-  readonly thresholds: Thresholds;
+  protected readonly thresholds: Thresholds;
   /** All values. Replaced when it grows: read it again after every call that can create a value. */
   arena: Int32Array;
   /** The number of values. */
@@ -116,6 +116,11 @@ export abstract class HeapStorage {
       this.top += BLOCK;
       this.count++;
     }
+  }
+
+  /** Static, because the members of a heap are part of the published interface. */
+  static thresholdsOf(heap: HeapStorage): Thresholds {
+    return heap.thresholds;
   }
 
   // ---- access -----------------------------------------------------------------------------------------------------------

@@ -94,7 +94,7 @@ export abstract class HeapTrees extends HeapStore {
   }
 
   /** The sequence of the values `st[base .. sp)`; pops them. */
-  seqFrom(base: number): Id {
+  protected sequenceFrom(base: number): Id {
     const length = this.sp - base;
     if (!this.lists || length <= this.thresholds.flatSequence) return this.intern(K_SEQ, base);
     const blocks = (length - 1) >> this.bits;
@@ -128,7 +128,7 @@ export abstract class HeapTrees extends HeapStore {
     if (!isLong) {
       this.pushItems(s, 0, this.thresholds.flatSequence);
       this.push(word);
-      return this.seqFrom(base);
+      return this.sequenceFrom(base);
     }
     const blocks = this.blocksOf(s);
     this.pushItems(s, blocks * this.width, (blocks + 1) * this.width);
@@ -203,7 +203,7 @@ export abstract class HeapTrees extends HeapStore {
     if (from === 0) return this.beginning(s, to);
     const base = this.begin();
     this.pushItems(s, from, to);
-    return this.seqFrom(base);
+    return this.sequenceFrom(base);
   }
 
   /** Two sequences, one after the other. */
@@ -217,7 +217,7 @@ export abstract class HeapTrees extends HeapStore {
     const base = this.begin();
     this.pushItems(s, 0, this.lengthOf(s));
     this.pushItems(t, 0, n);
-    return this.seqFrom(base);
+    return this.sequenceFrom(base);
   }
 
   /** A long sequence with another element at a place, from 0. */

@@ -35,7 +35,7 @@ function ofEngine(module: ResolvedModule, heap: Heap): string {
   try {
     const { value, text } = evaluateDefinition(module, 'Value', undefined, heap);
     // A set beyond the low limits is printed as a formula.
-    return heap.isSettled(value) || heap.thresholds.maxSet === THRESHOLDS.maxSet ? text : REFUSED;
+    return heap.isSettled(value) || Heap.thresholdsOf(heap).maxSet === THRESHOLDS.maxSet ? text : REFUSED;
   } catch (e) {
     if (!(e instanceof TlaError)) throw e;
     if (isOverLimit(e.message)) return REFUSED;
