@@ -1,10 +1,11 @@
 /** The folder of a cluster: one for each node, what the cluster is, and which node is in which place. So it is found again as it was. */
 
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asRecord } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
+import { foreignFiles } from '../../../src/node/disk/foreign.ts';
 import { type ProtocolName, protocolName } from '../../../src/node/protocols/index.ts';
 import { readTextFile } from '../../engines/read.ts';
 import { usageError } from '../host.ts';
@@ -56,7 +57,8 @@ export function openFolder(path: string | undefined, wanted: Partial<Shape>): Fo
     }
     return { path: folder, isTemporary, shape };
   }
-  if (readdirSync(folder).length > 0) throw usageError(`${folder} has no cluster, but is not empty`);
+  const [foreign] = foreignFiles(folder);
+  if (foreign !== undefined) throw usageError(`${folder} has no cluster, but is not empty: it contains ${JSON.stringify(foreign)}`);
   const shape = { ...DEFAULT, ...wanted };
   writeFileSync(join(folder, FILE), `${JSON.stringify(shape)}\n`);
   return { path: folder, isTemporary, shape };

@@ -75,12 +75,13 @@ async function run(host: Host, flags: Flags): Promise<number> {
   const { nodes, protocol, groups, data, respPort, httpPort, replace, json } = flags;
   if (nodes !== undefined && nodes > MAX_NODES) throw usageError(`--nodes ${nodes}: at most ${MAX_NODES}`);
   const trace = flags.trace === undefined ? undefined : resolve(io.cwd, flags.trace);
-  if (trace !== undefined) mkdirSync(trace, { recursive: true });
   const wanted = { ...(nodes && { nodes }), ...(protocol && { protocol }), ...(groups && { groups }) };
   const folder = openFolder(data === undefined ? undefined : resolve(io.cwd, data), wanted);
   let processes: Nodes;
   let members: Members;
   try {
+    // It may be inside the data folder, which has to be opened first.
+    if (trace !== undefined) mkdirSync(trace, { recursive: true });
     const count = folder.shape.nodes;
     const ports = new Ports();
     const resp = await ports.from('--resp-port', respPort, count);

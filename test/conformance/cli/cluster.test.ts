@@ -130,7 +130,8 @@ describe('a cluster', { timeout: 120_000 }, () => {
   it('is found again with its data', async () => {
     const folder = new Folder();
     const data = join(folder.path, 'data');
-    const first = new Running('--nodes', '2', '--groups', '2', '--data', data);
+    folder.write({ 'data/log': '', 'data/nohup.out': 'an earlier attempt', 'data/lost+found/file': '' });
+    const first = new Running('--nodes', '2', '--groups', '2', '--data', data, '--trace', join(data, 'traces'));
     await ask((await first.ready()).nodes[0]?.respPort, ['mset', 'a', '1', 'z', '2'], '+OK\r\n');
     expect(await first.end()).toBe(0);
     expect(first.err).toContain(`--data ${data} continues with their data`);
