@@ -118,11 +118,12 @@ export function doctorText(findings: readonly Finding[], color: boolean): string
   return `${parts.join('\n')}\n\n${claim(findings)}\n`;
 }
 
-function details({ state, path, origin, checksum, problem, cost, remedy }: Finding): readonly string[] {
+function details({ state, path, origin, checksum, warning, problem, cost, remedy }: Finding): readonly string[] {
   return [
     ...(path === undefined
       ? []
       : [`at ${path}${origin === undefined ? '' : ` (${origin})`}${checksum === undefined ? '' : `; checksum: ${checksum}`}`]),
+    ...(warning === undefined ? [] : [`warning: ${warning}`]),
     ...(problem === undefined ? [] : [`problem: ${problem}`]),
     ...(cost === undefined ? [] : [`without it: ${cost}`]),
     ...(remedy === undefined ? [] : [`${state === 'broken' ? 'to repair it' : 'to get it'}: ${remedy}`]),

@@ -12,6 +12,7 @@ import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptio
 import { type CheckOptions, DEFAULT_LENGTH } from './options.ts';
 import type { ApalacheTrace, CheckOutcome, Complaint, Refusal } from './outcome.ts';
 import { type DeclaredTypes, declaredTypes } from './types.ts';
+import { unsoundness } from './version.ts';
 
 interface ApalacheEngineOptions extends LaunchOptions, ByName {}
 
@@ -24,11 +25,15 @@ interface ApalacheEngineOptions extends LaunchOptions, ByName {}
 export async function apalacheEngine(path: string, options: ApalacheEngineOptions = {}): Promise<Engine> {
   const program = apalache(path, options);
   const version = await program.version();
+  const unsound = unsoundness(version);
   return {
     name: 'apalache',
     version,
     capabilities: { check: 'bounded', simulate: true, liveness: false, counts: false, actionNames: false, coverage: false },
-    check: (question) => ask(program, version, options, question),
+    check: async (question) => ({
+      ...(await ask(program, version, options, question)),
+      ...(unsound === undefined ? {} : { warnings: [unsound] }),
+    }),
   };
 }
 

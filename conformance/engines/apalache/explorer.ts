@@ -99,7 +99,7 @@ function startServer(scratch: Scratch, launcher: string, port: number, options: 
   const command = {
     program: launcher,
     args: ['server', ...settings, '--server-type=explorer', `--port=${port}`],
-    env: environmentOf(scratch.folder, launch),
+    env: environmentOf(launcher, scratch.folder, launch),
   };
   const ended = start(scratch, command, {
     ...(limits === undefined ? {} : { limits }),

@@ -24,6 +24,7 @@ import {
 } from './options.ts';
 import { type CheckOutcome, checkOutcome, failure, parseOutcome, readLog, typecheckOutcome, type Unchecked } from './outcome.ts';
 import { contained, type LaunchOptions, launcherOf, outputTo, type Run, type RunOptions, runApalache, specFile } from './run.ts';
+import { unsoundness } from './version.ts';
 
 export { EngineFailure } from '../engine.ts';
 export type { Cut, Limits } from '../process/guarded.ts';
@@ -115,7 +116,8 @@ export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
 
 function resultOf<T>(run: Run, outcome: T): Result<T> {
   const { version, messages } = readLog(run.stdout);
-  return { outcome, version, warnings: messages.filter(({ level }) => level === 'W').map(({ line }) => line), seconds: run.seconds };
+  const warnings = [...messages.filter(({ level }) => level === 'W').map(({ line }) => line), unsoundness(version)];
+  return { outcome, version, warnings: warnings.filter((text) => text !== undefined), seconds: run.seconds };
 }
 
 function withOutput(run: Run, outcome: { readonly kind: 'ok' } | Unchecked): ({ readonly kind: 'ok' } & Intermediate) | Unchecked {

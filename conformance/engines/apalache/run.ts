@@ -77,15 +77,27 @@ function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 }
 
-/** The variables for the launcher. */
-export function environmentOf(folder: string, { java, heap }: LaunchOptions): Readonly<Record<string, string>> {
+/** Variables that Apalache reads as options. Its other ones are overridden by the options of `contained`. */
+const SETTINGS: readonly string[] = ['SMT_ENCODING', 'SMT_SOLVER', 'PROFILING', 'WRITE_INTERMEDIATE'];
+
+/** The variables for the launcher; those that are undefined are removed. */
+export function environmentOf(launcher: string, folder: string, { java, heap }: LaunchOptions): NodeJS.ProcessEnv {
   const { JVM_ARGS = '', PATH = '' } = process.env;
   if (heap !== undefined && !(Number.isSafeInteger(heap) && heap > 0)) throw new RangeError(`heap must be megabytes, not ${heap}`);
-  // Without the option Java leaves a file of its own in the system's folder when it is killed.
-  const args = [JVM_ARGS, '-XX:-UsePerfData', ...(heap === undefined ? [] : [`-Xmx${heap}m`])].join(' ').trim();
+  const args = [
+    JVM_ARGS,
+    // Without the option Java leaves a file of its own in the system's folder when it is killed.
+    '-XX:-UsePerfData',
+    // Before 0.59, ~/.tlaplus/apalache.cfg is read even with --config-file. "." is the scratch folder; the launcher would split a path with spaces.
+    '-Duser.home=.',
+    ...(heap === undefined ? [] : [`-Xmx${heap}m`]),
+  ];
+  // APALACHE_JAR would replace the jar of the release that was chosen.
+  const hidden = isFile(join(dirname(launcher), '..', 'lib', 'apalache.jar')) ? [...SETTINGS, 'APALACHE_JAR'] : SETTINGS;
   return {
+    ...Object.fromEntries(hidden.map((name) => [name, undefined])),
     TMPDIR: join(folder, 'tmp'),
-    JVM_ARGS: args,
+    JVM_ARGS: args.join(' ').trim(),
     ...(java === undefined ? {} : { PATH: `${dirname(java)}${delimiter}${PATH}` }),
   };
 }
@@ -101,7 +113,7 @@ export async function runApalache(
     const lines: Record<'stdout' | 'stderr', string[]> = { stdout: [], stderr: [] };
     const ended = await start(
       scratch,
-      { program: launcher, args: args(scratch.folder), env: environmentOf(scratch.folder, launch) },
+      { program: launcher, args: args(scratch.folder), env: environmentOf(launcher, scratch.folder, launch) },
       {
         ...(limits === undefined ? {} : { limits }),
         ...(interrupted === undefined ? {} : { interrupted }),

@@ -18,8 +18,8 @@ export interface Command {
   readonly args: readonly string[];
   /** Default: the scratch folder. */
   readonly cwd?: string;
-  /** In addition to the environment of this process. */
-  readonly env?: Readonly<Record<string, string>>;
+  /** In addition to the environment of this process; a variable that is undefined is removed. */
+  readonly env?: Readonly<NodeJS.ProcessEnv>;
 }
 
 export interface Limits {
@@ -132,7 +132,7 @@ class Guarded implements Scratch {
     const output = Promise.all([this.read('stdout', limits, onLine), this.read('stderr', limits, onLine)]);
     const { program, args, cwd = this.folder, env = {} } = command;
     const ended = this.next();
-    this.say({ k: 'run', program, args, cwd, env: { ...environment(), ...env } });
+    this.say({ k: 'run', program, args, cwd, env: environment(env) });
     const timer = limits.seconds === undefined ? undefined : setTimeout(() => this.kill('time limit'), limits.seconds * 1000);
     const question = setInterval(() => {
       if (interrupted?.() === true) this.kill('interrupted');
@@ -200,9 +200,8 @@ class Guarded implements Scratch {
 }
 
 /** The environment of this process, without what would make the guard or the program something else. */
-function environment(): Readonly<Record<string, string>> {
-  const hidden = new Set(['NODE_OPTIONS', 'NODE_CHANNEL_FD', 'NODE_CHANNEL_SERIALIZATION_MODE']);
-  return Object.fromEntries(
-    Object.entries(process.env).flatMap(([name, value]) => (value === undefined || hidden.has(name) ? [] : [[name, value]])),
-  );
+function environment(changes: Readonly<NodeJS.ProcessEnv>): Readonly<Record<string, string>> {
+  const hidden = { NODE_OPTIONS: undefined, NODE_CHANNEL_FD: undefined, NODE_CHANNEL_SERIALIZATION_MODE: undefined };
+  const all: NodeJS.ProcessEnv = { ...process.env, ...hidden, ...changes };
+  return Object.fromEntries(Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../tla-to-ts/index.ts';
+import { unsoundness } from '../apalache/version.ts';
 import type { EngineName } from '../engine.ts';
 import { reason } from '../files.ts';
 import { packageOf } from '../package.ts';
@@ -33,8 +34,10 @@ export interface Finding {
   readonly origin?: Found['origin'];
   /** As the program itself says it. */
   readonly version?: string;
-  /** Whether its files are those of the lock file; another version of the user's is as good. */
+  /** Whether its files are those of the lock file; the user may have another version. */
   readonly checksum?: 'as pinned' | 'not the pinned one';
+  /** A known fault of a version that otherwise works. */
+  readonly warning?: string;
   /** What is wrong. */
   readonly problem?: string;
   /** What is not possible without it. */
@@ -109,9 +112,9 @@ async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Jav
   if (found.origin === 'installed' && difference !== undefined)
     return { ...place, state: 'broken', problem: `it is damaged: ${difference}`, cost, remedy: `lockstep engines install ${name}` };
   const answer = await asked(name, found, pinned, checksum === 'as pinned', java);
-  return 'version' in answer
-    ? { ...place, state: 'works', version: answer.version }
-    : { ...place, state: 'broken', problem: answer.problem, cost, remedy: answer.remedy ?? remedy };
+  if (!('version' in answer)) return { ...place, state: 'broken', problem: answer.problem, cost, remedy: answer.remedy ?? remedy };
+  const warning = name === 'apalache' ? unsoundness(answer.version) : undefined;
+  return { ...place, state: 'works', version: answer.version, ...(warning === undefined ? {} : { warning }) };
 }
 
 /** How what was found differs from what is pinned; undefined if it is that. */
@@ -154,7 +157,8 @@ function versionCommand(name: ToolName, found: Found, java: Java): Command {
   if (name === 'tlc') return { program: java.program, args: [quiet, '-cp', found.path, 'tlc2.TLC'] };
   const { PATH = '' } = process.env;
   const launcher = found.origin === 'PATH' ? found.path : join(found.path, 'bin', 'apalache-mc');
-  return { program: launcher, args: ['version'], env: { JVM_ARGS: quiet, PATH: `${dirname(java.program)}${delimiter}${PATH}` } };
+  const jar = found.origin === 'PATH' ? {} : { APALACHE_JAR: undefined };
+  return { program: launcher, args: ['version'], env: { ...jar, JVM_ARGS: quiet, PATH: `${dirname(java.program)}${delimiter}${PATH}` } };
 }
 
 // Installs a pinned tool: it is downloaded or taken from a file, verified, unpacked aside, and appears whole or not at all.

@@ -8,6 +8,7 @@ export interface Call {
   readonly args: readonly string[];
   /** The text of the configuration; null if there was none. */
   readonly config: string | null;
+  readonly env: Readonly<Record<string, string>>;
 }
 
 /** @param runs by command, the recorded run; with `json`, what it writes as the intermediate form @returns the calls so far */
@@ -25,12 +26,12 @@ export function playApalache(
     join(home, 'bin', 'apalache-mc'),
     `const { appendFileSync, readFileSync, writeFileSync } = require('node:fs');
 const args = process.argv.slice(2);
-if (args[0] === 'version') { console.log('0.62.1'); process.exit(0); }
+if (args[0] === 'version') { console.log(process.env.PLAYED_VERSION ?? '0.62.1'); process.exit(0); }
 const { recorded, json } = ${JSON.stringify(runs)}[args[0]];
 const run = JSON.parse(readFileSync(${JSON.stringify(FIXTURES)} + recorded + '.json', 'utf8'));
 const valueOf = (name) => args.find((arg) => arg.startsWith(name + '='))?.slice(name.length + 1);
 const config = valueOf('--config');
-const call = { args, config: config === undefined ? null : readFileSync(config, 'utf8') };
+const call = { args, env: process.env, config: config === undefined ? null : readFileSync(config, 'utf8') };
 appendFileSync(${JSON.stringify(calls)}, JSON.stringify(call) + '\\n');
 if (json !== undefined) writeFileSync(valueOf('--output'), JSON.stringify(json));
 for (const { name, text } of run.files) writeFileSync(valueOf('--run-dir') + '/' + name, text);

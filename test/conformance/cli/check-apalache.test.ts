@@ -11,7 +11,7 @@ let folder: Folder;
 let calls: () => readonly Call[];
 beforeEach(() => {
   folder = new Folder();
-  folder.write({ 'Lift.tla': '---- MODULE Lift ----\n====\n' });
+  folder.write({ 'Lift.tla': '---- MODULE Lift ----\nCONSTANT Top\n====\n' });
   calls = playApalache(folder.path, { check: { recorded: 'ok' }, simulate: { recorded: 'simulate' } });
 });
 afterEach(() => {
@@ -25,6 +25,27 @@ const check = (...flags: readonly string[]) => folder.run(['check', 'Lift', '--e
 function asked(): readonly string[] {
   return (calls().at(-1)?.args ?? []).filter((arg) => /^--(cinit|init|next|inv|features|config|length|no-deadlock)=/.test(arg));
 }
+
+it.for([
+  ['0.52.2', true],
+  ['0.58.3', true],
+  ['0.59.0', false],
+  ['1.2.0', false],
+] as const)('Apalache %s gets a warning about its folds: %s', async ([version, isWarned]) => {
+  vi.stubEnv('PLAYED_VERSION', version);
+  const { err } = await check('--inv', 'Safe');
+  expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
+});
+
+it("the user's settings do not reach Apalache", async () => {
+  const settings = ['SMT_ENCODING', 'SMT_SOLVER', 'APALACHE_JAR'];
+  for (const name of settings) vi.stubEnv(name, 'other');
+  vi.stubEnv('JVM_ARGS', '-Duser.home=/home/user');
+  await check('--inv', 'Safe');
+  const env = calls().at(-1)?.env ?? {};
+  expect(settings.filter((name) => name in env)).toEqual([]);
+  expect(env.JVM_ARGS?.match(/-Duser\.home=\S*/g)?.at(-1)).toBe('-Duser.home=.');
+});
 
 describe('what is named on the command line', () => {
   it('is asked for, and no configuration is needed', async () => {

@@ -33,7 +33,7 @@ describe('lockstep engines', () => {
     expect(json.code).toBe(1);
     expect(JSON.parse(json.out)).toMatchObject({
       verdict: 'error',
-      tools: [{ name: 'apalache', version: '0.52.2', done: 'refused', message: expect.stringContaining('SHA-256') }],
+      tools: [{ name: 'apalache', version: '0.61.0', done: 'refused', message: expect.stringContaining('SHA-256') }],
     });
   });
 

@@ -127,6 +127,7 @@ describe('Apalache', () => {
     java('17.0.1');
     programs({ 'engines/apalache-1/bin/apalache-mc': launcher('0.52.2'), 'engines/apalache-1/lib/apalache.jar': 'jar' });
     expect(await finding('apalache')).toMatchObject({ state: 'works', version: '0.52.2', checksum: 'as pinned' });
+    expect(await finding('apalache')).toMatchObject({ warning: expect.stringContaining('folds') });
     programs({ 'home/bin/apalache-mc': launcher('Error: no jar'), 'home/lib/apalache.jar': 'x' });
     expect(await finding('apalache', { APALACHE_HOME: join(folder, 'home') })).toMatchObject({
       state: 'broken',
