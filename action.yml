@@ -9,7 +9,8 @@ inputs:
     default: ""
   command:
     description: How lockstep is called
-    default: npx lockstep
+    # Without --no, npx would download an unrelated package of this name if Lockstep were not installed.
+    default: npx --no -- lockstep
   working-directory:
     description: The folder of the project
     default: .

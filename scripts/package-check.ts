@@ -66,8 +66,7 @@ Small == x \\in 0..3
 `;
 
 /** What the documents say first: the command compares, checks, and shows. */
-export async function useCommand({ folder, run }: User, version: string): Promise<void> {
-  assertEqual('lockstep --version', run('npx', 'lockstep', '--version').trim(), version);
+export async function useCommand({ folder, run }: User): Promise<void> {
   run('npx', 'lockstep', 'conform', 'paxos', '--model', 'small');
   writeFileSync(join(folder, 'Tick.tla'), tick);
   writeFileSync(join(folder, 'Tick.cfg'), 'INIT Init\nNEXT Next\nINVARIANT Small\nCHECK_DEADLOCK FALSE\n');
@@ -198,20 +197,21 @@ async function main(place: string): Promise<void> {
   here('git', 'clone', '--quiet', root, clone);
   let programs: string | undefined;
   const used = new Set<string>();
-  const use = async (way: string, source: string): Promise<User> => {
+  const use = async (way: string, ...source: readonly string[]): Promise<User> => {
     const user = newUser(root, join(place, way), join(place, 'cache'));
-    user.run('npm', 'install', source);
+    user.run('npm', 'install', ...source);
+    // With npm 12, this is what builds a folder.
+    assertEqual('lockstep --version', user.run('npx', 'lockstep', '--version').trim(), manifest.version);
     say(`${way}: installed`);
     programs ??= compile(user);
     usePackage(user, programs);
     say(`${way}: every part used in a program`);
     const files = installedFiles(user);
     if (files !== undefined && used.has(files)) {
-      assertEqual('lockstep --version', user.run('npx', 'lockstep', '--version').trim(), manifest.version);
       say(`${way}: the same files as before, whose command was used`);
       return user;
     }
-    await useCommand(user, manifest.version);
+    await useCommand(user);
     if (files !== undefined) used.add(files);
     say(`${way}: the command used`);
     return user;
@@ -223,7 +223,7 @@ async function main(place: string): Promise<void> {
   say('looked at');
   beginProject(await use('tarball', packed));
   say('tarball: a project begun');
-  await use('git', `git+${pathToFileURL(clone)}`);
+  await use('git', '--allow-git=root', `git+${pathToFileURL(clone)}`);
 }
 
 // The real path, because the loader resolves links and a linked temporary directory must not lead back here.

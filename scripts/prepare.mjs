@@ -1,6 +1,7 @@
 /**
  * Builds the package where npm gets it as source: from a git address, from a folder, and before it is packed. npm runs it by itself, as
- * `prepare`. It is plain JavaScript, because in a folder that was only cloned nothing is installed yet.
+ * `prepare`, and the command runs it in a clone that is not built.
+ * It is plain JavaScript, because in a folder that was only cloned nothing is installed yet.
  */
 import { execSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';

@@ -66,15 +66,29 @@ function partsOf(parts: readonly string[], project: string): readonly ProjectFil
       return { path, text: path === 'package.json' ? manifestText(text, project) : text };
     });
   });
-  return [IGNORED, ...files];
+  const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {
+    return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from its address only with this setting.\n${setting}\n` };
+  });
+  return [IGNORED, ...allowed, ...files];
+}
+
+const OWN = 'lockstep-consensus';
+
+function ownOrigin(project: string): string {
+  return originFor(packageRoot(), { name: OWN, version: packageOf().version }, project);
+}
+
+/** The settings that let npm 12 install a dependency from this origin; older versions need none, and accept them. */
+export function npmSettings(origin: string): readonly string[] {
+  if (/^(git(\+\w+)?|github|gitlab|bitbucket|gist):|^git@|^[\w-]+\/[\w.-]+(#|$)|^https?:.*\.git(#|$)/.test(origin))
+    return ['allow-git=root'];
+  return /^https?:/.test(origin) ? ['allow-remote=root'] : [];
 }
 
 /** The manifest with the name of the project, and with this package, from where it was installed: the templates are tested with no other. */
 function manifestText(text: string, project: string): string {
   const manifest: { readonly devDependencies: Readonly<Record<string, string>> } = JSON.parse(text);
-  const own = 'lockstep-consensus';
-  const origin = originFor(packageRoot(), { name: own, version: packageOf().version }, project);
-  const devDependencies = { ...manifest.devDependencies, [own]: origin };
+  const devDependencies = { ...manifest.devDependencies, [OWN]: ownOrigin(project) };
   return `${JSON.stringify({ ...manifest, name: packageName(project), devDependencies }, undefined, 2)}\n`;
 }
 
@@ -192,16 +206,19 @@ export async function projectFrom(cwd: string, path: string, folder: string): Pr
     ],
     kept: kept.map((f) => f.path),
     notes: brought.notes,
-    install: installing(kept.find((f) => f.path === 'package.json')),
+    install: installing(kept, folder),
     title: `a project for ${brought.name}, whose code is still to be written`,
   };
 }
 
-/** @param manifest the one that would have been written, if there is another one */
-function installing(manifest: ProjectFile | undefined): string {
-  if (manifest === undefined) return 'npm install';
+/** @param kept the files that would have been written, had the project not had its own */
+function installing(kept: readonly ProjectFile[], project: string): string {
+  const manifest = kept.find(({ path }) => path === 'package.json');
+  const settings = kept.some(({ path }) => path === '.npmrc') ? npmSettings(ownOrigin(project)) : [];
+  const install = ['npm install', ...settings.map((setting) => `--${setting}`)].join(' ');
+  if (manifest === undefined) return install;
   const { devDependencies: needed = {} }: { readonly devDependencies?: Readonly<Record<string, string>> } = JSON.parse(manifest.text);
-  return ['npm install --save-dev', ...Object.entries(needed).map(([name, version]) => `${name}@${version}`)].join(' ');
+  return [install, '--save-dev', ...Object.entries(needed).map(([name, version]) => `${name}@${version}`)].join(' ');
 }
 
 /** Files that are in the folder of the project stay where they are; others are copied into `spec`. */

@@ -3,7 +3,7 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { EXAMPLES, originFor, packageName } from '../../../conformance/cli/init/project.ts';
+import { EXAMPLES, npmSettings, originFor, packageName } from '../../../conformance/cli/init/project.ts';
 import { type ExpectOptions, expectLockstep } from '../../../conformance/cli/vitest.ts';
 import type { AnyBinding } from '../../../conformance/lockstep/index.ts';
 import { Folder } from './support.ts';
@@ -108,6 +108,18 @@ test.each([
   const user = join(realpathSync(folder.path), 'user');
   const own = { name: 'lockstep-consensus', version: '0.1.0' };
   expect(originFor(join(user, 'node_modules/lockstep-consensus'), own, join(user, 'project'))).toBe(origin);
+});
+
+test.for([
+  ['github:owner/repo#v0.2.0', ['allow-git=root']],
+  ['owner/repo', ['allow-git=root']],
+  ['git+ssh://git@example.org/repo.git', ['allow-git=root']],
+  ['https://example.org/repo.git#main', ['allow-git=root']],
+  ['https://example.org/lockstep-consensus-0.2.0.tgz', ['allow-remote=root']],
+  ['file:../lockstep', []],
+  ['0.2.0', []],
+] as const)('a project that installs from %s needs the npm settings %j', ([origin, settings]) => {
+  expect(npmSettings(origin)).toEqual(settings);
 });
 
 test('names of folders become names of packages', () => {
