@@ -28,7 +28,15 @@ export interface StateLink {
 /** What one opens, or types. @param explorer where a page is hosted */
 export function linkText({ argv, hash }: StateLink, explorer: string | undefined = process.env.LOCKSTEP_EXPLORER): string {
   const isHosted = explorer !== undefined && explorer !== '' && hash !== undefined;
-  return isHosted ? `${explorer}${hash}` : shellLine(['explore', ...argv, '--open']);
+  if (isHosted) return `${explorer}${hash}`;
+  const line = shellLine(['explore', ...argv, '--open']);
+  return isRunInClone() ? line.replace('lockstep', 'npm run lockstep --') : line;
+}
+
+/** In a clone, `lockstep` is not in PATH, and the user starts it with one of these scripts. */
+function isRunInClone(): boolean {
+  const { npm_package_name: name, npm_lifecycle_event: script } = process.env;
+  return name === 'lockstep-consensus' && (script === 'lockstep' || script === 'conform');
 }
 
 /** The file beside the page that holds what the user asked to see. */

@@ -1,12 +1,12 @@
 /** Makes the texts from which a page loads the code of the protocols and their mutants. Needs the compiler; runs when the page is built. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { applyEdit, type Catalogue, editsOf, type Mutant } from '../../mutation/catalogue.ts';
+import { applyEdit, type Catalogue, editsOf, type Mutant, StaleMutant } from '../../mutation/catalogue.ts';
 import { type Compiler, importsOf, loadCompiler } from '../../mutation/sources-node.ts';
 import type { Texts } from '../session/host.ts';
 import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
 
-/** TypeScript and JavaScript by path from the root of the package, and the changes of the mutants. @throws StaleMutant, MutationSetupError */
+/** TypeScript and JavaScript by path from the root of the package, and the changes of the mutants. @throws MutationSetupError */
 export async function codeTexts(root: string, catalogues: readonly Catalogue[]): Promise<Texts> {
   const ts = await loadCompiler();
   const texts = new Map<string, string>();
@@ -19,9 +19,19 @@ export async function codeTexts(root: string, catalogues: readonly Catalogue[]):
   };
   for (const { protocol, entry, mutants } of catalogues) {
     visit(entry);
-    for (const mutant of mutants) texts.set(patchesPath(protocol, mutant.id), JSON.stringify(patchesOf(ts, texts, mutant)));
+    for (const mutant of mutants) texts.set(patchesPath(protocol, mutant.id), JSON.stringify(patchesIfAny(ts, texts, mutant)));
   }
   return texts;
+}
+
+/** A mutant that no longer fits edited code gets the reason instead of patches, so that the rest of the page still works. */
+function patchesIfAny(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[] | string {
+  try {
+    return patchesOf(ts, texts, mutant);
+  } catch (error) {
+    if (error instanceof StaleMutant) return error.message;
+    throw error;
+  }
 }
 
 /** What a mutant changes in the compiled texts. */

@@ -66,7 +66,10 @@ export class Variant {
   constructor(texts: Texts, protocol: string, mutant: Mutant | undefined) {
     this.texts = texts;
     this.mutant = mutant;
-    this.patches = mutant === undefined ? [] : JSON.parse(this.need(patchesPath(protocol, mutant.id)));
+    const patches: readonly Patch[] | string = mutant === undefined ? [] : JSON.parse(this.need(patchesPath(protocol, mutant.id)));
+    // The mutant does not fit the code any more.
+    if (typeof patches === 'string') throw new Error(patches);
+    this.patches = patches;
   }
 
   /** Loads a module, of whatever types it is, with all that it imports. */

@@ -1,0 +1,66 @@
+/** The README's demonstration, run as printed in a copy of the sources: delete a guard, compare, and open the difference in a browser. */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, cpSync, readFileSync, symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { chromium } from 'playwright-core';
+import { afterAll, expect, test } from 'vitest';
+import { Folder } from '../conformance/cli/support.ts';
+import { realChromium } from '../conformance/engines/real.ts';
+
+const root = fileURLToPath(new URL('../../', import.meta.url));
+const readme = readFileSync(join(root, 'README.md'), 'utf8');
+const clone = new Folder();
+const env = { ...process.env, PATH: `${join(clone.path, 'programs')}${delimiter}${process.env.PATH}`, TMPDIR: clone.path };
+afterAll(() => clone.remove());
+
+function inReadme(pattern: RegExp): string {
+  return pattern.exec(readme)?.[1] ?? expect.fail(`The README does not contain ${pattern}`);
+}
+
+function copyWithoutGuard(): void {
+  for (const path of ['conformance', 'scripts', 'spec', 'src', 'package.json', 'package-lock.json', 'tsconfig.json'])
+    cpSync(join(root, path), join(clone.path, path), { recursive: true });
+  symlinkSync(join(root, 'node_modules'), join(clone.path, 'node_modules'));
+  const file = inReadme(/Delete the guard `.*?` from `(.*?)`/);
+  clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/Delete the guard `(.*?)`/)}\n`, '') });
+  // --open must not start the developer's browser.
+  for (const opener of ['programs/open', 'programs/xdg-open']) {
+    clone.write({ [opener]: '#!/bin/sh\n' });
+    chmodSync(join(clone.path, opener), 0o755);
+  }
+}
+
+async function addressIn(output: NodeJS.ReadableStream): Promise<string> {
+  for await (const line of createInterface({ input: output })) if (line.startsWith('http://')) return line;
+  throw new Error('explore ended without serving the page');
+}
+
+test('without the guard, the "See it" command shows the step that only the code takes', async (ctx) => {
+  copyWithoutGuard();
+  const compared = spawnSync(inReadme(/^(npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
+  const see = inReadme(/^See it: (.*)$/m);
+  expect(compared.stdout).toContain(`\nSee it: ${see}\n`);
+  expect(compared.status).toBe(20);
+
+  const server = spawn(`${see} --port 0`, { shell: true, cwd: clone.path, env, detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
+  const ended = once(server, 'exit');
+  try {
+    const address = await addressIn(server.stdout);
+    const browser = await chromium.launch({ executablePath: realChromium(ctx), args: ['--no-sandbox'], timeout: 120_000 });
+    ctx.onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    const shown = () => expect.poll(() => page.locator('body').textContent(), { timeout: 60_000 });
+    await page.goto(address);
+    await shown().toContain('3 of 3 Phase1b(a1, 1)');
+    await shown().toMatch(/ReceivePromise p2, a1, 1\s*code only/);
+    // The catalogue has a mutant that deletes the same guard.
+    await page.goto(new URL('/#paxos/small/X8', address).href);
+    await shown().toContain('does not fit src/paxos/actions.ts');
+  } finally {
+    if (server.pid !== undefined && server.exitCode === null) process.kill(-server.pid, 'SIGINT');
+    await ended;
+  }
+});
