@@ -236,7 +236,7 @@ export async function writeModules({ texts, engine, entry }: Version, packages: 
       write(path, known);
     }
   }
-  for (const path of engine) write(path, handedOn('conformance/index.ts'));
+  for (const path of engine) write(path, handedOn(new URL('./engine.ts', import.meta.url)));
   for (const name of used) if (name !== ENGINE_PACKAGE) linkPackage(packages, folder, name);
   writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
   return pathToFileURL(join(folder, nameOf(entry))).href;
@@ -246,15 +246,19 @@ const ENGINE_PACKAGE = 'lockstep-consensus';
 
 /** A package that has the parts of the one that runs. */
 function writeEngine(folder: string): void {
-  const parts = [...packageOf().parts].map(([path, source], i) => ({ path, file: `./${i}.js`, text: handedOn(source) }));
+  const parts = [...packageOf().parts].map(([path, source], i) => ({
+    path,
+    file: `./${i}.js`,
+    text: handedOn(new URL(`../../${source}`, import.meta.url)),
+  }));
   const exports = Object.fromEntries(parts.map(({ path, file }) => [path, file]));
   writeText(join(folder, 'package.json'), JSON.stringify({ name: ENGINE_PACKAGE, type: 'module', exports }));
   for (const { file, text } of parts) writeText(join(folder, file), text);
 }
 
-/** The text of a module that exports what one of the engine does. @param source from the root of the package */
-function handedOn(source: string): string {
-  return `export * from ${JSON.stringify(moduleAddress(new URL(`../../${source}`, import.meta.url)))};\n`;
+/** The text of a module that exports what one of the engine does. */
+function handedOn(source: URL): string {
+  return `export * from ${JSON.stringify(moduleAddress(source))};\n`;
 }
 
 const TYPED = /\.([cm]?)ts$/;
