@@ -10,6 +10,7 @@ import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
 import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
 import { loadModule, type Model, type ModuleReader, type Source } from '../tla-to-ts/index.ts';
 import { type Config, cfgTokens, levelOfOperator, type OpSym, parseConfig, type ResolvedModule } from '../tla-to-ts/internal.ts';
+import { refuseUnknownConstant } from './check/constants.ts';
 import { type Host, shellLine, usageError } from './host.ts';
 
 /** Where the command found what it works on. Paths are as the user would type them. */
@@ -141,6 +142,9 @@ export function findModel(host: Host, spec: string, options: SpecOptions & Parts
   const isThere = options.config !== undefined || isFile(cwd, beside) || configWithin(cwd, files.spec.path) !== undefined;
   if (!isThere && !saysAnything(options) && options.configOptional !== true) throw noConfiguration(host, files, beside);
   const found = findSpec(cwd, spec, { ...options, configOptional: true });
+  // The engine reports a specification that cannot be read.
+  const module = options.constant === undefined ? undefined : orUndefined(() => loadModule(files.spec, files.read));
+  if (module !== undefined) for (const given of options.constant ?? []) refuseUnknownConstant(module, constantOf(given).text);
   return { ...found, config: amendedText(found.config, options, isThere) };
 }
 

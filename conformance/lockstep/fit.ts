@@ -3,7 +3,7 @@ import { asRecord } from '../../src/core/assert.ts';
 import type { Tagged } from '../../src/core/index.ts';
 import { formatLoc } from '../tla-to-ts/index.ts';
 import { forEachChild, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../tla-to-ts/internal.ts';
-import type { HelperCall, Refinement, SpecStep } from './binding.ts';
+import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { entryOf } from './cast.ts';
 import { BindingError, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
 
@@ -23,7 +23,18 @@ const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source'];
 export function requireParts(binding: object): void {
   const found = asRecord(binding);
   const missing = partsMissing('the binding', found, REQUIRED, []);
-  if (missing.length > 0) throw new BindingError(String(found.protocol ?? 'the file'), missing);
+  const wrong = missing.length > 0 ? missing : unknownSizes(found.models);
+  if (wrong.length > 0) throw new BindingError(String(found.protocol ?? 'the file'), wrong);
+}
+
+const SIZES: readonly BoundModel['size'][] = ['small', 'default', 'large', 'walks'];
+
+/** A model with a misspelled size would never be selected. */
+function unknownSizes(models: unknown): readonly Misfit[] {
+  return (Array.isArray(models) ? models : []).flatMap((model: Partial<BoundModel> | undefined) => {
+    if (model?.size === undefined || SIZES.includes(model.size)) return [];
+    return [{ at: ['models'], text: `the model ${model.name} has the unknown size ${model.size}${suggestion(String(model.size), SIZES)}` }];
+  });
 }
 
 /** What a binding has besides, which nobody reads: most likely it was meant to be something else. */

@@ -13,6 +13,7 @@ import { type Host, shellLine, usageError } from '../host.ts';
 import { recordedStates } from '../print/progress.ts';
 import { randomShare, type Shard } from '../shards.ts';
 import { DEPTH } from '../simulate.ts';
+import { refuseMisspelledOverrides } from './constants.ts';
 import { type Subject, subjectOf } from './subject.ts';
 
 /** The options of `lockstep check`. */
@@ -121,6 +122,7 @@ export async function embeddedTask(host: Host, spec: string, flags: CheckFlags):
   const files = findModel(host, spec, flags);
   const read = await makeModel(io.cwd, files.spec, files.config, files.read, flags.polynomial, flags.skipJava);
   const { model } = read;
+  refuseMisspelledOverrides(model, files.config);
   if (flags.allowIo === true) allowEffects(model, io.cwd);
   const absolute = (path: string): string => resolve(io.cwd, path);
   const folder = traceOut === undefined ? {} : { folder: absolute(traceOut) };

@@ -206,13 +206,16 @@ function exitOf({ verdict, error, search }: Answer, required: ReturnType<typeof 
 
 function textOf(
   { io }: Host,
-  { subject, command }: Task,
+  { subject, command, warnings: before = [] }: Task,
   answer: Answer,
   flags: CheckFlags,
   notes: readonly string[],
   explorer?: string,
 ): string {
-  if (flags.json === true) return `${JSON.stringify(answerDocument(answer, subject.steps, command, explorer))}\n`;
+  if (flags.json === true) {
+    const warnings = [...before, ...(answer.warnings ?? [])];
+    return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
+  }
   return answerText(answer, subject, {
     colors: colorsFor(io.colors),
     columns: io.columns,

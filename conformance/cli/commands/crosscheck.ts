@@ -2,8 +2,10 @@
 import { type Command, Option } from 'commander';
 import type { Difference, Field, Outcome } from '../../crosscheck/compare.ts';
 import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../crosscheck/run.ts';
+import { unsoundness } from '../../engines/apalache/version.ts';
 import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/engine.ts';
 import { openEngine } from '../../engines/open.ts';
+import { isUserProject } from '../conform/project.ts';
 import { modelsNamed, repeatArguments, SIZES, type Size } from '../crosscheck/models.ts';
 import { appended } from '../files.ts';
 import { EXIT, type Host, positiveInteger, shellLine, threadCount, usageError } from '../host.ts';
@@ -36,7 +38,10 @@ export function registerCrosscheck(program: Command, host: Host): void {
         `Exit codes: ${EXIT.divergence} something differs; ${EXIT.internal} an engine failed; ${EXIT.incomplete} something was not compared.`,
       ].join(' '),
     )
-    .argument('[models...]', 'protocols of spec/, or specifications SPEC.tla (default: all protocols)')
+    .argument(
+      '[models...]',
+      'protocols of spec/, or specifications SPEC.tla (default: all protocols, except in a project with a specification or binding of its own)',
+    )
     .option('--engines <names>', `the engines to compare, all required: ${ENGINE_NAMES.join(',')} (default: those installed)`, engineNames)
     .addOption(new Option('--size <size>', 'check models of this size in the manifests (default: small and default)').choices(SIZES))
     .option('--config <file>', 'the configuration, for a single SPEC.tla (default: SPEC.cfg beside it)')
@@ -65,12 +70,16 @@ function engineNames(text: string): readonly EngineName[] {
 async function run(host: Host, names: readonly string[], flags: CrosscheckFlags): Promise<number> {
   const { io } = host;
   const started = performance.now();
+  if (names.length === 0 && isUserProject(io.cwd))
+    throw usageError("Name the specification to check: lockstep crosscheck SPEC.tla. To check Lockstep's own: lockstep crosscheck all");
   const named = modelsNamed(io.cwd, names, flags);
   const { engines, absent } = await open(flags.engines);
   // What Apalache alone can be asked is left out without it; that it is not there is said.
   const symbolic = engines.some(({ name }) => name === 'apalache');
   const subjects = named.filter(({ run }) => symbolic || run === undefined);
   if (flags.json !== true) for (const { name, why } of absent) io.err(`${name} is not available: ${why}\n`);
+  const unsound = unsoundness(engines.find(({ name }) => name === 'apalache')?.version);
+  if (unsound !== undefined) io.err(`Warning: ${unsound}\n`);
   const soFar: Report[] = [];
   const summary = (reports: readonly Report[], verdict: CrosscheckVerdict): Summary => ({
     verdict,

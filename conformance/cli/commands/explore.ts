@@ -73,11 +73,22 @@ function beside(make: () => string, at = ''): Wanted {
   return { link: `#file/${SUBJECT_FILE}${at}`, made: new Map([[`/${SUBJECT_FILE}`, make]]) };
 }
 
+const SPEC_OPTIONS: readonly (keyof Flags)[] = ['config', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant'];
+
+/** Refuses options that would have no effect. @throws TlaError `usage` */
+function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: string): void {
+  const given = options.find((option) => flags[option] !== undefined);
+  if (given !== undefined) throw usageError(`--${given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`);
+}
+
 function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted {
   const { cwd } = host.io;
   const { model, mutant, at = '' } = flags;
   const none: Made = new Map();
   const [subject, ...others] = subjects;
+  const isProtocol = bindings.some((binding) => titleOf(binding) === subject);
+  if (!isProtocol) refuseOptions(flags, ['model', 'mutant'], 'a protocol');
+  if (isProtocol || subject === undefined || subject.endsWith(LOG)) refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
   if (subject === undefined) return { link: '', made: none };
   if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0)))
     return beside(() => logsDocument(cwd, subjects));

@@ -10,6 +10,7 @@ import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import { type MutantReport, type MutationVerdict, overall } from '../../mutation/verdict.ts';
 import { packageRoot } from '../conform/catalogue.ts';
+import { bindingFileIn, isInLockstep } from '../conform/project.ts';
 import { EXIT, type Host, positiveInteger, shellLine, usageError } from '../host.ts';
 import { runDeletions } from '../mutants/deletions.ts';
 import {
@@ -49,7 +50,7 @@ export function registerMutate(program: Command, host: Host): void {
     .description(
       'Plants known bugs of real systems in a copy of the code, one at a time, and checks that conform catches each. It tries the model that shows the bug soonest, if the catalogue names one, then the small model, then the default ones. A control is a harmless change, which must pass.',
     )
-    .argument('[protocol]', `the protocol: ${catalogues.map((c) => c.protocol).join(', ')} (default: all)`)
+    .argument('[protocol]', `the protocol: ${catalogues.map((c) => c.protocol).join(', ')}, or all (default in Lockstep's repository: all)`)
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
     .option('--model <name>', 'check only this model')
     .option(
@@ -104,8 +105,19 @@ function kindOf({ generated, specification, since }: MutateFlags): Found['kind']
   return generated === true ? 'generated' : 'known';
 }
 
+/** In another project, a verdict on Lockstep's own code would be taken for one on the project's. @throws TlaError `usage` */
+function refuseDefault(cwd: string): never {
+  const file = bindingFileIn(cwd);
+  const own = file === undefined ? '' : `, not in the code of ${file}; lockstep review tries small bugs in the lines that you have changed`;
+  throw usageError(
+    `mutate plants bugs only in Lockstep's own protocols${own}. To mutate those protocols, name one, or run: lockstep mutate all`,
+  );
+}
+
 async function mutate(host: Host, protocol: string | undefined, flags: MutateFlags): Promise<number> {
   const kind = kindOf(flags);
+  // The ids of --only name Lockstep's own mutants.
+  if (protocol === undefined && flags.only === undefined && !isInLockstep(host.io.cwd)) refuseDefault(host.io.cwd);
   const found = kind === 'specification' ? await withoutGuards(host, protocol, flags) : await withBugs(host, protocol, kind, flags);
   if (flags.shard !== undefined) keepShare(host, flags.shard, found);
   if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return tellIdle(host, flags.shard);

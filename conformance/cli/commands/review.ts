@@ -8,6 +8,7 @@ import { workInThreads } from '../../engines/threads.ts';
 import { titleOf } from '../../lockstep/binding.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
 import { Repository } from '../../review/versions-node.ts';
+import { BINDING_FILES } from '../conform/project.ts';
 import { EXIT, type Host, naturalNumber, positiveInteger, shellLine, usageError } from '../host.ts';
 import { colorsFor, counted, duration } from '../print/numbers.ts';
 import { steadyLine } from '../print/progress.ts';
@@ -80,14 +81,14 @@ export function registerReview(program: Command, host: Host): void {
     .action(async (change: string | undefined, flags: ReviewFlags) => host.exit(await review(host, change, flags)));
 }
 
-const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...['ts', 'mts', 'js', 'mjs'].map((suffix) => `binding.${suffix}`)];
+const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
 
 /** The module that exports the bindings, from the root of the repository. @throws TlaError `usage` */
 function entryOf(repository: Repository, cwd: string, given: string | undefined): string {
   const found = given ?? BINDINGS.find((name) => existsSync(join(cwd, name)));
   if (found === undefined || !existsSync(join(cwd, found)))
     throw usageError(
-      `${given === undefined ? `There is no ${BINDINGS.slice(1).join(', ')} here` : `There is no file ${given}`}: name the module that exports bindings with --binding`,
+      `${given === undefined ? `There is no ${BINDING_FILES.join(', ')} here` : `There is no file ${given}`}: name the module that exports bindings with --binding`,
     );
   return repository.fromRoot(found.replaceAll('\\', '/'));
 }

@@ -7,6 +7,7 @@ import { PROTOCOLS, protocolName } from '../../../src/node/protocols/index.ts';
 import { EPISODES, type FaultKind, NOISES } from '../../../src/node/simulation/faults.ts';
 import { workInThreads } from '../../engines/threads.ts';
 import { added, emptyTally, type Failure, minimized, type RunOptions, type Tally } from '../../simulation/index.ts';
+import { isUserProject } from '../conform/project.ts';
 import { EXIT, type Host, naturalNumber, positiveInteger, shellLine, usageError } from '../host.ts';
 import { colorsFor, counted, duration, grouped } from '../print/numbers.ts';
 import { steadyLine, timeLeft } from '../print/progress.ts';
@@ -102,6 +103,8 @@ function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Fl
 async function run(host: Host, argument: string, flags: Flags): Promise<number> {
   const { io } = host;
   const firsts = optionsOf(argument, flags);
+  if (argument === 'all' && isUserProject(io.cwd))
+    io.err("Warning: simulate runs Lockstep's own protocols, not the code of this project\n");
   const logs: LogOptions = { validate: flags.validate, ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }) };
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);

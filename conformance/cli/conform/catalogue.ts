@@ -1,11 +1,14 @@
 /** What there is to check: the bindings of this package, or those of a file of the user's. */
 import { existsSync, readFileSync } from 'node:fs';
+import { register } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { bindings } from '../../bindings/index.ts';
+import { moduleAddress } from '../../engines/threads.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../../lockstep/binding.ts';
 import { requireParts } from '../../lockstep/fit.ts';
 import { usageError } from '../host.ts';
+import { isLockstepRoot } from './project.ts';
 
 /** Bindings, and the folder that their files are named from. */
 export interface Catalogue {
@@ -19,6 +22,11 @@ export interface Selected {
   readonly name: string;
   readonly binding: AnyBinding;
   readonly model: BoundModel;
+}
+
+/** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
+export function isOwnModel(name: string | undefined): boolean {
+  return modelsOf({ bindings, root: '' }).some((model) => model.name === name);
 }
 
 /** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */
@@ -35,16 +43,25 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
   );
 }
 
+/** Whether this thread can import TypeScript. */
+let loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
+
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
+  if (!loadsTypes && /\.m?ts$/.test(file)) {
+    const hook = moduleAddress(new URL('./typescript-hook.ts', import.meta.url));
+    // When Lockstep runs from its sources, a loader for TypeScript is already in place.
+    if (!hook.endsWith('.ts')) register(hook);
+    loadsTypes = true;
+  }
   let exported: Readonly<Record<string, unknown>>;
   try {
     exported = await import(pathToFileURL(file).href);
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     const old = /Unknown file extension "\.[cm]?ts"/.test(message)
-      ? '. Node loads TypeScript from 22.18 on; compile it for an older one'
+      ? '. Before Node 22.18, TypeScript needs its compiler: npm install --save-dev typescript@6'
       : '';
     throw usageError(`The binding ${path} cannot be loaded: ${message}${old}`);
   }
@@ -133,18 +150,12 @@ export function sourceReader(catalogue: Catalogue): (file: string) => string | u
 /** The folder of this package, above the sources and above the build. */
 export function packageRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
-  while (!isPackage(join(folder, 'package.json'))) {
+  while (!isLockstepRoot(folder)) {
     const above = dirname(folder);
     if (above === folder) throw new Error('internal: the folder of the package was not found');
     folder = above;
   }
   return folder;
-}
-
-function isPackage(path: string): boolean {
-  if (!existsSync(path)) return false;
-  const found: { readonly name?: unknown } = JSON.parse(readFileSync(path, 'utf8'));
-  return found.name === 'lockstep-consensus';
 }
 
 /** What is to be done with a model. */

@@ -17,6 +17,7 @@ import { type NamedTrace, Replayer, type ReplayResult } from '../../replay/index
 import type { Model } from '../../tla-to-ts/index.ts';
 import { type Counted, KeptProgram, type Program, withoutProperties, withProgram } from '../../tla-to-ts/internal.ts';
 import { looksLikeTrace, type OpenTrace, openTraces, type TraceModel } from '../../traces/index.ts';
+import { refuseMisspelledOverrides } from '../check/constants.ts';
 import { boundsText } from '../check/subject.ts';
 import { loadSpec } from '../files.ts';
 import { Interrupted, usageError } from '../host.ts';
@@ -32,17 +33,8 @@ import {
   selectModels,
   type Task,
 } from './catalogue.ts';
-import {
-  explain,
-  explainTraces,
-  failureDocument,
-  INTERRUPTED,
-  OUT_OF_MEMORY,
-  runModel,
-  stopped,
-  type TraceDraft,
-  withinLimits,
-} from './run.ts';
+import { failureDocument } from './documents.ts';
+import { explain, explainTraces, INTERRUPTED, OUT_OF_MEMORY, runModel, stopped, type TraceDraft, withinLimits } from './run.ts';
 
 /** What is to be done: one of the models that the arguments of the command select. */
 export interface Job {
@@ -111,7 +103,7 @@ function reportOf(selected: Selected, spec: string, model: Model, found: Lockste
       verdict,
       steps,
       message,
-      failure: failureDocument(model, failure),
+      failure: failure && failureDocument(model, failure),
     })),
     divergence: undefined,
     details: '',
@@ -136,7 +128,8 @@ export async function compare(
   watcher: Watcher,
 ): Promise<Outcome> {
   const { spec, config } = pathsOf(catalogue, selected, cwd);
-  const { model } = await loadSpec(cwd, spec, { config });
+  const { model, files } = await loadSpec(cwd, spec, { config });
+  refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) watcher.warn(warning);
   for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
   const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stopped(INTERRUPTED, p));
@@ -209,8 +202,14 @@ async function performReplay(job: Job, files: readonly string[], watcher: Watche
     interrupted && found.verdict !== 'divergent' ? { ...found, verdict: 'incomplete', message: INTERRUPTED } : found;
   const context = { cwd, colors, catalogue, selected, model, argument, task };
   const { trace, ...explanation } = explain(context, result);
-  const failures = explainTraces(context, result.traces, EXPLAINED);
-  return { report: { ...reportOf(selected, spec, model, result), ...explanation }, trace, failures, used: [...used], cut: interrupted };
+  const explained = explainTraces(context, result.traces, EXPLAINED);
+  const report = reportOf(selected, spec, model, result);
+  const linked = report.traces.map((one) => {
+    const explorer = explained.find(({ name }) => name === one.name)?.explorer;
+    return one.failure === undefined || explorer === undefined ? one : { ...one, failure: { ...one.failure, explorer } };
+  });
+  const failures = explained.map(({ text }) => text);
+  return { report: { ...report, ...explanation, traces: linked }, trace, failures, used: [...used], cut: interrupted };
 }
 
 /** What the traces of a model are read with. */
@@ -240,7 +239,8 @@ async function openSession(job: Job, watcher: Watcher): Promise<Session> {
   const selected = selectModels(catalogue, job.model, false)[job.index];
   if (selected === undefined) throw new Error('internal: the models are not those that were selected');
   const { spec, config } = pathsOf(catalogue, selected, job.cwd);
-  const { model } = await loadSpec(job.cwd, spec, { config });
+  const { model, files } = await loadSpec(job.cwd, spec, { config });
+  refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) watcher.warn(warning);
   const replay = selected.binding.open(<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) =>
     job.coverage !== false ? countingReplay(model, binding, job.coverage) : keptReplay(model, binding),

@@ -7,7 +7,7 @@ import { type Binding, titleOf } from '../../lockstep/binding.ts';
 import { type LockstepOptions, lockstep } from '../../lockstep/exhaustive.ts';
 import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../../lockstep/result.ts';
 import { walks } from '../../lockstep/walk.ts';
-import type { ReplayFailure, TraceResult } from '../../replay/index.ts';
+import type { TraceResult } from '../../replay/index.ts';
 import {
   codePlace,
   divergenceText,
@@ -17,14 +17,12 @@ import {
   type ReportStyle,
   type SpaceTime,
   spaceTime,
-  stateDifferences,
 } from '../../report/index.ts';
-import { formatLoc, type Model, TlaError } from '../../tla-to-ts/index.ts';
+import { type Model, TlaError } from '../../tla-to-ts/index.ts';
 import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../../tla-to-ts/internal.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer-link.ts';
 import { findSpec } from '../files.ts';
 import { Interrupted } from '../host.ts';
-import { type DivergenceDocument, differenceDocument, type TraceFailureDocument } from '../print/conform.ts';
 import { colorsFor } from '../print/numbers.ts';
 import { seeText } from '../reporters/finding.ts';
 import {
@@ -38,6 +36,7 @@ import {
   type Task,
   unambiguous,
 } from './catalogue.ts';
+import { type DivergenceDocument, divergenceDocument } from './documents.ts';
 
 /** The message of a result that the user did not wait for. */
 export const INTERRUPTED = 'interrupted';
@@ -176,7 +175,7 @@ export function explain(context: Context, { divergence }: LockstepResult): Expla
   return {
     details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
     divergence: {
-      ...documentOf(context, divergence, code),
+      ...divergenceDocument(context.model, divergence, code),
       ...(guards.length === 0 ? {} : { guards }),
       ...(explorer === undefined ? {} : { explorer }),
     },
@@ -185,13 +184,18 @@ export function explain(context: Context, { divergence }: LockstepResult): Expla
   };
 }
 
-/** Explains what is wrong with the first traces that failed. @param most so many */
-export function explainTraces(context: Context, traces: readonly TraceResult[], most: number): readonly string[] {
+/** Explains the first traces that failed, and finds what opens each in the explorer. @param most so many */
+export function explainTraces(
+  context: Context,
+  traces: readonly TraceResult[],
+  most: number,
+): readonly { readonly name: string; readonly text: string; readonly explorer: string | undefined }[] {
   const { model, colors } = context;
   const failed = traces.filter((t) => t.verdict !== 'identical').slice(0, most);
   return failed.map((t) => {
-    const see = t.failure === undefined || t.failure.path.length === 0 ? [] : seeText(explorerOf(context, t.failure.path));
-    return `${failureText(reportModel(model), t, styleFor(colors))}${see.map((line) => `${line}\n`).join('')}`;
+    const explorer = t.failure === undefined || t.failure.path.length === 0 ? undefined : explorerOf(context, t.failure.path);
+    const see = seeText(explorer).map((line) => `${line}\n`);
+    return { name: t.name, text: `${failureText(reportModel(model), t, styleFor(colors))}${see.join('')}`, explorer };
   });
 }
 
@@ -226,24 +230,6 @@ function explorerOf({ selected, catalogue, model, cwd }: Context, path: readonly
   const { spec, config } = pathsOf(catalogue, selected, cwd);
   const files = findSpec(cwd, spec, { config });
   return linkText(linkInFiles(files, wordsFor(files, { config }), at));
-}
-
-/** So many differences of a trace are listed in the document. */
-const MAX_DIFFERENCES = 20;
-
-/** What is wrong with a trace, for the document. */
-export function failureDocument(model: Model, failure: ReplayFailure | undefined): TraceFailureDocument | undefined {
-  if (failure === undefined) return undefined;
-  const { state, action, nearest, expected } = failure;
-  const text = (id: number | undefined): string | null => (id === undefined ? null : model.heap.toText(id));
-  const { heap, variables } = reportModel(model);
-  const found = nearest === undefined ? [] : stateDifferences(heap, variables, expected, nearest.values).slice(0, MAX_DIFFERENCES);
-  return {
-    state,
-    action: action ?? null,
-    nearest: nearest?.label ?? null,
-    differences: found.map((d) => ({ path: d.path, trace: text(d.left), nearest: text(d.right) })),
-  };
 }
 
 function reportModel({ heap, module }: Model): ReportModel {
@@ -287,34 +273,4 @@ function draftOf(context: Context, divergence: Divergence): TraceDraft {
     text: writeItfTrace(trace, model.heap),
     replay: ['conform', protocol, '--model', name, '--mode', 'replay', '--traces'],
   };
-}
-
-function documentOf(context: Context, divergence: Divergence, code: string | undefined): DivergenceDocument {
-  const { model } = context;
-  const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
-  const [spec, own] = [divergence.spec[0], divergence.code[0]];
-  const names = model.module.variables.map((v) => v.name);
-  const found = spec === undefined || own === undefined ? [] : stateDifferences(model.heap, names, spec, own);
-  return {
-    kind: omitted !== undefined ? 'left-out' : rule !== undefined ? 'broken' : kind,
-    message,
-    path: path.slice(1).map((p) => p.label ?? null),
-    pathSources: path.slice(1).map((p) => definitionOf(model, p.action?.name)),
-    step: step?.label ?? null,
-    ...(sequence === undefined ? {} : { sequence: { steps: sequence.steps, at: sequence.at } }),
-    ...(omitted === undefined ? {} : { omitted: { step: omitted.step, taken: omitted.taken } }),
-    ...(rule === undefined ? {} : { rule }),
-    ...(helper === undefined ? {} : { helper: { ...helper, spec: model.heap.toText(helper.spec), code: model.heap.toText(helper.code) } }),
-    differences: differenceDocument(model.heap, found),
-    specSource: source?.spec ?? null,
-    codeSource: code ?? null,
-    trace: null,
-    replay: null,
-  };
-}
-
-/** Where the specification defines an action. */
-function definitionOf(model: Model, action: string | undefined): string | null {
-  const symbol = action === undefined ? undefined : model.module.lookup(action);
-  return symbol === undefined ? null : formatLoc(symbol.loc);
 }

@@ -2,11 +2,13 @@
 import type { Relation } from '../../lockstep/binding.ts';
 import type { LockstepResult } from '../../lockstep/result.ts';
 import type { TraceResult } from '../../replay/index.ts';
-import type { Difference, SpaceTime } from '../../report/index.ts';
-import type { Heap } from '../../tla-to-ts/index.ts';
+import type { SpaceTime } from '../../report/index.ts';
 import type { Task } from '../conform/catalogue.ts';
+import type { DivergenceDocument, TraceFailureDocument } from '../conform/documents.ts';
 import { coverageLine, coverageTable, type ProtocolCoverage } from './coverage.ts';
 import { type Colors, counted, duration, grouped, paragraph } from './numbers.ts';
+
+export type { DivergenceDocument };
 
 export type ConformVerdict = LockstepResult['verdict'];
 
@@ -36,43 +38,6 @@ export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'ste
   readonly failure: TraceFailureDocument | undefined;
 }
 
-/** Why a trace is no behaviour of two sides that agree with one another. */
-export interface TraceFailureDocument {
-  /** The position of the state that cannot be reached, and the step to it, if the trace names one. */
-  readonly state: number;
-  readonly action: string | null;
-  /** The enabled step that comes nearest; null where there is none. */
-  readonly nearest: string | null;
-  /** What the trace says of the state, and where the nearest step leads. */
-  readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly nearest: string | null }[];
-}
-
-export interface DivergenceDocument {
-  readonly kind: string;
-  readonly message: string;
-  /** The labels from an initial state to the state where the sides differ. */
-  readonly path: readonly (string | null)[];
-  /** Where the specification defines the action of each of them. */
-  readonly pathSources: readonly (string | null)[];
-  readonly step: string | null;
-  /** The steps of the specification that it was said to be, and the number of the one that is not possible. */
-  readonly sequence?: { readonly steps: readonly string[]; readonly at: number };
-  /** The step of the specification that the code left out, after those that it took. */
-  readonly omitted?: { readonly step: string; readonly taken: readonly string[] };
-  /** The definition in which the difference arises, with the results of both sides, and where the specification has it. */
-  readonly helper?: { readonly name: string; readonly call: string; readonly spec: string; readonly code: string; readonly source: string };
-  readonly differences: readonly { readonly path: string; readonly spec: string | null; readonly code: string | null }[];
-  readonly specSource: string | null;
-  readonly codeSource: string | null;
-  /** The file with the trace. */
-  readonly trace: string | null;
-  readonly replay: string | null;
-  /** The guards of the specification that keep it from a step which the code takes, each with its place. */
-  readonly guards?: readonly string[];
-  /** What opens the state in the explorer: an address, or a command. */
-  readonly explorer?: string;
-}
-
 /** All that was run, with the verdict. */
 export interface ConformReport {
   readonly verdict: ConformVerdict;
@@ -82,6 +47,8 @@ export interface ConformReport {
   readonly task: Task;
   /** Actions that were not taken in any model, as `paxos: Learn`. */
   readonly never: readonly string[];
+  /** Actions that a named model does not take; the verdict is about its other actions. */
+  readonly outside?: readonly string[];
   /** What was seen of the actions and guards of each protocol, if they were counted. */
   readonly coverage: readonly ProtocolCoverage[] | undefined;
   /** The command that repeats the run. */
@@ -122,8 +89,9 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, traces, divergence }) => ({
+    models: models.map(({ name, relation, result, bounds, traces, divergence }) => ({
       name,
+      bounds,
       ...(relation === 'identical' ? {} : { relation }),
       verdict: result.verdict,
       complete: result.complete,
@@ -149,17 +117,12 @@ export function conformDocument(report: ConformReport): unknown {
           }),
     })),
     ...(message === undefined ? {} : { message }),
+    neverTaken: verdict === 'divergent' ? [] : [...report.never, ...(report.outside ?? [])],
     ...(report.coverage === undefined ? {} : { coverage: report.coverage }),
     mode: task.mode,
-    ...(task.mode === 'simulate' ? { seed: task.seed, walks: task.walks } : {}),
+    ...(task.mode === 'simulate' ? { seed: task.seed, walks: task.walks, walkDepth: task.depth } : {}),
     command,
   };
-}
-
-/** The differences of a divergence as text; values in TLA+ notation. */
-export function differenceDocument(heap: Heap, found: readonly Difference[]): DivergenceDocument['differences'] {
-  const text = (id: number | undefined): string | null => (id === undefined ? null : heap.toText(id));
-  return found.map((d) => ({ path: d.path, spec: text(d.left), code: text(d.right) }));
 }
 
 /** How much of a run is told that went well; of any other, everything is. */
@@ -184,10 +147,21 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
     full || models.length <= MANY ? modelTable(report, colors) : bindingTable(report, colors),
     ...(full ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))] : []),
     coverageText(report, colors, full || guards),
+    outsideText(report),
     verbose && models.length > FEW ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
     `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${paragraph(claim(report, colors), reading)}`,
   ];
   return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
+}
+
+/** The line about the actions outside a named model shows this many names. */
+const NAMED = 3;
+
+function outsideText({ outside = [], verdict }: ConformReport): string {
+  if (outside.length === 0 || verdict !== 'identical') return '';
+  const names = outside.slice(0, NAMED).map((action) => action.slice(action.indexOf(': ') + 2));
+  const more = outside.length > NAMED ? ` and ${outside.length - NAMED} more` : '';
+  return `Not compared: ${counted(outside.length, 'action')} never taken in this model (${names.join(', ')}${more}).`;
 }
 
 /** A table of guards where one was missed, or where it is asked for; else a line of each protocol. */
@@ -376,7 +350,7 @@ function boundsOf(models: readonly ModelReport[]): string {
   const [first] = models;
   if (models.length === 1) return first?.bounds ?? '';
   if (models.length <= FEW) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
-  return `--verbose prints the bounds of each model. To check one model: lockstep conform --model ${first?.name ?? ''}`;
+  return `--verbose prints the bounds of each model. To check one model, add --model ${first?.name ?? ''}`;
 }
 
 /** The names of a few models; of many, how many of each protocol. */

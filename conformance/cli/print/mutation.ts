@@ -21,6 +21,8 @@ interface MutationDocument {
     readonly violation: { readonly property: string; readonly depth: number } | null;
     readonly seconds: number;
     readonly message: string | null;
+    /** Why the mutant is known to survive. */
+    readonly reason?: string;
     /** What opens the explorer with the bug, where the sides part: an address, or a command. */
     readonly explorer?: string;
   }[];
@@ -49,6 +51,7 @@ export function mutationDocument(
       violation: r.violation ?? null,
       seconds: milliseconds(r.seconds),
       message: r.message ?? null,
+      ...(r.reason === undefined ? {} : { reason: r.reason }),
       ...(r.explorer === undefined ? {} : { explorer: r.explorer }),
     })),
     seconds: milliseconds(seconds),
@@ -149,7 +152,8 @@ function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): stri
 
 /** The document of all mutants, each with its place, and what was left out. */
 interface GeneratedDocument extends Omit<MutationDocument, 'mutants'> {
-  readonly mutants: readonly (MutationDocument['mutants'][number] & Partial<Pick<GeneratedMutant, 'file' | 'line' | 'before' | 'after'>>)[];
+  readonly mutants: readonly (MutationDocument['mutants'][number] &
+    Partial<Pick<GeneratedMutant, 'file' | 'line' | 'before' | 'after' | 'why'>>)[];
   readonly leftOut: {
     /** Mutants that are no program: they cannot be loaded. */
     readonly noProgram: number;
@@ -175,8 +179,8 @@ export function generatedText(
     const placed = document.mutants.map((report) => {
       const mutant = mutants.get(report.id);
       if (mutant === undefined) return report;
-      const { file, line, before, after } = mutant;
-      return { ...report, file, line, before, after };
+      const { file, line, before, after, why } = mutant;
+      return { ...report, file, line, before, after, why };
     });
     const whole: GeneratedDocument = { ...document, mutants: placed, leftOut };
     return `${JSON.stringify(whole)}\n`;

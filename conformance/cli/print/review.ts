@@ -174,10 +174,11 @@ function violations({ models }: Review, colors: Colors): readonly string[] {
 function differences({ models }: Review, colors: Colors): readonly string[] {
   const found = models.find((model) => model.difference !== undefined);
   if (found?.difference === undefined) return [];
-  const { path, step, after } = found.difference;
-  const way = path.map(({ label }, i) => `  ${String(i + 1).padStart(3)}  ${label}`);
-  const does = after === undefined ? 'only the specification takes it' : 'only the code takes it';
-  const head = colors.red(`Code and specification disagree on ${step}: ${does}`);
+  const { path, step, kind, next, message } = found.difference;
+  const way = path.map((label, i) => `  ${String(i + 1).padStart(3)}  ${label}`);
+  const isOneSided = (kind === 'spec-only' || kind === 'code-only') && (next.spec === null || next.code === null);
+  const does = isOneSided ? `only the ${next.code === null ? 'specification' : 'code'} takes it` : message;
+  const head = colors.red(`Code and specification disagree on ${step ?? 'the initial states'}: ${does}`);
   return [[head, `  In ${found.name}, after ${counted(path.length, 'step')}:`, ...way].join('\n')];
 }
 
@@ -349,7 +350,7 @@ function details(title: string, body: string, isOpen: boolean): string {
 
 /** The same for programs. */
 export function reviewDocument(review: Review): unknown {
-  const { names, models, counterparts, slips, apart, besides, notes, seconds, command } = review;
+  const { names, models, counterparts, slips, moreSlips, apart, besides, notes, seconds, command } = review;
   return {
     verdict: verdictOf(review),
     before: names[0],
@@ -359,11 +360,14 @@ export function reviewDocument(review: Review): unknown {
       ...example,
       explorer: linkOf(review, { link }) ?? null,
     })),
-    models: models.map(({ name, states, transitions, complete, refuted, unread: why, seconds: took }) => {
-      return { name, states, transitions, complete, refuted, unread: why ?? null, seconds: took };
-    }),
+    models: models.map(
+      ({ name, states, transitions, complete, refuted, difference = null, violated = null, unread: why, seconds: took }) => {
+        return { name, states, transitions, complete, refuted, difference, violated, unread: why ?? null, seconds: took };
+      },
+    ),
     counterparts,
     slips,
+    moreSlips,
     apart,
     besides,
     notes,

@@ -93,8 +93,10 @@ function placeOf(text: string): Place {
 }
 
 /** Actions that no model took were not compared; where a model has a problem of its own, it says enough. */
-function actionFindings({ models, never, task }: ConformReport, binding: string): readonly Finding[] {
+function actionFindings({ models, never, outside = [], task }: ConformReport, binding: string): readonly Finding[] {
   if (task.mode === 'replay' || models.some((m) => m.binding === binding && m.result.verdict !== 'identical')) return [];
+  // A named model is not required to take every action.
+  if (outside.some((action) => action.startsWith(`${binding}: `))) return [];
   const of = { suite: binding, name: 'every action is taken', seconds: 0 };
   const missing = never.filter((action) => action.startsWith(`${binding}: `));
   if (missing.length === 0) return [{ ...of, verdict: 'passed' }];

@@ -71,6 +71,16 @@ export function shownExample({ model, labels }: Telling, graph: Graph, { label, 
   };
 }
 
+/** A change of the initial states: one that is lost, and one that is new. */
+export function shownInitial({ model: { heap, variables } }: Telling, { before, after }: Pick<Example, 'before' | 'after'>): ShownExample {
+  const only = (own: readonly number[], other: readonly number[]): Outcome => {
+    const others = new Set(other);
+    const state = own.find((one) => !others.has(one));
+    return state === undefined ? 'same' : variables.map((name, i) => `${name} = ${heap.toText(heap.fnValue(state, i))}`);
+  };
+  return { path: [], step: 'Init', before: only(before, after), after: only(after, before), way: spaceTime(heap, variables, []) };
+}
+
 /** The way to a state of a graph in a machine of the explorer. @param identity what a state of the machine is in the graph @returns undefined where the machine cannot follow it */
 export function wayTo<T extends State>(machine: Machine<T>, graph: Graph, to: number, identity: (state: T) => number): At | undefined {
   const states = graph.path(to).map((n) => graph.states[n]);

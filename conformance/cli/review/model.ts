@@ -4,6 +4,8 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { isFile } from '../../engines/files.ts';
 import type { Workplace } from '../../engines/threads.ts';
 import { type AnyBinding, type Binding, titleOf } from '../../lockstep/binding.ts';
+import { lockstep } from '../../lockstep/exhaustive.ts';
+import { initialPairs } from '../../lockstep/initial.ts';
 import { callText, Sides } from '../../lockstep/sides.ts';
 import {
   actionOf,
@@ -20,9 +22,10 @@ import {
 } from '../../review/graph.ts';
 import { checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../../tla-to-ts/index.ts';
 import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../../tla-to-ts/internal.ts';
+import { type DivergenceDocument, divergenceDocument } from '../conform/documents.ts';
 import { linkInFiles, linkInProtocol, machineFor, type StateLink, wordsFor } from '../explorer-link.ts';
 import { findModule, findSpec, loadSpec } from '../files.ts';
-import { type ShownExample, shownExample, type Telling, wayTo } from './examples.ts';
+import { type ShownExample, shownExample, shownInitial, type Telling, wayTo } from './examples.ts';
 
 /** A version whose modules are ready to be loaded. */
 export interface LoadedVersion {
@@ -79,8 +82,8 @@ export interface ModelReview {
   readonly violated: Violated | undefined;
   /** States in which code and specification of the version under review differ. */
   readonly refuted: number;
-  /** The first of these, where no change of the code shows it: the step, and what each side does by it. */
-  readonly difference: ShownExample | undefined;
+  /** The first of these, where no change of the code shows it. */
+  readonly difference: DivergenceDocument | undefined;
   readonly seconds: number;
   /** Why nothing was compared. */
   readonly unread: string | undefined;
@@ -301,12 +304,19 @@ class Versions {
   }
 
   compare(): Pick<ModelReview, 'states' | 'transitions' | 'depth' | 'complete' | 'changes' | 'taken' | 'refuted' | 'difference'> {
-    const { own, pairs } = this.explored();
-    const changes = pairs.flatMap(([side, before, after]) =>
-      compareGraphs(before, after, this.labels).changes.map(({ nearest, ...change }): ModelChange => {
+    const startsApart = this.startsApart(this.after);
+    const { own, pairs } = this.explored(startsApart);
+    const changes = pairs.flatMap(([side, before, after]): readonly ModelChange[] => {
+      const { changes: found, initial } = compareGraphs(before, after, this.labels);
+      const steps = found.map(({ nearest, ...change }): ModelChange => {
         return { side, ...change, example: shownExample(this.telling(), after, nearest), link: this.link(after, nearest.from) };
-      }),
-    );
+      });
+      if (initial === undefined) return steps;
+      const example = shownInitial(this.telling(), initial);
+      const refuted = Number(startsApart && side === 'code');
+      return [{ side, action: example.step, kind: 'elsewhere', steps: 1, refuted, example, link: undefined }, ...steps];
+    });
+    const refuted = own.refuted.size + Number(startsApart);
     return {
       states: own.states.length,
       transitions: own.transitions,
@@ -314,13 +324,13 @@ class Versions {
       complete: own.complete && pairs.every(([, ...graphs]) => graphs.every((graph) => graph.complete)),
       changes,
       taken: this.taken(own),
-      refuted: own.refuted.size,
-      difference: changes.some((change) => change.refuted > 0) ? undefined : this.firstDifference(own),
+      refuted,
+      difference: refuted === 0 || changes.some((change) => change.refuted > 0) ? undefined : this.firstDifference(),
     };
   }
 
   /** The code under review, and what is compared with what. The version before comes first: it has an end. */
-  private explored(): {
+  private explored(startsApart: boolean): {
     readonly own: Graph;
     readonly pairs: readonly (readonly [side: ModelChange['side'], before: Graph, after: Graph])[];
   } {
@@ -332,7 +342,7 @@ class Versions {
     this.limit = Math.min(this.limit, Math.max(FEW, TIMES * Math.max(old?.states.length ?? 0, said?.states.length ?? 0)));
     const own = this.code(after, true);
     // Where the code of each version does just what its specification does, one comparison is both.
-    if (old !== undefined && spec && isSame && old.refuted.size === 0 && own.refuted.size === 0)
+    if (old !== undefined && spec && isSame && old.refuted.size === 0 && own.refuted.size === 0 && !startsApart)
       return { own, pairs: [['both', old, own]] };
     const pairs: (readonly [side: ModelChange['side'], before: Graph, after: Graph])[] = [];
     if (old !== undefined) pairs.push(['code', old, own]);
@@ -393,14 +403,24 @@ class Versions {
     return { variables: this.variables.map((name) => names.indexOf(name)), maxStates: this.limit, onProgress: this.onProgress };
   }
 
-  /** Where code and specification of the version under review part first, though the change has not touched the code there. */
-  private firstDifference(graph: Graph): ShownExample | undefined {
-    const [first] = graph.refuted;
-    if (first === undefined) return undefined;
-    const [from, labels] = first;
-    const [label = 0] = labels;
-    const code = (graph.steps[from] ?? []).map(partsOfStep).flatMap((step) => (step.label === label ? [step.to] : []));
-    return shownExample(this.telling(), graph, { label, from, before: [], after: code });
+  /** The first difference between code and specification of the version under review, as `conform` reports it. */
+  private firstDifference(): DivergenceDocument | undefined {
+    const { binding, model } = this.after;
+    const { divergence } = this.programOf(this.after).run((program) =>
+      binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
+        lockstep(program, typed, { maxStates: 2 * this.limit }),
+      ),
+    );
+    return divergence && divergenceDocument(model, divergence, undefined);
+  }
+
+  /** Whether code and specification of a version have different initial states. */
+  private startsApart(version: Bound): boolean {
+    return this.programOf(version).run((program) =>
+      version.binding.open(
+        <S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) => 'divergence' in initialPairs(new Sides(program, typed)),
+      ),
+    );
   }
 }
 

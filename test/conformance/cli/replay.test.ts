@@ -77,6 +77,8 @@ describe('what TLC writes', () => {
         action: expect.stringMatching(/^ReceivePromise/),
         nearest: 'ReceivePromise(p1, a1, 1)',
         differences: [{ path: 'maxBal[a1]', trace: '2', nearest: '1' }],
+        changes: { trace: expect.arrayContaining([{ path: 'maxBal[a1]', before: '1', after: '2' }]), nearest: expect.any(Array) },
+        explorer: expect.stringContaining('explore paxos --model small --at '),
       },
     });
   });

@@ -236,7 +236,7 @@ describe('many models', () => {
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(
       'IDENTICAL Proved for a (1 model), b (1 model), c (1 model), d (1 model), e (1 model): specification and ' +
-        'code take the same steps in all 25 reachable states, 40 transitions. --verbose prints the bounds of each model. To check one model: lockstep conform --model a/m',
+        'code take the same steps in all 25 reachable states, 40 transitions. --verbose prints the bounds of each model. To check one model, add --model a/m',
     );
   });
 });

@@ -125,7 +125,7 @@ describe('lockstep mutate', () => {
   });
 
   it('is incomplete when it is interrupted, with exit code 21', async () => {
-    const { code, out, lastWords } = await folder.run(['mutate', '--json'], { interrupted: () => true });
+    const { code, out, lastWords } = await folder.run(['mutate', 'all', '--json'], { interrupted: () => true });
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete' });
     expect(code).toBe(21);
     expect(lastWords?.exitCode).toBe(21);

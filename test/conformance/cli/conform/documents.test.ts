@@ -1,0 +1,78 @@
+/** What `conform` and `review` say about each kind of difference, and that `--json` has it too. */
+import { execFileSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { doorProject, type Edit, edit } from './door.ts';
+
+const SPEC_ONLY: Edit = ['Door.tla', 'Close == door = "open"', 'Close == door # "shut"'];
+const CODE_ONLY: Edit = ['Door.tla', 'Close == door = "open"', 'Close == door = "ajar"'];
+const ELSEWHERE: Edit = ['Door.tla', '/\\ door\' = "shut"', '/\\ door\' = "locked"'];
+const INITIAL: Edit = ['Door.tla', 'Init == door = "shut"', 'Init == door = "open"'];
+const [shut, open, locked] = ['"shut"', '"open"', '"locked"'];
+
+describe('conform --json', () => {
+  test.for([
+    [
+      SPEC_ONLY,
+      {
+        pathChanges: [[{ path: 'door', before: shut, after: locked }]],
+        state: { door: locked },
+        next: { spec: { door: shut }, code: null },
+        differences: [{ path: 'door', spec: shut, code: locked }],
+      },
+    ],
+    [CODE_ONLY, { state: { door: open }, next: { spec: null, code: { door: shut } }, differences: [{ spec: open, code: shut }] }],
+    [ELSEWHERE, { state: { door: open }, outcomes: { spec: 1, code: 1 }, differences: [{ spec: locked, code: shut }] }],
+    [INITIAL, { kind: 'initial', state: null, next: { spec: { door: open }, code: { door: shut } } }],
+  ] as const)('has the states after %j', async ([change, expected]) => {
+    const { out } = await doorProject(change).run(['conform', '--json', '--trace-out', 'trace.json']);
+    expect(JSON.parse(out).models[0].divergence).toMatchObject(expected);
+  });
+
+  test('has what a step of refining code changes', async () => {
+    const folder = doorProject(ELSEWHERE, ['binding.mjs', "protocol: 'door',", "protocol: 'door', relation: 'refines',"]);
+    const { out } = await folder.run(['conform', '--json', '--trace-out', 'trace.json']);
+    const changes = [{ path: 'door', before: open, after: locked }];
+    expect(JSON.parse(out).models[0].divergence.sequence).toEqual({ steps: ['Close'], at: 1, outcomes: 1, changes });
+  });
+
+  test('has what the step of a wrong trace changes, and the link to the explorer', async () => {
+    const folder = doorProject();
+    folder.write({ 'wrong.itf.json': JSON.stringify({ vars: ['door'], states: [{ door: 'shut' }, { door: 'gone' }] }) });
+    const { out } = await folder.run(['conform', '--model', 'key', '--traces', 'wrong.itf.json', '--json']);
+    expect(JSON.parse(out).models[0].traces[0].failure).toMatchObject({
+      changes: { trace: [{ before: shut, after: '"gone"' }], nearest: [{ before: shut }] },
+      explorer: expect.stringContaining('explore Door.tla'),
+    });
+  });
+});
+
+async function reviewed(...edits: readonly Edit[]): Promise<{ readonly code: number; readonly text: string; readonly document: unknown }> {
+  const folder = doorProject();
+  for (const args of ['init', 'add --all', '-c user.name=A -c user.email=a@example.org commit --message Begin'])
+    execFileSync('git', args.split(' '), { cwd: folder.path, stdio: 'ignore' });
+  for (const one of edits) edit(folder, one);
+  const argv = ['review', 'HEAD', '--workers', '1', '--slips', '0', '--exit-code'];
+  const { code, out } = await folder.run(argv);
+  return { code, text: out, document: JSON.parse((await folder.run([...argv, '--json'])).out) };
+}
+
+describe('review', () => {
+  test.for([
+    [SPEC_ONLY, 'on Close: only the specification takes it', { next: { code: null }, path: ['Lock'] }],
+    [CODE_ONLY, 'on Close: only the code takes it', { next: { spec: null }, path: ['Open'] }],
+    [ELSEWHERE, 'on Close: Close leads to different states', { differences: [{ spec: locked, code: shut }] }],
+    [INITIAL, 'on the initial states', { kind: 'initial' }],
+  ] as const)('names the right side after the specification alone changed: %j', async ([change, said, difference]) => {
+    const { code, text, document } = await reviewed(change);
+    expect([code, text]).toEqual([20, expect.stringContaining(`Code and specification disagree ${said}`)]);
+    expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
+  });
+
+  test('notices a new initial state on both sides', async () => {
+    const { document } = await reviewed(INITIAL, ['binding.mjs', "[{ door: 'shut' }]", "[{ door: 'open' }]"]);
+    expect(document).toMatchObject({
+      verdict: 'changed',
+      changes: [{ action: 'Init', before: [`door = ${shut}`], after: [`door = ${open}`] }],
+    });
+  });
+});
