@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { createConnection, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../core/index.ts';
 import { syncFolder } from './files.ts';
+import { foreignFiles } from './foreign.ts';
 import { FILE, FORMAT, type Identity, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
@@ -153,11 +154,11 @@ export async function openStore(folder: string, owner: Owner, say?: (message: st
   makeFolder(folder);
   const unlock = await lockFolder(folder);
   try {
-    const files = readdirSync(folder);
     // A server that was killed at its very first start may have left a file that is not finished.
-    if (!files.includes(FILE) && files.some((file) => file !== `${FILE}.new`))
+    const [foreign] = existsSync(join(folder, FILE)) ? [] : foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
+    if (foreign !== undefined)
       throw new StoreError(
-        `${folder} has files but no ${FILE}: it is not the folder of a server, or has lost the file that names its owner`,
+        `${folder} has files but no ${FILE} (it contains ${JSON.stringify(foreign)}): it is not the folder of a server, or has lost the file that names its owner`,
       );
     const identity = recognize(folder, owner);
     const disk = new LogDisk(folder, identity.store, undefined, say);

@@ -97,7 +97,7 @@ export interface Host {
 }
 
 /** A command that is about no key, or about all. */
-export type ServerCommand = readonly [least: number, most: number, run: Run, parts?: ReadonlyMap<string, ServerCommand>];
+export type ServerCommand = readonly [least: number, most: number, run: Run, parts?: ReadonlyMap<string, ServerCommand> | undefined];
 
 /** @param args the words after the name, as many as there may be */
 export type Run = (args: readonly string[], client: Client, host: Host) => Plan;
