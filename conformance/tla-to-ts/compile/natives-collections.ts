@@ -8,7 +8,6 @@ import { unfold } from './names.ts';
 import {
   accumulate,
   applyOperator,
-  binomial,
   bool,
   elementsOf,
   id,
@@ -152,28 +151,8 @@ function quantify(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 function kSubset(heap: Heap, k: number, set: number): number {
   if (!heap.isSet(set)) wrongArgument(heap, 'second', 'kSubset', 'set', set);
   if (!heap.isInt(k)) wrongArgument(heap, 'first', 'kSubset', 'natural number', k);
-  const size = heap.intVal(k);
-  const n = heap.size(set);
-  // Too many to list, but membership can still be decided.
-  if (binomial(n, size) > Heap.thresholdsOf(heap).maxPowerSet)
-    return Heap.filter(heap, heap.subsetOf(set), (subset) => heap.cardinality(subset) === size);
-  const out: number[] = [];
-  const picked: number[] = [];
-  const pick = (from: number): void => {
-    if (picked.length === size) {
-      const base = heap.begin();
-      for (const e of picked) heap.push(e);
-      out.push(heap.setFromSorted(base));
-      return;
-    }
-    for (let i = from; i <= n - (size - picked.length); i++) {
-      picked.push(heap.elem(set, i));
-      pick(i + 1);
-      picked.pop();
-    }
-  };
-  if (size >= 0 && size <= n) pick(0);
-  return setOf(heap, out);
+  const subsets = Heap.kSubsets(heap, set, k);
+  return heap.isEnumerable(subsets) ? heap.norm(subsets) : subsets;
 }
 
 /** The largest (sign 1) or the smallest (sign -1) of a set of integers. */

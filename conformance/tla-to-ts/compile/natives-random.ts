@@ -1,7 +1,7 @@
 /** RandomElement of TLC, and the module Randomization. For a seed, they draw what TLC draws from intervals and from sets that they list. */
 import { TlaError } from '../errors.ts';
 import { type Chance, someOf } from '../values/chance.ts';
-import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_PROD, L_RECSET, L_SUBSET } from '../values/heap.ts';
+import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from '../values/heap.ts';
 import { elementsOf, sequenceOf, setOf, wrongArgument } from './natives-support.ts';
 
 /** RandomSubset lists a set with at most this many elements. */
@@ -51,6 +51,11 @@ function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
       heap,
       elementsOf(heap, heap.norm(a)).filter(() => chance.double() < 0.5),
     );
+  if (kind === L_KSUBSET) {
+    const elements = new Set<Id>();
+    while (elements.size < heap.intVal(b)) elements.add(fromList(heap, chance, a));
+    return setOf(heap, [...elements]);
+  }
   const [sizeA, sizeB] = [Heap.closeSize(heap, a), kind === L_CUP || kind === L_CAP ? Heap.closeSize(heap, b) : Infinity];
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const isFromA = kind === L_CUP ? chance.double() < 1 / (1 + sizeB / sizeA) : sizeA <= sizeB;

@@ -82,14 +82,6 @@ export function shared(g: Gen, name: string, f: unknown): string {
   return js;
 }
 
-/** The number of ways to choose k of n things. */
-export function binomial(n: number, k: number): number {
-  if (k < 0 || k > n) return 0;
-  let out = 1;
-  for (let i = 1; i <= Math.min(k, n - k); i++) out = (out * (n - i + 1)) / i;
-  return out;
-}
-
 /** All orders of some values. */
 export function orders(heap: Heap, values: readonly number[]): number[][] {
   const { maxPowerSet } = Heap.thresholdsOf(heap);

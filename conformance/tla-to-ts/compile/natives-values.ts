@@ -1,18 +1,8 @@
 /** Operators on single values: their text and back (SVG, atoi, model values of TLCExt), their bits (Bitwise), and Combinatorics. */
 import { TlaError } from '../errors.ts';
 import { type Heap, K_STR } from '../values/heap.ts';
-import {
-  binomial,
-  entries,
-  int,
-  library,
-  type Native,
-  type NativeTable,
-  recordOf,
-  shared,
-  value,
-  wrongArgument,
-} from './natives-support.ts';
+import { binomial } from '../values/sizes.ts';
+import { entries, int, library, type Native, type NativeTable, recordOf, shared, value, wrongArgument } from './natives-support.ts';
 
 /** The text of an element: attributes in single quotes, `_` of a name as `-`. */
 function svgText(heap: Heap, element: number): string {

@@ -96,18 +96,22 @@ export class SubsetCursor implements Cursor {
   private readonly set: Id;
   private readonly n: number;
   private readonly picks: Int32Array;
-  private k = 0;
+  private readonly largest: number;
+  private k: number;
 
-  constructor(heap: HeapSets, set: Id) {
+  /** @param size only the subsets of this size */
+  constructor(heap: HeapSets, set: Id, size?: number) {
     this.heap = heap;
     this.set = set;
     this.n = heap.size(set);
-    this.picks = new Int32Array(this.n);
+    this.picks = Int32Array.from({ length: this.n }, (_, i) => i);
+    this.k = size ?? 0;
+    this.largest = Math.min(size ?? this.n, this.n);
   }
 
   next(): Id {
-    const { heap, n, k, picks } = this;
-    if (k > n) return NONE;
+    const { heap, k, picks } = this;
+    if (k > this.largest) return NONE;
     const base = heap.begin();
     for (let i = 0; i < k; i++) heap.push(heap.elem(this.set, picks[i] as number));
     const subset = heap.intern(K_SET, base);

@@ -6,7 +6,6 @@ import type { Cursor } from './cursors.ts';
 import { FilterCursor, ListCursor, ProductCursor, RangeCursor, SubsetCursor, UnionCursor } from './cursors.ts';
 import type { Id } from './kinds.ts';
 import {
-  FALSE,
   K_LAZY,
   K_SET,
   L_CAP,
@@ -16,6 +15,7 @@ import {
   L_FILTER,
   L_FUNCTION,
   L_INTERVAL,
+  L_KSUBSET,
   L_PROD,
   L_RECSET,
   L_SEQ,
@@ -147,7 +147,7 @@ export abstract class HeapEnumerate extends HeapSizes {
   /** Is it one of these, or made of them? They are good for one state only. */
   protected isDeferred(id: Id): boolean {
     if (this.isSettled(id)) return false;
-    if (this.kindOf(id) >= L_FILTER) return true;
+    if (this.kindOf(id) === L_FILTER || this.kindOf(id) === L_FUNCTION) return true;
     for (let i = 0; i < this.words(id); i++) if (this.isDeferred(this.part(id, i))) return true;
     return false;
   }
@@ -166,8 +166,9 @@ export abstract class HeapEnumerate extends HeapSizes {
     return heap.closeSize(id);
   }
 
-  static filter(heap: HeapEnumerate, set: Id, test: (x: Id) => boolean): Id {
-    return heap.defer(L_FILTER, set, (x) => (test(x) ? TRUE : FALSE));
+  /** The subsets of an explicit set with `k` elements. */
+  static kSubsets(heap: HeapEnumerate, set: Id, k: Id): Id {
+    return heap.intVal(k) < 0 ? heap.emptySet : heap.lazy2(L_KSUBSET, set, k);
   }
 
   /** Another state is looked at. */
@@ -221,7 +222,7 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   /** The exact size of a finite set that can be listed, and an upper bound above the limit for other sets. */
-  private closeSize(id: Id): number {
+  protected closeSize(id: Id): number {
     const kind = this.kind(id);
     if (kind === K_SET) return this.words(id);
     return (kind === L_CUP || isSelection(kind)) && this.isListable(id) ? this.words(this.norm(id)) : this.candidates(id);
@@ -268,7 +269,7 @@ export abstract class HeapEnumerate extends HeapSizes {
   private listingBound(kind: number): number {
     const { maxInterval, maxPowerSet, maxSet } = this.thresholds;
     if (kind === L_INTERVAL) return maxInterval;
-    return kind === L_SUBSET ? maxPowerSet : maxSet;
+    return kind === L_SUBSET || kind === L_KSUBSET ? maxPowerSet : maxSet;
   }
 
   /** The elements one by one, in TLC's order. Raises TLC's error when the set cannot be enumerated, or is not a set. */
@@ -282,6 +283,8 @@ export abstract class HeapEnumerate extends HeapSizes {
         return new RangeCursor(this, this.intVal(first), this.intVal(this.part(s, 1)));
       case L_SUBSET:
         return new SubsetCursor(this, this.powerBase(first));
+      case L_KSUBSET:
+        return new SubsetCursor(this, first, this.intVal(this.part(s, 1)));
       case L_FCNSET:
         return this.functionCursor(s);
       case L_RECSET:

@@ -26,6 +26,7 @@ import {
   L_FILTER,
   L_FUNCTION,
   L_INTERVAL,
+  L_KSUBSET,
   L_NAT,
   L_PROD,
   L_RECSET,
@@ -120,6 +121,8 @@ function lazyText(heap: HeapFunctions, id: Id, kind: number): string {
       return `${first}..${second}`;
     case L_SUBSET:
       return `SUBSET ${first}`;
+    case L_KSUBSET:
+      return `kSubset(${second}, ${first})`;
     case L_FCNSET:
       return `[${first} -> ${second}]`;
     case L_RECSET: {

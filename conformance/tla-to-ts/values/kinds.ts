@@ -57,6 +57,8 @@ export const L_DIFF = 21;
 /** {x \in S : P(x)} and [x \in S |-> e], where S cannot be listed: they are asked, element by element. Payload: S, and a number of its own. */
 export const L_FILTER = 22;
 export const L_FUNCTION = 23;
+/** kSubset(k, S). Payload: S, which is explicit, and k. */
+export const L_KSUBSET = 24;
 
 /** A value takes this many words before its payload, and a multiple of it in all (see store.ts). */
 export const BLOCK = 4;
@@ -94,4 +96,5 @@ const KIND_TEXT: readonly string[] = [
   'a set of the form S \\ T',
   'a set of the form {x \\in S : p(x)}',
   'a function of the form  [x \\in S |-> f(x)]',
+  'a set of the form kSubset(k, S)',
 ];

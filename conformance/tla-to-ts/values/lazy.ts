@@ -24,6 +24,7 @@ import {
   L_FILTER,
   L_INT,
   L_INTERVAL,
+  L_KSUBSET,
   L_NAT,
   L_PROD,
   L_RECSET,
@@ -53,6 +54,8 @@ export abstract class HeapLazy extends HeapEnumerate {
         return this.inInterval(this.part(set, 0), this.part(set, 1), x);
       case L_SUBSET:
         return this.inPowerSet(set, x);
+      case L_KSUBSET:
+        return this.inPowerSet(set, x) && this.cardinality(x) === this.intVal(this.part(set, 1));
       case L_FCNSET:
         return this.inFunctionSet(set, x);
       case L_RECSET:

@@ -25,6 +25,8 @@ import {
   L_FCNSET,
   L_INT,
   L_NAT,
+  L_PROD,
+  L_RECSET,
   L_SEQ,
   L_SUBSET,
 } from './kinds.ts';
@@ -39,6 +41,8 @@ function isSpecialSet(kind: number): boolean {
 }
 
 export abstract class HeapOrder extends HeapScalars {
+  protected abstract closeSize(id: Id): number;
+
   // ---- order ------------------------------------------------------------------------------------------------------------
 
   /** Negative, 0 or positive, in TLC's order. Raises TLC's error when the two values are not comparable. */
@@ -284,7 +288,11 @@ export abstract class HeapOrder extends HeapScalars {
   private eqLazy(a: Id, ka: number, b: Id, kb: number): boolean {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb) === 0;
     if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET)) return this.notEquatable(a, ka, b);
-    if (ka === kb && (ka === L_SUBSET || ka === L_FCNSET)) return this.eqParts(a, b, 0);
+    if (ka === kb && ka === L_SUBSET) return this.eqParts(a, b, 0);
+    // Different operands give different sets, unless an empty one leaves no element, or only the empty function.
+    const isLarge = (ka === L_PROD || ka === L_RECSET) && !(this.isEnumerable(a) && this.isEnumerable(b));
+    if (ka === kb && (ka === L_FCNSET || isLarge) && Math.max(this.closeSize(a), this.closeSize(b)) > 1)
+      return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
     return this.eq(this.norm(a), this.norm(b));
   }
 

@@ -1,6 +1,20 @@
 /** What the form of a lazy set says about its size. Nothing here enumerates a set. */
 import type { Id } from './kinds.ts';
-import { K_LAZY, K_MODEL, K_SET, L_CAP, L_CUP, L_DIFF, L_FCNSET, L_FILTER, L_INTERVAL, L_PROD, L_RECSET, L_SUBSET } from './kinds.ts';
+import {
+  K_LAZY,
+  K_MODEL,
+  K_SET,
+  L_CAP,
+  L_CUP,
+  L_DIFF,
+  L_FCNSET,
+  L_FILTER,
+  L_INTERVAL,
+  L_KSUBSET,
+  L_PROD,
+  L_RECSET,
+  L_SUBSET,
+} from './kinds.ts';
 import { HeapSets } from './sets.ts';
 import { fail } from './store.ts';
 
@@ -23,6 +37,8 @@ export abstract class HeapSizes extends HeapSets {
         return this.intVal(this.part(id, 1)) - this.intVal(this.part(id, 0)) + 1;
       case L_SUBSET:
         return power(2, operand(0));
+      case L_KSUBSET:
+        return binomial(operand(0), this.intVal(this.part(id, 1)));
       case L_FCNSET:
         return power(operand(1), operand(0));
       case L_RECSET:
@@ -56,6 +72,7 @@ export abstract class HeapSizes extends HeapSets {
     }
     switch (kind) {
       case L_INTERVAL:
+      case L_KSUBSET:
         return true;
       case L_SUBSET:
         return this.isFiniteSet(this.part(s, 0));
@@ -84,6 +101,14 @@ export abstract class HeapSizes extends HeapSets {
 /** Numbers that left the range of doubles are still finite set sizes. */
 function finite(n: number): number {
   return Math.min(n, Number.MAX_VALUE);
+}
+
+/** The number of ways to choose k of n things. */
+export function binomial(n: number, k: number): number {
+  if (k < 0 || k > n) return 0;
+  let out = 1;
+  for (let i = 1; i <= Math.min(k, n - k); i++) out = finite((out * (n - i + 1)) / i);
+  return out;
 }
 
 function power(base: number, exponent: number): number {
