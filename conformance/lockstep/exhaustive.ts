@@ -4,7 +4,7 @@ import { type Program, Visited } from '../tla-to-ts/internal.ts';
 import type { Binding } from './binding.ts';
 import { divergenceOf, pathStep } from './divergence.ts';
 import { Growth } from './growth.ts';
-import { initialPairs } from './initial.ts';
+import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, type PathStep, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
@@ -74,7 +74,10 @@ class Exhaustive<S, A extends Tagged> {
   }
 
   run(): LockstepResult {
-    const initial = initialPairs(this.sides);
+    const limit = this.options.maxStates ?? Infinity;
+    const initial = initialPairsUpTo(this.sides, limit);
+    if (initial === undefined)
+      return this.result('incomplete', false, undefined, `the specification has more initial states than the limit of ${limit}`);
     if ('divergence' in initial) return this.result('divergent', false, initial.divergence);
     for (const pair of initial.pairs) this.visit(pair);
     this.swap();

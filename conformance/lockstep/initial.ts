@@ -1,6 +1,6 @@
 /** The initial states: the same set on both sides, or one way, each of the code's one of the spec's. */
 import type { Tagged } from '../../src/core/index.ts';
-import type { Program, Sink } from '../tla-to-ts/internal.ts';
+import { initUpTo, type Program, type Sink } from '../tla-to-ts/internal.ts';
 import { isNotWritten } from './binding.ts';
 import type { Divergence } from './result.ts';
 import type { Pair, Sides } from './sides.ts';
@@ -10,10 +10,19 @@ export type Initial<S> = { readonly pairs: readonly Pair<S>[] } | { readonly div
 
 /** Pairs up the initial states. */
 export function initialPairs<S, A extends Tagged>(sides: Sides<S, A>): Initial<S> {
+  const spec = new InitialStates(sides.program);
+  initUpTo(sides.program, Infinity, spec);
+  return paired(sides, spec);
+}
+
+/** As `initialPairs`; undefined if the specification has more than `limit` initial states. */
+export function initialPairsUpTo<S, A extends Tagged>(sides: Sides<S, A>, limit: number): Initial<S> | undefined {
+  const spec = new InitialStates(sides.program);
+  return initUpTo(sides.program, limit, spec) ? undefined : paired(sides, spec);
+}
+
+function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): Initial<S> {
   const { program } = sides;
-  const spec = new InitialStates(program);
-  program.setSink(spec);
-  program.init();
   const seen = new Set<string>();
   const pairs: Pair<S>[] = [];
   let states: readonly S[];

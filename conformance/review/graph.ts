@@ -11,7 +11,7 @@ import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, t
 import { createTla } from '../lockstep/tla.ts';
 import { withPlace } from '../tla-to-ts/errors.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
-import { type Program, type Sink, Visited } from '../tla-to-ts/internal.ts';
+import { initUpTo, type Program, type Sink, Visited } from '../tla-to-ts/internal.ts';
 
 /** The names of steps, the same numbers for all versions. */
 export class Labels {
@@ -69,7 +69,8 @@ export interface Step<N> {
 
 /** One side of a version, ready to be stepped. */
 export interface Side<N extends Node> {
-  initial(): readonly N[];
+  /** May stop after more than `limit` different states. */
+  initial(limit: number): readonly N[];
   next(from: N): readonly Step<N>[];
   /** Is a state within the bounds of the model? Asked of initial states, and right after a step of those that it has led to. */
   isWithin(to: N, isInitial: boolean): boolean;
@@ -118,10 +119,10 @@ export function explore<N extends Node>(heap: Heap, side: Side<N>, { variables, 
     }
     return number;
   };
-  for (const n of side.initial()) visit(n, -1);
+  for (const n of side.initial(maxStates)) visit(n, -1);
   const initial = visited.count;
   let [depth, transitions, done] = [0, 0, 0];
-  let isOver = false;
+  let isOver = initial > maxStates;
   while (following.length > 0 && !isOver) {
     const current = following;
     following = [];
@@ -376,8 +377,8 @@ export class SpecSide implements Side<SpecNode> {
     });
   }
 
-  initial(): readonly SpecNode[] {
-    return this.found(() => this.program.init()).map(({ to }) => to);
+  initial(limit: number): readonly SpecNode[] {
+    return this.found((sink) => initUpTo(this.program, limit, sink)).map(({ to }) => to);
   }
 
   next(from: SpecNode): readonly Step<SpecNode>[] {
@@ -402,7 +403,7 @@ export class SpecSide implements Side<SpecNode> {
     return fpB;
   }
 
-  private found(generate: () => void): readonly Step<SpecNode>[] {
+  private found(generate: (sink: Sink) => void): readonly Step<SpecNode>[] {
     const { program, labels } = this;
     const steps: Step<SpecNode>[] = [];
     const sink: Sink & { fpA: number; fpB: number } = {
@@ -421,7 +422,10 @@ export class SpecSide implements Side<SpecNode> {
       },
     };
     program.setSink(sink);
-    withPlace(generate, () => program.position());
+    withPlace(
+      () => generate(sink),
+      () => program.position(),
+    );
     return steps;
   }
 }

@@ -28,6 +28,7 @@ export {
   constantValue,
   evaluated,
   initialStatesOf,
+  initUpTo,
   KeptProgram,
   loadValues,
   Repeated,

@@ -13,6 +13,7 @@ import { type Model, type Named, withoutProperties } from '../semantics/model.ts
 import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
 import { learnLayout } from './bfs.ts';
 import type { ActionLabel, Trace } from './result.ts';
+import { Visited } from './visited.ts';
 
 /** A successor: its label and the values of the variables, as ids of the model's heap. */
 export interface Successor {
@@ -118,6 +119,25 @@ export function initialStatesOf(program: Program): readonly (readonly number[])[
   program.setSink({ action: -1, steps: false, offer: () => true, take: () => found.push(program.readT()) });
   program.init();
   return found;
+}
+
+class LimitReached extends Error {}
+
+/** Generates the initial states for `sink`, and stops after `limit` + 1 different ones. @returns whether there are more than `limit` */
+export function initUpTo(program: Program, limit: number, sink: Sink): boolean {
+  const seen = new Visited();
+  const offer = (a: number, b: number): boolean => {
+    if (seen.count > limit) throw new LimitReached();
+    seen.add(a, b, -1);
+    return sink.offer(a, b);
+  };
+  program.setSink({ action: -1, steps: false, offer, take: (fresh) => sink.take(fresh) });
+  try {
+    program.init();
+  } catch (error) {
+    if (!(error instanceof LimitReached)) throw error;
+  }
+  return seen.count > limit;
 }
 
 /** The value of a constant or of a definition without arguments that is constant. @throws TlaError `usage` where there is none. */

@@ -7,7 +7,10 @@ import { mixA, mixB } from '../compile/runtime.ts';
 import { elementsOf } from '../compile/state.ts';
 import { TlaError } from '../errors.ts';
 import type { Model } from '../semantics/model.ts';
-import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';
+import { K_MODEL, type Permutation } from '../values/heap.ts';
+
+/** Nine model values have fewer permutations. Each state is permuted by all of them. */
+const MAX_PERMUTATIONS = 1_000_000;
 
 /** The permutations that a model's SYMMETRY names, closed under composition, without the identity. Empty: no symmetry. */
 export function permutationsOf(model: Model): readonly Permutation[] {
@@ -34,20 +37,20 @@ export function permutationsOf(model: Model): readonly Permutation[] {
     }
     generators.push(map);
   }
-  const group = closure(generators, Heap.thresholdsOf(heap).maxSet);
+  const group = closure(generators);
   if (group !== undefined) return group;
   throw new TlaError(
     'config',
-    `The symmetry ${symmetry.name} has more than ${Heap.thresholdsOf(heap).maxSet} permutations. Make it smaller`,
+    `The symmetry ${symmetry.name} has more than ${MAX_PERMUTATIONS} permutations. Make it smaller`,
     symmetry.x.loc,
   );
 }
 
 /**
- * All products of the generators except the identity, or undefined if there are more than `limit`. Only generators that are no product of earlier
+ * All products of the generators except the identity, or undefined if there are too many. Only generators that are no product of earlier
  * ones are multiplied: `Permutations(S)` needs fewer than S has elements.
  */
-function closure(generators: readonly Permutation[], limit: number): readonly Permutation[] | undefined {
+function closure(generators: readonly Permutation[]): readonly Permutation[] | undefined {
   const values = [...new Set(generators.flatMap((p) => [...p].flat()))];
   const positions = new Map(values.map((value, i) => [value, i]));
   // A permutation is a string with the position of each value's image, so that a Set finds it.
@@ -61,7 +64,7 @@ function closure(generators: readonly Permutation[], limit: number): readonly Pe
     // The loop also visits the products that it adds.
     for (const p of group) {
       for (const g of needed) group.add(String.fromCharCode(...values.map((_, i) => g.charCodeAt(p.charCodeAt(i)))));
-      if (group.size > limit) return undefined;
+      if (group.size > MAX_PERMUTATIONS) return undefined;
     }
   }
   return [...group].slice(1).map((p) => new Map(values.map((value, i) => [value, nth(values, p.charCodeAt(i))])));

@@ -311,7 +311,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return new UnionCursor(
       this,
       members(s).map((member) => this.cursor(member)),
-      this.thresholds.maxUnionWalk,
+      this.isListable(s) ? Infinity : this.thresholds.maxUnionWalk,
     );
   }
 

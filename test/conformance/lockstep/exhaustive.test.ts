@@ -169,6 +169,12 @@ describe('what checked nothing is no pass', () => {
     expect(checkToy({}, toySpec(), { maxStates: 144 }).verdict).toBe('identical');
   });
 
+  test('a limit that the initial states exceed', () => {
+    const model = toySpec((t) => t.replace('count = [n \\in Node |-> 0]', 'count \\in [Node -> 0..99]'));
+    const message = 'the specification has more initial states than the limit of 20';
+    expect(checkToy({}, model, { maxStates: 20 })).toMatchObject({ verdict: 'incomplete', message });
+  });
+
   test('no step', () => {
     const model = toySpec((t) => t.replace('count[n] < Max\n', 'count[n] < 0\n'));
     const result = checkToy({ next: (s, a) => (a.type === 'Increment' ? undefined : next(s, a)) }, model);

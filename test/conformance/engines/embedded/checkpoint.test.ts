@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { checkModel } from '../../../../conformance/tla-to-ts/index.ts';
+import { ATOM, layoutOf } from '../../../../conformance/tla-to-ts/internal.ts';
 import { counts, loaded, CFG as SMALL, VALUES } from './support.ts';
 
 /** Large enough to be interrupted. */
@@ -80,6 +81,25 @@ describe('a search that is saved', () => {
     expect([result.verdict, result.property, result.depth]).toEqual(['safety', 'Few', alone.depth]);
     expect(result.trace?.states.map((s) => s.values.map((v) => m.model.heap.toText(v)))).toHaveLength(alone.trace?.states.length ?? 0);
     expect(m.model.heap.toText(result.trace?.states[0]?.values[0] ?? -1)).toBe('<<>>');
+  });
+
+  it('is refused if it has two slots for a long sequence, as version 0.1.0 wrote it', () => {
+    const checkpoint = join(folder, 'saved');
+    const spec = `EXTENDS Naturals\nVARIABLES row, n\nInit == row = [i \\in 1..1500 |-> 0] /\\ n = 0\nNext == n' = (n + 1) % 9 /\\ UNCHANGED row`;
+    const cfg = 'INIT Init\nNEXT Next';
+    const first = loaded(spec, cfg);
+    const { heap } = first.model;
+    const slots = { k: 'fn', size: 2, dom: heap.interval(1, 1500), keys: [heap.int(1), heap.int(1500)], elem: ATOM } as const;
+    const onProgress = (): never => {
+      throw new Enough();
+    };
+    expect(() => first.run({ workers: 1, checkpoint, onProgress })).toThrow(Enough);
+    const file = join(checkpoint, 'checkpoint.json');
+    const saved = readFileSync(file, 'utf8');
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(saved), layout: layoutOf([slots, ATOM]) }));
+    expect(() => loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toThrow(/only two elements of each sequence/);
+    writeFileSync(file, saved);
+    expect(loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toMatchObject({ verdict: 'ok', distinct: 9 });
   });
 
   it('is not taken for that of another model, and not overwritten', () => {
