@@ -225,6 +225,7 @@ export abstract class HeapFunctions extends HeapLazy {
 
   /** f @@ g. Raises TLC's error when one of the two is not a function. */
   fnMerge(f: Id, g: Id): Id {
+    if (this.isAsked(f) || this.isAsked(g)) return this.fnMerge(this.norm(f), this.norm(g));
     if (!this.isFn(f)) fail(`The first argument of @@ should be a function, but instead it is:\n${this.toText(f)}`);
     if (!this.isFn(g)) fail(`The second argument of @@ should be a function, but instead it is:\n${this.toText(g)}`);
     const df = this.domain(f);

@@ -69,6 +69,7 @@ it.each([
   [String.raw`{p \in Grid : p[1] > 1}`, 'with too many elements (>1000)'],
   [String.raw`{s \in Huge : s = {}}`, 'by testing too many elements (>32768)'],
   ['SeqOf({0, 1}, 50)', 'with too many elements (>1000)'],
+  [String.raw`[s \in Huge |-> 0] @@ <<>>`, 'with too many elements (>4096)'],
   ['SetToSeq(Grid)', 'with too many elements (>1000)'],
   ['Max([a |-> 1..20000000].a)', 'with too many elements (>16777216)'],
   ['Permutations(1..15)', 'with too many elements (>4096)'],

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { checkInParallel, type ParallelOptions } from '../../../conformance/engines/embedded/check.ts';
+import { hasCheckpoint } from '../../../conformance/engines/embedded/checkpoint.ts';
 import { simulateInParallel } from '../../../conformance/engines/embedded/simulate.ts';
 import { type CheckResult, checkModel, type Model } from '../../../conformance/tla-to-ts/index.ts';
 import { initialStatesOf, KeptProgram, successorsOf } from '../../../conformance/tla-to-ts/internal.ts';
@@ -100,8 +101,10 @@ export const resumed: Mode = (trial) => {
   try {
     for (let run = 0; ; run++) {
       try {
-        searchShared(trial, { workers: 1, memory: 1, checkpoint, resume: run > 0, ...(run < 2 ? { onProgress: interrupt } : {}) });
-        if (run > 0) trial.count('resumed searches');
+        // A search that is interrupted just as it ends saves nothing.
+        const resume = hasCheckpoint(checkpoint);
+        searchShared(trial, { workers: 1, memory: 1, checkpoint, resume, ...(run < 2 ? { onProgress: interrupt } : {}) });
+        if (resume) trial.count('resumed searches');
         return;
       } catch (error) {
         if (!(error instanceof Interrupt)) throw error;
