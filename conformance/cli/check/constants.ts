@@ -13,6 +13,8 @@ function constantDefinitions({ allDefinitions }: ResolvedModule): readonly strin
 export function refuseUnknownConstant(module: ResolvedModule, text: string): void {
   const constants = module.constants.map(({ name }) => name);
   for (const { name, module: within = module.name } of parseConfig({ path: '--constant', text: `CONSTANT ${text}` }).assignments) {
+    // The engine reports an unknown module.
+    if (!module.has(within)) continue;
     const found = within === module.name ? module.lookup(name) : module.definitionIn(within, name);
     if (found !== undefined && found.k !== 'var') continue;
     const near = nearest(name, [...constants, ...constantDefinitions(module)]);

@@ -23,7 +23,7 @@ import {
   verdictOf,
 } from '../print/review.ts';
 import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import type { ModelJob, ModelReview } from '../review/model.ts';
+import { emptyReview, type ModelJob, type ModelReview } from '../review/model.ts';
 import { slipsOf } from '../review/mutants.ts';
 import { type Apart, apartOf, type Side } from '../review/places.ts';
 import { isCode, type Plan, planned } from '../review/plan.ts';
@@ -113,7 +113,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
     const found: Review = {
       names: range.names,
-      models,
+      models: [...models, ...uncompared(plan, flags.model)],
       counterparts: plan.counterparts.map((one) => ({ ...one, code: here(one.code), specification: here(one.specification) })),
       besides: plan.besides.map((file) => repository.fromHere(file)),
       ...(await noticed(host, repository, plan, models, folder, flags)),
@@ -133,6 +133,13 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Changed bindings without a model to run, so that the review does not call them unchanged. A named model that runs is all that was asked for. */
+function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
+  if (model !== undefined && jobs.length > 0) return [];
+  const unread = `changed, but without ${model === undefined ? 'a default model' : `the model ${model}`}`;
+  return leftOut.map((binding) => ({ ...emptyReview(binding, binding), unread }));
 }
 
 function apartIn({ after, constants, counterparts }: Plan, models: readonly ModelReview[]): readonly Apart[] {

@@ -95,6 +95,22 @@ export interface Violated {
   readonly path: readonly string[];
 }
 
+/** The review of a model in which nothing was compared. */
+export function emptyReview(name: string, binding: string): ModelReview {
+  const counts = { states: 0, transitions: 0, depth: 0, refuted: 0, seconds: 0 };
+  return {
+    name,
+    binding,
+    ...counts,
+    complete: false,
+    changes: [],
+    taken: [],
+    violated: undefined,
+    difference: undefined,
+    unread: undefined,
+  };
+}
+
 /** Compares two versions in one model, in a thread. @throws TlaError where the version under review cannot be read */
 export async function work(job: ModelJob, { mention, isStopped }: Workplace<number>): Promise<ModelReview> {
   const started = performance.now();
@@ -103,19 +119,7 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
   const bound = after?.models.find(({ name }) => name === job.model);
   if (after === undefined || bound === undefined) throw new Error(`internal: there is no model ${job.binding}/${job.model}`);
   const name = `${job.binding}/${job.model}`;
-  const nothing = {
-    name,
-    binding: job.binding,
-    states: 0,
-    transitions: 0,
-    depth: 0,
-    complete: false,
-    changes: [],
-    taken: [],
-    violated: undefined,
-    refuted: 0,
-    difference: undefined,
-  };
+  const nothing = emptyReview(name, job.binding);
   const unread = (why: string): ModelReview => ({ ...nothing, seconds: seconds(), unread: why });
   const onProgress = (states: number): boolean => {
     mention(states);

@@ -23,6 +23,8 @@ interface Exported {
 export interface Plan {
   /** What could not be done. */
   readonly notes: readonly string[];
+  /** The titles of changed bindings that have none of the selected models. */
+  readonly leftOut: readonly string[];
   readonly after: Ready;
 
   /** The smallest models first. */
@@ -65,8 +67,12 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     after.bindings.some(({ binding }) => binding.spec === spec && binding.relation !== 'refines');
   const without =
     'Without the package typescript, review follows changes only by file, and cannot say whether a model would catch slips in them';
+  const leftOut = found
+    .filter(({ exported: { binding }, compares: { code, spec } }) => (code || spec) && chosenModels(binding, model).length === 0)
+    .map(({ exported: { binding } }) => titleOf(binding));
   return {
     notes: compiler === undefined ? [without] : [],
+    leftOut,
     after,
     jobs: found.flatMap(({ exported: { binding }, compares: { code, spec } }) => {
       const isCompared = binding.relation !== 'refines' || !isSpoken(binding);
@@ -193,6 +199,13 @@ function distinct(all: readonly Counterpart[]): readonly Counterpart[] {
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }
 
+/** The named model of a binding, or its default models. */
+function chosenModels(binding: AnyBinding, model: string | undefined): BoundModel[] {
+  return binding.models.filter(({ name, size }) =>
+    model === undefined ? size === 'default' : [name, `${titleOf(binding)}/${name}`].includes(model),
+  );
+}
+
 function jobsFor(
   binding: AnyBinding,
   compares: ModelJob['compares'],
@@ -203,12 +216,9 @@ function jobsFor(
 ): readonly ModelJob[] {
   const title = titleOf(binding);
   const isExplored = after.home === '' && protocolNames().includes(title);
-  const chosen = binding.models.filter(({ name, size }) =>
-    model === undefined ? size === 'default' : [name, `${title}/${name}`].includes(model),
-  );
   const statesOf = (bound: BoundModel): number =>
     expectedStates({ bindings: [binding], root: after.loaded.home }, { name: title, binding, model: bound });
-  return chosen
+  return chosenModels(binding, model)
     .sort((a, b) => statesOf(a) - statesOf(b))
     .map(({ name }) => ({
       folder,

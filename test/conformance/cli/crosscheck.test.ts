@@ -200,7 +200,7 @@ describe('lockstep crosscheck', () => {
     );
     // Too large to be explored: they are for walks.
     expect(all.some((name) => /walks$/.test(name))).toBe(false);
-    expect((await names()).length).toBeGreaterThan(100);
+    expect((await names('all')).length).toBeGreaterThan(100);
   });
 
   it('asks Apalache for the runs that the manifests record of it, and compares them with the record', async () => {

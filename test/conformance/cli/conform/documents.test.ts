@@ -68,6 +68,12 @@ describe('review', () => {
     expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
   });
 
+  test('does not call a change unchanged when it has no model to run', async () => {
+    const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
+    expect(code).toBe(21);
+    expect(text).toContain('Not compared: door: changed, but without a default model');
+  });
+
   test('notices a new initial state on both sides', async () => {
     const { document } = await reviewed(INITIAL, ['binding.mjs', "[{ door: 'shut' }]", "[{ door: 'open' }]"]);
     expect(document).toMatchObject({
