@@ -48,7 +48,8 @@ describe('random specifications agree with the oracle', () => {
         throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
       }
     });
-    fc.assert(property, { numRuns: row.runs * MORE, seed: row.seed });
+    // Shrinking takes minutes, so only longer runs do it.
+    fc.assert(property, { numRuns: row.runs * MORE, seed: row.seed, endOnFailure: MORE === 1 });
     for (const [what, least] of Object.entries(row.atLeast)) expect(seen[what] ?? 0, what).toBeGreaterThanOrEqual(least);
     expect(seen['skipped'] ?? 0).toBeLessThan((row.runs * MORE) / 2);
   });
