@@ -118,6 +118,13 @@ module.exports = {
       to: { path: '(^|/)node_modules/(web-tree-sitter|@tlaplus)/' },
     },
     {
+      name: 'text-imports-nothing',
+      comment: 'Decoding and escaping serve every layer, in Node and in the browser.',
+      severity: 'error',
+      from: { path: '^conformance/text/' },
+      to: { path: '.' },
+    },
+    {
       name: 'itf-above-the-engine-only',
       comment: 'The trace format knows values, not protocols and not the checks.',
       severity: 'error',

@@ -148,8 +148,14 @@ export function findModel(host: Host, spec: string, options: SpecOptions & Parts
   return { ...found, config: amendedText(found.config, options, isThere) };
 }
 
+/** TLC and Apalache open files by their names, and would find a pipe empty. @throws TlaError `usage` */
+export function refusePipe(cwd: string, { path }: Source): void {
+  if (isPipe(resolve(cwd, path))) throw usageError(`${path} is a pipe, which TLC and Apalache cannot read; save it as a file`);
+}
+
 /** Writes a configuration from the command line or a pipe to a file, for engines that read one. @returns the files, and what removes them */
 export function configurationFile(cwd: string, files: SpecFiles, parts: Parts): { readonly files: SpecFiles; remove(): void } {
+  refusePipe(cwd, files.spec);
   if (!saysAnything(parts) && !isPipe(resolve(cwd, files.config.path))) return { files, remove() {} };
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const path = join(folder, `${basename(files.spec.path, '.tla')}.cfg`);

@@ -6,7 +6,7 @@ import { BackupError } from '../../../src/node/backup.ts';
 import { isPipe, readPieces } from '../../engines/read.ts';
 import { hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../text/decode.ts';
 
-/** Characters. `readBackup` accepts no longer line. */
+/** Characters. It bounds the memory here; `readBackup` has the limit of the format. */
 const LONGEST_LINE = 2 ** 27;
 
 /**
@@ -30,7 +30,7 @@ export async function* contents(path: string, passed: (part: number) => void): A
   const lines = decoder.end();
   const last = lines.at(-1) ?? '';
   // The closing line may have lost its end. Any other line without one was cut off, which `readBackup` reports.
-  if (last.startsWith('{"end":') && last.endsWith('}')) yield encoded(lines);
+  if (last.includes('"sha256"') && last.trimEnd().endsWith('}')) yield encoded(lines);
   else yield Buffer.concat([encoded(lines.slice(0, -1)), Buffer.from(last.trim())]);
 }
 

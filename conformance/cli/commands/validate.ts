@@ -18,7 +18,7 @@ import { type Colors, colorsFor, counted, duration, grouped } from '../print/num
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
 import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../reporters/finding.ts';
 import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { findLogs, type GroupJob, type GroupReport, isEmpty, openForeign, openLog, validateGroup } from '../validate/logs.ts';
+import { findLogs, type GroupJob, type GroupReport, isEmpty, openForeign, openLog, skippedFiles, validateGroup } from '../validate/logs.ts';
 
 interface ValidateFlags {
   readonly from?: string;
@@ -79,7 +79,17 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
   const found = overall(reports);
   const isShown = found.verdict === 'unexplained' && flags.spec === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
-  return answer(host, flags, { ...found, protocol, processes, spec, groups: reports, seconds, explorer, command });
+  return answer(host, flags, {
+    ...found,
+    protocol,
+    processes,
+    spec,
+    groups: reports,
+    notes: skippedFiles(io.cwd, paths),
+    seconds,
+    explorer,
+    command,
+  });
 }
 
 /** One log, in which all servers of a cluster of another implementation have written. */
@@ -205,6 +215,8 @@ export interface ValidateReport {
   readonly processes: readonly string[];
   readonly spec: string;
   readonly groups: readonly GroupReport[];
+  /** The files that were skipped; each group notes its lines. */
+  readonly notes?: readonly string[];
   readonly seconds: number;
   /** The command that opens the first line without an explanation in the explorer; undefined where that does not know these logs. */
   readonly explorer?: string | undefined;
@@ -230,8 +242,8 @@ export function firstUnexplained({ groups }: ValidateReport): Unexplained | unde
   return groups.find(({ at }) => at !== undefined)?.at;
 }
 
-function notesOf({ groups }: ValidateReport): readonly string[] {
-  return [...new Set(groups.flatMap(({ notes }) => notes))];
+function notesOf({ groups, notes = [] }: ValidateReport): readonly string[] {
+  return [...notes, ...new Set(groups.flatMap((group) => group.notes))];
 }
 
 const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
@@ -302,7 +314,7 @@ export function validateClaim(report: ValidateReport, colors: Colors): string {
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
   const size = `${counted(eventsOf(report), 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
   const at = firstUnexplained(report);
-  const skips = notesOf(report).length === 0 ? '' : ' Some lines were skipped.';
+  const skips = notesOf(report).length === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')
     return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips} This shows nothing about what the logs leave out.`;
   if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not shown: ${message}; ${size} were explained.`;

@@ -1,9 +1,11 @@
 /** What there is to check: the bindings of this package, or those of a file of the user's. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { register } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { bindings } from '../../bindings/index.ts';
+import { readTextFile } from '../../engines/read.ts';
 import { moduleAddress } from '../../engines/threads.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../../lockstep/binding.ts';
 import { requireParts } from '../../lockstep/fit.ts';
@@ -115,7 +117,7 @@ export function expectedStates(catalogue: Catalogue, { binding, model }: Selecte
   if (!existsSync(path)) return guess;
   try {
     const found: { readonly models?: readonly { readonly config?: unknown; readonly distinct?: unknown }[] } = JSON.parse(
-      readFileSync(path, 'utf8'),
+      readTextFile(path),
     );
     const distinct = found.models?.find((m) => m.config === model.config)?.distinct;
     return typeof distinct === 'number' ? distinct : guess;
@@ -143,7 +145,7 @@ export function shownPath(catalogue: Catalogue, file: string, cwd: string): stri
 export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
   return (file) => {
     const path = join(catalogue.root, file);
-    return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+    return existsSync(path) ? readTextFile(path) : undefined;
   };
 }
 

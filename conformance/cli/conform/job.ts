@@ -3,11 +3,11 @@
  * and what comes of it are plain data.
  */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
-import { keepPipe, orUsageError, readHead, readText } from '../../engines/read.ts';
+import { keepPipe, orUsageError, readHead, readText, readTextFile } from '../../engines/read.ts';
 import { isAuxiliary, KnownTexts } from '../../itf/index.ts';
 import { type AnyBinding, type Binding, titleOf } from '../../lockstep/binding.ts';
 import { unreadParts } from '../../lockstep/fit.ts';
@@ -359,7 +359,7 @@ function placeOf(stack: string | undefined): Place | undefined {
 }
 
 function locatorFor({ file, line }: Place, cwd: string): Locate {
-  const text = readFileSync(file, 'utf8');
+  const text = readTextFile(file);
   const below = relative(cwd, file);
   const shown = below.startsWith('..') ? file : below;
   const start = text.split('\n', line - 1).join('\n').length;

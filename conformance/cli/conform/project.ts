@@ -1,7 +1,9 @@
 /** Decides whose code a command without an argument is about: the user's project, or Lockstep itself. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isFolder } from '../../engines/files.ts';
+import { readTextFile } from '../../engines/read.ts';
 
 /** The default names of a project's binding file, in order of preference. */
 export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((suffix) => `binding.${suffix}`);
@@ -26,7 +28,7 @@ export function isUserProject(folder: string): boolean {
 
 export function isLockstepRoot(folder: string): boolean {
   try {
-    const { name }: { readonly name?: unknown } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    const { name }: { readonly name?: unknown } = JSON.parse(readTextFile(join(folder, 'package.json')));
     return name === 'lockstep-consensus';
   } catch {
     // A missing or malformed manifest is not ours.

@@ -8,7 +8,7 @@ import type { EngineName } from '../../engines/engine.ts';
 import { readText } from '../../engines/read.ts';
 import { type JsonNode, parseJson } from '../../itf/json.ts';
 import { packageRoot } from '../conform/catalogue.ts';
-import { findSpec, manifestLibraries, type SpecOptions } from '../files.ts';
+import { findSpec, manifestLibraries, refusePipe, type SpecOptions } from '../files.ts';
 import { usageError } from '../host.ts';
 
 export const SIZES = ['small', 'default', 'large', 'all'] as const;
@@ -72,6 +72,7 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
 /** A specification of the user's; what its folder's manifest records of it counts, and what Apalache needs for it. */
 function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const files = findSpec(cwd, path, options);
+  for (const source of [files.spec, files.config]) refusePipe(cwd, source);
   const [spec, config] = [resolve(cwd, files.spec.path), resolve(cwd, files.config.path)];
   const folder = dirname(spec);
   const manifest = existsSync(join(folder, 'manifest.json')) ? manifestOf(folder) : undefined;

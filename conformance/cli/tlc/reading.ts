@@ -1,11 +1,11 @@
 /** Reads a specification and its configuration, and says so as TLC and SANY, its parser, do. */
 
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { allowEffects } from '../../engines/embedded/effects.ts';
 import { type ModelSources, makeModel, remembering } from '../../engines/embedded/load.ts';
 import type { ReadModel } from '../../engines/engine.ts';
 import { isFile, isFolder } from '../../engines/files.ts';
-import { readText } from '../../engines/read.ts';
+import { isPipe, readText } from '../../engines/read.ts';
 import { type Loc, type ModuleReader, type Source, TlaError } from '../../tla-to-ts/index.ts';
 import { type Config, cfgTokens, drawConstants, parseConfig } from '../../tla-to-ts/internal.ts';
 import { configWithin, findModule } from '../files.ts';
@@ -91,7 +91,7 @@ interface ReadConfig {
 /** TLC reads it first. @throws Refused */
 function readConfig(cwd: string, { spec, config = basename(spec) }: TlcCommand, messages: Messages): ReadConfig {
   const name = /\.(cfg|tla)$/.test(config) ? config : `${config}.cfg`;
-  const found = [name, join(dirname(spec), name)].find((one) => isFile(cwd, one));
+  const found = isPipe(resolve(cwd, config)) ? config : [name, join(dirname(spec), name)].find((one) => isFile(cwd, one));
   const path = name.endsWith('.tla') ? undefined : found;
   const kind = 'tlc2.tool.ConfigFileException';
   const inside = path === undefined ? configWithin(cwd, found ?? `${spec}.tla`) : undefined;

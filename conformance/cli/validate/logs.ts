@@ -1,7 +1,7 @@
 /** The logs that a command line names, read a piece at a time, as a log may be larger than memory; and the validation of one group by them. */
 
 import { readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { isFolder, reason } from '../../engines/files.ts';
 import { readLines } from '../../engines/read.ts';
 import type { Workplace } from '../../engines/threads.ts';
@@ -15,6 +15,15 @@ import { usageError } from '../host.ts';
 
 /** How the files in a folder are called that are taken for logs. */
 const SUFFIX = '.ndjson';
+
+/** A note for each file in a folder that looks like a log, and is not taken for one: a rotated or compressed log, for example. */
+export function skippedFiles(cwd: string, paths: readonly string[]): readonly string[] {
+  return paths
+    .filter((path) => isFolder(cwd, path))
+    .flatMap((path) => readdirSync(resolve(cwd, path)).map((name) => join(path, name)))
+    .filter((file) => /\.(ndjson|jsonl)\b/i.test(basename(file)) && !file.endsWith(SUFFIX))
+    .map((file) => `${file} is skipped, because its name does not end with ${SUFFIX}`);
+}
 
 /** The files: a folder stands for the logs in it. @throws TlaError `usage` */
 export function findLogs(cwd: string, paths: readonly string[]): readonly string[] {

@@ -35,7 +35,7 @@ export async function makeModel(
   const skipped = classes.map((path) => `${path} is beside its module but does not run: the TLA+ definitions apply`);
   const model: Model = { ...loaded, warnings: [...loaded.warnings, ...olderTranslations(spec, sources.modules), ...skipped] };
   const expected = basename(spec.path, '.tla');
-  if (model.module.name !== expected && !isPipe(resolve(cwd, spec.path)))
+  if (model.module.name !== expected.replace(/\.TLA$/, '') && !isPipe(resolve(cwd, spec.path)))
     throw new TlaError('parse', `The file ${spec.path} holds module ${model.module.name}; its name must be ${model.module.name}.tla`);
   if (!skipJava) refuseJava(classes);
   model.run.outside = outsideOf(cwd);

@@ -73,6 +73,12 @@ describe('a log', () => {
     expect((await folder.run(['validate', 'p.ndjson', '--spec', 'TraceLamp.tla'])).out).toMatch(/^Note: p\.ndjson:4: /m);
   });
 
+  it('under another name in a folder is noted', async () => {
+    folder.write({ 'logs/p.ndjson': LOG, 'logs/q.ndjson.1': header('q'), 'logs/README': '' });
+    const { out } = await folder.run(['validate', 'logs', '--spec', 'TraceLamp.tla', '--json']);
+    expect(JSON.parse(out).notes).toEqual([expect.stringContaining('q.ndjson.1 is skipped')]);
+  });
+
   it.each(['', ',"taken":false', ',"m":{"from":"q"}'])('has no verdict at an action that the specification lacks: %s', async (more) => {
     expect(await validated(`${LOG}{"action":"Dim"${more}}\n`)).toMatchObject({
       code: 21,
@@ -150,7 +156,7 @@ describe('a backup', () => {
   });
 });
 
-describe.skipIf(process.platform === 'win32')('a pipe', () => {
+describe('a pipe', () => {
   const main = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
   const shell = (line: string, input = ''): unknown =>
     JSON.parse(
@@ -164,6 +170,14 @@ describe.skipIf(process.platform === 'win32')('a pipe', () => {
       events: 33,
     });
   });
+
+  it.each([['check', '--engine', 'tlc'], ['crosscheck']])(
+    'is refused where another program would have to read it: %s',
+    async (...command) => {
+      const { code, err } = await folder.run([...command, '/dev/null', '--config', 'TraceLamp.cfg']);
+      expect({ code, err }).toMatchObject({ code: 1, err: expect.stringContaining('is a pipe') });
+    },
+  );
 
   it('holds a specification or a configuration', () => {
     folder.write(spec('Piped', "Init == x = 0\nNext == x' = (x + 1) % 3"));

@@ -29,6 +29,11 @@ const { value } = fc.letrec<{ value: string }>((tie) => ({
 }));
 
 describe('a value', () => {
+  it('may have characters that were escaped for a terminal', () => {
+    const heap = new Heap();
+    expect(readValue(heap, '"\\u001b##\\u005b"')).toBe(heap.str('\u001b##['));
+  });
+
   it('is read as it was printed', () => {
     fc.assert(
       fc.property(value, (written) => {

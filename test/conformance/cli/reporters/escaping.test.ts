@@ -139,7 +139,7 @@ it('escaped JSON means the same', () => {
   fc.assert(fc.property(hostile, (text) => JSON.parse(terminalText(JSON.stringify(text))) === text));
 });
 
-it.skipIf(process.platform === 'win32')('a command line that is printed can be run', () => {
+it('a command line that is printed can be run', () => {
   const words = [...ATTACKS, "it's é\n"];
   const line = shellLine(words);
   expect(terminalText(line)).toBe(line);
