@@ -40,7 +40,7 @@ it.for([
 it("the user's settings do not reach Apalache", async () => {
   const settings = ['SMT_ENCODING', 'SMT_SOLVER', 'APALACHE_JAR'];
   for (const name of settings) vi.stubEnv(name, 'other');
-  vi.stubEnv('JVM_ARGS', '-Duser.home=/home/user');
+  vi.stubEnv('JVM_ARGS', '-Duser.home=elsewhere');
   await check('--inv', 'Safe');
   const env = calls().at(-1)?.env ?? {};
   expect(settings.filter((name) => name in env)).toEqual([]);
