@@ -9,7 +9,15 @@ import { isPipe, readText } from '../engines/read.ts';
 import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
 import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
 import { loadModule, type Model, type ModuleReader, type Source } from '../tla-to-ts/index.ts';
-import { type Config, cfgTokens, levelOfOperator, type OpSym, parseConfig, type ResolvedModule } from '../tla-to-ts/internal.ts';
+import {
+  type Config,
+  cfgTokens,
+  configInModuleFile,
+  levelOfOperator,
+  type OpSym,
+  parseConfig,
+  type ResolvedModule,
+} from '../tla-to-ts/internal.ts';
 import { refuseUnknownConstant } from './check/constants.ts';
 import { type Host, shellLine, usageError } from './host.ts';
 
@@ -67,7 +75,11 @@ function withSuffix(cwd: string, path: string, suffix: string): string {
 
 function findConfig(cwd: string, specPath: string, { config: given, configOptional = false }: SpecOptions): Source {
   if (given !== undefined) {
-    const path = withSuffix(cwd, given, '.cfg');
+    const path = given.endsWith('.tla') ? given : withSuffix(cwd, given, '.cfg');
+    const inside = path.endsWith('.tla') ? configWithin(cwd, path) : undefined;
+    if (inside !== undefined) return inside;
+    if (path.endsWith('.tla') && isFile(cwd, path))
+      throw usageError(`${path} contains no configuration: it has no line ---- CONFIG ${basename(path, '.tla')} ----`);
     return { path, text: readText(cwd, path, 'The configuration') };
   }
   const path = specPath.replace(/(\.tla)?$/, '.cfg');
@@ -81,16 +93,7 @@ function findConfig(cwd: string, specPath: string, { config: given, configOption
 
 /** A configuration in the file of the specification, after its modules, as in those that TLC writes of a trace. */
 export function configWithin(cwd: string, path: string): Source | undefined {
-  const text = isFile(cwd, path) ? readText(cwd, path, 'The specification') : '';
-  const name = basename(path, '.tla');
-  for (const { 0: head, 1: of, index } of text.matchAll(/^-{4,}[ \t]*CONFIG[ \t]+(\S+)[ \t]*-{4,}/gm)) {
-    const start = index + head.length;
-    const end = text.slice(start).search(/^={4,}/m);
-    // Places are those in the whole file.
-    if (of === name)
-      return { path, text: text.slice(0, start).replace(/[^\n]/g, ' ') + text.slice(start, end < 0 ? undefined : start + end) };
-  }
-  return undefined;
+  return isFile(cwd, path) ? configInModuleFile({ path, text: readText(cwd, path, 'The specification') }) : undefined;
 }
 
 /** The folders that the `manifest.json` of the specification's folder names under "library". @throws TlaError `usage` */

@@ -14,7 +14,7 @@ export { compileProgram, type Predicate, type Program, type Sink } from './compi
 export { type ActionInstance, placeOfAction } from './compile/split.ts';
 // The parts of a search and of a random walk.
 export { type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
-export { checkInParts, counterexampleOf, joinsStates, judged, postconditionsAfter, withoutSearch } from './explore/check.ts';
+export { checkInParts, counterexampleOf, emptyResult, joinsStates, judged, postconditionsAfter, withoutSearch } from './explore/check.ts';
 export { Expander, type ExpandOptions, type Known, limitReached, type Stop, type Tally, type Waiting } from './explore/expand.ts';
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
@@ -62,7 +62,7 @@ export { buildModel, hasBehaviour, impliedBy, withoutProperties } from './semant
 export type { RunOptions } from './semantics/run.ts';
 export { LevelError, Redefinition } from './semantics/scope.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
-export { cfgTokens, parseConfig } from './syntax/config.ts';
+export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
 export { operatorOfSymbol } from './syntax/operators.ts';
 export { parseModule, parseModules } from './syntax/parser.ts';
 export { nextModule, type Token, tokensOf } from './syntax/tokens.ts';

@@ -3,10 +3,12 @@ import { availableParallelism, release, totalmem } from 'node:os';
 import type { Command } from 'commander';
 import { EXIT, type Host } from '../host.ts';
 import { anySeed } from '../simulate.ts';
+import { deepenAsTlc } from '../tlc/deepening.ts';
+import { prepareOutputs } from '../tlc/dump.ts';
 import { duration, exitOf, Messages, moment, Refused, SAYS } from '../tlc/messages.ts';
 import { readTlcCommand, type TlcCommand, WrongCommandLine } from '../tlc/options.ts';
 import { readForTlc } from '../tlc/reading.ts';
-import { type Asked, deepenAsTlc, searchAsTlc } from '../tlc/search.ts';
+import { type Asked, searchAsTlc } from '../tlc/search.ts';
 import { simulateAsTlc } from '../tlc/simulation.ts';
 
 export function registerTlc(program: Command, host: Host): void {
@@ -29,7 +31,7 @@ async function tlc(host: Host): Promise<number> {
   const words = host.argv.slice(1);
   let command: TlcCommand;
   try {
-    command = readTlcCommand(words);
+    command = prepareOutputs(host.io.cwd, readTlcCommand(words));
   } catch (error) {
     if (!(error instanceof WrongCommandLine)) throw error;
     const messages = new Messages(out, { forPrograms: words.includes('-tool'), warns: true });
@@ -64,10 +66,16 @@ async function run(host: Host, command: TlcCommand, messages: Messages, atEnd: A
   const search = levels === undefined ? SAYS.breadthFirst : SAYS.deepening;
   messages.say(simulation === undefined ? search : SAYS.simulation, `Running ${mode} seed ${shown} with ${around} (${system}).`);
   try {
+    for (const warning of command.ignored) messages.warn(SAYS.general, warning);
     const { read, specification } = await readForTlc(host, command, messages);
-    const asked = { host, read, command, messages, seed, workers, specification, atEnd };
-    if (simulation !== undefined) return simulateAsTlc(asked, simulation);
-    return levels === undefined ? searchAsTlc(asked) : deepenAsTlc(asked, levels);
+    const deadline = performance.now() + 1000 * (command.seconds ?? Number.POSITIVE_INFINITY);
+    const isLate = (): boolean => performance.now() > deadline;
+    const asked = { host, read, command, messages, seed, workers, specification, atEnd, isLate };
+    const exit =
+      simulation !== undefined ? simulateAsTlc(asked, simulation) : levels === undefined ? searchAsTlc(asked) : deepenAsTlc(asked, levels);
+    const truncated = read.model.run.warnings.get('json');
+    if (truncated !== undefined) messages.warn(SAYS.general, `${truncated}.`);
+    return exit;
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
     messages.error(error.code, error.message);

@@ -1,10 +1,11 @@
 /** `-dump`: all states in a file, as text, or with the steps between them as a graph for GraphViz. */
-import { closeSync, copyFileSync, openSync, writeSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { reason } from '../../engines/files.ts';
 import type { CheckOptions } from '../../tla-to-ts/index.ts';
 import type { ActionInstance } from '../../tla-to-ts/internal.ts';
 import type { Behaviours } from './behaviour.ts';
-import type { Dump } from './options.ts';
+import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';
 
 type Step = NonNullable<NonNullable<CheckOptions['witness']>['step']>;
 
@@ -12,6 +13,29 @@ type Step = NonNullable<NonNullable<CheckOptions['witness']>['step']>;
 const PIECE = 1 << 16;
 
 const COLORS = 'paired12';
+
+/** At the start of a file name, this stands for the folder of `-metadir`. */
+const METADIR = /^\$\{metadir\}/;
+
+/** Creates the files of `-dump` and `-userFile` before the search, so that a wrong path does not waste one. @throws WrongCommandLine */
+export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
+  const { dump, userFile, spec, folder = join(dirname(spec), 'states') } = command;
+  const create = (option: string, typed: string): string => {
+    const file = typed.replace(METADIR, () => folder);
+    try {
+      if (file !== typed) mkdirSync(resolve(cwd, folder), { recursive: true });
+      writeFileSync(resolve(cwd, file), '');
+      return file;
+    } catch (error) {
+      throw new WrongCommandLine(`The file ${file} of ${option} cannot be written: ${reason(error)}`);
+    }
+  };
+  return {
+    ...command,
+    ...(dump === undefined ? {} : { dump: { ...dump, file: create('-dump', dump.file) } }),
+    ...(userFile === undefined ? {} : { userFile: create('-userFile', userFile) }),
+  };
+}
 
 /** Writes the states of a search as it comes to them. */
 export class StatesFile {

@@ -1,6 +1,14 @@
 /** What TLC says, as it says it: for people, or with `-tool` for programs, each message between two lines with its number and its kind. */
 import { CLASS } from '../../engines/tlc/transcript.ts';
-import type { TlcCommand } from './options.ts';
+
+/** What the command line asks of messages. */
+interface Settings {
+  readonly forPrograms: boolean;
+  readonly warns: boolean;
+  readonly hidden?: readonly number[];
+  readonly fatal?: readonly number[];
+  readonly isStrict?: boolean;
+}
 
 /** Thrown where TLC refuses a specification or its configuration. */
 export class Refused extends Error {
@@ -20,20 +28,14 @@ export class Messages {
   /** The numbers of messages that are not said, and of warnings that are errors. */
   private readonly hidden: ReadonlySet<number>;
   private readonly fatal: ReadonlySet<number>;
+  private readonly isStrict: boolean;
   private hasWarned = false;
 
   /** @param warns whether there are warnings */
-  constructor(
-    out: (text: string) => void,
-    {
-      forPrograms,
-      warns,
-      hidden = [],
-      fatal = [],
-    }: Pick<TlcCommand, 'forPrograms' | 'warns'> & Partial<Pick<TlcCommand, 'hidden' | 'fatal'>>,
-  ) {
+  constructor(out: (text: string) => void, { forPrograms, warns, hidden = [], fatal = [], isStrict = false }: Settings) {
     [this.out, this.forPrograms, this.warns] = [out, forPrograms, warns];
     [this.hidden, this.fatal] = [new Set(hidden), new Set(fatal)];
+    this.isStrict = isStrict;
   }
 
   isHidden(code: number): boolean {
@@ -60,7 +62,7 @@ export class Messages {
 
   /** @throws Refused where a warning is to end the run */
   warn(code: number, text: string): void {
-    if (this.fatal.has(code)) throw new Refused({ code, text });
+    if (this.isStrict || this.fatal.has(code)) throw new Refused({ code, text });
     if (!this.warns || this.isHidden(code)) return;
     const hint = this.forPrograms || this.hasWarned ? '' : '\n(Use the -nowarning option to disable this warning.)';
     this.hasWarned = true;

@@ -135,6 +135,7 @@ export class Reader {
       const unit = this.read.get(wanted) ?? this.find(wanted, from.unit().source, from.name);
       from.known.set(wanted, unit.module);
       from.unit()[extended === undefined ? 'instances' : 'extends'].push(unit);
+      refuseCycle(unit);
       if (extended !== undefined) this.offer(from, unit.module.inner);
     }
   }
@@ -210,6 +211,23 @@ export class Reader {
     this.linked.push(linked);
     return linked;
   }
+}
+
+/** @throws Unreadable if a file extends or instantiates itself, directly or through others */
+function refuseCycle(start: Unit): void {
+  const seen = new Set<Unit>();
+  const visit = (unit: Unit, path: readonly Unit[]): void => {
+    for (const next of [...unit.extends, ...unit.instances]) {
+      if (next === start) {
+        const files = [...path, next].map(({ module }) => `${module.name}.tla`);
+        throw new Unreadable(`Circular dependency among modules: ${files.join(' --> ')}`, undefined);
+      }
+      if (seen.has(next)) continue;
+      seen.add(next);
+      visit(next, [...path, next]);
+    }
+  };
+  visit(start, [start]);
 }
 
 /** Where the text is none of a module: in SANY's form, so that programs find the place, and with the parser's own sentence, which says what was expected there. */

@@ -1,7 +1,8 @@
 /** TLC's command line. */
-import { delimiter } from 'node:path';
 import type { CheckOptions } from '../../tla-to-ts/index.ts';
 import { wordsOf } from '../commands/tlc-options.ts';
+import { type JavaSettings, OVERRIDES, readJava } from './java.ts';
+import { SAYS } from './messages.ts';
 
 /** What the states and steps are written as, with `-dump`. */
 export interface Dump {
@@ -40,7 +41,7 @@ export interface Simulation {
   readonly depth: number;
 }
 
-export interface TlcCommand {
+export interface TlcCommand extends JavaSettings {
   readonly spec: string;
   readonly config?: string;
   readonly workers: number | 'auto';
@@ -85,10 +86,6 @@ export interface TlcCommand {
   readonly folder?: string;
   /** Where the specification prints to. */
   readonly userFile?: string;
-  /** Folders with modules: `-DTLA-Library` of Java. */
-  readonly libraries: readonly string[];
-  /** No random behaviour begins later than this: `-Dtlc2.TLC.stopAfter` of Java. */
-  readonly seconds?: number;
   /** When temporal properties are judged, but for what a path of states violates; undefined: at the end and before. */
   readonly cycles?: CheckOptions['cycles'];
 }
@@ -112,22 +109,23 @@ export class WrongCommandLine extends Error {}
 const ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ['-debugger', 'lockstep explore SPEC steps through a specification'],
   ['-loadtrace', 'lockstep conform --mode replay replays traces'],
+  ['-help', 'lockstep tlc --help shows the usage'],
 ]);
 
 /** Options that say how TLC does its work: here there is nothing to be said of it. */
-const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
-  ...['-cleanup', '-debug', '-fpbits', '-fpmem', '-gzip', '-maxsetsize', '-modelcheck'],
-  ...['-terse', '-view'],
-]);
+const WITHOUT_EFFECT: ReadonlySet<string> = new Set(['-cleanup', '-debug', '-fpbits', '-fpmem', '-gzip', '-modelcheck']);
 
 type Draft = Omit<TlcCommand, 'spec' | 'simulation'> & { readonly depth: number; readonly simulates?: Omit<Simulation, 'depth'> };
 
 /** Steps of a random behaviour, unless `-depth` says something else. */
 const DEPTH = 100;
 
-const DEFAULTS: Draft = {
+/** TLC's default for `-maxSetSize`, which is fixed here. */
+const SET_SIZE = 1_000_000;
+
+const DEFAULTS: Omit<Draft, keyof JavaSettings> = {
   ...{ workers: 1, deadlock: true, forPrograms: false, warns: true, differences: false, goesOn: false, coverage: false },
-  ...{ traces: [], invariants: [], aril: 0n, fingerprint: 0, depth: DEPTH, libraries: [] },
+  ...{ traces: [], invariants: [], aril: 0n, fingerprint: 0, depth: DEPTH },
   ...{ postconditions: [], hidden: [], fatal: [], hasBinary: true },
 };
 
@@ -222,31 +220,58 @@ const OPTIONS: ReadonlyMap<string, Take> = new Map<string, Take>([
   ['-recover', (words) => ({ recover: words.value('need to specify the metadata directory for recovery.') })],
   ['-lncheck', (words) => livenessCheck(words.value('expect a strategy such as final for -lncheck option.'))],
   ['-metadir', (words) => ({ folder: words.value('need to specify the metadata directory.') })],
+  ['-terse', (_, draft) => ignoring(draft, '-terse has no effect: values are printed in full.')],
+  ['-view', (_, draft) => ignoring(draft, '-view has no effect: states are printed in full.')],
+  [
+    '-maxsetsize',
+    (words, draft) => {
+      const size = words.value('maxSetSize required.');
+      return Number(size) === SET_SIZE ? {} : ignoring(draft, `-maxSetSize ${size} has no effect: the limit is ${SET_SIZE} elements.`);
+    },
+  ],
   ['-userfile', (words) => ({ userFile: words.value('need to specify the full qualified file.') })],
 ]);
 
-/**
- * Who starts TLC starts Java, and may start this with the same words: `-cp tla2tools.jar tlc2.TLC Spec.tla`.
- * @returns TLC's own words, and what Java's properties say that matters here
- */
-function withoutJava(typed: readonly string[]): { readonly words: readonly string[]; readonly said: Partial<Draft> } {
-  const at = typed.findIndex((word, i) => word === 'tlc2.TLC' || (typed[i - 1] === '-jar' && word.endsWith('.jar')));
-  const property = (name: string): string => typed.find((word, i) => i < at && word.startsWith(`-D${name}=`))?.slice(name.length + 3) ?? '';
-  const seconds = Number(property('tlc2.TLC.stopAfter'));
-  const libraries = property('TLA-Library')
-    .split(delimiter)
-    .filter((folder) => folder !== '');
-  return { words: typed.slice(at + 1), said: { libraries, ...(seconds > 0 ? { seconds } : {}) } };
+function ignoring({ ignored }: Draft, ...warnings: readonly string[]): Partial<Draft> {
+  return { ignored: [...ignored, ...warnings] };
 }
+
+/** Warnings about options that the chosen kind of search does not use. */
+function unusedByMode({ simulates, levels, goesOn, dump, coverage, checkpoint = 0, recover, cycles }: Draft): readonly string[] {
+  if (simulates === undefined && levels === undefined) return [];
+  const given = {
+    '-continue': goesOn,
+    '-dump': dump !== undefined,
+    '-coverage': coverage,
+    '-checkpoint': checkpoint > 0,
+    '-recover': recover !== undefined,
+    '-dfid': simulates !== undefined && levels !== undefined,
+    '-lncheck off': simulates !== undefined && cycles === 'never',
+  };
+  const mode = simulates === undefined ? 'with -dfid' : 'in a simulation';
+  return Object.entries(given).flatMap(([option, isGiven]) => (isGiven ? [`${option} has no effect ${mode}.`] : []));
+}
+
+/** `-messagesAsErrors` cannot end a run for a message that lockstep never prints. */
+function unknownWarnings({ fatal }: Draft): readonly string[] {
+  const known: readonly number[] = [...Object.values(SAYS), ...PARSER_WARNINGS];
+  return fatal
+    .filter((code) => !known.includes(code))
+    .map((code) => `-messagesAsErrors ${code} has no effect: lockstep has no such message.`);
+}
+
+const PARSER_WARNINGS: readonly number[] = [4800, 4801, 4802, 4803, 4804, 4805];
 
 const REDUNDANT =
   '-nowarning already suppresses all warnings, making -suppressMessages redundant. Remove -nowarning to suppress only the specified messages, or remove -suppressMessages to suppress all warnings.';
 
 /** @param typed after `tlc` @throws WrongCommandLine with TLC's words */
 export function readTlcCommand(typed: readonly string[]): TlcCommand {
-  const { words: own, said } = withoutJava(typed);
+  const { words: own, settings } = readJava(typed, process.env);
+  if (settings.properties.has(OVERRIDES) && settings.properties.get(OVERRIDES) !== OVERRIDES)
+    throw new WrongCommandLine(`-D${OVERRIDES} needs Java: lockstep runs no Java classes in place of definitions`);
   const words = new Words(own);
-  let draft: Draft = { ...DEFAULTS, ...said };
+  let draft: Draft = { ...DEFAULTS, ...settings };
   let spec: string | undefined;
   for (let word = words.next(); word !== undefined; word = words.next()) {
     const name = word.toLowerCase();
@@ -265,7 +290,12 @@ export function readTlcCommand(typed: readonly string[]): TlcCommand {
   if (!command.warns && command.hidden.length > 0) throw new WrongCommandLine(REDUNDANT);
   if (both.length > 0)
     throw new WrongCommandLine(`The following codes were set to both -suppressMessages and -messagesAsErrors: [${both.join(', ')}]`);
-  return { ...command, spec, ...(simulates === undefined ? {} : { simulation: { ...simulates, depth } }) };
+  return {
+    ...command,
+    ...ignoring(draft, ...unusedByMode(draft), ...unknownWarnings(draft)),
+    spec,
+    ...(simulates === undefined ? {} : { simulation: { ...simulates, depth } }),
+  };
 }
 
 function threads(text: string): number | 'auto' {
@@ -294,7 +324,7 @@ function long(text: string, wrong: string): bigint {
 }
 
 /** `num=10,file=F`: both may be left out. */
-function simulation(words: Words): Partial<Draft> {
+function simulation(words: Words, draft: Draft): Partial<Draft> {
   const parts = /stats=|file=|num=|sched/.test(words.peek()) ? (words.next() ?? '').split(',') : [];
   const part = (name: string): string | undefined => parts.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
   const [runs, file] = [part('num'), part('file')];
@@ -303,7 +333,8 @@ function simulation(words: Words): Partial<Draft> {
     throw new WrongCommandLine(
       `You need to specify a 'num' argument when using the 'file' argument, for example: '"num=5,file=test.txt"'.`,
     );
-  return { simulates: { runs: runs === undefined ? undefined : Number(runs), file } };
+  const others = parts.filter((one) => !/^(num|file)=/.test(one)).map((one) => `${one} has no effect: a simulation takes num and file.`);
+  return { simulates: { runs: runs === undefined ? undefined : Number(runs), file }, ...ignoring(draft, ...others) };
 }
 
 function dump(words: Words): Dump {

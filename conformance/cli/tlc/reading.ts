@@ -42,16 +42,20 @@ export async function readForTlc(host: Host, command: TlcCommand, messages: Mess
   const isWrong = error instanceof TlaError && (error.errorClass === 'parse' || error.errorClass === 'usage');
   const wrong = isWrong && error instanceof TlaError ? error : undefined;
   const name = basename(command.spec);
-  const lines =
+  const linesWithout = (codes: readonly number[]): readonly string[] =>
     files === undefined
       ? fatal(name, new Unreadable(`Cannot find source file for module ${name}`, undefined))
-      : parserLines(cwd, files, command, (code) => messages.isHidden(code), wrong);
+      : parserLines(cwd, files, command, (code) => codes.includes(code), wrong);
+  const lines = linesWithout(command.hidden);
+  const hasFatalWarning = command.fatal.length > 0 && linesWithout([...command.hidden, ...command.fatal]).length < lines.length;
   for (const line of lines) messages.plain(line);
   messages.tell(SAYS.parsed, 'SANY finished.');
   messages.say(SAYS.starting, `Starting... (${moment()})`);
-  if (isWrong) throw new Refused({ code: SAYS.parsingFailed, text: 'Parsing or semantic analysis failed.' });
+  if (isWrong || hasFatalWarning) throw new Refused({ code: SAYS.parsingFailed, text: 'Parsing or semantic analysis failed.' });
   if (read === undefined) throw refused(error, config.said);
   allowEffects(read.model, cwd);
+  read.model.run.properties = command.properties;
+  for (const { name } of config.said.periodic) messages.warn(SAYS.general, `_PERIODIC ${name} has no effect: it is never evaluated.`);
   const onPrint = printer(host, command, messages);
   drawConstants(read.model, onPrint, 'without chance');
   refuseValues(read.model, config.said, messages);
@@ -89,7 +93,7 @@ interface ReadConfig {
 }
 
 /** TLC reads it first. @throws Refused */
-function readConfig(cwd: string, { spec, config = basename(spec) }: TlcCommand, messages: Messages): ReadConfig {
+function readConfig(cwd: string, { spec, config = basename(spec), usesSymmetry }: TlcCommand, messages: Messages): ReadConfig {
   const name = /\.(cfg|tla)$/.test(config) ? config : `${config}.cfg`;
   const found = isPipe(resolve(cwd, config)) ? config : [name, join(dirname(spec), name)].find((one) => isFile(cwd, one));
   const path = name.endsWith('.tla') ? undefined : found;
@@ -99,7 +103,8 @@ function readConfig(cwd: string, { spec, config = basename(spec) }: TlcCommand, 
     const text = `TLC encountered the following error when trying to read the configuration file ${name}:\nFile not found.`;
     throw new Refused({ code: SAYS.general, text: unexpected(messages.within(5001, text), kind) });
   }
-  const source = readable(inside ?? { path: path ?? '', text: readText(cwd, path ?? '', 'The configuration') }, messages);
+  const whole = readable(inside ?? { path: path ?? '', text: readText(cwd, path ?? '', 'The configuration') }, messages);
+  const source = usesSymmetry ? whole : withoutSymmetry(whole);
   try {
     return { source, said: parseConfig(source) };
   } catch (error) {
@@ -107,6 +112,18 @@ function readConfig(cwd: string, { spec, config = basename(spec) }: TlcCommand, 
     const { code, text } = unreadable(error);
     throw new Refused({ code: SAYS.general, text: unexpected(messages.within(code, text), kind) });
   }
+}
+
+/** The configuration with spaces in place of `SYMMETRY Name`, so that everything else keeps its position. */
+function withoutSymmetry(source: Source): Source {
+  const lines = source.text.split('\n');
+  const tokens = cfgTokens(source);
+  const isKeyword = (i: number): boolean => tokens[i]?.kind === 'word' && tokens[i].text === 'SYMMETRY';
+  for (const { text, loc } of tokens.filter((_, i) => isKeyword(i) || isKeyword(i - 1))) {
+    const line = lines[loc.line - 1] ?? '';
+    lines[loc.line - 1] = line.slice(0, loc.col - 1) + ' '.repeat(text.length) + line.slice(loc.col - 1 + text.length);
+  }
+  return { ...source, text: lines.join('\n') };
 }
 
 /** For TLC, a configuration ends before the first character that begins no token, and before a comment without an end. */

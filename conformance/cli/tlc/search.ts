@@ -18,6 +18,7 @@ import {
 } from '../../tla-to-ts/index.ts';
 import {
   branchesOf,
+  emptyResult,
   forEachChild,
   type Named,
   type OpSym,
@@ -27,7 +28,7 @@ import {
   type X,
   type XOf,
 } from '../../tla-to-ts/internal.ts';
-import { type Host, Interrupted } from '../host.ts';
+import { EXIT, type Host, Interrupted } from '../host.ts';
 import { progressText, type Telling, tellFormula, tellNoPlaces, tellSummary, tellTooDeep, tellVerdict, tellViolation } from './answer.ts';
 import { Behaviours, inTlcOrder, type Mode } from './behaviour.ts';
 import { StatesFile } from './dump.ts';
@@ -53,6 +54,8 @@ export interface Asked {
   readonly specification: string | undefined;
   /** Puts something off until all else is said. */
   readonly atEnd: (work: () => void) => void;
+  /** Whether the time of `-Dtlc2.TLC.stopAfter` has passed. */
+  readonly isLate: () => boolean;
 }
 
 export function tellingOf(asked: Asked, mode?: Mode): Telling {
@@ -80,7 +83,13 @@ export function searchAsTlc(given: Asked): number {
   const branches = model.liveness.length === 0 ? 0 : branchesFor(model, messages);
   const { dump, coverage, recover } = asked.command;
   const states = dump === undefined ? undefined : new StatesFile(asked.host.io.cwd, dump, telling.behaviours);
-  const options = optionsOf(asked, telling, start);
+  // With -continue, the exit code of the first violation.
+  let violated: number | undefined;
+  const onViolation: CheckOptions['onViolation'] = ({ property, message }, trace) => {
+    const { exit } = tellViolation({ property, message, trace }, telling);
+    violated ??= exit;
+  };
+  const options = { ...optionsOf(asked, telling, start), ...(asked.command.goesOn ? { onViolation } : {}) };
   const searched = attempt(() => ask(asked, states === undefined ? options : { ...options, witness: states }), messages);
   states?.close();
   if (typeof searched === 'number') {
@@ -107,24 +116,26 @@ export function searchAsTlc(given: Asked): number {
   const judged = attempt(() => withPostconditions(searched, telling), messages);
   if (typeof judged === 'number') return judged;
   const { result, onTrace } = judged;
-  // A search that TLCSet("exit", TRUE) ended is over, too.
-  const ending = tellVerdict({ ...result, complete: result.complete || result.verdict === 'ok' }, { ...telling, onTrace });
+  const isCut = searched.verdict === 'ok' && !searched.complete && asked.isLate();
+  if (isCut) messages.say(SAYS.general, `The search is incomplete: tlc2.TLC.stopAfter ended it after ${asked.command.seconds} s.`);
+  // A search that TLCSet("exit", TRUE) ended is a success, too.
+  const ending = tellVerdict({ ...result, complete: !isCut && violated === undefined }, { ...telling, onTrace });
   if (isJudged && result.verdict === 'liveness') tellEnd(messages);
   if (ending.hasSummary && coverage) tellCoverage(result, model, messages);
   if (ending.hasSummary) tellSummary(counts, ending.hasDegrees ? result.degrees : undefined, minutes, messages);
-  return ending.exit;
+  return ending.exit === EXIT.ok ? (violated ?? EXIT.ok) : ending.exit;
 }
 
 const SYMMETRY =
   'Declaring symmetry during liveness checking is dangerous. It might cause TLC to miss violations of the stated liveness properties. Please check liveness without symmetry defined.';
 
 /** Postconditions are there after a search, and after each behaviour that violates something, which they may show. */
-function withPostconditions(
+export function withPostconditions(
   found: CheckResult,
   { model, messages, onTrace, onPrint }: Telling,
 ): { readonly result: CheckResult; readonly onTrace: Telling['onTrace'] } {
   if (model.postconditions.length === 0) return { result: found, onTrace };
-  if (found.verdict === 'ok' && found.complete) return { result: { ...found, ...postconditionsAfter(model, found, onPrint) }, onTrace };
+  if (found.verdict === 'ok') return { result: { ...found, ...postconditionsAfter(model, found, onPrint) }, onTrace };
   return {
     result: found,
     onTrace(trace, isKept) {
@@ -173,16 +184,41 @@ export function attempt<T>(search: () => T, messages: Messages): T | number {
   }
 }
 
-function ask({ host, read, workers, command, messages }: Asked, options: CheckOptions): CheckResult {
+function ask({ host, read, workers, command, messages, isLate }: Asked, options: CheckOptions): CheckResult {
   const { sources } = read;
   const model = { ...read.model, postconditions: [] };
   const saving = savingOf(host.io.cwd, command);
-  const isAlone = command.goesOn || command.dump !== undefined || (workers === 1 && saving === undefined);
-  if (isAlone) return checkModel(model, options);
-  const why = saving && whyAlone(model);
-  if (why !== undefined) messages.warn(SAYS.general, `Nothing is saved of this search: ${why}.`);
-  if (saving === undefined || why !== undefined) return checkInParallel(model, sources, { ...options, workers });
-  return saved(saving, messages, options, (heard) => checkInParallel(model, sources, { ...heard, ...saving, workers }));
+  const flag = command.goesOn ? '-continue' : command.dump && '-dump';
+  // Postconditions count here, because they may read statistics that only a search by one thread keeps.
+  const why = flag === undefined ? whyAlone(read.model) : `${flag} needs a search by one thread`;
+  if (why === undefined && (workers > 1 || saving !== undefined)) {
+    const search = (heard: CheckOptions): CheckResult => checkInParallel(model, sources, { ...heard, ...saving, workers });
+    return untilLate(isLate, options, saving === undefined ? search : (heard) => saved(saving, messages, heard, search));
+  }
+  if (saving !== undefined)
+    messages.warn(SAYS.general, `${saving.resume ? '-recover has no effect, and nothing' : 'Nothing'} is saved of this search: ${why}.`);
+  const onProgress = (progress: Progress): void => {
+    options.onProgress?.(progress);
+    model.run.ended ||= isLate();
+  };
+  return checkModel(model, { ...options, onProgress });
+}
+
+/** Ends a search by several threads once the time has passed. They stop when `onProgress` throws. */
+function untilLate(isLate: () => boolean, options: CheckOptions, search: (options: CheckOptions) => CheckResult): CheckResult {
+  let last: Progress | undefined;
+  const onProgress = (progress: Progress): void => {
+    options.onProgress?.(progress);
+    if (!isLate()) return;
+    last = progress;
+    throw new Interrupted();
+  };
+  try {
+    return search({ ...options, onProgress });
+  } catch (error) {
+    if (last === undefined || !(error instanceof Interrupted)) throw error;
+    return { ...emptyResult('ok', last.seconds), ...last };
+  }
 }
 
 function optionsOf({ host, command, messages, seed }: Asked, telling: Telling, start: Start): CheckOptions {
@@ -204,7 +240,6 @@ function optionsOf({ host, command, messages, seed }: Asked, telling: Telling, s
     onInitial: (found) => start.found(found),
     ...(command.deadlock ? {} : { checkDeadlock: false }),
     ...(command.cycles === undefined ? {} : { cycles: command.cycles }),
-    ...(command.goesOn ? { onViolation: ({ property, message }, trace) => void tellViolation({ property, message, trace }, telling) } : {}),
   };
 }
 
@@ -270,7 +305,8 @@ class Start {
   /** The search has ended. With several threads nobody has said yet how it began. */
   over({ initial, distinct, verdict, trace }: CheckResult): void {
     this.begin();
-    if (this.isOver) return;
+    // A search by several threads that was cut short has not counted its initial states.
+    if (this.isOver || (initial === 0 && distinct > 0)) return;
     const isAtStart = verdict !== 'ok' && (trace === undefined || trace.states.length <= 1);
     if (isAtStart) this.counted(initial);
     else this.found({ generated: initial, distinct: Math.min(initial, distinct) });
@@ -389,54 +425,4 @@ export function saved(
     }
     throw error;
   }
-}
-
-const REFUSED = 'Depth-First Iterative Deepening mode does not support';
-const WHY = '(https://github.com/tlaplus/tlaplus/issues/548).  Please';
-
-/** The first level that has steps. With fewer, TLC has nothing to say, and fails. */
-const FIRST = 2;
-
-/**
- * `-dfid`: iterative deepening. TLC goes through the states depth-first up to a level, then up to the next one. Here each round is breadth-first: it sees the
- * same states, and finds the same violations at the same level.
- * @param most the last level @returns the exit code
- */
-export function deepenAsTlc(asked: Asked, most: number): number {
-  const { read, command, messages, seed, workers } = asked;
-  const model = { ...read.model, postconditions: [] };
-  const refuse = (what: string, instead: string): number => {
-    messages.error(SAYS.general, `${REFUSED} ${what} ${WHY} ${instead}`);
-    return exitOf(SAYS.general);
-  };
-  if (workers > 1) return refuse('multiple workers', 'run TLC with a single worker.');
-  if (model.liveness.length > 0) return refuse('checking liveness properties', 'check liveness properties in Breadth-First-Search mode.');
-  const telling = tellingOf(asked, 'deepening');
-  const { onPrint } = telling;
-  const upTo = (maxDepth: number): CheckResult | number =>
-    attempt(() => checkModel(model, { maxDepth, seed, onPrint, ...(command.deadlock ? {} : { checkDeadlock: false }) }), messages);
-  let result = upTo(1);
-  if (typeof result === 'number') return result;
-  let { generated, distinct } = result;
-  const goesOn = (): boolean => typeof result !== 'number' && result.verdict === 'incomplete';
-  if (goesOn())
-    messages.say(
-      SAYS.initialDeepening,
-      `Finished computing initial states: ${generated} states generated, with ${distinct} of them distinct.`,
-    );
-  let level = 1;
-  while (level < most && goesOn()) {
-    level += 1;
-    messages.say(SAYS.startLevel, `Starting level ${level}: ${generated} states generated, ${distinct} distinct states found.`);
-    result = upTo(level);
-    if (typeof result === 'number') return result;
-    generated += result.generated - result.initial;
-    distinct = result.distinct;
-  }
-  // That all is well is said at the beginning of the next level.
-  const isSilent = goesOn() || (result.verdict === 'ok' && level === most);
-  const exitOfNone = most < FIRST ? exitOf(SAYS.general) : 0;
-  const { exit, hasSummary } = isSilent ? { exit: exitOfNone, hasSummary: true } : tellVerdict(result, telling);
-  if (hasSummary) messages.say(SAYS.statsDeepening, `${generated} states generated, ${distinct} distinct states found.`);
-  return exit;
 }

@@ -19,6 +19,8 @@ export function simulateAsTlc(asked: Asked, simulation: Simulation): number {
   let told = 0;
   const onProgress = (progress: Progress): void => {
     if (host.io.interrupted()) throw new Interrupted();
+    // One behaviour may have no end.
+    model.run.ended ||= asked.isLate();
     if (progress.seconds - told < PERIOD) return;
     told = progress.seconds;
     messages.say(SAYS.progressSimulation, `Progress: ${progress.generated} states checked.`);
@@ -30,7 +32,6 @@ export function simulateAsTlc(asked: Asked, simulation: Simulation): number {
         depth: simulation.depth < 0 ? Number.MAX_SAFE_INTEGER : simulation.depth,
         seed: asked.seed,
         keep: simulation.file !== undefined,
-        skipsInitial: true,
         workers,
         seconds: command.seconds,
         onProgress,

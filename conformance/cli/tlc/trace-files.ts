@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { reason, writeWhole } from '../../engines/files.ts';
+import { makeFolder, reason, writeWhole } from '../../engines/files.ts';
 import type { Heap, Model, Trace } from '../../tla-to-ts/index.ts';
 import {
   type ActionInstance,
@@ -56,6 +56,7 @@ export function writeTraces({ traces }: TlcCommand, trace: Trace, behaviours: Be
   const all = last !== undefined && first !== undefined && back !== undefined ? [...steps, { from: last, action: back, to: first }] : steps;
   const writer = new Writer(behaviours);
   for (const { format, file } of traces) {
+    makeFolder(cwd, dirname(file));
     writeWhole(
       cwd,
       file,

@@ -1,6 +1,6 @@
 /** TLC, run as a program of its own. */
 import { mkdirSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { TlaError } from '../../tla-to-ts/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { CannotStart, runProgram, type Scratch, withScratch } from '../process/guarded.ts';
@@ -148,7 +148,8 @@ export function argumentsOf(tlc: Installed, question: Question, scratch: string)
     ...(graph ? ['-dump', 'dot,actionlabels', join(scratch, GRAPH)] : []),
     ...behaviours,
     '-config',
-    config,
+    // TLC finds a configuration inside a module's file only by the bare name.
+    config.endsWith('.tla') ? basename(config) : config,
     spec,
   ];
 }

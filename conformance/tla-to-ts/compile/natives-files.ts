@@ -1,6 +1,6 @@
 /** Operators that read what lies outside of the specification: the environment, and files. JSON becomes the values that TLC makes of it. */
 import { TlaError } from '../errors.ts';
-import type { Effects, OpenOption, Outside } from '../semantics/run.ts';
+import type { Effects, OpenOption, Outside, Run } from '../semantics/run.ts';
 import { FALSE, type Heap, K_REC, K_STR, TRUE } from '../values/heap.ts';
 import { fromJavaBytes, toJavaBytes } from './java-values.ts';
 import { json } from './natives-json.ts';
@@ -32,28 +32,32 @@ function textOf(from: Outside, heap: Heap, name: string, path: number): string {
 }
 
 /** A value of JSON: arrays are sequences, objects records, numbers integers of 32 bits; there is none for null. */
-function fromJson(heap: Heap, node: unknown): number {
+function fromJson(heap: Heap, node: unknown, run: Run): number {
   if (typeof node === 'string') return heap.str(node);
   if (typeof node === 'boolean') return node ? TRUE : FALSE;
-  if (typeof node === 'number') return heap.int(Math.trunc(node) | 0);
+  if (typeof node === 'number') {
+    const read = Math.trunc(node) | 0;
+    if (read !== node) run.warn('json', `The JSON number ${node} is read as ${read}, as in TLC, because it is not a 32-bit integer`);
+    return heap.int(read);
+  }
   if (Array.isArray(node))
     return sequenceOf(
       heap,
-      node.map((n) => fromJson(heap, n)),
+      node.map((n) => fromJson(heap, n, run)),
     );
   if (typeof node === 'object' && node !== null)
-    return recordOf(heap, Object.fromEntries(Object.entries(node).map(([name, n]) => [name, fromJson(heap, n)])));
+    return recordOf(heap, Object.fromEntries(Object.entries(node).map(([name, n]) => [name, fromJson(heap, n, run)])));
   throw new TlaError('evaluation', `Cannot convert value: unsupported JSON value ${JSON.stringify(node)}`);
 }
 
-function parsed(heap: Heap, text: string): number {
+function parsed(heap: Heap, text: string, run: Run): number {
   let node: unknown;
   try {
     node = JSON.parse(text);
   } catch (error) {
     throw new TlaError('evaluation', `This is no JSON: ${error instanceof Error ? error.message : String(error)}`);
   }
-  return fromJson(heap, node);
+  return fromJson(heap, node, run);
 }
 
 export const IO_ENV: NativeTable = {
@@ -62,16 +66,19 @@ export const IO_ENV: NativeTable = {
   ),
 };
 
+function jsonReader(name: string, read: (heap: Heap, text: string, run: Run) => number): Native {
+  return (g, ...call) => outside('Json', name, (from, heap, path) => read(heap, textOf(from, heap, name, path), g.model.run))(g, ...call);
+}
+
 export const JSON_FILES: NativeTable = {
-  JsonDeserialize: outside('Json', 'JsonDeserialize', (from, heap, path) => parsed(heap, textOf(from, heap, 'JsonDeserialize', path))),
+  JsonDeserialize: jsonReader('JsonDeserialize', parsed),
   // One value a line; empty lines are passed over.
-  ndJsonDeserialize: outside('Json', 'ndJsonDeserialize', (from, heap, path) => {
-    const lines = textOf(from, heap, 'ndJsonDeserialize', path).split(/\r?\n/);
-    return sequenceOf(
+  ndJsonDeserialize: jsonReader('ndJsonDeserialize', (heap, text, run) =>
+    sequenceOf(
       heap,
-      lines.filter((line) => line.trim() !== '').map((line) => parsed(heap, line)),
-    );
-  }),
+      text.split(/\r?\n/).flatMap((line) => (line.trim() === '' ? [] : [parsed(heap, line, run)])),
+    ),
+  ),
 };
 
 /** The lines of a file; none where there is no such file, as in TLC. */

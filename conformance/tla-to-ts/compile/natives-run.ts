@@ -57,7 +57,7 @@ function stored(run: Run, heap: Heap, key: number): number | undefined {
   const name = heap.kind(key) === K_STR ? heap.strVal(key) : '';
   if (name === COUNTS && run.possible.size > 0) return countsOf(run, heap);
   if (name.startsWith('s:')) return run.registers.get(name);
-  if (name.startsWith('-D')) return run.registers.get(name) ?? heap.str(PROPERTIES.get(name) ?? name);
+  if (name.startsWith('-D')) return run.registers.get(name) ?? heap.str(run.properties.get(name.slice(2)) ?? PROPERTIES.get(name) ?? name);
   return named(run, heap, name);
 }
 
@@ -361,7 +361,7 @@ export const POSSIBLE: NativeTable = {
   // As in TLC, all counts are shown where one is missing.
   _CheckName: (g, args, ctx) => {
     const was = g.tmpJs(ctx, `${shared(g, '_CheckName', wasTrue)}(${runOf(g)}, H, ${g.id(value(args, 0), ctx)})`);
-    ctx.block.out.line(`if (${was} === ${FALSE}) print(${shared(g, '_Counts', countsOf)}(${runOf(g)}, H), -2);`);
+    ctx.block.out.line(`if (${was} === ${FALSE}) print(H.toText(${shared(g, '_Counts', countsOf)}(${runOf(g)}, H)));`);
     return id(was);
   },
 };

@@ -138,7 +138,7 @@ export function certainText(heap: Heap, v: number): string {
 }
 
 /** Is a set of integers in it that could have been written as an interval? */
-function hasNeighbours(heap: Heap, v: number): boolean {
+export function hasNeighbours(heap: Heap, v: number): boolean {
   const set = heap.kind(v) === K_SET;
   if (!set && !heap.isFn(v)) return false;
   const parts = set ? elementsOf(heap, v) : Array.from({ length: heap.fnSize(v) }, (_, i) => heap.fnValue(v, i));

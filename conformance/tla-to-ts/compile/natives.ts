@@ -5,27 +5,16 @@
 import { nth } from '../cast.ts';
 import type { Loc } from '../errors.ts';
 import type { Arg, X } from '../semantics/ir.ts';
+import { L_INTERVAL } from '../values/kinds.ts';
 import { type Code, type Ctx, isSimple, konst } from './code.ts';
 import type { Gen } from './gen.ts';
+import { shortText, textWriter } from './intervals.ts';
 import { unfold } from './names.ts';
 import { BAGS, BAGS_EXT, FINITE_SETS_EXT, FOLDS, FUNCTIONS_MODULE, permutations, SEQUENCES_EXT, Selection } from './natives-collections.ts';
 import { CSV_EFFECTS, CSV_FILES, IO_EFFECTS, IO_ENV, IO_FILES, JSON_EFFECTS, JSON_FILES } from './natives-files.ts';
 import { JSON_MODULE } from './natives-json.ts';
 import { POSSIBLE, RANDOMIZATION, TLC_EXT_RUN, TLC_RUN } from './natives-run.ts';
-import {
-  applyOperator,
-  bool,
-  certainText,
-  id,
-  int,
-  library,
-  method,
-  type Native,
-  shared,
-  statement,
-  table,
-  value,
-} from './natives-support.ts';
+import { applyOperator, bool, certainText, id, int, library, method, type Native, statement, table, value } from './natives-support.ts';
 import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './natives-tools.ts';
 import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './natives-values.ts';
 import { forEach } from './sets.ts';
@@ -34,7 +23,12 @@ import { pathOf } from './state.ts';
 /** What is printed need not be listed: TLC writes `Seq(Nat)` as it is. */
 function printed(g: Gen, x: X, ctx: Ctx): string {
   const t = g.tmpJs(ctx, g.any(x, ctx));
-  return g.tmpJs(ctx, `(H.isEnumerable(${t}) ? H.norm(${t}) : ${t})`);
+  return g.tmpJs(ctx, `(H.kind(${t}) !== ${L_INTERVAL} && H.isEnumerable(${t}) ? H.norm(${t}) : ${t})`);
+}
+
+/** JavaScript for the text of `js`, a value of `x`. */
+function textOf(g: Gen, x: X, js: string, ctx: Ctx, fallback: typeof shortText = shortText): string {
+  return `${g.ref('J', textWriter(g, x, ctx.env, fallback))}(${js})`;
 }
 
 function arithmetic(helper: string): Native {
@@ -174,10 +168,10 @@ export const NATIVES: Readonly<Record<string, Native>> = Object.fromEntries([
     Print: (g, args, ctx) => {
       const a = printed(g, value(args, 0), ctx);
       const b = g.tmp(ctx, g.gen(value(args, 1), ctx));
-      ctx.block.out.line(`print(${a}, ${g.toPart(b)});`);
+      ctx.block.out.line(`print(${textOf(g, value(args, 0), a, ctx)} + '  ' + ${textOf(g, value(args, 1), g.toPart(b), ctx)});`);
       return b;
     },
-    PrintT: (g, args, ctx) => statement(ctx, `print(${printed(g, value(args, 0), ctx)}, -2)`),
+    PrintT: (g, args, ctx) => statement(ctx, `print(${textOf(g, value(args, 0), printed(g, value(args, 0), ctx), ctx)})`),
     Assert: (g, args, ctx, loc) => {
       const test = g.bool(value(args, 0), ctx);
       const sub = g.branch(ctx);
@@ -197,10 +191,9 @@ export const NATIVES: Readonly<Record<string, Native>> = Object.fromEntries([
       const { x, ctx: at } = unfold(g, value(args, 0), ctx);
       const [low, high] = x.k === 'call' && x.op.k === 'op' && x.op.native === 'Naturals!..' ? x.args : [];
       if (low !== undefined && high !== undefined) return intervalText(g, value([low], 0), value([high], 0), { ...at, block: ctx.block });
-      const v = g.id(value(args, 0), ctx);
-      return g.analysis.hasInterval(value(args, 0))
-        ? id(g.at(loc, `H.str(${shared(g, 'certainText', certainText)}(H, ${v}))`))
-        : id(`H.str(H.toText(${v}))`);
+      const whole = value(args, 0);
+      const fallback: typeof shortText = g.analysis.hasInterval(whole) ? certainText : (heap, set) => heap.toText(set);
+      return id(g.at(loc, `H.str(${textOf(g, whole, g.id(whole, ctx), ctx, fallback)})`));
     },
     Permutations: library('Permutations', permutations),
     Any: (g) => konst(g.heap.anySet),

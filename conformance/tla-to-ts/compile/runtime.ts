@@ -33,7 +33,7 @@ interface Runtime extends Listing {
   readonly fail: (message: string, loc: number) => never;
   readonly unchanged: (key: number, loc: number) => void;
   readonly assertFailed: (message: number, loc: number) => never;
-  readonly print: (a: number, b: number) => void;
+  readonly print: (text: string) => void;
   readonly mixA: (h: number, slot: number) => number;
   readonly mixB: (h: number, slot: number) => number;
 }
@@ -116,8 +116,8 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     unchanged: unchangedBy(heap, run, locs),
     assertFailed: (message, loc) =>
       fail(`The first argument of Assert evaluated to FALSE; the second argument was:\n${heap.toText(message)}`, loc),
-    print: (a, b) => {
-      if (!run.isQuiet) onPrint(b === -2 ? heap.toText(a) : `${heap.toText(a)}  ${heap.toText(b)}`);
+    print: (text) => {
+      if (!run.isQuiet) onPrint(text);
     },
     mixA,
     mixB,

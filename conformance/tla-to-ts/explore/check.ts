@@ -1,5 +1,5 @@
 /** Model checking: assumptions, then the search, on a layout that is learned from the first states. */
-import { hasEffects } from '../compile/analysis.ts';
+import { Analysis, hasEffects } from '../compile/analysis.ts';
 import { drawConstants } from '../compile/evaluate.ts';
 import type { Counted } from '../compile/guards.ts';
 import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
@@ -10,6 +10,7 @@ import { compileProgram, isTrue, type Program, type Temporal } from '../compile/
 import { placeOfAction } from '../compile/split.ts';
 import type { Formula } from '../compile/temporal.ts';
 import { TlaError } from '../errors.ts';
+import type { X } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import { Heap, type Permutation } from '../values/heap.ts';
 import { decidedEarly } from './automaton.ts';
@@ -83,8 +84,16 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
 }
 
 /** Are there temporal properties, and may different states count as one? Cycles of such states need not be cycles of the specification. */
-export function joinsStates({ liveness, symmetry, view }: Model): boolean {
-  return liveness.length > 0 && (symmetry !== undefined || view !== undefined);
+export function joinsStates(model: Model): boolean {
+  return model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined);
+}
+
+/** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
+function joiningView(model: Model): Model['view'] {
+  const { view } = model;
+  const isLevel = (x: X): boolean =>
+    x.k === 'call' && x.op.name === 'TLCGet' && x.args.some((key) => key.k === 'str' && key.value === 'level');
+  return view !== undefined && new Analysis(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
 }
 
 /** Where a VIEW stands for more states than this, and for so many times those that are counted, there may be no end of them. */
@@ -93,7 +102,8 @@ const TIMES_VIEW = 100;
 
 /** Counts, and judges what is to hold of states and steps, as the configuration asks; then judges temporal properties on the graph of all states. */
 function* withAllStates(model: Model, options: CheckOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
-  const { run, liveness, view } = model;
+  const { run, liveness } = model;
+  const view = joiningView(model);
   const plain = { ...model, postconditions: [] };
   const { coverage: _, onInitial: __, witness: ___, onViolation: ____, showAsTlc, ...others } = options;
   // What the specification prints has been printed.
@@ -108,7 +118,8 @@ function* withAllStates(model: Model, options: CheckOptions, explore: Explore | 
   const { maxStates = Infinity } = options;
   const limit = view === undefined ? maxStates : Math.min(maxStates, Math.max(BEHIND_VIEW, TIMES_VIEW * joined.distinct));
   const asTlc = showAsTlc && view === undefined ? { showAsTlc: { ...showAsTlc, symmetry: permutationsOf(model) } } : {};
-  let all = yield* explored({ ...plain, symmetry: undefined, view: undefined }, { ...again, ...asTlc, maxStates: limit }, explore, seconds);
+  const apart = { ...plain, symmetry: undefined, view: view === undefined ? model.view : undefined };
+  let all = yield* explored(apart, { ...again, ...asTlc, maxStates: limit }, explore, seconds);
   if (all.verdict === 'incomplete' && limit < maxStates) {
     run.warn('view', `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`);
     all = yield* amongViews(explored(plain, again, explore, seconds));
@@ -309,14 +320,15 @@ function* withLiveness(program: Program, temporal: Temporal, options: SearchOpti
   const search: Search = new Search(program, { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) });
   yield* search.parts();
   const result = resultOf(program, search, seconds());
-  if (result.complete && options.cycles !== 'never') yield* judge.judge(search.roots);
+  // A search that was ended early may already contain a cycle that violates a property.
+  if (result.verdict === 'ok' && options.cycles !== 'never') yield* judge.judge(search.roots);
   const { found } = judge;
   if (found !== undefined) {
     const { name } = found;
     const isPath = !('prefix' in found.behaviour);
     const shown = isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph }, isPath) : undefined;
     const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
-    if (program.view !== undefined && 'prefix' in behaviour) {
+    if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
       // Where states count as one, it has to be possible to go round more than once.
       const { prefix, cycle } = behaviour;
       const round = [...cycle, ...prefix.slice(-1)];

@@ -100,6 +100,8 @@ export class Run {
   counterexample: number | undefined;
   /** The number of the polynomial of TLC's fingerprints, for the operators that show them (TLC's option -fp). */
   polynomial = 0;
+  /** Java's system properties from the command line of `lockstep tlc`. */
+  properties: ReadonlyMap<string, string> = new Map();
   /** Where there is an outside. */
   outside: Outside | undefined;
   statistics: () => Statistics = () => NOTHING;

@@ -116,7 +116,8 @@ interface Draft {
 }
 
 /** Reads a configuration file. Throws `TlaError` of class `config` with the place of what is wrong. */
-export function parseConfig(source: Source): Config {
+export function parseConfig(file: Source): Config {
+  const source = configInModuleFile(file) ?? file;
   const tokens = cfgTokens(source);
   const draft: Draft = { tokens, at: 0, single: new Map(), lists: new Map(), assignments: [], replacements: [], checkDeadlock: undefined };
   while (peek(draft).kind !== 'end') readSection(draft);
@@ -295,3 +296,15 @@ function readItems(draft: Draft, end: string): readonly CfgValue[] {
   if (!accept(draft, end)) fail(peek(draft).loc, `, or ${end} is expected here, not ${shown(peek(draft))}`);
   return items;
 }
+
+/** The section `---- CONFIG Name ----` of the file `Name.tla`, with spaces for what precedes it, so that places are those in the file. */
+export function configInModuleFile({ path, text }: Source): Source | undefined {
+  const name = /([^\\/]*)\.tla$/.exec(path)?.[1];
+  const head = name === undefined ? undefined : [...text.matchAll(CONFIG_HEADER)].find((found) => found[1] === name);
+  if (head === undefined) return undefined;
+  const start = head.index + head[0].length;
+  const [section = ''] = text.slice(start).split(/^={4,}/m, 1);
+  return { path, text: text.slice(0, start).replace(/[^\n]/g, ' ') + section };
+}
+
+const CONFIG_HEADER = /^-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,}/gm;

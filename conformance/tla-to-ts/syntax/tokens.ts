@@ -40,7 +40,11 @@ const string = /"(?:[^"\\\n]|\\.)*"/y;
 /** The offset at which the next module of a text begins, or undefined. */
 export function nextModule(text: string, from: number): number | undefined {
   header.lastIndex = from;
-  return header.exec(text)?.index;
+  for (let found = header.exec(text); found !== null; found = header.exec(text)) {
+    // After the first module, a header may be commented out, as in TLC's trace files.
+    if (from === 0 || !text.slice(text.lastIndexOf('\n', found.index) + 1, found.index).includes('\\*')) return found.index;
+  }
+  return undefined;
 }
 
 /** Splits the module that begins at an offset; the last token is of kind `end`. Text after the module is not read. */
