@@ -44,6 +44,7 @@ export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from
 export { NATIVE_MODULES, STANDARD_SOURCES } from './modules/index.ts';
 // PlusCal.
 export { configurationOf, type Translation, translatePlusCal, translationState } from './pluscal/translate.ts';
+export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
 // A specification and its configuration, as they were read.
 export {
   bodyOf,

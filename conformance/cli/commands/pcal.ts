@@ -2,8 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { moduleReader } from '../../engines/embedded/load.ts';
 import { isFile, reason, writeWhole } from '../../engines/files.ts';
-import { configurationOf, type Translation, translatePlusCal } from '../../tla-to-ts/internal.ts';
+import { TlaError } from '../../tla-to-ts/errors.ts';
+import {
+  type AlgorithmWarning,
+  algorithmWarnings,
+  configurationOf,
+  type Translation,
+  translatePlusCal,
+  warningText,
+} from '../../tla-to-ts/internal.ts';
 import { EXIT, type Host, shellLine, usageError } from '../host.ts';
 
 interface PcalFlags {
@@ -18,6 +27,7 @@ interface Work {
   readonly path: string;
   readonly before: string;
   readonly translation: Translation;
+  readonly warnings: readonly AlgorithmWarning[];
   readonly config: { readonly path: string; readonly before: string | undefined; readonly text: string } | undefined;
 }
 
@@ -63,7 +73,10 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
   if (!check) for (const work of works) write(io.cwd, work);
   const isStale = check && works.some(isChanged);
   const say = json ? io.err : io.out;
-  for (const work of works) say(workText(work, check));
+  for (const work of works) {
+    say(workText(work, check));
+    for (const warning of work.warnings) io.err(`Warning: ${warningText(warning)}\n`);
+  }
   if (json) {
     const documents = works.map((work) => ({
       file: work.path,
@@ -71,6 +84,7 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
       ...(work.config === undefined ? {} : { config: work.config.path }),
       labels: work.translation.labels.map(({ label, at }) => ({ label, line: at.line, col: at.col })),
       renamed: work.translation.renamed,
+      warnings: work.warnings.map(({ message, loc }) => ({ message, line: loc.line, col: loc.col })),
     }));
     io.out(`${JSON.stringify({ verdict: isStale ? 'stale' : 'ok', files: documents, command: shellLine(host.argv) })}\n`);
   }
@@ -103,11 +117,23 @@ function optionsOf({ check: _check, json: _json, doneDisjunct, ...others }: Pcal
 function translated(cwd: string, file: string, options: readonly string[]): Work {
   const path = file.toLowerCase().endsWith('.tla') ? file : `${file}.tla`;
   const before = read(cwd, path);
-  const translation = translatePlusCal({ path, text: before }, options);
+  const translation = translateOrRefuse(path, before, options);
+  const warnings = algorithmWarnings({ path, text: translation.text }, moduleReader(cwd, []));
   const configPath = path.replace(/\.tla$/i, '.cfg');
   const configBefore = isFile(cwd, configPath) ? read(cwd, configPath) : undefined;
   const config = { path: configPath, before: configBefore, text: configurationOf(translation, configBefore) };
-  return { path, before, translation, config: translation.options.nocfg ? undefined : config };
+  return { path, before, translation, warnings, config: translation.options.nocfg ? undefined : config };
+}
+
+/** Input that cannot be translated is wrong usage, for the exit code. @throws TlaError `usage` */
+function translateOrRefuse(path: string, text: string, options: readonly string[]): Translation {
+  try {
+    return translatePlusCal({ path, text }, options);
+  } catch (error) {
+    throw error instanceof TlaError
+      ? new TlaError('usage', error.loc === undefined ? `${path}: ${error.message}` : error.message, error.loc)
+      : error;
+  }
 }
 
 /** What is written again has to be read without loss. */

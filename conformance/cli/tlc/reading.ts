@@ -2,7 +2,7 @@
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { allowEffects } from '../../engines/embedded/effects.ts';
-import { type ModelSources, makeModel, remembering } from '../../engines/embedded/load.ts';
+import { type ModelSources, makeModel, remembering, translationFaults } from '../../engines/embedded/load.ts';
 import type { ReadModel } from '../../engines/engine.ts';
 import { isFile, isFolder } from '../../engines/files.ts';
 import { isPipe, readText } from '../../engines/read.ts';
@@ -55,6 +55,7 @@ export async function readForTlc(host: Host, command: TlcCommand, messages: Mess
   if (read === undefined) throw refused(error, config.said);
   allowEffects(read.model, cwd);
   read.model.run.properties = command.properties;
+  for (const fault of translationFaults(read.sources)) messages.warn(SAYS.general, `${fault}.`);
   for (const { name } of config.said.periodic) messages.warn(SAYS.general, `_PERIODIC ${name} has no effect: it is never evaluated.`);
   const onPrint = printer(host, command, messages);
   drawConstants(read.model, onPrint, 'without chance');

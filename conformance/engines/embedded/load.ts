@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { allOf, withOthers } from '../../tla-to-ts/errors.ts';
 import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../tla-to-ts/index.ts';
-import { translationState } from '../../tla-to-ts/internal.ts';
+import { algorithmWarnings, translationState, warningText } from '../../tla-to-ts/internal.ts';
 import { isFile, reason } from '../files.ts';
 import { isPipe, readBytes, readDataFile, readText } from '../read.ts';
 
@@ -30,10 +30,13 @@ export async function makeModel(
   skipJava = false,
 ): Promise<{ readonly model: Model; readonly sources: ModelSources }> {
   const { sources, read } = remembering(spec, config, reader);
-  const loaded = loadOrHint(spec, config, read);
+  const loaded = loadOrHint(spec, config, read, sources.modules);
   const classes = javaClasses(cwd, [spec, ...sources.modules.values()]);
   const skipped = classes.map((path) => `${path} is beside its module but does not run: the TLA+ definitions apply`);
-  const model: Model = { ...loaded, warnings: [...loaded.warnings, ...olderTranslations(spec, sources.modules), ...skipped] };
+  const model: Model = {
+    ...loaded,
+    warnings: [...loaded.warnings, ...olderTranslations(spec, sources.modules), ...translationFaults(sources), ...skipped],
+  };
   const expected = basename(spec.path, '.tla');
   if (model.module.name !== expected.replace(/\.TLA$/, '') && !isPipe(resolve(cwd, spec.path)))
     throw new TlaError('parse', `The file ${spec.path} holds module ${model.module.name}; its name must be ${model.module.name}.tla`);
@@ -57,16 +60,38 @@ function refuseJava([compiled]: readonly string[]): void {
 }
 
 /** What a module lacks may be what its algorithm would have become. @throws TlaError */
-function loadOrHint(spec: Source, config: Source, read: ModuleReader): Model {
+function loadOrHint(spec: Source, config: Source, read: ModuleReader, modules: ModelSources['modules']): Model {
   try {
     return loadModel(spec, config, read);
   } catch (error) {
+    if (!(error instanceof TlaError) || !['parse', 'config'].includes(error.errorClass)) throw error;
     const hint = untranslatedHint(spec);
-    if (!(error instanceof TlaError) || !['parse', 'config'].includes(error.errorClass) || hint === '') throw error;
+    if (hint === '') throw withAlgorithmPlaces(error, [spec, ...modules.values()], read);
     const hinted = new TlaError(error.errorClass, error.message + hint, error.loc, error.feature);
     hinted.cause = error;
     throw withOthers(hinted, allOf(error).slice(1));
   }
+}
+
+/** An error in a translation, preceded by its causes in the algorithm, which is what the user has to change. */
+function withAlgorithmPlaces(error: TlaError, modules: readonly (Source | undefined)[], read: ModuleReader): TlaError {
+  const source = modules.find((one) => one !== undefined && one.path === error.loc?.source.path);
+  if (source === undefined || !isInTranslation(source, error.loc?.line ?? 0)) return error;
+  const [first, ...others] = algorithmWarnings(source, read).map(({ message, loc }) => new TlaError('parse', message, loc));
+  if (first === undefined) return error;
+  first.cause = error;
+  return withOthers(first, [...others, ...allOf(error)]);
+}
+
+function isInTranslation({ text }: Source, line: number): boolean {
+  const above = text.split('\n', line - 1).join('\n');
+  return /BEGIN\s+TRANSLATION/.test(above) && !/END\s+TRANSLATION/.test(above);
+}
+
+/** Warnings about PlusCal algorithms whose translation means something else, in any module of a model. */
+export function translationFaults({ spec, modules }: Pick<ModelSources, 'spec' | 'modules'>): readonly string[] {
+  const byPath = new Map([spec, ...modules.values()].flatMap((one) => (one === undefined ? [] : [[one.path, one] as const])));
+  return [...byPath.values()].flatMap((source) => algorithmWarnings(source).map(warningText));
 }
 
 /** What to add to an error about a module whose algorithm was never translated; otherwise empty. */

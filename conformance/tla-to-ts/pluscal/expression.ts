@@ -3,12 +3,14 @@
  * it stood under, so that lists of conjuncts stay lists.
  */
 import type { Token, WordKind } from './lexer.ts';
-import { Mistake } from './mistake.ts';
+import { Mistake, type Place } from './mistake.ts';
 
 interface Word {
   text: string;
   column: number;
   kind: Kind;
+  /** Where it stands in the algorithm; undefined if the translation added it. */
+  at?: Place | undefined;
 }
 
 /** `own`: a variable that the translation itself put here, of which each process has one. `initial`: the value of what has none. */
@@ -25,7 +27,13 @@ interface Position {
   readonly index: number;
 }
 
-export type NewWord = readonly [kind: Kind, text: string, column?: number];
+export type NewWord = readonly [kind: Kind, text: string, column?: number, at?: Place];
+
+/** A word of the algorithm with its place. */
+export interface Mention {
+  readonly text: string;
+  readonly at: Place;
+}
 
 export class Expression {
   private lines: Word[][] = [];
@@ -36,7 +44,7 @@ export class Expression {
   /** Lines of words with their columns. */
   static of(lines: readonly (readonly NewWord[])[]): Expression {
     const result = new Expression();
-    result.lines = lines.map((line) => line.map(([kind, text, column = 0]) => ({ kind, text, column })));
+    result.lines = lines.map((line) => line.map(([kind, text, column = 0, at]) => ({ kind, text, column, at })));
     result.normalize();
     return result;
   }
@@ -58,7 +66,7 @@ export class Expression {
     const lines: NewWord[][] = [];
     for (const { kind, text, line, column } of tokens) {
       while (lines.length <= line - first.line) lines.push([]);
-      if (kind !== 'end') lines.at(-1)?.push([kind, text, column]);
+      if (kind !== 'end') lines.at(-1)?.push([kind, text, column, { line: line + 1, col: column + 1 }]);
     }
     return Expression.of(lines);
   }
@@ -79,6 +87,19 @@ export class Expression {
   /** All words, from the first line to the last. */
   words(): readonly Readonly<Word>[] {
     return this.lines.flat();
+  }
+
+  /** The names and symbols that the algorithm has here, without strings and names of fields. */
+  mentions(): readonly Mention[] {
+    const found: Mention[] = [];
+    let position: Position | undefined = this.isEmpty ? undefined : { line: 0, index: 0 };
+    while (position !== undefined) {
+      const word = this.wordAt(position);
+      const skipped = this.fieldLength(position);
+      if (skipped === 0 && word?.at !== undefined && word.kind !== 'string') found.push({ text: word.text, at: word.at });
+      position = this.after(position, Math.max(1, skipped));
+    }
+    return found;
   }
 
   /** The words of each line, for what shows the structure. */
@@ -226,6 +247,7 @@ export class Expression {
     if (line === undefined || word === undefined) return undefined;
     if (this.isOneWord) {
       const whole = other.normalized();
+      for (const one of whole.lines.flat()) one.at ??= word.at;
       this.lines = whole.lines;
       this.anchors = whole.anchors;
       return undefined;
@@ -233,6 +255,7 @@ export class Expression {
     const rest = line.splice(at.index + 1);
     const gap = (rest[0]?.column ?? 0) - word.column - widthOf(word);
     const { single } = other;
+    word.at = other.lines[0]?.[0]?.at ?? word.at;
     const last = single === undefined ? this.insert(at.line, line, word, other.normalized(), brackets) : at.line;
     if (single !== undefined) Object.assign(word, { text: single, kind: other.lines[0]?.[0]?.kind });
     const lastLine = this.lines[last] ?? line;

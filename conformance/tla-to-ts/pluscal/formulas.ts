@@ -49,6 +49,7 @@ export class FormulaWriter {
     const firstLine = output.lines.length;
     const changes = new Changes(scope.variables);
     this.list(statements, changes, `${begin}${and}`, `${indent}${and}`);
+    output.statement = undefined;
     const unchanged = changes.unchanged();
     const before = `${indent}${and}UNCHANGED << `;
     const [only = ''] = unchanged;
@@ -62,9 +63,11 @@ export class FormulaWriter {
   private withoutList(firstLine: number, column: number): void {
     const { lines } = this.output;
     for (let i = firstLine; i < lines.length; i++) {
-      const line = lines[i] ?? '';
-      if (i === firstLine) lines[i] = line.slice(0, column) + line.slice(column + and.length);
-      else if (line.length > and.length) lines[i] = line.slice(and.length);
+      const line = lines[i];
+      if (line === undefined) continue;
+      const { text } = line;
+      if (i === firstLine) lines[i] = { ...line, text: text.slice(0, column) + text.slice(column + and.length) };
+      else if (text.length > and.length) lines[i] = { ...line, text: text.slice(and.length) };
     }
   }
 
@@ -77,6 +80,7 @@ export class FormulaWriter {
   /** @param before what stands on the line before the formula */
   private statement(statement: Statement, changes: Changes, before: string): void {
     const { output } = this;
+    output.statement = statement.at.line === 0 ? undefined : statement.at;
     switch (statement.kind) {
       case 'assign':
         return this.assign(statement, changes, before);

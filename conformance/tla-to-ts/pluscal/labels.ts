@@ -1,7 +1,7 @@
 /** Labels: where an algorithm needs them, and the steps that begin with them. */
 import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
-import { type Block, block, type Procedure, type Statement, type Step } from './tree.ts';
+import { type Block, block, blocksOf, type Procedure, type Statement, type Step } from './tree.ts';
 
 /** A label that is needed where there is none. */
 export interface AddedLabel {
@@ -189,21 +189,6 @@ function checkReturns(steps: readonly Step[], procedure: string | undefined): vo
     }
   };
   for (const { statements } of steps) check(statements);
-}
-
-function blocksOf(statement: Statement): readonly Block[] {
-  switch (statement.kind) {
-    case 'if':
-      return [statement.then, statement.else];
-    case 'either':
-      return statement.clauses;
-    case 'while':
-      return [statement.body];
-    case 'with':
-      return [block(statement.body)];
-    default:
-      return [];
-  }
 }
 
 function union(sets: readonly Variables[]): Variables {

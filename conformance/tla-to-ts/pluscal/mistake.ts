@@ -21,3 +21,9 @@ export class Mistake extends Error {
 export function placeText({ line, col, call }: Place): string {
   return `line ${line}, column ${col}${call === undefined ? '' : ` of macro called at line ${call.line}, column ${call.col}`}`;
 }
+
+/** A place where an algorithm and its translation mean different things. */
+export interface Finding {
+  readonly at: Place;
+  readonly message: string;
+}

@@ -1,9 +1,20 @@
 /** The lines of a translation, and which variables an action has changed so far. */
-import type { Expression } from './expression.ts';
+import type { Expression, Mention } from './expression.ts';
+import type { Place } from './mistake.ts';
+
+/** A line of a translation, and what it comes from in the algorithm. */
+export interface Line {
+  readonly text: string;
+  readonly words: readonly Mention[];
+  readonly statement: Place | undefined;
+}
 
 export class Output {
-  readonly lines: string[] = [];
+  readonly lines: Line[] = [];
+  /** The place of the statement that is being written. */
+  statement: Place | undefined;
   private current: string = '';
+  private words: Mention[] = [];
 
   /** How long the line is that is being written. */
   get column(): number {
@@ -19,23 +30,30 @@ export class Output {
     const indent = ' '.repeat(this.column);
     for (const [i, text] of expression.texts().entries()) {
       if (i > 0) {
-        this.lines.push(this.current);
+        this.push();
         this.current = indent;
       }
       this.current += text;
+      for (const { text: word, at } of expression.wordLines()[i] ?? []) if (at !== undefined) this.words.push({ text: word, at });
     }
   }
 
   /** Ends a line that has been begun. */
   end(): void {
-    if (this.current !== '') this.lines.push(this.current);
-    this.current = '';
+    if (this.current !== '') this.push();
   }
 
   /** A whole line, which may be empty. */
   line(text: string = ''): void {
     this.end();
-    this.lines.push(text);
+    this.current = text;
+    this.push();
+  }
+
+  private push(): void {
+    this.lines.push({ text: this.current, words: this.words, statement: this.statement });
+    this.current = '';
+    this.words = [];
   }
 
   /** A list that goes on in further lines, each below the first name. */

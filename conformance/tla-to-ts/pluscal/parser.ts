@@ -1,7 +1,7 @@
 /** Reads an algorithm in either syntax: with braces, as in C, or with `begin` and `end`, as in Pascal. */
 import { Expression } from './expression.ts';
 import { expandMacros } from './macros.ts';
-import { Mistake } from './mistake.ts';
+import { Mistake, type Place } from './mistake.ts';
 import type { Reader } from './reader.ts';
 import type { Part, Procedure, Process, Statement } from './tree.ts';
 import { type Algorithm, type Assignment, type Block, block, type Declaration, type Fairness, type Macro } from './tree.ts';
@@ -11,8 +11,8 @@ export interface Parsed {
   readonly algorithm: Algorithm<Statement>;
   readonly macros: readonly Macro[];
   readonly labels: ReadonlySet<string>;
-  /** A label has a plus or a minus. */
-  readonly hasFairLabel: boolean;
+  /** The first label with a plus or a minus. */
+  readonly fairLabel: Place | undefined;
   readonly hasGoto: boolean;
   readonly hasGotoDone: boolean;
   /** A variable has no initial value. */
@@ -37,7 +37,7 @@ export class Parser {
   private isBraced: boolean = false;
   private isInMacro: boolean = false;
   private procedure: string | undefined;
-  private hasFairLabel: boolean = false;
+  private fairLabel: Place | undefined;
   private hasGoto: boolean = false;
   private hasGotoDone: boolean = false;
   private hasDefault: boolean = false;
@@ -69,8 +69,8 @@ export class Parser {
     if (processes === undefined) this.begin();
     const body = processes === undefined ? this.statements() : [];
     const algorithm: Algorithm<Statement> = { name, declarations, definitions, procedures, processes, body };
-    const { labels, hasFairLabel, hasGoto, hasGotoDone, hasDefault } = this;
-    return { algorithm, macros, labels, hasFairLabel, hasGoto, hasGotoDone, hasDefault, isFairBody };
+    const { labels, fairLabel, hasGoto, hasGotoDone, hasDefault } = this;
+    return { algorithm, macros, labels, fairLabel, hasGoto, hasGotoDone, hasDefault, isFairBody };
   }
 
   /** The end is read apart, since the Java translator tells other mistakes before one that is there. */
@@ -143,7 +143,7 @@ export class Parser {
     this.endOf('macro');
     reader.skip(';');
     this.isInMacro = false;
-    return { name, params, body: expandMacros(body, known) };
+    return { name, params, body: expandMacros(body, known), written: body };
   }
 
   /** Parameters in parentheses. */
@@ -262,7 +262,7 @@ export class Parser {
     if (sign !== undefined) {
       reader.take();
       sign.push(label);
-      this.hasFairLabel = true;
+      this.fairLabel ??= reader.place;
     }
     return label;
   }

@@ -2,7 +2,7 @@
 import { Expression } from './expression.ts';
 import { FormulaWriter, inState, type Scope } from './formulas.ts';
 import { Mistake } from './mistake.ts';
-import { needsParentheses, Output } from './output.ts';
+import { type Line, needsParentheses, Output } from './output.ts';
 import type { Algorithm, Declaration, Part, Procedure, Process, Shape, Step } from './tree.ts';
 
 const SELF = Expression.line([['name', 'self']]);
@@ -38,7 +38,7 @@ export class SpecificationWriter {
   }
 
   /** @param report comments that come first */
-  lines(report: readonly string[]): readonly string[] {
+  lines(report: readonly string[]): readonly Line[] {
     const { output, algorithm, shape } = this;
     const { procedures, processes, body } = algorithm;
     if (this.scope.variables.length === 0) throw new Mistake('The algorithm has no variables');

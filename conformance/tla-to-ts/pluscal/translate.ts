@@ -43,7 +43,7 @@ export function translatePlusCal(source: Source, words: readonly string[] = []):
   }
 }
 
-function locOf({ path, text }: Source, { line, col }: Place): Loc {
+export function locOf({ path, text }: Source, { line, col }: Place): Loc {
   // Columns are those of the lines without tabs.
   const source = {
     path,
@@ -57,7 +57,7 @@ function locOf({ path, text }: Source, { line, col }: Place): Loc {
 function translate(text: string, given: PlusCalOptions): Translation {
   const lines = linesOf(text);
   const { file, read, options, report, actions, pcal } = analysed(lines, given);
-  const translation = new SpecificationWriter(actions, read.shape).lines(report);
+  const translation = new SpecificationWriter(actions, read.shape).lines(report).map((line) => line.text);
   const result = [...file.lines];
   result[file.translation] = withChecksums(result[file.translation] ?? '', pcal, checksum(translation.join('')));
   result.splice(file.translation + 1, 0, ...translation);
@@ -76,7 +76,7 @@ export function linesOf(text: string): readonly string[] {
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
 }
 
-interface Analysed {
+export interface Analysed {
   readonly file: Located;
   readonly read: Read;
   /** With those of the file. */
@@ -101,6 +101,7 @@ export function analysed(lines: readonly string[], given: PlusCalOptions): Analy
 }
 
 interface Read {
+  readonly parsed: Parsed;
   readonly algorithm: Algorithm<Step>;
   readonly labels: readonly AddedLabel[];
   readonly shape: Shape;
@@ -127,7 +128,7 @@ function readAlgorithm({ plain, line, column, isFair }: Located, options: PlusCa
     isFair,
     width: options.lineWidth,
   };
-  return { algorithm: steps, labels: added, shape };
+  return { parsed, algorithm: steps, labels: added, shape };
 }
 
 function missing(labels: readonly AddedLabel[]): Mistake {
@@ -168,9 +169,9 @@ function courseOfAll(
   isEarly: boolean,
 ): Pick<Shape, 'hasCounter' | 'canEnd'> {
   const courses = processes === undefined ? [courseOf(body)] : processes.map((process) => courseOf(process.body));
-  const { hasFairLabel, hasGoto, hasGotoDone } = parsed;
+  const { fairLabel, hasGoto, hasGotoDone } = parsed;
   return {
-    hasCounter: isEarly || procedures.length > 0 || hasFairLabel || hasGoto || courses.some(({ needsCounter }) => needsCounter),
+    hasCounter: isEarly || procedures.length > 0 || fairLabel !== undefined || hasGoto || courses.some(({ needsCounter }) => needsCounter),
     canEnd: hasGotoDone || (isEarly && processes === undefined) || courses.every(({ canEnd }) => canEnd),
   };
 }
@@ -214,10 +215,10 @@ export function translationState(text: string): TranslationState {
   };
 }
 
-/** Undefined for an algorithm with a mistake, which the translated one did not have. */
-function translatable(lines: readonly string[]): ReturnType<typeof analysed> | undefined {
+/** Undefined for an algorithm with a mistake. @param label whether missing labels are added */
+export function translatable(lines: readonly string[], label: boolean = false): Analysed | undefined {
   try {
-    return analysed(lines, DEFAULTS);
+    return analysed(lines, { ...DEFAULTS, label });
   } catch (error) {
     if (error instanceof Mistake) return undefined;
     throw error;

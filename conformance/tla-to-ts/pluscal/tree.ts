@@ -60,7 +60,10 @@ export type Call =
 export interface Macro {
   readonly name: string;
   readonly params: readonly string[];
+  /** With the macros that it calls expanded. */
   readonly body: readonly Statement[];
+  /** As it is written. */
+  readonly written: readonly Statement[];
 }
 
 /** What procedures and processes have in common. */
@@ -119,4 +122,46 @@ export interface Shape {
 
 export function block(first: readonly Statement[], steps: readonly Step[] = []): Block {
   return { first, steps };
+}
+
+/** The blocks directly within a statement. */
+export function blocksOf(statement: Statement): readonly Block[] {
+  switch (statement.kind) {
+    case 'if':
+      return [statement.then, statement.else];
+    case 'either':
+      return statement.clauses;
+    case 'while':
+      return [statement.body];
+    case 'with':
+      return [block(statement.body)];
+    default:
+      return [];
+  }
+}
+
+/** Statements or steps, as a list of all statements in them at any depth. */
+export function allStatements(body: readonly (Statement | Step)[]): readonly Statement[] {
+  return body.flatMap((one) =>
+    'kind' in one
+      ? [one, ...blocksOf(one).flatMap(({ first, steps }) => allStatements([...first, ...steps]))]
+      : allStatements(one.statements),
+  );
+}
+
+/** The expressions of a statement itself, without those of the statements within it. */
+export function expressionsOf(statement: Statement): readonly Expression[] {
+  if (statement.kind === 'assign') return statement.parts.flatMap(({ index, value }) => [index, value]);
+  if ('args' in statement) return statement.args;
+  if ('test' in statement) return [statement.test];
+  return 'value' in statement ? [statement.value] : [];
+}
+
+/** All variables and parameters. */
+export function variablesOf({ declarations, procedures, processes = [] }: Algorithm<unknown>): readonly Declaration[] {
+  return [
+    ...declarations,
+    ...procedures.flatMap(({ params }) => params),
+    ...[...procedures, ...processes].flatMap((part) => part.declarations),
+  ];
 }

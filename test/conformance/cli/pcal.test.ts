@@ -61,7 +61,7 @@ describe('lockstep pcal', () => {
     folder.write({ 'Bad.tla': count('x = 1;').replace('MODULE Count', 'MODULE Bad') });
     const before = folder.list();
     const { code, err } = await folder.run(['pcal', 'Count.tla', 'Bad.tla']);
-    expect(code).toBe(150);
+    expect(code).toBe(1);
     expect(err).toBe('Bad.tla:6:8: Expected ":=" but found ";"\n6 |   x = 1;\n           ^\n');
     expect(folder.list()).toEqual(before);
     expect(folder.read('Count.tla')).not.toContain('TRANSLATION');
@@ -97,5 +97,28 @@ describe('lockstep check', () => {
     const { code, err } = await folder.run(['check', 'Count.tla']);
     expect(code).toBe(151);
     expect(err).toContain(hint);
+  });
+});
+
+describe('an algorithm whose translation means something else', () => {
+  it('gets a warning in pcal, check and tlc, also in a module that is instantiated', async () => {
+    folder.write({ 'Count.tla': count('x := 1; await Now = 0;').replace('begin', 'define Now == x end define; begin') });
+    folder.write({ 'Root.tla': '---- MODULE Root ----\nVARIABLES pc, x\nINSTANCE Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
+    const warning = 'Count.tla:6:17: Now reads the old value of x';
+    const { code, out, err } = await folder.run(['pcal', 'Count.tla', '--json']);
+    expect([code, err]).toEqual([0, expect.stringContaining(`Warning: ${warning}`)]);
+    expect(JSON.parse(out).files[0].warnings).toEqual([{ line: 6, col: 17, message: expect.stringContaining('Now reads') }]);
+    const checked = await folder.run(['check', 'Root.tla', '--json']);
+    expect([checked.code, checked.err]).toEqual([0, expect.stringContaining(`Warning: ${warning}`)]);
+    expect(JSON.parse(checked.out).warnings).toEqual([expect.stringContaining(warning)]);
+    expect((await folder.run(['tlc', 'Count.tla'])).out).toContain(`Warning: ${warning}`);
+  });
+
+  it('is refused at its own line if the translation is not TLA+', async () => {
+    folder.write({ 'Count.tla': count('x := self;') });
+    await folder.run(['pcal', 'Count.tla']);
+    const { code, out, err } = await folder.run(['check', 'Count.tla', '--json']);
+    expect([code, err]).toEqual([150, expect.stringMatching(/^Count.tla:6:8: self has no meaning/)]);
+    expect(out).toContain('self has no meaning');
   });
 });
