@@ -104,22 +104,45 @@ export function orUndefined<T>(f: () => T): T | undefined {
   }
 }
 
+export function isStackOverflow(e: unknown): boolean {
+  return e instanceof RangeError && /call stack/.test(e.message);
+}
+
+/** Runs a pass over a text or its expressions, and refuses the text if it is too deep for the stack. */
+export function withinStack<T>(pass: () => T, place: () => Loc | undefined): T {
+  try {
+    return pass();
+  } catch (e) {
+    if (!isStackOverflow(e)) throw e;
+    const message = 'This is nested too deeply, or a chain of operators or definitions is too long: the stack overflowed';
+    const error = new TlaError('unsupported', message, place(), 'deep nesting');
+    error.cause = e;
+    throw error;
+  }
+}
+
 /** The user's error behind what evaluation threw: also where a definition calls itself without end. */
 export function evaluationError(e: unknown): TlaError | undefined {
   if (e instanceof TlaError) return e;
-  if (!(e instanceof RangeError && /call stack/.test(e.message))) return undefined;
+  if (!isStackOverflow(e)) return undefined;
   const error = new TlaError('evaluation', 'The evaluation is nested too deeply; a recursive definition may have no end');
   error.cause = e;
   return error;
 }
 
+/** Of a longer line, only the part around the place is shown. */
+const MAX_LINE = 400;
+
 /** The source line of a place and, under it, a caret line that marks the region (to the end of its first line). */
 export function caretLines(loc: Loc): string {
-  const line = loc.source.text.split(/\r?\n/)[loc.line - 1] ?? '';
-  const end = loc.endLine === loc.line ? loc.endCol : line.length + 1;
+  const whole = loc.source.text.split(/\r?\n/)[loc.line - 1] ?? '';
+  const from = whole.length > MAX_LINE ? Math.max(0, loc.col - 1 - MAX_LINE / 4) : 0;
+  const line = whole.length > MAX_LINE ? `${whole.slice(from, from + MAX_LINE / 2)} ...` : whole;
+  const col = loc.col - from;
+  const end = Math.min(loc.endLine === loc.line ? loc.endCol - from : Infinity, line.length + 1);
   const gutter = `${loc.line} | `;
-  const lead = line.slice(0, loc.col - 1).replace(/[^\t]/g, ' ');
-  return `${gutter}${line}\n${' '.repeat(gutter.length)}${lead}${'^'.repeat(Math.max(1, end - loc.col))}`;
+  const lead = line.slice(0, col - 1).replace(/[^\t]/g, ' ');
+  return `${gutter}${line}\n${' '.repeat(gutter.length)}${lead}${'^'.repeat(Math.max(1, end - col))}`;
 }
 
 /** TLC's exit code for a class of error; `unsupported` counts as a specification that could not be parsed (150). */

@@ -5,6 +5,7 @@ import { type Command, Option } from 'commander';
 import { stoppedAnswer } from '../../engines/embedded/engine.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
 import { checkFolder, checkOutput, isFolder, writeWhole } from '../../engines/files.ts';
+import { stackOverflow } from '../../engines/threads.ts';
 import { writeItfTrace } from '../../itf/index.ts';
 import { exitCodeOf, type Progress, TlaError } from '../../tla-to-ts/index.ts';
 import { demandOf, meetsDemand, wantsCoverage } from '../../tla-to-ts/internal.ts';
@@ -90,6 +91,7 @@ async function check(host: Host, spec: string, given: CheckFlags): Promise<numbe
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
     return tell(host, task, answer, flags, await explorerOf(task, answer, flags));
   } catch (error) {
+    if (error instanceof TlaError && stackOverflow(error.cause)) io.overflowed?.();
     if (error instanceof EngineFailure && own) throw error.cause;
     if (error instanceof EngineFailure) {
       host.report(failureReport(error, basename(spec, '.tla'), shellLine(host.argv)));

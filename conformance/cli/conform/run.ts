@@ -103,7 +103,8 @@ export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
   } catch (error) {
     if (error instanceof Interrupted) return ended(INTERRUPTED);
     if (outOfMemory(error)) return ended(OUT_OF_MEMORY);
-    if (stackOverflow(error)) throw new TlaError('evaluation', 'The evaluation overflowed the stack; is there an infinite recursion?');
+    if (stackOverflow(error))
+      throw new TlaError('evaluation', 'The stack overflowed: a recursion has no end, or expressions are nested too deeply');
     throw error;
   }
 }

@@ -174,7 +174,7 @@ export function stoppedAnswer(version: string, message: string, last: Progress |
 }
 
 function tooDeep(model: Model | undefined): TlaError {
-  const message = 'The evaluation overflowed the stack; is there an infinite recursion?';
+  const message = 'The stack overflowed: a recursion has no end, or expressions are nested too deeply';
   return new TlaError('evaluation', message, model?.next?.x.loc);
 }
 

@@ -5,28 +5,21 @@
  */
 import { type Loc, TlaError } from '../errors.ts';
 import type { OpSym, ParamSym, VarSym, X } from '../semantics/ir.ts';
-import { primed, readsState } from './analysis.ts';
-import { type Code, type Ctx, type Env, lookup, type Mode, Out } from './code.ts';
-import { assignedKey, type CompileAction, overElements, overOutcomes } from './composition.ts';
+import { type Closure, type Code, type Ctx, type Env, lookup, type Mode } from './code.ts';
+import { type CompileAction, overElements, overOutcomes } from './composition.ts';
 import { bindLet, genEq } from './expr.ts';
+import { type Arms, armsOf, overArms, underGuard } from './flat.ts';
 import type { Gen } from './gen.ts';
 import { type ActionCounters, type Counter, isWholeGuard } from './guards.ts';
+import { closureCall, definitionCall, isLargeCall, type LargeCall } from './large.ts';
+import { LargeActions, onlyTests } from './large-actions.ts';
 import { bindArgs, follow, functionBehind, refusePart, targetOf, variableOf } from './names.ts';
-import { mayBranch } from './possible.ts';
+import { branchesOrAssigns, mayBranch } from './possible.ts';
 import { actionsGiven, type Parts, Recursion, withParameters } from './recursion.ts';
+import { before, Continuations, type Item, jump, later, type Rest } from './rest.ts';
 import { onlyOf } from './segment-index.ts';
 import { bindElement, forEach, forEachBinding, memberOf } from './sets.ts';
 import { genStore, genStoreCode, type Region } from './store.ts';
-
-/** What remains to be satisfied: an expression with its surroundings, a jump to code that continues elsewhere, or a line to be written. */
-type Item =
-  | { readonly k: 'x'; readonly x: X; readonly env: Env | undefined; readonly path: Ctx['path'] }
-  | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string }
-  | { readonly k: 'line'; readonly text: string };
-
-function later(x: X, { env, path }: Pick<Ctx, 'env' | 'path'>): Item {
-  return { k: 'x', x, env, path };
-}
 
 /** A control-flow description of one predicate: `init` assigns unprimed variables, otherwise primed ones. */
 export class ActionCompiler {
@@ -41,6 +34,8 @@ export class ActionCompiler {
   /** The variable that tells whether a step was found, where one is enough: nothing else is tried then. */
   private readonly found: string | undefined;
   private readonly recursion: Recursion;
+  private readonly continuations: Continuations;
+  private large: LargeActions | undefined;
 
   constructor(
     g: Gen,
@@ -50,6 +45,7 @@ export class ActionCompiler {
   ) {
     this.g = g;
     this.recursion = new Recursion(g);
+    this.continuations = new Continuations(g, (rest, ctx) => this.rest(rest, ctx));
     this.init = init;
     this.emit = emit;
     this.counters = options.counters;
@@ -59,13 +55,14 @@ export class ActionCompiler {
 
   /** Compiles `x` into the block of `ctx`. */
   compile(x: X, ctx: Ctx): void {
-    this.item(x, ctx, []);
+    this.large = new LargeActions(this.g, ctx, (y, at, rest) => this.item(y, at, rest));
+    this.item(x, ctx, undefined);
   }
 
   /** Continues with what remains. */
-  private rest(items: readonly Item[], ctx: Ctx): void {
-    const [head, ...tail] = items;
-    if (head === undefined) return this.emit(ctx);
+  private rest(items: Rest, ctx: Ctx): void {
+    if (items === undefined) return this.emit(ctx);
+    const { head, tail } = items;
     if (head.k === 'jump') return ctx.block.out.line(head.to(ctx));
     if (head.k === 'line') {
       ctx.block.out.line(head.text);
@@ -75,17 +72,24 @@ export class ActionCompiler {
     if (ctx.assigned.size < this.g.layout.shapes.length) return this.item(head.x, at, tail);
     // Conjuncts are counted one by one.
     if (this.counters !== undefined && head.x.k === 'prim' && head.x.op === '/\\')
-      return this.rest([...head.x.args.map((y) => later(y, at)), ...tail], ctx);
+      return this.rest(
+        before(
+          head.x.args.map((y) => later(y, at)),
+          tail,
+        ),
+        ctx,
+      );
     this.predicate(head.x, at, tail);
   }
 
   /** Goes on only where a condition holds. */
-  private test(js: string, ctx: Ctx, rest: readonly Item[], counter?: Counter): void {
+  private test(js: string, ctx: Ctx, rest: Rest, counter?: Counter): void {
     const { out } = ctx.block;
     if (counter !== undefined && js === 'true') out.line(counter.yes);
     if (js === 'true') return this.rest(rest, ctx);
     if (counter !== undefined) return counter.test(this.g, js, ctx, (c) => this.rest(rest, c));
     if (js === 'false') return this.unreached(ctx, (c) => this.rest(rest, c));
+    if (this.counters === undefined) return underGuard(this.g, js, ctx, (c) => this.rest(rest, c));
     const then = this.g.branch(ctx);
     this.rest(rest, then);
     out.line(`if (${js}) {`);
@@ -104,18 +108,18 @@ export class ActionCompiler {
   }
 
   /** A formula without primes that is taken apart below, and counts as one guard. */
-  private whole(x: X, ctx: Ctx, rest: readonly Item[], counters: ActionCounters): void {
+  private whole(x: X, ctx: Ctx, rest: Rest, counters: ActionCounters): void {
     const counter = counters.of(x, ctx, 'guard');
     if (counter === undefined) return this.item(x, counters.within(ctx), rest);
     const t = this.g.name('t');
     ctx.block.out.line(`let ${t} = false;`);
     const line: Item = { k: 'line', text: `if (!${t}) { ${t} = true; ${counter.yes} }` };
-    const go = this.continuation(rest, ctx);
-    this.item(x, counters.within(ctx), [line, ...go]);
+    const go = this.continuations.shared(rest, ctx);
+    this.item(x, counters.within(ctx), before([line], go));
     counter.after(this.g, t, ctx, (c) => this.rest(go, c));
   }
 
-  private item(x: X, ctx: Ctx, rest: readonly Item[]): void {
+  private item(x: X, ctx: Ctx, rest: Rest): void {
     const { counters } = this;
     if (counters !== undefined && isWholeGuard(this.g.analysis, x, ctx)) return this.whole(x, ctx, rest, counters);
     switch (x.k) {
@@ -125,27 +129,24 @@ export class ActionCompiler {
         return this.call(x, ctx, rest);
       case 'ref': {
         const found = x.sym.k === 'param' ? lookup(ctx.env, x.sym) : undefined;
-        if (found?.binding.k === 'closure') return this.item(found.binding.x, { ...ctx, env: found.binding.env }, rest);
+        if (found?.binding.k === 'closure') return this.closure(x, found.binding, ctx, ctx, rest);
         return this.predicate(x, ctx, rest);
       }
-      case 'if': {
-        const go = this.continuation(rest, ctx);
-        return this.fork(
-          this.g.bool(x.cond, ctx),
-          ctx,
-          (c) => this.item(x.then, c, go),
-          (c) => this.item(x.else, c, go),
-          counters?.of(x.cond, ctx, 'branch'),
-        );
-      }
+      case 'if':
       case 'case':
-        return this.cases(x.arms, x.other, ctx, this.continuation(rest, ctx), x.loc);
+        return this.cases(
+          x.k === 'if' ? armsOf(x, counters === undefined ? Infinity : 1) : x,
+          0,
+          ctx,
+          this.continuations.shared(rest, ctx),
+          x.loc,
+        );
       case 'let':
         return this.item(x.body, bindLet(this.g, x, ctx), rest);
       case 'quant':
         return x.q === 'E' ? this.exists(x, ctx, rest) : this.forall(x, ctx, rest);
       case 'boxAction': {
-        const go = this.continuation(rest, ctx);
+        const go = this.continuations.shared(rest, ctx);
         this.inBlock(ctx, (c) => this.item(x.action, c, go));
         return this.inBlock(ctx, (c) => this.unchanged(x.sub, c, go));
       }
@@ -153,7 +154,7 @@ export class ActionCompiler {
         const same: X = { k: 'prim', op: 'UNCHANGED', args: [x.sub], loc: x.loc };
         const changed: X = { k: 'prim', op: '~', args: [same], loc: x.loc };
         const within = counters?.within(ctx) ?? ctx;
-        return this.item(x.action, ctx, [later(changed, within), ...rest]);
+        return this.item(x.action, ctx, before([later(changed, within)], rest));
       }
       case 'fcnApply':
         return this.application(x, ctx, rest);
@@ -162,7 +163,7 @@ export class ActionCompiler {
     }
   }
 
-  private predicate(x: X, ctx: Ctx, rest: readonly Item[]): void {
+  private predicate(x: X, ctx: Ctx, rest: Rest): void {
     this.test(this.g.bool(x, ctx), ctx, rest, this.counters?.of(x, ctx, 'guard'));
   }
 
@@ -202,65 +203,44 @@ export class ActionCompiler {
     ctx.block.out.line('}');
   }
 
-  private cases(arms: readonly { guard: X; value: X }[], other: X | undefined, ctx: Ctx, rest: readonly Item[], loc: Loc): void {
-    const [arm, ...more] = arms;
-    if (arm === undefined) {
-      if (other !== undefined) return this.item(other, ctx, rest);
-      this.g.fail(ctx, 'Attempted to evaluate a CASE with no conditions true', loc);
-      return;
-    }
+  private cases(x: Arms, from: number, ctx: Ctx, rest: Rest, loc: Loc): void {
+    const take = (value: X | undefined, c: Ctx): void => {
+      if (value === undefined) this.g.fail(c, 'Attempted to evaluate a CASE with no conditions true', loc);
+      else this.item(value, c, rest);
+    };
+    if (this.counters === undefined && x.arms.length > this.g.thresholds.nestedArms) return overArms(this.g, x, ctx, take);
+    const arm = x.arms[from];
+    if (arm === undefined) return take(x.other, ctx);
     this.fork(
       this.g.bool(arm.guard, ctx),
       ctx,
-      (c) => this.item(arm.value, c, rest),
-      (c) => this.cases(more, other, c, rest, loc),
+      (c) => take(arm.value, c),
+      (c) => this.cases(x, from + 1, c, rest, loc),
       this.counters?.of(arm.guard, ctx, 'branch'),
     );
   }
 
-  /**
-   * What several branches have in common. A long rest becomes a function, one for each set of variables that the branches
-   * may have assigned when they get there.
-   */
-  private continuation(rest: readonly Item[], ctx: Ctx): readonly Item[] {
-    const size = rest.reduce((n, i) => n + (i.k === 'x' ? this.g.analysis.size(i.x) : 0), 0);
-    if (size <= this.g.thresholds.inlinedRest) return rest;
-    const functions = new Map<string, string>();
-    const out = new Out();
-    ctx.block.out.parts.push(out);
-    // The jump is resolved where it is reached, since only there the assigned variables are known.
-    return [{ k: 'jump', to: (at) => this.shared(rest, ctx, at, functions, out) }];
-  }
-
-  private shared(rest: readonly Item[], ctx: Ctx, at: Ctx, functions: Map<string, string>, out: Out): string {
-    const key = assignedKey(at);
-    let name = functions.get(key);
-    if (name === undefined) {
-      name = this.g.name('k');
-      functions.set(key, name);
-      const inner = this.g.loop({ ...ctx, assigned: at.assigned });
-      this.rest(rest, inner);
-      out.line(`const ${name} = () => {`);
-      out.parts.push(inner.block.out);
-      out.line('};');
-    }
-    return `${name}();`;
-  }
-
-  private primitive(x: X & { k: 'prim' }, ctx: Ctx, rest: readonly Item[]): void {
+  private primitive(x: X & { k: 'prim' }, ctx: Ctx, rest: Rest): void {
     const [a, b] = x.args;
     if (a === undefined) return this.predicate(x, ctx, rest);
     switch (x.op) {
       case '/\\':
-        return this.item(a, ctx, [...x.args.slice(1).map((y) => later(y, ctx)), ...rest]);
+        return this.item(
+          a,
+          ctx,
+          before(
+            x.args.slice(1).map((y) => later(y, ctx)),
+            rest,
+          ),
+        );
       case '\\/': {
-        const go = x.args.length > 1 ? this.continuation(rest, ctx) : rest;
+        const go = x.args.length > 1 ? this.continuations.shared(rest, ctx) : rest;
         for (const y of x.args) this.inBlock(ctx, (c) => this.item(y, c, go));
         return;
       }
       case '=>': {
         if (b === undefined) break;
-        const go = this.continuation(rest, ctx);
+        const go = this.continuations.shared(rest, ctx);
         return this.fork(
           this.g.bool(a, ctx),
           ctx,
@@ -298,7 +278,7 @@ export class ActionCompiler {
   }
 
   /** A \cdot B: for each of its outcomes the variables that it fixes are given their values, or compared with those that they have. */
-  private composed(x: X & { k: 'prim' }, ctx: Ctx, rest: readonly Item[]): void {
+  private composed(x: X & { k: 'prim' }, ctx: Ctx, rest: Rest): void {
     overOutcomes(this.g, x, ctx, { compile: compileAction, counts: this.steps }, (values, test, inner) => {
       let at = inner;
       for (const [v, value] of values) {
@@ -311,19 +291,19 @@ export class ActionCompiler {
   }
 
   private with(ctx: Ctx, v: VarSym, where: Mode): Ctx {
-    return { ...ctx, assigned: new Map(ctx.assigned).set(v.index, where) };
+    return { ...ctx, assigned: ctx.assigned.with(v.index, where) };
   }
 
-  private assign(v: VarSym, value: X, ctx: Ctx, rest: readonly Item[]): void {
+  private assign(v: VarSym, value: X, ctx: Ctx, rest: Rest): void {
     const same = this.init ? undefined : variableOf(this.g, value, ctx);
     if (same === v && ctx.mode === 'S') return this.rest(rest, this.with(ctx, v, 'S'));
     this.changed(v, ctx, genStore(this.g, v, value, ctx));
     this.rest(rest, this.with(ctx, v, 'T'));
   }
 
-  private choose(v: VarSym, set: X, ctx: Ctx, rest: readonly Item[]): void {
+  private choose(v: VarSym, set: X, ctx: Ctx, rest: Rest): void {
     // There may be millions of initial states. V8 optimizes a function that is called often sooner than a loop that is entered once.
-    const go = this.init ? this.continuation(rest, ctx) : rest;
+    const go = this.init ? this.continuations.shared(rest, ctx) : rest;
     forEach(this.g, set, ctx, (element, each) => {
       this.once(each, (inner) => {
         genStoreCode(this.g, v, element, inner);
@@ -341,11 +321,18 @@ export class ActionCompiler {
     ctx.block.out.line(`diff(${offset}, ${size}); D${v.index}a = DA; D${v.index}b = DB;`);
   }
 
-  private unchanged(x: X, ctx: Ctx, rest: readonly Item[]): void {
+  private unchanged(x: X, ctx: Ctx, rest: Rest): void {
     if (x.k === 'tuple') {
       const [first, ...more] = x.items;
       if (first === undefined) return this.rest(rest, ctx);
-      return this.unchanged(first, ctx, [...more.map((y) => later({ k: 'prim', op: 'UNCHANGED', args: [y], loc: y.loc }, ctx)), ...rest]);
+      return this.unchanged(
+        first,
+        ctx,
+        before(
+          more.map((y) => later({ k: 'prim', op: 'UNCHANGED', args: [y], loc: y.loc }, ctx)),
+          rest,
+        ),
+      );
     }
     if (x.k === 'ref' && x.sym.k === 'var') {
       if (!ctx.assigned.has(x.sym.index)) return this.rest(rest, this.with(ctx, x.sym, 'S'));
@@ -357,7 +344,7 @@ export class ActionCompiler {
     this.predicate({ k: 'prim', op: 'UNCHANGED', args: [x], loc: x.loc }, ctx, rest);
   }
 
-  private call(x: X & { k: 'call' }, from: Ctx, rest: readonly Item[]): void {
+  private call(x: X & { k: 'call' }, from: Ctx, rest: Rest): void {
     const { g } = this;
     const ctx = this.counters?.called(x, from) ?? from;
     const op = g.analysis.target(x.op);
@@ -373,28 +360,49 @@ export class ActionCompiler {
     if (op.k !== 'op' || op.body === undefined || g.model.values.has(op)) return this.predicate(x, from, rest);
     if (op.recursive) return this.recursive(op, x, from, rest);
     const captured = op.captures ? lookup(ctx.env, op) : undefined;
-    if (captured?.binding.k === 'closure') return this.item(captured.binding.x, { ...ctx, env: captured.binding.env }, rest);
+    if (captured?.binding.k === 'closure') return this.closure(x, captured.binding, from, ctx, rest);
     if (captured?.binding.k === 'function') return this.predicate(x, from, rest);
     g.site = g.usersPlace(x.loc);
+    if (this.isRepeatedTest(x, op.body, ctx)) return this.predicate(x, from, rest);
+    if (isLargeCall(g, op, captured?.at) && this.large?.isRepeated(op.body) === true)
+      return this.repeated(definitionCall(g, op, x.args, captured?.at, ctx, true), from, rest);
     this.item(op.body, { ...ctx, env: bindArgs(g, op, x.args, captured?.at, ctx) }, rest);
   }
 
+  /** `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of guards. */
+  private closure(x: X, c: Closure, from: Ctx, ctx: Ctx, rest: Rest): void {
+    if (this.isRepeatedTest(x, c.x, ctx)) return this.predicate(x, from, rest);
+    if (this.g.isLarge(c.x) && this.large?.isRepeated(c.x) === true) return this.repeated(closureCall(c), from, rest);
+    this.item(c.x, { ...ctx, env: c.env }, rest);
+  }
+
+  /** A repeated definition that only tests is not taken apart again. Where guards are counted, that needs a large one. */
+  private isRepeatedTest(x: X, body: X, ctx: Ctx): boolean {
+    return (this.counters === undefined || this.g.isLarge(body)) && onlyTests(this.g, x, ctx) && this.large?.isRepeated(body) === true;
+  }
+
+  /** A large definition that is used once more. */
+  private repeated(call: LargeCall, ctx: Ctx, rest: Rest): void {
+    const go = this.continuations.shared(rest, ctx);
+    this.large?.call(call, ctx, (after) => this.rest(go, after));
+  }
+
   /** A RECURSIVE operator as a conjunct: TLC follows its definition, so each of its disjuncts leads to a state of its own. */
-  private recursive(op: OpSym, x: X & { k: 'call' }, ctx: Ctx, rest: readonly Item[]): void {
+  private recursive(op: OpSym, x: X & { k: 'call' }, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const { body } = op;
     const local = op.captures ? lookup(ctx.env, op) : undefined;
     if (body === undefined || (op.captures && local?.binding.k !== 'function') || x.args.some((a) => a.k === 'opArg'))
       return this.predicate(x, ctx, rest);
     const { env, given, values } = actionsGiven(g, op, x.args, local?.at, ctx, this.init);
-    if (!this.branchesOrAssigns(body, { ...ctx, env })) return this.predicate(x, ctx, rest);
+    if (!branchesOrAssigns(this.g, body, { ...ctx, env })) return this.predicate(x, ctx, rest);
     const params = [...values.keys()];
     const args = [...values.values()].map((a) => g.tmpJs(ctx, g.any(a, ctx)));
     this.followed(op, { body, params, args, env, given }, ctx, rest);
   }
 
   /** The same for the application of a function, `f[e]` or `[x \in S |-> P][e]`: TLC follows its body. */
-  private application(x: X & { k: 'fcnApply' }, ctx: Ctx, rest: readonly Item[]): void {
+  private application(x: X & { k: 'fcnApply' }, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const found = functionBehind(g, x.fn, ctx);
     if (found === undefined) return this.predicate(x, ctx, rest);
@@ -403,7 +411,7 @@ export class ActionCompiler {
     const isRecursive = self !== undefined && g.analysis.isSelfRecursive(self);
     const isFollowed = isRecursive
       ? !g.analysis.hasPrime(fn.body) && mayBranch(g.analysis, fn.body)
-      : this.branchesOrAssigns(fn.body, { ...ctx, env });
+      : branchesOrAssigns(this.g, fn.body, { ...ctx, env });
     if (!isFollowed) return this.predicate(x, ctx, rest);
     const argument = g.tmp(ctx, { js: g.id(x.arg, ctx), rep: 'id' });
     const test = memberOf(g, argument, bound.set, { ...ctx, env });
@@ -423,17 +431,17 @@ export class ActionCompiler {
       given,
     }: Pick<Parts, 'args' | 'given'> & { readonly body: X; readonly params: readonly ParamSym[]; readonly env: Env | undefined },
     ctx: Ctx,
-    rest: readonly Item[],
+    rest: Rest,
   ): void {
     this.recursion.call(op, ctx, {
       args,
       given,
-      body: (names, inner, end) => this.item(body, withParameters(this.g, params, names, { ...inner, env }), [{ k: 'jump', to: end }]),
+      body: (names, inner, end) => this.item(body, withParameters(this.g, params, names, { ...inner, env }), jump(end)),
       then: (after) => this.rest(rest, after),
     });
   }
 
-  private exists(x: X & { k: 'quant' }, ctx: Ctx, rest: readonly Item[]): void {
+  private exists(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
     let reached = false;
     const each = (inner: Ctx): void => {
       reached = true;
@@ -448,7 +456,7 @@ export class ActionCompiler {
   }
 
   /** A quantifier over a set that is known to be empty. */
-  private empty(x: X & { k: 'quant' }, ctx: Ctx, rest: readonly Item[]): void {
+  private empty(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
     const syms = x.bounds.flatMap((b) => b.syms);
     this.unreached(ctx, (c) =>
       this.item(
@@ -460,8 +468,8 @@ export class ActionCompiler {
   }
 
   /** `\A x \in S : P` as a conjunct: P for each element in turn, so that P may branch or assign. */
-  private forall(x: X & { k: 'quant' }, ctx: Ctx, rest: readonly Item[]): void {
-    if (!this.branchesOrAssigns(x.body, ctx)) return this.predicate(x, ctx, rest);
+  private forall(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
+    if (!branchesOrAssigns(this.g, x.body, ctx)) return this.predicate(x, ctx, rest);
     const [first, ...more] = x.bounds;
     if (first === undefined) return this.item(x.body, ctx, rest);
     const body: X = more.length === 0 ? x.body : { ...x, bounds: more };
@@ -474,21 +482,13 @@ export class ActionCompiler {
         const element: Code = { js: String(key), rep: 'id', konst: key, pos: { set, js: String(i) } };
         return later(body, bindElement(this.g, first, element, ctx));
       });
-      if (n === 0) this.empty(x, ctx, []);
-      return this.rest([...items, ...rest], ctx);
+      if (n === 0) this.empty(x, ctx, undefined);
+      return this.rest(before(items, rest), ctx);
     }
     // A set that cannot be listed: the error comes up where it is reached.
     if (known !== undefined) return ctx.block.out.line(`${this.g.at(first.set.loc, `H.cursor(${known})`)};`);
-    const each = (inner: Ctx, next: (at: Ctx) => string): void => this.item(body, inner, [{ k: 'jump', to: next }]);
+    const each = (inner: Ctx, next: (at: Ctx) => string): void => this.item(body, inner, jump(next));
     overElements(this.g, first, ctx, (at) => this.rest(rest, at), each);
-  }
-
-  /** Does TLC have to follow it, or is it true or false of what is known? */
-  private branchesOrAssigns(x: X, ctx: Ctx): boolean {
-    const { analysis, layout } = this.g;
-    if (mayBranch(analysis, x)) return true;
-    if (this.init) return readsState(analysis, x, ctx.env);
-    return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
   }
 }
 

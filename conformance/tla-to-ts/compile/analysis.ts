@@ -1,7 +1,7 @@
 /** What the text of an expression tells before it is compiled: what it reads, and what it needs of the run. Every answer is computed once. */
 import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
-import type { Env } from './code.ts';
+import { GrowingMap } from './growing-map.ts';
 
 /** Natives that ask the run that checks the specification: their values differ from state to state. */
 const READS_RUN: ReadonlySet<string> = new Set([
@@ -60,29 +60,35 @@ interface Info {
   readonly run: boolean;
   /** It shows if it is evaluated once more. */
   readonly shows: boolean;
-  /** Parameters, and LET definitions, that are bound outside. */
-  readonly free: ReadonlySet<ParamSym | OpSym>;
+  /** Parameters that are bound outside, including those that it uses through LET definitions. */
+  readonly params: GrowingMap<ParamSym | OpSym, true>;
+  /** The LET definitions from outside that it names itself. */
+  readonly locals: GrowingMap<ParamSym | OpSym, true>;
+  /** Indices of the variables that it reads. */
+  readonly variables: GrowingMap<number, true>;
 }
 
 /** The same while it is being put together. */
-interface Gathering {
-  varies: boolean;
-  impure: boolean;
-  run: boolean;
-  shows: boolean;
-  readonly free: Set<ParamSym | OpSym>;
-}
+type Gathering = { -readonly [K in keyof Info]: Info[K] };
 
 /** What is said of an expression whose analysis is under way: a recursive definition met itself. */
-const NOTHING: Info = { varies: false, impure: false, run: false, shows: false, free: new Set() };
+const NOTHING: Info = {
+  varies: false,
+  impure: false,
+  run: false,
+  shows: false,
+  params: new GrowingMap(),
+  locals: new GrowingMap(),
+  variables: new GrowingMap(),
+};
 
 export class Analysis {
   private readonly model: Model;
   private readonly infos: WeakMap<X, Info> = new WeakMap();
   private readonly sizes: WeakMap<X, number> = new WeakMap();
-  private readonly weights: WeakMap<X, number> = new WeakMap();
   private readonly primes: WeakMap<X, boolean> = new WeakMap();
-  private readonly variableSets: WeakMap<X, readonly number[]> = new WeakMap();
+  private readonly choices: WeakMap<X, boolean> = new WeakMap();
+  private readonly recursions: WeakMap<X, boolean> = new WeakMap();
   private readonly intervals: WeakMap<X, boolean> = new WeakMap();
   private readonly loopSets: WeakMap<X, boolean> = new WeakMap();
   private readonly strict: Map<OpSym, ReadonlySet<number>> = new Map();
@@ -110,7 +116,7 @@ export class Analysis {
   /** A constant expression without free parameters: the same value wherever it stands. */
   isClosedConstant(x: X): boolean {
     const i = this.info(x);
-    return !i.varies && !i.impure && i.free.size === 0;
+    return !i.varies && !i.impure && isClosed(i);
   }
 
   /** Does its value depend on nothing but the parameters and local definitions in it? */
@@ -136,12 +142,13 @@ export class Analysis {
 
   /** Does the value depend on this parameter? */
   mentions(x: X, p: ParamSym): boolean {
-    return this.info(x).free.has(p);
+    return this.info(x).params.has(p);
   }
 
   /** The parameters and local definitions that the value depends on. */
   free(x: X): readonly (ParamSym | OpSym)[] {
-    return [...this.info(x).free];
+    const { params, locals } = this.info(x);
+    return [...params.keys(), ...locals.keys()];
   }
 
   private info(x: X): Info {
@@ -167,11 +174,13 @@ export class Analysis {
   }
 
   private compute(x: X): Info {
-    const out: Gathering = { varies: false, impure: false, run: false, shows: false, free: new Set() };
+    const out: Gathering = { ...NOTHING };
     forEachChild(x, (c) => merge(out, this.info(c)));
     if (x.k === 'ref') {
-      if (x.sym.k === 'var') out.varies = true;
-      else if (x.sym.k === 'param') out.free.add(x.sym);
+      if (x.sym.k === 'var') {
+        out.varies = true;
+        out.variables = out.variables.with(x.sym.index, true);
+      } else if (x.sym.k === 'param') out.params = out.params.with(x.sym, true);
       else {
         const t = this.target(x.sym);
         if (t.k === 'op') this.addOperator(t, out);
@@ -181,38 +190,39 @@ export class Analysis {
     // The states between its two steps are counted.
     if (x.k === 'prim' && x.op === '\\cdot') out.shows = true;
     for (const op of calledBy(x)) this.addCallee(op, out);
-    for (const s of boundBy(x)) out.free.delete(s);
+    const bound = boundBy(x);
+    out.params = out.params.without(bound);
+    out.locals = out.locals.without(bound);
     return out;
   }
 
   private addCallee(op: Callee, out: Gathering): void {
     const t = this.target(op);
-    if (t.k === 'param') out.free.add(t);
+    if (t.k === 'param') out.params = out.params.with(t, true);
     if (t.k !== 'op' || this.model.values.has(t)) return;
     if (t.native !== undefined) addNative(t.native, out, this.model);
-    else if (t.captures && t.name !== 'LAMBDA') out.free.add(t);
+    else if (isLocal(t)) out.locals = out.locals.with(t, true);
     if (!this.isDrawn(t)) this.addOperator(t, out);
   }
 
   /** Is it a constant definition without parameters that is a matter of chance, or prints? It is evaluated once for the whole run. */
   isDrawn(op: OpSym): boolean {
     if (op.captures || op.params.length > 0 || op.recursive || op.body === undefined || op.native !== undefined) return false;
-    const { shows, varies, free } = this.info(op.body);
-    return shows && !varies && free.size === 0 && !this.model.values.has(op);
+    const info = this.info(op.body);
+    return info.shows && !info.varies && isClosed(info) && !this.model.values.has(op);
   }
 
   /** Is it constant, and yet another value each time that it is evaluated? */
   isChance(x: X): boolean {
-    const { run, varies, free } = this.info(x);
-    return run && !varies && free.size === 0;
+    const info = this.info(x);
+    return info.run && !info.varies && isClosed(info);
   }
 
   private addOperator(op: OpSym, out: Gathering): void {
     if (op.body === undefined || this.model.values.has(op)) return;
     const i = this.info(op.body);
     // Its own parameters are bound by the call.
-    const own = new Set<ParamSym | OpSym>(op.params);
-    merge(out, { ...i, free: new Set([...i.free].filter((f) => !own.has(f))) });
+    merge(out, { ...i, params: i.params.without(op.params), locals: isLocal(op) ? NOTHING.locals : i.locals });
   }
 
   /** Contains a prime, UNCHANGED or ENABLED, in called operators too. */
@@ -229,6 +239,22 @@ export class Analysis {
       }
       return y.k === 'setFilter' || y.k === 'setMap' || y.k === 'fcn' || y.k === 'quant' || y.k === 'choose';
     });
+  }
+
+  /** Does it contain a disjunction or an `\E`? */
+  hasChoice(x: X): boolean {
+    return this.deep(x, this.choices, (y) => (y.k === 'prim' && y.op === '\\/') || (y.k === 'quant' && y.q === 'E'));
+  }
+
+  /** Does it call a RECURSIVE operator? */
+  recurses(x: X): boolean {
+    return this.deep(x, this.recursions, (y) => y.k === 'call' && y.op.k === 'op' && y.op.recursive);
+  }
+
+  /** The body that a call of this symbol evaluates, where the compiler may inline it. */
+  inlined(op: Callee): X | undefined {
+    const t = this.target(op);
+    return t.k !== 'op' || t.native !== undefined || t.recursive || this.model.values.has(t) ? undefined : t.body;
   }
 
   /** Is an interval a..b written in the expression, or in an operator that it calls? */
@@ -265,44 +291,16 @@ export class Analysis {
     return n;
   }
 
-  /** Number of nodes, those of called operators included: how much code it becomes where calls are inlined. */
-  weight(x: X): number {
-    const known = this.weights.get(x);
-    if (known !== undefined) return known;
-    // A recursive operator is not inlined.
-    this.weights.set(x, 0);
-    let n = 1;
-    forEachChild(x, (c) => {
-      n += this.weight(c);
-    });
-    for (const op of calledBy(x)) {
-      const t = this.target(op);
-      if (t.k === 'op' && t.body !== undefined && t.native === undefined && !this.model.values.has(t)) n += this.weight(t.body);
-    }
-    this.weights.set(x, n);
-    return n;
-  }
-
   /** Indices of the variables that the value may depend on. */
   variables(x: X): readonly number[] {
-    const known = this.variableSets.get(x);
-    if (known !== undefined) return known;
-    const found = new Set<number>();
-    const seen = new Set<X>();
-    const visit = (y: X): void => {
-      if (seen.has(y)) return;
-      seen.add(y);
-      if (y.k === 'ref' && y.sym.k === 'var') found.add(y.sym.index);
-      forEachChild(y, visit);
-      for (const c of y.k === 'ref' && y.sym.k === 'const' ? [y.sym] : calledBy(y)) {
-        const t = this.target(c);
-        if (t.k === 'op' && t.body !== undefined && !this.model.values.has(t)) visit(t.body);
-      }
-    };
-    visit(x);
-    const out = [...found].sort((a, b) => a - b);
-    this.variableSets.set(x, out);
-    return out;
+    return this.info(x)
+      .variables.keys()
+      .sort((a, b) => a - b);
+  }
+
+  /** The parameters among the free symbols. */
+  parameters(x: X): readonly (ParamSym | OpSym)[] {
+    return this.info(x).params.keys();
   }
 
   /** Positions of the parameters that every evaluation of the operator evaluates: they may be computed before the call. */
@@ -388,7 +386,17 @@ function merge(into: Gathering, i: Info): void {
   into.impure ||= i.impure;
   into.run ||= i.run;
   into.shows ||= i.shows;
-  for (const f of i.free) into.free.add(f);
+  into.params = into.params.union(i.params);
+  into.locals = into.locals.union(i.locals);
+  into.variables = into.variables.union(i.variables);
+}
+
+function isClosed({ params, locals }: Info): boolean {
+  return params.size + locals.size === 0;
+}
+
+function isLocal(op: OpSym): boolean {
+  return op.captures && op.name !== 'LAMBDA';
 }
 
 function callsIn(x: X, op: OpSym): boolean {
@@ -400,7 +408,7 @@ function callsIn(x: X, op: OpSym): boolean {
   return found;
 }
 
-function isAction(x: X): boolean {
+export function isAction(x: X): boolean {
   if (x.k === 'prim') return x.op === "'" || x.op === 'UNCHANGED' || x.op === 'ENABLED' || x.op === '\\cdot';
   return x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness';
 }
@@ -408,30 +416,6 @@ function isAction(x: X): boolean {
 /** The operators that a node calls or passes on. */
 function calledBy(x: X): readonly Callee[] {
   return x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
-}
-
-/** Does it contain a prime, or a parameter that stands for something that does? */
-export function primed(analysis: Analysis, x: X, env: Env | undefined): boolean {
-  if (analysis.hasPrime(x)) return true;
-  for (let e = env; e !== undefined; e = e.outer) {
-    const { sym, binding } = e;
-    if (sym.k !== 'param' || !analysis.mentions(x, sym)) continue;
-    if (binding.k === 'closure' && primed(analysis, binding.x, binding.env)) return true;
-    if (binding.k === 'operator' && binding.op.k === 'op' && binding.op.body !== undefined && analysis.hasPrime(binding.op.body))
-      return true;
-  }
-  return false;
-}
-
-/** Does it read a variable, also by what its parameters stand for? */
-export function readsState(analysis: Analysis, x: X, env: Env | undefined): boolean {
-  if (analysis.varies(x)) return true;
-  for (let e = env; e !== undefined; e = e.outer) {
-    const { sym, binding } = e;
-    if (sym.k !== 'param' || binding.k !== 'closure' || !analysis.mentions(x, sym)) continue;
-    if (readsState(analysis, binding.x, binding.env)) return true;
-  }
-  return false;
 }
 
 /**

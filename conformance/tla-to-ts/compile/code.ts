@@ -1,6 +1,7 @@
 /** The pieces that generated JavaScript is put together from. */
 import type { Loc } from '../errors.ts';
 import type { Callee, OpSym, ParamSym, X } from '../semantics/ir.ts';
+import type { GrowingMap } from './growing-map.ts';
 
 /**
  * How a compiled expression is held in JavaScript: `id` an interned value of the heap, `int` a plain number (a TLA+ integer in
@@ -53,6 +54,13 @@ export interface Placeholder {
   text: string;
 }
 
+/** A place in generated code where functions can be declared that use the names bound there. */
+export interface Home {
+  readonly slot: Placeholder;
+  /** Grows with each new home, so of two homes in scope the later one sees the names of both. */
+  readonly serial: number;
+}
+
 /** A sequence of output lines. */
 export class Out {
   readonly parts: (string | Placeholder | Out)[] = [];
@@ -72,7 +80,16 @@ export class Out {
   }
 
   toString(): string {
-    return this.parts.map((p) => (typeof p === 'string' ? p : p instanceof Out ? p.toString() : p.text)).join('\n');
+    const lines: string[] = [];
+    this.collect(lines);
+    return lines.join('\n');
+  }
+
+  private collect(lines: string[]): void {
+    for (const part of this.parts) {
+      if (part instanceof Out) part.collect(lines);
+      else lines.push(typeof part === 'string' ? part : part.text);
+    }
   }
 }
 
@@ -88,19 +105,21 @@ export interface Block {
 }
 
 /** An expression that waits in an environment: an argument or a LET definition, evaluated where it is used. */
-export interface Closure {
+export interface Closure extends Home {
   readonly k: 'closure';
   readonly x: X;
   readonly env: Env | undefined;
   readonly block: Block;
-  /** Where a variable that keeps the value across loops can be declared. */
-  readonly slot: Placeholder;
-  /** Names of such variables, by mode. */
+  /** The variables that had their next value where it was declared. */
+  readonly assigned: Assigned;
+  /** It makes a recursive call from within a recursion, so each repeated evaluation would multiply the work. */
+  readonly recurses: boolean;
+  /** Variables in `slot` that keep the value across loops, by mode. */
   readonly cells: Map<string, Code>;
 }
 
 /** An operator together with the environment that it closes over. */
-export interface OperatorBinding {
+export interface OperatorBinding extends Home {
   readonly k: 'operator';
   readonly op: Callee;
   readonly env: Env | undefined;
@@ -120,16 +139,24 @@ export interface Env {
   readonly sym: ParamSym | OpSym;
   readonly binding: Binding;
   readonly outer: Env | undefined;
+  /** For a definition of a LET: all of its definitions, and the environment around it. A long LET is passed in one step. */
+  readonly let?: { readonly definitions: ReadonlyMap<ParamSym | OpSym, Env>; readonly outer: Env | undefined };
 }
 
 /** Looks a symbol up. */
 export function lookup(env: Env | undefined, sym: ParamSym | OpSym): { binding: Binding; at: Env } | undefined {
-  for (let e = env; e !== undefined; e = e.outer) if (e.sym === sym) return { binding: e.binding, at: e };
+  for (let e = env; e !== undefined; e = (e.let ?? e).outer) {
+    const at = e.sym === sym ? e : e.let?.definitions.get(sym);
+    if (at !== undefined) return { binding: at.binding, at };
+  }
   return undefined;
 }
 
 /** Which buffer a variable of the state is read from: S the current state, T the next one. */
 export type Mode = 'S' | 'T';
+
+/** The variables that have their value in the state that is being built, and the buffer that holds it. */
+export type Assigned = GrowingMap<number, Mode>;
 
 /** How an expression is reached from its action, where guards are counted. */
 export interface GuardPath {
@@ -147,9 +174,13 @@ export interface Ctx {
   /** The next state is complete and does not change while this code runs (invariants, constraints, action properties). */
   readonly frozen: boolean;
   /** Variables that the action has fixed so far on this path, and where their next value stands. */
-  readonly assigned: ReadonlyMap<number, Mode>;
+  readonly assigned: Assigned;
   /** The state that is being built is an initial state. */
   readonly initial?: boolean;
+  /** Within the body of a RECURSIVE operator. */
+  readonly recursive?: boolean;
+  /** Within a function whose caller has just started a new epoch (see large.ts). */
+  readonly inEpoch?: boolean;
   /** Within an expression whose values are kept in a table. */
   readonly tabulating?: boolean;
   /** Only where guards are counted. */
@@ -164,4 +195,13 @@ export function konst(id: number): Code {
 /** Can the text be repeated without cost? */
 export function isSimple(js: string): boolean {
   return /^-?[\w$]+$/.test(js);
+}
+
+/** Which variables are assigned, and where. @param from the number of first assignments to leave out */
+export function assignedKey({ assigned }: Pick<Ctx, 'assigned'>, from = 0): string {
+  return assigned
+    .list(from)
+    .map(([v, m]) => `${v}${m}`)
+    .sort()
+    .join(' ');
 }

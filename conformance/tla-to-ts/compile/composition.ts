@@ -3,10 +3,21 @@
  * have buffers of their own, and what comes out are the values that B gives to variables.
  */
 import { linked } from '../cast.ts';
-import { type Arg, type Binder, forEachChild, type ParamSym, type VarSym, withArguments, type X, type XOf } from '../semantics/ir.ts';
-import { primed } from './analysis.ts';
-import { type Code, type Ctx, type Env, lookup, type Mode, Out } from './code.ts';
+import {
+  type Arg,
+  type Binder,
+  forEachChild,
+  type OpSym,
+  type ParamSym,
+  type VarSym,
+  withArguments,
+  type X,
+  type XOf,
+} from '../semantics/ir.ts';
+import { primed } from './arguments.ts';
+import { assignedKey, type Code, type Ctx, type Env, lookup, type Mode, Out } from './code.ts';
 import type { Gen } from './gen.ts';
+import { GrowingMap } from './growing-map.ts';
 import { type Passed, parameterEnv, passedSymbols } from './names.ts';
 import { link } from './runtime.ts';
 import { bindElement } from './sets.ts';
@@ -46,7 +57,7 @@ function genComposition(
   const { x: b, ctx } = enclosed(g, after, outer, true);
   const { symbols, values } = passedSymbols(g, { ...x, args: [a, b] }, ctx, 'Action composition');
   // As in TLC: what is fixed already is not changed by the first step.
-  const fixed = ctx.frozen ? [] : [...ctx.assigned.keys()].sort((v, w) => v - w);
+  const fixed = ctx.frozen ? [] : ctx.assigned.keys().sort((v, w) => v - w);
   // Others say what becomes of variables that neither action is about.
   const about = g.analysis.variables(b);
   const first = firstHalf(g, a, symbols, fixed, (v) => !about.includes(v), compile);
@@ -84,7 +95,7 @@ function firstHalf(
   const inner = g.fork();
   const { variables } = inner.model.module;
   stateCode(inner);
-  const assigned = new Map(fixed.map((v): readonly [number, Mode] => [v, 'S']));
+  const assigned = GrowingMap.of(fixed.map((v): readonly [number, Mode] => [v, 'S']));
   const ctx = { ...inner.root('S', false, assigned), env: parameterEnv(symbols) };
   compile(inner, action, ctx, (at) => {
     const missing = variables.filter((v) => !at.assigned.has(v.index) && !isFree(v.index));
@@ -157,14 +168,6 @@ export function overOutcomes(
   ctx.block.out.line(`for (const ${u} of ${js}.found) {`);
   ctx.block.out.parts.push(inner.block.out);
   ctx.block.out.line('}');
-}
-
-/** Which variables are assigned, and where. */
-export function assignedKey({ assigned }: Ctx): string {
-  return [...assigned]
-    .map(([v, m]) => `${v}${m}`)
-    .sort()
-    .join(' ');
 }
 
 /**
@@ -247,11 +250,19 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Encl
 
 /** The expression with the definitions of the LETs around it that it uses. */
 function withDefinitions(g: Gen, x: X, env: Env | undefined): X {
-  const local = g.analysis.free(x).find((sym) => {
-    const kind = sym.k === 'op' ? lookup(env, sym)?.binding.k : undefined;
-    return kind === 'closure' || kind === 'operator';
-  });
-  return local?.k === 'op' ? withDefinitions(g, { k: 'let', defs: [local], body: x, loc: x.loc }, env) : x;
+  const defs = new Set<OpSym>();
+  const visit = (y: X): void => {
+    for (const sym of g.analysis.free(y)) {
+      if (sym.k !== 'op' || sym.body === undefined || defs.has(sym)) continue;
+      const kind = lookup(env, sym)?.binding.k;
+      if (kind !== 'closure' && kind !== 'operator') continue;
+      // A definition comes after the definitions that it uses.
+      visit(sym.body);
+      defs.add(sym);
+    }
+  };
+  visit(x);
+  return defs.size === 0 ? x : { k: 'let', defs: [...defs], body: x, loc: x.loc };
 }
 
 /** Does a prime, or what stands for one, apply to the parameter? */

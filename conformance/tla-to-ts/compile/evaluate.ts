@@ -1,11 +1,12 @@
 /** Which handler compiles which kind of expression; and the evaluation of constant expressions, which happens while the rest is compiled. */
 import { linked } from '../cast.ts';
-import { TlaError } from '../errors.ts';
+import { isStackOverflow, TlaError } from '../errors.ts';
+import { balanced } from '../semantics/chains.ts';
 import { bodyOf, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Heap, TRUE } from '../values/heap.ts';
 import { compileAction } from './actions.ts';
-import { type Code, type Ctx, type Env, konst, lookup, type Member } from './code.ts';
+import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Member } from './code.ts';
 import { genComposed } from './composition.ts';
 import { genEnabled } from './enabled.ts';
 import { arg, CONTROL, drawn, LOGIC } from './expr.ts';
@@ -85,13 +86,11 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
   // The members of a listed set of sets may be too large to enumerate: UNION {S, T} is S \cup T.
   UNION: (g, x, ctx) => {
     const sets = arg(x, 0);
-    const [first, ...rest] = sets.k === 'setEnum' ? sets.items : [];
-    if (first !== undefined)
-      return g.gen(
-        rest.reduce((a, b): X => ({ k: 'prim', op: '\\cup', args: [a, b], loc: x.loc }), first),
-        ctx,
-      );
-    return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
+    if (sets.k !== 'setEnum' || sets.items.length === 0) return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
+    return g.gen(
+      balanced(sets.items, (a, b) => ({ k: 'prim', op: '\\cup', args: [a, b], loc: x.loc })),
+      ctx,
+    );
   },
   DOMAIN: genDomain,
   BOOLEAN: (g) => konst(g.heap.booleanSet),
@@ -119,6 +118,8 @@ const MIN_TEST = 4;
 interface Axes {
   readonly constant: Map<string, number>;
   member: Member | undefined;
+  /** The bindings that were looked into. */
+  readonly seen: Set<Binding>;
 }
 
 /** A handler for expressions of a kind that takes work to compute, or memory to build: by way of a table where that is possible. */
@@ -129,7 +130,7 @@ function tabulating<K extends X['k']>(handler: Handler<K>): Handler<K> {
 /** The value of `x` by way of a table; undefined where it depends on more, or is not worth one. */
 function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | undefined {
   if (ctx.tabulating === true) return undefined;
-  const axes: Axes = { constant: new Map(), member: undefined };
+  const axes: Axes = { constant: new Map(), member: undefined, seen: new Set() };
   if (!axesOf(g, x, ctx.env, axes)) return undefined;
   if (x.k === 'prim' && (axes.member === undefined || g.analysis.size(x) < MIN_TEST)) return undefined;
   const size = [...axes.constant.values()].reduce((n, m) => n * m, 1);
@@ -170,14 +171,17 @@ function axesOf(g: Gen, x: X, env: Env | undefined, axes: Axes, own: readonly Pa
   return g.analysis.free(x).every((sym) => {
     if (own.some((p) => p === sym)) return true;
     const binding = lookup(env, sym)?.binding;
-    switch (binding?.k) {
+    if (binding === undefined) return false;
+    if (axes.seen.has(binding)) return true;
+    axes.seen.add(binding);
+    switch (binding.k) {
       case 'code':
         return axisOf(g, binding.code, axes);
       case 'closure':
-        return axesOf(g, binding.x, binding.env, axes);
+        return !g.isLarge(binding.x) && axesOf(g, binding.x, binding.env, axes);
       case 'operator': {
         const { op } = binding;
-        return op.k === 'op' && op.body !== undefined && axesOf(g, op.body, binding.env, axes, op.params);
+        return op.k === 'op' && op.body !== undefined && !g.isLarge(op.body) && axesOf(g, op.body, binding.env, axes, op.params);
       }
       default:
         return false;
@@ -247,23 +251,29 @@ export function createGen(model: Model, layout: Layout, onPrint: Print = discard
 
 /** Where `print` of TLC's Print and PrintT goes while constants are evaluated. */
 type Print = (text: string) => void;
+/** Makes the environment of an expression, in the program that evaluates it. */
+type Bind = (g: Gen, ctx: Ctx) => Env | undefined;
 const discard: Print = () => {};
 
 /**
  * The value of a constant expression under constant bindings, or undefined where evaluating it fails: then the error is
  * raised again by the code that needs the value, if it is ever reached.
  */
-export function evaluateConstant(g: Gen, x: X, env: Env | undefined, onPrint: Print = discard): number | undefined {
+export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: Print = discard): number | undefined {
   const inner = g.fork();
   // No variable has a value: reading one is an error.
-  const ctx = { ...inner.root('T', false), env };
+  const root = inner.root('T', false);
+  let isCompiled = false;
   try {
+    const ctx = { ...root, env: bind?.(inner, root) };
     const js = inner.any(x, ctx);
+    isCompiled = true;
     const value = linked<() => number>(link(inner, `${ctx.block.out}\nreturn ${js};`, onPrint).run)();
     return Heap.isDeferred(g.heap, value) ? undefined : value;
   } catch (e) {
     if (e instanceof TlaError && e.errorClass === 'evaluation') return undefined;
-    if (e instanceof RangeError) return undefined;
+    // A stack overflow during compilation leaves the analysis half done, so nothing can go on.
+    if (e instanceof RangeError && (isCompiled || !isStackOverflow(e))) return undefined;
     throw e;
   }
 }

@@ -1,10 +1,14 @@
 /** Logic, control, names and calls. Every handler returns code without side effects, and writes before it what must run first. */
 import { nth } from '../cast.ts';
+import { asWritten } from '../semantics/chains.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { TRUE } from '../values/heap.ts';
-import { type Binding, type Code, type Ctx, type Env, isSimple, konst, lookup } from './code.ts';
+import { force } from './closures.ts';
+import { type Binding, type Code, type Ctx, type Env, isSimple, konst, lookup, type Placeholder } from './code.ts';
+import { armsOf, overArms } from './flat.ts';
 import { genFcnCall, genPassedCall, genRecursiveCall } from './functions.ts';
 import type { Gen, Handlers } from './gen.ts';
+import { callLarge, isLargeCall } from './large.ts';
 import { bindArgs, unfold } from './names.ts';
 import { NATIVES } from './natives.ts';
 import { isShared, pathOf, readVariable, shapeKey } from './state.ts';
@@ -51,6 +55,7 @@ function genConditional(
   noArm: (ctx: Ctx) => Code,
   ctx: Ctx,
 ): Code {
+  if (arms.length > g.thresholds.nestedArms) return genArms(g, arms, otherwise, noArm, ctx);
   const [arm, ...rest] = arms;
   if (arm === undefined) return otherwise === undefined ? noArm(ctx) : g.gen(otherwise, ctx);
   const cond = g.bool(arm.guard, ctx);
@@ -75,8 +80,22 @@ function genConditional(
   return { js: t, rep, ...marks };
 }
 
+/** The same for many arms. */
+function genArms(g: Gen, arms: XOf<'case'>['arms'], otherwise: X | undefined, noArm: (ctx: Ctx) => Code, ctx: Ctx): Code {
+  const t = g.name('v');
+  const ends: { readonly code: Code; readonly slot: Placeholder }[] = [];
+  ctx.block.out.line(`let ${t};`);
+  overArms(g, { arms, other: otherwise }, ctx, (value, inner) => {
+    ends.push({ code: value === undefined ? noArm(inner) : g.gen(value, inner), slot: inner.block.out.placeholder() });
+  });
+  const rep = meet(ends.map(({ code }) => code));
+  for (const { code, slot } of ends) slot.text = `${t} = ${rep === code.rep ? code.js : g.toId(code)};`;
+  return { js: t, rep, ...(ends.some(({ code }) => code.lazy === true) ? { lazy: true } : {}) };
+}
+
 export function genIf(g: Gen, x: XOf<'if'>, ctx: Ctx): Code {
-  return genConditional(g, [{ guard: x.cond, value: x.then }], x.else, () => konst(0), ctx);
+  const { arms, other } = armsOf(x);
+  return genConditional(g, arms, other, () => konst(0), ctx);
 }
 
 export function genCase(g: Gen, x: XOf<'case'>, ctx: Ctx): Code {
@@ -170,7 +189,7 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
   if (found === undefined) throw new Error(`internal: ${sym.name} is not bound (${x.loc.line}:${x.loc.col})`);
   const { binding } = found;
   if (binding.k === 'code') return binding.code;
-  if (binding.k === 'closure') return g.force(binding, ctx);
+  if (binding.k === 'closure') return force(g, binding, ctx);
   if (binding.k === 'function') throw new Error('internal: a function stands for a value');
   return genCallee(g, binding.op, [], binding.env, ctx, x);
 }
@@ -182,6 +201,8 @@ export function genCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Code {
 /** A call; `env` is where the callee's surroundings are looked up (the arguments belong to `ctx.env`). */
 function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | undefined, ctx: Ctx, x: X): Code {
   const op = g.analysis.target(callee);
+  // The replacement of an associative operator need not be associative.
+  if (op !== callee && asWritten(x) !== x) return g.gen(asWritten(x), ctx);
   const value = op.k === 'param' ? undefined : g.model.values.get(op);
   if (value !== undefined) return konst(value);
   if (op.k === 'const') return g.fail(ctx, `The constant operator ${op.name} has no definition`, x.loc);
@@ -199,7 +220,7 @@ function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | unde
   const once = drawn(g, op);
   if (once !== undefined) return konst(once);
   const captured = op.captures ? lookup(env, op) : undefined;
-  if (captured?.binding.k === 'closure') return g.force(captured.binding, ctx);
+  if (captured?.binding.k === 'closure') return force(g, captured.binding, ctx);
   if (captured?.binding.k === 'code') return captured.binding.code;
   if (op.recursive || captured?.binding.k === 'function') return genRecursiveCall(g, op, args, env, ctx, x);
   if (op.body?.k === 'fcn' && op.body.self !== undefined && g.analysis.isSelfRecursive(op))
@@ -207,6 +228,7 @@ function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | unde
   if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
   const shared = sharedFunction(g, op, ctx);
   if (shared !== undefined) return shared;
+  if (isLargeCall(g, op, captured?.at)) return callLarge(g, op, args, captured?.at, ctx);
   return g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) });
 }
 
@@ -251,19 +273,21 @@ export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {
 /** Binds the definitions of a LET; each sees those before it, recursive ones themselves and all. */
 export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
   let { env } = ctx;
+  const definitions = new Map<OpSym, Env>();
+  const whole = { definitions, outer: env };
   for (const d of x.defs) {
-    const recursiveFcn = g.analysis.isSelfRecursive(d);
-    if (d.recursive || recursiveFcn) {
-      const js = g.name('r');
-      env = { sym: d, binding: { k: 'function', js, isFcn: recursiveFcn }, outer: env };
-      genRecursiveCall(g, d, 'define', env, { ...ctx, env }, x);
-    } else if (d.params.length === 0 && d.body !== undefined) {
-      env = { sym: d, binding: g.closure(d.body, env, ctx), outer: env };
-    } else {
-      env = { sym: d, binding: { k: 'operator', op: d, env }, outer: env };
-    }
+    const binding = localBinding(g, d, env, ctx);
+    env = { sym: d, binding, outer: env, let: whole };
+    definitions.set(d, env);
+    if (binding.k === 'function') genRecursiveCall(g, d, 'define', env, { ...ctx, env }, x);
   }
   return { ...ctx, env };
+}
+
+function localBinding(g: Gen, d: OpSym, env: Env | undefined, ctx: Ctx): Binding {
+  const isFcn = g.analysis.isSelfRecursive(d);
+  if (d.recursive || isFcn) return { k: 'function', js: g.name('r'), isFcn };
+  return d.params.length === 0 && d.body !== undefined ? g.closure(d.body, env, ctx) : g.operator(d, env, ctx);
 }
 
 export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 'ref' | 'call'> = {
@@ -288,7 +312,8 @@ function genNumber(g: Gen, x: XOf<'num'>, ctx: Ctx): Code {
 
 /** Writes a function that evaluates the alternative `x`. @returns its call; undefined where it is light, or needs what cannot be passed on */
 function outlined(g: Gen, x: X, ctx: Ctx): string | undefined {
-  if (!ctx.frozen || ctx.path !== undefined || ctx.tabulating === true || g.analysis.weight(x) < g.heavy) return undefined;
+  if (!ctx.frozen || ctx.path !== undefined || ctx.tabulating === true || g.weights.of(x) < g.heavy) return undefined;
+  if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && g.isLarge(x.op.body)) return undefined;
   const inner = g.root(ctx.mode, true, ctx.assigned);
   const surroundings = new Surroundings(g, inner);
   const env = surroundings.bring(g.analysis.free(x), ctx.env);
@@ -339,14 +364,15 @@ class Surroundings {
       case 'code':
         return this.passed(binding.code);
       case 'closure': {
+        if (g.isLarge(binding.x) || binding.recurses) return undefined;
         const env = this.bring(g.analysis.free(binding.x), binding.env);
         return env === 'not possible' ? undefined : g.closure(binding.x, env, ctx);
       }
       case 'operator': {
         const { op } = binding;
-        if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;
+        if (op.k !== 'op' || op.body === undefined || op.recursive || g.isLarge(op.body)) return undefined;
         const env = this.bring(g.analysis.free(op.body), binding.env);
-        return env === 'not possible' ? undefined : { k: 'operator', op, env };
+        return env === 'not possible' ? undefined : g.operator(op, env, ctx);
       }
       case 'function':
         return undefined;

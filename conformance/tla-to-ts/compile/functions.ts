@@ -269,7 +269,7 @@ function operatorBody(g: Gen, op: OpSym, name: string, ctx: Ctx): void {
     if (sym.arity > 0) return { sym, binding: { k: 'function', js, isFcn: false }, outer };
     return { sym, binding: { k: 'code', code: { js: strict.has(i) ? js : `FORCE(${js})`, rep: 'id', lazy: true } }, outer };
   }, inner.env);
-  const at: Ctx = { ...inner, env };
+  const at: Ctx = { ...inner, env, recursive: true };
   const js = g.any(bodyOf(op), at);
   const { out } = ctx.block;
   out.line(`function ${name}(${names.join(', ')}) {`);

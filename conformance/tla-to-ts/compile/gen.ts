@@ -3,13 +3,27 @@
 import { handlerFor } from '../cast.ts';
 import { type Loc, TlaError } from '../errors.ts';
 import { isStandardText } from '../modules/index.ts';
-import type { OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
+import type { Callee, OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
+
 import { FALSE, Heap, K_LAZY, TRUE } from '../values/heap.ts';
 import type { Thresholds } from '../values/thresholds.ts';
-import { Analysis, primed } from './analysis.ts';
-import { type Block, type Closure, type Code, type Ctx, type Env, isSimple, konst, Out } from './code.ts';
+import { Analysis } from './analysis.ts';
+import {
+  type Assigned,
+  type Closure,
+  type Code,
+  type Ctx,
+  type Env,
+  type Home,
+  isSimple,
+  konst,
+  type OperatorBinding,
+  Out,
+} from './code.ts';
+import { GrowingMap } from './growing-map.ts';
 import type { Layout } from './layout.ts';
+import { Weights } from './weights.ts';
 
 /** Compiles one kind of node. */
 export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
@@ -42,6 +56,9 @@ export class Gen {
   readonly layout: Layout;
   readonly link: Linkage;
   readonly analysis: Analysis;
+  readonly weights: Weights;
+  /** Calls of the functions that large definitions have become, by what they compute. */
+  readonly large: Map<string, Code> = new Map();
   /** Global functions made so far, by what they compute. */
   readonly functions: Map<string, string> = new Map();
   /** An alternative with at least so many nodes, those of called operators included, becomes a function of its own (`outlined`). */
@@ -54,6 +71,7 @@ export class Gen {
   private readonly opKeys: Map<OpSym, number> = new Map();
   private readonly ordinals: Map<X, number> = new Map();
   private counter = 0;
+  private inRecursiveConstant = false;
   /** The innermost expression being compiled that the user wrote. */
   site: Loc | undefined;
 
@@ -77,7 +95,9 @@ export class Gen {
     const { places } = parts;
     this.link = { globals: new Out(), refs: [], locs: places?.link.locs ?? [] };
     this.locIndex = places?.locIndex ?? new Map();
-    this.analysis = new Analysis(parts.model);
+    const same = places?.model === parts.model ? places : undefined;
+    this.analysis = same?.analysis ?? new Analysis(parts.model);
+    this.weights = same?.weights ?? new Weights(this.analysis);
   }
 
   /** A generator over the same heap and constants with an empty output: for evaluating constants while compiling. */
@@ -85,6 +105,7 @@ export class Gen {
     const { heap, handlers, evaluate, constants } = this;
     const inner = new Gen({ heap, model, layout, handlers, evaluate, constants, places: this });
     inner.heavy = this.heavy;
+    inner.inRecursiveConstant = this.inRecursiveConstant;
     return inner;
   }
 
@@ -95,7 +116,7 @@ export class Gen {
 
   /** Compiles an expression in the representation that comes naturally. */
   gen(x: X, ctx: Ctx): Code {
-    const known = this.constantOf(x);
+    const known = ctx.recursive === true && this.analysis.recurses(x) ? this.recursiveConstant(x) : this.constantOf(x);
     const outer = this.site;
     this.site = this.usersPlace(x.loc);
     const code = known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.handlers, x)(this, x, ctx) : konst(known);
@@ -107,6 +128,8 @@ export class Gen {
   /** The value of a closed constant expression, computed once while compiling; undefined where it is none, or fails. */
   constantOf(x: X): number | undefined {
     if (x.k === 'ref' && x.sym.k !== 'const') return undefined;
+    if (x.k === 'str') return this.heap.str(x.value);
+    if (x.k === 'num' && x.value < 2 ** 31) return this.heap.int(Number(x.value));
     if (!this.analysis.isClosedConstant(x)) return undefined;
     const known = this.constants.get(x);
     if (known !== undefined) return known.id;
@@ -115,6 +138,17 @@ export class Gen {
     this.constants.set(x, entry);
     entry.id = this.evaluate(this, x);
     return entry.id;
+  }
+
+  /** A constant call within a recursion. Evaluating it compiles the recursion again, so the constants found in there are not evaluated in turn. */
+  private recursiveConstant(x: X): number | undefined {
+    if (this.inRecursiveConstant) return this.constants.get(x)?.id;
+    this.inRecursiveConstant = true;
+    try {
+      return this.constantOf(x);
+    } finally {
+      this.inRecursiveConstant = false;
+    }
   }
 
   /** The value of an expression that is evaluated once, for whom it belongs to; undefined where that fails. */
@@ -214,7 +248,7 @@ export class Gen {
   }
 
   /** A fresh context for a top-level function. */
-  root(mode: Ctx['mode'], frozen: boolean, assigned: ReadonlyMap<number, Ctx['mode']> = new Map()): Ctx {
+  root(mode: Ctx['mode'], frozen: boolean, assigned: Assigned = new GrowingMap()): Ctx {
     this.counter += 1;
     return { env: undefined, mode, frozen, assigned, block: { out: new Out(), parent: undefined, region: this.counter, memo: new Map() } };
   }
@@ -225,50 +259,23 @@ export class Gen {
 
   /** A closure over `env`, declared in the block of `ctx`. */
   closure(x: X, env: Env | undefined, ctx: Ctx): Closure {
-    return { k: 'closure', x, env, block: ctx.block, slot: ctx.block.out.placeholder(), cells: new Map() };
+    const recurses = ctx.recursive === true && this.analysis.recurses(x);
+    return { k: 'closure', x, env, block: ctx.block, assigned: ctx.assigned, recurses, cells: new Map(), ...this.home(ctx) };
   }
 
-  /** The value of a closure at a place: computed at most once on each path where that is possible, and never too early. */
-  force(c: Closure, ctx: Ctx): Code {
-    const inner: Ctx = { ...ctx, env: c.env };
-    if (this.isTrivial(c.x)) return this.gen(c.x, inner);
-    for (let b: Block | undefined = ctx.block; b !== undefined; b = b.parent) {
-      const known = b.memo.get(c)?.get(ctx.mode);
-      if (known !== undefined) return known;
-    }
-    const here = ctx.block.region === c.block.region;
-    // A value of the next state can be another one each time around a loop.
-    const stable = ctx.frozen || (ctx.mode === 'S' && !primed(this.analysis, c.x, c.env));
-    // A random value is drawn once, where it is first used.
-    const once = this.analysis.dependsOnRun(c.x) && !this.analysis.varies(c.x);
-    const code = (here && !once) || !stable ? this.tmp(ctx, this.gen(c.x, inner)) : this.cell(c, ctx, inner);
-    const memo = ctx.block.memo.get(c) ?? new Map<string, Code>();
-    memo.set(ctx.mode, code);
-    ctx.block.memo.set(c, memo);
-    return code;
+  /** An operator over `env`, declared in the block of `ctx`. */
+  operator(op: Callee, env: Env | undefined, ctx: Ctx): OperatorBinding {
+    return { k: 'operator', op, env, ...this.home(ctx) };
   }
 
-  /** Keeps a closure's value in a variable outside of the loop in which it is used. */
-  private cell(c: Closure, ctx: Ctx, inner: Ctx): Code {
-    const sub = this.branch(inner);
-    const value = this.gen(c.x, sub);
-    if (value.konst !== undefined) return value;
-    let cell = c.cells.get(ctx.mode);
-    if (cell === undefined) {
-      const name = this.name('m');
-      // -2 is no value's id: even ids are not negative.
-      c.slot.text += `let ${name} = -2;`;
-      cell = { js: name, rep: 'id', ...(value.lazy === undefined ? {} : { lazy: value.lazy }) };
-      c.cells.set(ctx.mode, cell);
-    }
-    const raw = value.rep === 'id' ? value.js : this.toId(value);
-    ctx.block.out.line(`if (${cell.js} === -2) {\n${sub.block.out}\n${cell.js} = ${raw};\n}`);
-    if (value.rep === 'bool') return { js: `(${cell.js} === ${TRUE})`, rep: 'bool' };
-    return cell;
+  home(ctx: Ctx): Home {
+    this.counter += 1;
+    return { slot: ctx.block.out.placeholder(), serial: this.counter };
   }
 
-  private isTrivial(x: X): boolean {
-    return x.k === 'num' || x.k === 'str' || x.k === 'bool' || x.k === 'ref';
+  /** Is it too large to be inlined at each use? */
+  isLarge(x: X): boolean {
+    return this.weights.of(x) > this.thresholds.inlinedDefinition;
   }
 
   /** The name of a typed array with the elements of a constant set. */

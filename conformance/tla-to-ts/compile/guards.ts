@@ -9,7 +9,7 @@
 import { evaluationError, formatLoc, type Loc, TlaError } from '../errors.ts';
 import type { X } from '../semantics/ir.ts';
 import type { Analysis } from './analysis.ts';
-import { primed } from './analysis.ts';
+import { primed } from './arguments.ts';
 import type { Ctx, GuardPath, Out } from './code.ts';
 import type { Gen } from './gen.ts';
 

@@ -3,7 +3,8 @@
  * message m that was there before, if P reads nothing else that changed. Only the rest is evaluated.
  */
 import type { Binder, X, XOf } from '../semantics/ir.ts';
-import { type Code, type Ctx, type Env, lookup } from './code.ts';
+import { variablesRead } from './arguments.ts';
+import type { Code, Ctx, Env } from './code.ts';
 import { bindLet } from './expr.ts';
 import type { Gen } from './gen.ts';
 import { bindArgs, follow, unfold } from './names.ts';
@@ -12,19 +13,8 @@ import { isOld, type Path, pathOf } from './state.ts';
 
 /** Is any variable changed that the expression reads, in itself or through what its parameters stand for? JavaScript. */
 export function anyChanged(g: Gen, x: X, env?: Env): string {
-  const deps = [...dependencies(g, x, env)].sort((p, q) => p - q);
+  const deps = [...variablesRead(g.analysis, x, env)].sort((p, q) => p - q);
   return deps.length === 0 ? 'false' : deps.map((v) => `C${v}`).join(' || ');
-}
-
-function dependencies(g: Gen, x: X, env: Env | undefined): ReadonlySet<number> {
-  const out = new Set(g.analysis.variables(x));
-  const add = (y: X, at: Env | undefined): void => dependencies(g, y, at).forEach((v) => void out.add(v));
-  for (const sym of g.analysis.free(x)) {
-    const binding = lookup(env, sym)?.binding;
-    if (binding?.k === 'closure') add(binding.x, binding.env);
-    if (binding?.k === 'operator' && binding.op.k === 'op' && binding.op.body !== undefined) add(binding.op.body, binding.env);
-  }
-  return out;
 }
 
 /**
@@ -36,18 +26,29 @@ export function inductive(g: Gen, pred: string, x: X): string {
   if (g.analysis.dependsOnRun(x)) return pred;
   const name = g.name('inv');
   const ctx = g.root('T', true);
-  new Induction(g).still(x, ctx);
+  new Induction(g, ctx.block.region).still(x, ctx);
   g.link.globals.line(`function ${name}() {\nif (FREE) return ${pred}();`);
   g.link.globals.parts.push(ctx.block.out);
   g.link.globals.line('return true;\n}');
   return name;
 }
 
+/** Each level of `=>` or `\A` may write the formula below it once more, so the depth is limited. */
+const MAX_COPIES = 6;
+
 /** Writes statements that return false where a formula is false. */
 class Induction {
   private readonly g: Gen;
+  /** The large definitions that were taken apart. That is done once for each, because a chain of them could be exponential. */
+  private readonly entered: Set<X> = new Set();
 
-  constructor(g: Gen) {
+  /** The region outside of all loops. */
+  private readonly region: number;
+  /** How often the formula at hand was already written as a part of a larger one. */
+  private copies = 0;
+
+  constructor(g: Gen, region: number) {
+    this.region = region;
     this.g = g;
   }
 
@@ -61,7 +62,7 @@ class Induction {
   still(x: X, ctx: Ctx): void {
     const changed = anyChanged(this.g, x, ctx.env);
     if (changed === 'false') return;
-    this.when(changed, ctx, (c) => this.parts(x, c));
+    this.when(changed, ctx, (c) => (this.copies < MAX_COPIES ? this.parts(x, c) : this.all(x, c)));
   }
 
   private when(cond: string, ctx: Ctx, body: (ctx: Ctx) => void, otherwise?: (ctx: Ctx) => void): void {
@@ -75,7 +76,9 @@ class Induction {
     block(body);
     if (otherwise !== undefined) {
       out.line('} else {');
+      this.copies += 1;
       block(otherwise);
+      this.copies -= 1;
     }
     out.line('}');
   }
@@ -141,12 +144,21 @@ class Induction {
   private named(x: XOf<'call'> | XOf<'ref'>, ctx: Ctx): void {
     const { g } = this;
     const next = follow(g, x, ctx);
-    if (next !== undefined) return this.still(next.x, { ...next.ctx, block: ctx.block });
+    // As a whole it is evaluated once; its parts would be evaluated for each element of the loops around it.
+    if (next !== undefined && x.k === 'call' && ctx.block.region !== this.region && g.analysis.loops(next.x)) return this.all(x, ctx);
+    if (next !== undefined) return this.enters(next.x) ? this.still(next.x, { ...next.ctx, block: ctx.block }) : this.all(x, ctx);
     if (x.k !== 'call') return this.all(x, ctx);
     const op = g.analysis.target(x.op);
     if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures || g.model.values.has(op))
       return this.all(x, ctx);
+    if (!this.enters(op.body)) return this.all(x, ctx);
     this.still(op.body, { ...ctx, env: bindArgs(g, op, x.args, undefined, ctx) });
+  }
+
+  private enters(body: X): boolean {
+    if (this.entered.has(body)) return false;
+    if (this.g.isLarge(body)) this.entered.add(body);
+    return true;
   }
 
   /** `\A`, bound by bound. */

@@ -1,8 +1,8 @@
 /** What names stand for: the parameters of a call, the expression behind a definition, the variable that an action assigns. */
 import { nth } from '../cast.ts';
 import type { Arg, Binder, Callee, OpSym, ParamSym, VarSym, X, XOf } from '../semantics/ir.ts';
-import { primed } from './analysis.ts';
-import { type Ctx, type Env, lookup } from './code.ts';
+import { primed } from './arguments.ts';
+import { type Closure, type Ctx, type Env, lookup, type OperatorBinding } from './code.ts';
 import { type Gen, unset } from './gen.ts';
 import { isShared } from './state.ts';
 
@@ -11,19 +11,29 @@ export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | und
   let out = env;
   op.params.forEach((p, i) => {
     const a = nth(args, i);
-    out = { sym: p, outer: out, binding: a.k === 'opArg' ? operatorBinding(g, a.op, ctx) : g.closure(a, ctx.env, ctx) };
+    out = { sym: p, outer: out, binding: a.k === 'opArg' ? operatorBinding(g, a.op, ctx) : closureOf(g, a, ctx) };
   });
   return out;
 }
 
+/** An argument that is an expression; a parameter that is passed on keeps its closure. */
+export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
+  return closureBehind(arg, ctx.env) ?? g.closure(arg, ctx.env, ctx);
+}
+
+function closureBehind(x: X, env: Env | undefined): Closure | undefined {
+  const binding = x.k === 'ref' && x.sym.k === 'param' ? lookup(env, x.sym)?.binding : undefined;
+  return binding?.k === 'closure' ? binding : undefined;
+}
+
 /** An operator argument; a parameter that is passed on is looked up at once. */
-function operatorBinding(g: Gen, callee: Callee, ctx: Ctx): Env['binding'] {
+export function operatorBinding(g: Gen, callee: Callee, ctx: Ctx): OperatorBinding {
   const op = g.analysis.target(callee);
   if (op.k === 'param') {
     const found = lookup(ctx.env, op);
     if (found?.binding.k === 'operator') return found.binding;
   }
-  return { k: 'operator', op, env: ctx.env };
+  return g.operator(op, ctx.env, ctx);
 }
 
 /** Symbols with the code of their values. */
@@ -54,29 +64,37 @@ export function parameterEnv(symbols: Passed['symbols']): Env | undefined {
   );
 }
 
-/** Follows parameters and definitions without arguments to the expression behind a name. */
-export function unfold(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } {
-  if (x.k === 'ref' && x.sym.k === 'param') {
-    const found = lookup(ctx.env, x.sym);
-    if (found?.binding.k === 'closure') return unfold(g, found.binding.x, { ...ctx, env: found.binding.env });
-  }
+/** Is a definition with this body evaluated as a whole, instead of being taken apart at each use? */
+function isOpaque(g: Gen, body: X): boolean {
+  return g.isLarge(body) && !isVast(g, body) && g.constantOf(body) === undefined;
+}
+
+function isKept(g: Gen, { x, recurses }: Closure): boolean {
+  return isOpaque(g, x) || (recurses && !isVast(g, x));
+}
+
+/** Is it a set that may be far too large to list, so that it must be tested element by element? */
+function isVast(g: Gen, x: X): boolean {
+  if (x.k !== 'setFilter')
+    return isPower(x) || (x.k === 'call' && x.op.k === 'op' && ['Sequences!Seq', 'Naturals!..'].includes(x.op.native ?? ''));
+  const known = g.constantOf(x.bound.set);
+  if (known === undefined) return isVast(g, x.bound.set);
+  return g.heap.isSet(known) && (!g.heap.isEnumerable(known) || g.heap.sizeBound(known) > g.thresholds.listedConstant);
+}
+
+/** Follows parameters and definitions without arguments to the expression behind a name. @param evenLarge where the meaning depends on how it is written */
+export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): { x: X; ctx: Ctx } {
+  let named: ParamSym | OpSym | undefined = x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
   if (x.k === 'call' && x.args.length === 0) {
     const op = g.analysis.target(x.op);
-    if (
-      op.k === 'op' &&
-      op.body !== undefined &&
-      op.native === undefined &&
-      !op.recursive &&
-      op.params.length === 0 &&
-      !g.model.values.has(op) &&
-      !isShared(g, op, ctx)
-    ) {
-      if (!op.captures) return unfold(g, op.body, { ...ctx, env: undefined });
-      const found = lookup(ctx.env, op);
-      if (found?.binding.k === 'closure') return unfold(g, found.binding.x, { ...ctx, env: found.binding.env });
-    }
+    const body = g.analysis.inlined(x.op);
+    if (op.k !== 'op' || body === undefined || op.params.length > 0 || isShared(g, op, ctx)) return { x, ctx };
+    if (!op.captures) return evenLarge || !isOpaque(g, body) ? unfold(g, body, { ...ctx, env: undefined }, evenLarge) : { x, ctx };
+    named = op;
   }
-  return { x, ctx };
+  const binding = named && lookup(ctx.env, named)?.binding;
+  if (binding?.k !== 'closure' || (!evenLarge && isKept(g, binding))) return { x, ctx };
+  return unfold(g, binding.x, { ...ctx, env: binding.env }, evenLarge);
 }
 
 /** Is it written as a set that has far more elements than what it is made of? To ask for one element is then much less than to list it. */
@@ -97,6 +115,7 @@ export function unfoldCalls(g: Gen, set: X, ctx: Ctx): { x: X; ctx: Ctx } {
   if (x.args.length === 0) return { x, ctx: at };
   if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures || g.model.values.has(op))
     return { x, ctx: at };
+  if (isOpaque(g, op.body)) return { x, ctx: at };
   return unfoldCalls(g, op.body, { ...at, env: bindArgs(g, op, x.args, undefined, { ...at, block: ctx.block }) });
 }
 

@@ -90,7 +90,7 @@ function foldFunctionOnSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Co
   const base = g.tmpJs(ctx, g.id(value(args, 1), ctx));
   const fn = value(args, 2);
   // A function that is written out may have a domain that cannot be enumerated: it is applied where it stands.
-  const literal = unfold(g, fn, ctx).x.k === 'fcn';
+  const literal = unfold(g, fn, ctx, true).x.k === 'fcn';
   const f = literal ? '' : g.tmpJs(ctx, g.id(fn, ctx));
   if (!literal) ctx.block.out.line(`${g.at(loc, `${shared(g, 'foldedFunction', foldedFunction)}(H, ${f})`)};`);
   const set = g.constantOf(value(args, 3));

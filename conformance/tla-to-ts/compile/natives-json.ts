@@ -78,7 +78,7 @@ function jsonObject(heap: Heap, v: number, written: Written): string {
 
 /** What is known of that before the value is: through a name, whether it is a function. */
 function writtenAs(g: Gen, given: X, ctx: Ctx): Written {
-  const { x, ctx: at } = unfold(g, given, ctx);
+  const { x, ctx: at } = unfold(g, given, ctx, true);
   const found = formOf(g, x, at);
   return x === given ? found : { ...PLAIN, isFunction: found.isFunction };
 }

@@ -2,6 +2,9 @@
 import type { OpSym, X, XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Analysis } from './analysis.ts';
+import { primed, readsState } from './arguments.ts';
+import type { Ctx } from './code.ts';
+import type { Gen } from './gen.ts';
 
 /**
  * The variables that decide whether an action has a successor, or more of them; `undefined` where it may depend on more than variables, or where
@@ -17,6 +20,7 @@ export function decisiveVariables(model: Model, analysis: Analysis, x: X): reado
 class Reader {
   readonly read: Set<number> = new Set();
   isKnown = true;
+  private readonly definitions: Map<X, readonly number[]> = new Map();
   private readonly model: Model;
   private readonly analysis: Analysis;
 
@@ -43,7 +47,9 @@ class Reader {
         const body = this.bodyOf(x);
         if (body === undefined) break;
         for (const arg of x.args) if (arg.k !== 'opArg') this.guard(arg);
-        return this.action(body);
+        const assigned = this.definitions.get(body) ?? [...new Set(this.action(body))];
+        this.definitions.set(body, assigned);
+        return assigned;
       }
       default:
         break;
@@ -95,15 +101,20 @@ class Reader {
   }
 }
 
-/** Could this, as a conjunct, lead to more than one state? `looking`: the definitions that are being looked into. */
-export function mayBranch(analysis: Analysis, x: X, looking: Set<OpSym> = new Set()): boolean {
-  const into = (y: X): boolean => mayBranch(analysis, y, looking);
+/** Does TLC have to follow this conjunct, or is it true or false of what is known? */
+export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): boolean {
+  if (mayBranch(analysis, x)) return true;
+  if (ctx.initial === true) return readsState(analysis, x, ctx.env);
+  return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
+}
+
+/** Could this, as a conjunct, lead to more than one state? `seen`: the definitions that were looked into, or still are. */
+export function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
+  const into = (y: X): boolean => mayBranch(analysis, y, seen);
   const intoDefinition = (op: OpSym, body: X): boolean => {
-    if (looking.has(op)) return false;
-    looking.add(op);
-    const found = into(body);
-    looking.delete(op);
-    return found;
+    if (seen.has(op)) return false;
+    seen.add(op);
+    return into(body);
   };
   switch (x.k) {
     case 'prim':

@@ -329,7 +329,7 @@ function nextCode(g: Gen, guards: GuardTable | undefined): readonly ActionInstan
     g.link.globals.line('function next() {}\nfunction step() {}');
     return [];
   }
-  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, env));
+  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env));
   const groups: ActionInstance[][] = [];
   const byText = new Map<X, ActionInstance[][]>();
   for (const inst of instances) {

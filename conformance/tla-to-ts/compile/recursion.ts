@@ -4,13 +4,10 @@
  */
 import { nth } from '../cast.ts';
 import type { Arg, OpSym, ParamSym, VarSym, X } from '../semantics/ir.ts';
-import { primed, readsState } from './analysis.ts';
-import { type Binding, type Ctx, type Env, lookup, Out } from './code.ts';
-import { assignedKey } from './composition.ts';
+import { primed, readsState } from './arguments.ts';
+import { type Assigned, assignedKey, type Binding, type Ctx, type Env, lookup, Out } from './code.ts';
 import type { Gen } from './gen.ts';
-import { unfold, variableOf } from './names.ts';
-
-type Assigned = Ctx['assigned'];
+import { follow, variableOf } from './names.ts';
 
 /** A definition, for the variables that have a value when it is entered. */
 interface Variant {
@@ -78,7 +75,7 @@ export class Recursion {
     const variant = this.variant(written, ctx, parts);
     const out = new Out();
     const then = (assigned: Assigned): Out => {
-      const after = this.g.loop({ ...ctx, assigned });
+      const after = this.g.loop({ ...ctx, assigned: ctx.assigned.extendedAs(assigned) });
       parts.then(after);
       return after.block.out;
     };
@@ -176,8 +173,9 @@ export function actionsGiven(
 
 const FORMULAS: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '=', '\\in', 'UNCHANGED', '\\cdot']);
 
-function isFormula(g: Gen, a: X, ctx: Ctx): boolean {
-  const { x, ctx: inner } = unfold(g, a, ctx);
+function isFormula(g: Gen, x: X, inner: Ctx): boolean {
+  const named = x.k === 'let' ? undefined : follow(g, x, inner);
+  if (named !== undefined) return isFormula(g, named.x, named.ctx);
   switch (x.k) {
     case 'prim':
       return FORMULAS.has(x.op);

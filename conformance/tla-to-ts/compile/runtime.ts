@@ -23,6 +23,7 @@ interface Runtime extends Listing {
   readonly SORT: (s: number, before: (a: number, b: number) => boolean) => number;
   readonly LAZY: (f: () => number) => () => number;
   readonly FORCE: (p: number | (() => number)) => number;
+  readonly RESULT: (results: Results, args: readonly unknown[]) => Result;
   readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number, loc: number) => boolean;
   readonly KEEP: (table: { of: Int32Array }, at: number, id: number) => void;
   readonly among: (elements: Int32Array, id: number) => boolean;
@@ -73,6 +74,7 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
       };
     },
     FORCE: (p) => (typeof p === 'number' ? p : p()),
+    RESULT: resultOf,
     inConst: (cache, set, id, loc) => {
       if ((id & 1) === 1) return heap.has(set, id);
       const i = id >> 1;
@@ -122,6 +124,30 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     mixA,
     mixB,
   };
+}
+
+/** The results of a large definition, by its first argument, then by the second, and so on. */
+type Results = Map<unknown, Result>;
+
+interface Result {
+  value: number | boolean | undefined;
+  more: Results | undefined;
+}
+
+/** A table with more entries starts anew, so that a long loop does not fill the memory. */
+const MAX_RESULTS = 1 << 12;
+
+/** The entry for these arguments; it is made if there is none. */
+function resultOf(results: Results, args: readonly unknown[]): Result {
+  let result: Result = { value: undefined, more: results };
+  for (const arg of args) {
+    result.more ??= new Map();
+    const table = result.more;
+    if (table.size > MAX_RESULTS) table.clear();
+    result = table.get(arg) ?? { value: undefined, more: undefined };
+    table.set(arg, result);
+  }
+  return result;
 }
 
 /** Warns of an EXCEPT for a key that is not in the domain, once for each place. */
@@ -216,7 +242,7 @@ export function link(g: Gen, body: string, onPrint: OnPrint): { readonly run: un
     '"use strict";',
     `const {${Object.keys(rt).join(', ')}} = rt;`,
     // P: the place of the expression under evaluation; ES, ET: which current and which next state this is.
-    'let P = -1, ES = 1, ET = 0;',
+    'let P = -1, ES = 1, ET = 0, EPOCH = 0;',
     String(g.link.globals),
     `return function () {\n${body}\n};`,
   ].join('\n');

@@ -6,6 +6,9 @@ import { type Code, type Ctx, type Instances, lookup } from './code.ts';
 import type { Gen } from './gen.ts';
 import { LayoutMismatch, type Shape } from './layout.ts';
 
+/** The most nodes in an index of a path. */
+const MAX_INDEX = 32;
+
 /** Is this definition (without parameters) computed once for each state, by a function of its own? */
 export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (op.captures || op.recursive || op.params.length > 0 || op.body === undefined || op.body.k === 'tuple') return false;
@@ -15,7 +18,7 @@ export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   // An expression that an instance repeats prints each time.
   if (op.substitute === true && g.analysis.shows(op.body)) return false;
   if (
-    g.analysis.size(op.body) < g.thresholds.sharedDefinition ||
+    (op.body.k === 'quant' ? g.weights.of(op.body) : g.analysis.size(op.body)) < g.thresholds.sharedDefinition ||
     !g.analysis.loops(op.body) ||
     !g.analysis.varies(op.body) ||
     g.analysis.hasPrime(op.body)
@@ -72,6 +75,8 @@ export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
     case 'prim':
       return x.op === "'" && x.args[0] !== undefined ? pathOf(g, x.args[0], { ...ctx, mode: 'T' }) : undefined;
     case 'fcnApply': {
+      // If the path leads nowhere, its index is compiled once more. With nested indices that would be exponential.
+      if (g.analysis.size(x.arg) > MAX_INDEX) return undefined;
       const p = pathOf(g, x.fn, ctx);
       if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
       return step(g, p, g.gen(x.arg, ctx), ctx, x.loc);

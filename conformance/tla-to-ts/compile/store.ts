@@ -69,6 +69,7 @@ function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): Region | undefined {
     case 'call': {
       const op = g.analysis.target(e.op);
       if (op.k !== 'op' || op.body === undefined || op.recursive || op.captures || op.native !== undefined || g.model.values.has(op)) break;
+      if (g.isLarge(op.body)) break;
       return storeSlots(g, to, op.body, { ...at, env: bindArgs(g, op, e.args, undefined, at) });
     }
     default:

@@ -174,8 +174,7 @@ export class TemporalCompiler {
 
   /** The value of what depends on no state; otherwise undefined. */
   private constant(x: X, scope: Scope): number | undefined {
-    const inner = this.g.fork();
-    return evaluateConstant(this.g, x, this.environment(inner, scope, inner.root('T', false)));
+    return evaluateConstant(this.g, x, (inner, ctx) => this.environment(inner, scope, ctx));
   }
 
   /** The elements of a constant set. */
@@ -303,7 +302,7 @@ export class TemporalCompiler {
     if (scope.k === 'let') return bindLet(g, scope.x, { ...ctx, env: outer }).env;
     const within = scope.within === scope.outer ? outer : this.environment(g, scope.within, ctx);
     const { arg, sym } = scope;
-    if (arg.k === 'opArg') return { sym, binding: { k: 'operator', op: g.analysis.target(arg.op), env: within }, outer };
+    if (arg.k === 'opArg') return { sym, binding: g.operator(g.analysis.target(arg.op), within, ctx), outer };
     return { sym, binding: g.closure(arg, within, ctx), outer };
   }
 }

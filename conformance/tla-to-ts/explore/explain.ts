@@ -1,11 +1,12 @@
 /** Why a formula is false: which part of it, and for which values of its quantifiers. */
 
+import { nth } from '../cast.ts';
 import { plainLayout } from '../compile/layout.ts';
 import { compileProgram } from '../compile/program.ts';
 import { type Loc, orUndefined, TlaError } from '../errors.ts';
 import { type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
-import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET, TRUE } from '../values/heap.ts';
+import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
 import { selectorText } from '../values/paths.ts';
 import type { CheckResult } from './result.ts';
 import { loadValues } from './stepper.ts';
@@ -70,6 +71,8 @@ interface Culprit {
 const ASKED = '$asked';
 /** Longer formulas are cut: their place is told. */
 const MAX_TEXT = 160;
+/** The explanation ends at a part this deep, because each level evaluates everything below it again. */
+const MAX_DEPTH = 64;
 
 class Explainer {
   private readonly model: Model;
@@ -101,8 +104,8 @@ class Explainer {
   parts(x: X): readonly Reason[] {
     const culprits: Culprit[] = [];
     let at: Culprit | undefined = { x, value: false, place: { around: (part) => part, names: [] } };
-    while (at !== undefined) {
-      const inner = this.within(at);
+    for (let depth = 0; at !== undefined; depth++) {
+      const inner: Culprit | undefined = depth < MAX_DEPTH ? this.within(at) : undefined;
       // Of a definition, and of what has no parts, it is worth to know that it is to blame. A call that stands for its body was made to give it arguments.
       if (inner === undefined || (at.x.k === 'call' && at.x !== x && at.x.loc !== inner.x.loc)) culprits.push(at);
       at = inner;
@@ -148,13 +151,17 @@ class Explainer {
 
   /** The first of some formulas that has a value. */
   private first(formulas: readonly X[], value: boolean, place: Place): Culprit | undefined {
-    const x = formulas.find((formula) => this.valueOf(place.around(formula)) === (value ? TRUE : FALSE));
+    const { loc } = nth(formulas, 0);
+    const position = (i: number): X => ({ k: 'num', value: BigInt(i), loc });
+    // One expression asks for all of them, because each question is compiled with everything around it.
+    const arms = formulas.map((f, i) => ({ guard: value ? f : negated(f), value: position(i) }));
+    const x = formulas[this.model.heap.intVal(this.valueOf(place.around({ k: 'case', arms, other: position(formulas.length), loc })))];
     return x && { x, value, place };
   }
 
   /** The body of a quantifier, for the first values that decide it. */
   private witness(x: XOf<'quant'>, value: boolean, place: Place): Culprit {
-    const not = (body: X): X => (value ? body : { k: 'prim', op: '~', args: [body], loc: body.loc });
+    const not = (body: X): X => (value ? body : negated(body));
     let at = place;
     const bounds = x.bounds.flatMap((bound) => (bound.tuple ? [bound] : bound.syms.map((sym): Binder => ({ ...bound, syms: [sym] }))));
     for (const [i, { syms, tuple, set }] of bounds.entries()) {
@@ -217,6 +224,10 @@ class Explainer {
     const found = this.valueOf(place.around({ k: 'setFilter', bound: { syms: [sym], tuple: false, set: all }, body, loc }));
     return heap.size(found) === 0 ? undefined : heap.elem(found, 0);
   }
+}
+
+function negated(x: X): X {
+  return { k: 'prim', op: '~', args: [x], loc: x.loc };
 }
 
 function pushed(heap: Heap, items: readonly number[]): number {

@@ -109,10 +109,10 @@ function isPrimed(op: OpSym, param: ParamSym, known: Map<ParamSym, boolean>): bo
     let found = false;
     if (x.k === 'call') {
       const callee = x.op;
-      found = x.args.some((a, i) => {
+      return x.args.some((a, i) => {
+        if (a.k === 'opArg') return a.op.k === 'op' && a.op.captures && a.op.body !== undefined && visit(a.op.body, below);
         const inner = callee.k === 'op' ? callee.params[i] : undefined;
-        if (a.k === 'opArg' || callee.k !== 'op' || inner === undefined) return false;
-        return visit(a, true) && isPrimed(callee, inner, known);
+        return visit(a, below || (callee.k === 'op' && inner !== undefined && isPrimed(callee, inner, known)));
       });
     }
     // ENABLED A is a state predicate, whatever A is.

@@ -1,5 +1,5 @@
 /** A model: a resolved module together with what a `.cfg` says of it, in the form that the compiler reads. */
-import { formatLoc, type Loc, TlaError } from '../errors.ts';
+import { formatLoc, type Loc, TlaError, withinStack } from '../errors.ts';
 import type { CfgName, CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
 import { alwaysOf, type Conjunct, conjunctsOf, kindOf, stepsOf } from './conjuncts.ts';
@@ -69,6 +69,13 @@ export interface Model {
 
 /** Binds a configuration to a module. @throws TlaError `config` where it names what does not exist or does not fit. */
 export function buildModel(module: ResolvedModule, config: Config, heap: Heap): Model {
+  return withinStack(
+    () => modelOf(module, config, heap),
+    () => configPlace(config),
+  );
+}
+
+function modelOf(module: ResolvedModule, config: Config, heap: Heap): Model {
   const modelValues = new Set<string>();
   registerNames(module, config, heap);
   const binding = bindConstants(module, config, heap, modelValues);
@@ -129,9 +136,12 @@ export function hasBehaviour({ init }: Model): boolean {
   return init !== undefined && !isFalse(init.x);
 }
 
-function isFalse(x: X): boolean {
-  if (x.k === 'call') return x.op.k === 'op' && x.args.length === 0 && !x.op.recursive && x.op.body !== undefined && isFalse(x.op.body);
-  return x.k === 'bool' ? !x.value : x.k === 'prim' && x.op === '/\\' && x.args.some(isFalse);
+function isFalse(x: X, seen: Set<X> = new Set()): boolean {
+  if (seen.has(x)) return false;
+  seen.add(x);
+  if (x.k === 'call')
+    return x.op.k === 'op' && x.args.length === 0 && !x.op.recursive && x.op.body !== undefined && isFalse(x.op.body, seen);
+  return x.k === 'bool' ? !x.value : x.k === 'prim' && x.op === '/\\' && x.args.some((a) => isFalse(a, seen));
 }
 
 /** Fixes the order of strings and model values: the configuration's come first. */

@@ -1,5 +1,5 @@
 /** Module resolution: EXTENDS, INSTANCE (with substitution, parameters, LOCAL), nested modules, the standard modules. */
-import { type Loc, type Source, TlaError, withOthers } from '../errors.ts';
+import { type Loc, type Source, TlaError, withinStack, withOthers } from '../errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
 import { asDefinition, type ConstSym, type OpSym, type ParamSym, type ResolvedModule, type VarSym, type X } from './ir.ts';
@@ -68,18 +68,31 @@ interface ModuleScope {
 /** Resolves the module of `root` and all that it reads. @throws TlaError `parse`. */
 export function resolveModule(root: Module, options: LoaderOptions): ResolvedModule {
   try {
-    return new Loader(options).root(root);
+    const loader = new Loader(options);
+    return withinStack(
+      () => loader.root(root),
+      () => loader.place ?? root.loc,
+    );
   } catch (error) {
     if (!(error instanceof TlaError) || error.errorClass !== 'parse' || error instanceof Unreadable) throw error;
     // Who mends a module wants to know all mistakes, and who has none does not wait for that.
     const mistakes = new Mistakes();
-    mistakes.keeping(() => new Loader(options, mistakes).root(root), undefined);
+    mistakes.keeping(
+      () =>
+        withinStack(
+          () => new Loader(options, mistakes).root(root),
+          () => root.loc,
+        ),
+      undefined,
+    );
     const [first, ...others] = mistakes.all();
     throw first === undefined ? error : withOthers(first, others);
   }
 }
 
 class Loader {
+  /** The unit that is being resolved. */
+  place: Loc | undefined;
   private readonly options: LoaderOptions;
   private readonly parsed: Map<string, Module> = new Map();
   private readonly natives: Map<string, Map<string, Entry>> = new Map();
@@ -111,6 +124,7 @@ class Loader {
     this.parsed.set(module.name, module);
     this.rootSource = module.source;
     const resolved = this.module(module, ctx, undefined);
+    this.place = undefined;
     for (const check of this.instances) this.kept(check);
     checkLevels([...this.ownDefinitions(ctx), ...this.theorems], ctx.assumes, this.mistakes);
     return {
@@ -172,7 +186,7 @@ class Loader {
       return this.options.parse(source);
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
-      throw new Unreadable(error.errorClass, error.message, error.loc, error.feature);
+      throw Object.assign(new Unreadable(error.errorClass, error.message, error.loc, error.feature), { cause: error.cause });
     }
   }
 
@@ -244,6 +258,7 @@ class Loader {
 
   private unit(unit: Unit, module: Module, into: ModuleScope, ctx: Context, declared: Map<string, OpSym>): void {
     const { scope } = into;
+    this.place = unit.loc;
     const rctx = this.resolveContext(module, into, ctx);
     switch (unit.k) {
       case 'constants':

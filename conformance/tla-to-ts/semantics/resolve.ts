@@ -2,6 +2,7 @@
 import { nth } from '../cast.ts';
 import { type Loc, TlaError } from '../errors.ts';
 import type { Bound, Expr, ExprOf, PathStep, Pattern, Unit } from '../syntax/ast.ts';
+import { resolveChain } from './chains.ts';
 import type { Arg, Binder, Callee, ExceptUpdate, OpSym, OwnAction, ParamSym, VarSym, X } from './ir.ts';
 import { levelOf } from './ir.ts';
 import {
@@ -10,6 +11,7 @@ import {
   type Entry,
   isOperator,
   LevelError,
+  lambda,
   nothing,
   PRIMITIVES,
   paramSym,
@@ -123,7 +125,7 @@ class Resolver {
       case 'id':
         return this.name(e.name, [], s, loc);
       case 'apply':
-        return this.apply(e, s);
+        return resolveChain(e, s, (operand) => this.expr(operand, s)) ?? this.apply(e, s);
       case 'path':
         return this.path(e.steps, s, loc);
       case 'at': {
@@ -390,19 +392,7 @@ class Resolver {
       const params = a.params.map(paramSym);
       inner.bind(params);
       const body = this.expr(a.body, inner);
-      const op: OpSym = {
-        k: 'op',
-        name: 'LAMBDA',
-        module: this.ctx.moduleName,
-        loc,
-        params,
-        instanceParams: 0,
-        body,
-        native: undefined,
-        recursive: false,
-        captures: true,
-      };
-      return { k: 'opArg', op, loc };
+      return { k: 'opArg', op: lambda(this.ctx.moduleName, params, body, loc), loc };
     }
     if (a.k === 'id') {
       const prim = PRIMITIVES.get(a.name);

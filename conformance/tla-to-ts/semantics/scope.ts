@@ -76,6 +76,10 @@ export function primitiveAsOperator(name: string, arity: number, loc: Loc): OpSy
   return { k: 'op', name, module: '', loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: false };
 }
 
+export function lambda(module: string, params: readonly ParamSym[], body: X, loc: Loc): OpSym {
+  return { k: 'op', name: 'LAMBDA', module, loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: true };
+}
+
 export function unknown(name: string, loc: Loc): TlaError {
   return new TlaError('parse', `Unknown operator: \`${name}'`, loc);
 }
@@ -178,9 +182,11 @@ export class Mistakes {
 
 /** The fields of a record have names of their own. */
 export function checkFields(fields: readonly { readonly name: string; readonly value: { readonly loc: Loc } }[], scope: Scope): void {
-  fields.forEach(({ name, value }, i) => {
-    if (fields.findIndex((f) => f.name === name) < i) scope.refuse(new TlaError('parse', `The field ${name} is given twice`, value.loc));
-  });
+  const seen = new Set<string>();
+  for (const { name, value } of fields) {
+    if (seen.has(name)) scope.refuse(new TlaError('parse', `The field ${name} is given twice`, value.loc));
+    seen.add(name);
+  }
 }
 
 /** What stands for an expression with a mistake. */

@@ -4,6 +4,7 @@
  */
 import { TlaError } from '../errors.ts';
 import type { Expr, PathStep } from '../syntax/ast.ts';
+import { asWritten } from './chains.ts';
 import { type Arg, type Binder, forEachChild, type OpSym, type ParamSym, type X, type XOf } from './ir.ts';
 import { arityError } from './scope.ts';
 
@@ -18,7 +19,7 @@ const labels = new WeakMap<X, Label>();
 
 /** Gives an expression a label. @returns the expression to be used: one of its own */
 export function labelled(x: X, name: string, params: readonly ParamSym[]): X {
-  const own = { ...x };
+  const own = { ...asWritten(x) };
   labels.set(own, { name, params });
   return own;
 }
@@ -78,7 +79,7 @@ function select(part: Part, step: PathStep, resolve: Resolve): Part | undefined 
   if (place !== undefined) {
     const arm = x.k === 'case' ? armsOf(x)[place - 1] : undefined;
     if (arm !== undefined) return { ...inner, x: arm, isArm: true };
-    const operand = operands(x)[place - 1];
+    const operand = operands(asWritten(x))[place - 1];
     return operand === undefined ? undefined : { ...inner, x: operand };
   }
   const local = x.k === 'let' ? x.defs.find((d) => d.name === step.name) : undefined;

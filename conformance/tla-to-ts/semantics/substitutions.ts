@@ -7,6 +7,7 @@ import {
   arityOf,
   type Entry,
   isOperator,
+  lambda,
   nothing,
   PRIMITIVES,
   paramSym,
@@ -137,7 +138,5 @@ function operatorOf(value: Expr, scope: Scope, ctx: ResolveContext): Callee | un
   const inner = new Scope(scope);
   const params: readonly ParamSym[] = value.params.map(paramSym);
   inner.bind(params);
-  const body = resolveExpr(value.body, inner, ctx);
-  const rest = { instanceParams: 0, native: undefined, recursive: false, captures: true };
-  return { k: 'op', name: 'LAMBDA', module: ctx.moduleName, loc, params, body, ...rest } satisfies OpSym;
+  return lambda(ctx.moduleName, params, resolveExpr(value.body, inner, ctx), loc);
 }

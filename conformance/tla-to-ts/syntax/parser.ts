@@ -1,6 +1,6 @@
 /** From the text of a TLA+ file to its abstract syntax. */
 import type { Source } from '../errors.ts';
-import { TlaError } from '../errors.ts';
+import { TlaError, withinStack } from '../errors.ts';
 import type { Module } from './ast.ts';
 import { readExpr } from './expressions.ts';
 import { outsideLists, type Reader, spanOf, tokenAt } from './reader.ts';
@@ -44,13 +44,10 @@ function noModule(source: Source): never {
 function parseAt(source: Source, start: number): { readonly module: Module; readonly end: number } {
   const tokens = tokensOf(source, start);
   const r: Reader = { source, tokens, at: 0, bullet: outsideLists, level: 0, expr: readExpr, definition: readDefinition };
-  try {
-    const module = readModule(r);
-    const last = tokenAt(r, -1);
-    return { module, end: last.start + last.length };
-  } catch (error) {
-    // Nested brackets are nested calls here; the stack has an end.
-    if (!(error instanceof RangeError)) throw error;
-    throw new TlaError('unsupported', 'this module is nested too deeply', spanOf(r, tokenAt(r), tokenAt(r)), 'deep nesting');
-  }
+  const module = withinStack(
+    () => readModule(r),
+    () => spanOf(r, tokenAt(r), tokenAt(r)),
+  );
+  const last = tokenAt(r, -1);
+  return { module, end: last.start + last.length };
 }

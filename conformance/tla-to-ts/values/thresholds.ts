@@ -50,6 +50,14 @@ export interface Thresholds {
   readonly inlinedRest: number;
   /** `[x \in S |-> e][a]` builds the function if `e` is larger. */
   readonly inlinedFunction: number;
+  /** A definition or argument with more nodes after inlining becomes a function that keeps its results. */
+  readonly inlinedDefinition: number;
+  /** Within one action, such a definition is inlined this often before it becomes a function. */
+  readonly inlinedAction: number;
+  /** More arms of a `CASE` or `ELSE IF` chain, and more guards in a row, become a sequence of tests instead of nested blocks. */
+  readonly nestedArms: number;
+  /** Below more nested rests of an action, branches that set different variables share one rest. */
+  readonly separateRests: number;
 
   /** Temporal properties are first judged after this many states. */
   readonly firstCycleCheck: number;
@@ -82,6 +90,10 @@ export const THRESHOLDS: Thresholds = {
   maxTable: 2 ** 14,
   inlinedRest: 12,
   inlinedFunction: 12,
+  inlinedDefinition: 2000,
+  inlinedAction: 3,
+  nestedArms: 16,
+  separateRests: 3,
   firstCycleCheck: 100_000,
   queueBlock: 2 ** 13,
   fingerprintChunk: 1024,

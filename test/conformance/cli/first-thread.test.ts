@@ -97,6 +97,15 @@ it('a computation without end is ended, and its result is given back otherwise',
   ).toThrow(new RangeError('its own'));
 });
 
+it('starts a check again with the large stack if its text is nested too deeply for the first thread', async () => {
+  writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
+  writeFileSync(join(place, 'Nested.cfg'), '');
+  const said: string[] = [];
+  const thread = new FirstThread((_, text) => void said.push(text));
+  const ended = await thread.run(run, ['check', 'Nested'], { cwd: place, columns: 100, colors: false, isRead: false, live: false });
+  expect({ ended, said }).toEqual({ ended: { written: 0 }, said: [] });
+});
+
 /** With LOCKSTEP_BUILT=1, as it was built; from the sources, all commands run in one thread. */
 describe('the process of a command', () => {
   const command = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
