@@ -62,6 +62,8 @@ export function checkInParallel(model: Model, sources: ModelSources, options: Pa
       { ...options, layout: saved?.resume?.layout ?? options.layout ?? 'learned' },
       (program, searchOptions) => {
         search?.close();
+        // A search that starts again with another layout must not append to the files of the first.
+        rmSync(folder, { recursive: true, force: true });
         search = new ParallelSearch(program, searchOptions, {
           sources,
           workers,

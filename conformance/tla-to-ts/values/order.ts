@@ -23,6 +23,7 @@ import {
   K_STR,
   L_ANY,
   L_FCNSET,
+  L_FUNCTION,
   L_INT,
   L_NAT,
   L_PROD,
@@ -174,7 +175,7 @@ export abstract class HeapOrder extends HeapScalars {
     if (isSpecialSet(kb)) {
       return fail(`Attempted to compare the set ${this.toText(a)} with the value:\n${this.toText(b)}`);
     }
-    if (ka < K_LAZY && ka !== K_SET) return this.notComparable(a, ka, b);
+    if (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION) return this.notComparable(a, ka, b);
     if (ka === L_SUBSET && kb === L_SUBSET && !(this.isEnumerable(a) && this.isEnumerable(b))) {
       return this.cmp(this.part(a, 0), this.part(b, 0));
     }
@@ -287,7 +288,7 @@ export abstract class HeapOrder extends HeapScalars {
 
   private eqLazy(a: Id, ka: number, b: Id, kb: number): boolean {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb) === 0;
-    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET)) return this.notEquatable(a, ka, b);
+    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notEquatable(a, ka, b);
     if (ka === kb && ka === L_SUBSET) return this.eqParts(a, b, 0);
     // Different operands give different sets, unless an empty one leaves no element, or only the empty function.
     const isLarge = (ka === L_PROD || ka === L_RECSET) && !(this.isEnumerable(a) && this.isEnumerable(b));

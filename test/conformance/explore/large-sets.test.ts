@@ -36,7 +36,7 @@ it.each([
   [String.raw`(Corner \cup {<<0, 0>>}) \ {<<1, 1>>}`, 'x = {<<0, 0>>, <<1, 2>>, <<2, 1>>}'],
   [String.raw`Grid \ ((1..40) \X (2..40))`, String.raw`x = (1..40) \X {1}`],
   [String.raw`Huge \cap SUBSET {50, 51}`, 'x = {{}, {50}}'],
-  [String.raw`[p \in Grid |-> p[1]]`, 'Cardinality(DOMAIN x) = 1600 /\\ x[<<7, 9>>] = 7'],
+  [String.raw`[p \in Grid |-> p[1]]`, String.raw`x[<<7, 9>>] = 7 /\ x = [p \in Grid |-> p[1]]`],
   [String.raw`<<IsFiniteSet(Corner), IsFiniteSet(SeqOf({0, 1}, 50)), Corner \subseteq Grid>>`, 'x = <<TRUE, TRUE, TRUE>>'],
   [String.raw`Grid = (1..40) \X (1..41)`, '~x'],
   [String.raw`CHOOSE s \in BoundedSeq({0, 1}, 50) : Len(s) = 2 /\ s[1] = 1`, 'x = <<1, 0>>'],

@@ -81,6 +81,16 @@ Inv == \A i \in DOMAIN f : f[i] \subseteq {<<0 - i>>} /\ i \in Range30`;
   });
 });
 
+it('a search on disk shows its counterexample after it has started again with another layout', () => {
+  const body = String.raw`${HEAD}
+VARIABLES n, pair
+Init == n = 0 /\ pair = <<0, 0>>
+Next == n' = n + 1 /\ pair' = IF n = 1600 THEN <<>> ELSE pair
+Inv == n < 3000`;
+  const result = loaded(body, `${CFG}INVARIANT Inv`).run({ workers: 1, memory: 1 });
+  expect(result).toMatchObject({ verdict: 'safety', trace: { states: { length: 3001 } } });
+});
+
 it('single steps can stop among the initial states', () => {
   const { model } = loaded(`${HEAD}\nVARIABLE x\nInit == \\E i \\in 0..59999 : x = i \\div 2\nNext == UNCHANGED x`, CFG);
   const offered = (limit: number): readonly [boolean, number] => {
