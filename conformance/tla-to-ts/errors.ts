@@ -114,7 +114,7 @@ export function withinStack<T>(pass: () => T, place: () => Loc | undefined): T {
     return pass();
   } catch (e) {
     if (!isStackOverflow(e)) throw e;
-    const message = 'This is nested too deeply, or a chain of operators or definitions is too long: the stack overflowed';
+    const message = 'this module is nested too deeply, or a chain of operators or definitions is too long for the stack';
     const error = new TlaError('unsupported', message, place(), 'deep nesting');
     error.cause = e;
     throw error;

@@ -342,9 +342,29 @@ export function tabulate(g: Gen, bounds: readonly Binder[], ctx: Ctx, value: (ct
 
 function genExcept(g: Gen, x: XOf<'except'>, ctx: Ctx): Code {
   const { js, lazy } = functionValue(g, x.fn, ctx);
+  if (lazy !== true && x.updates.length > g.thresholds.separateUpdates) return genManyUpdates(g, js, x.updates, ctx);
   let f = js;
   for (const u of x.updates) f = genUpdate(g, f, u, 0, ctx, lazy);
   return { js: f, rep: 'id', ...(lazy === true ? { lazy } : {}) };
+}
+
+/** The new values are collected first, because storing the function after each update would take quadratic time and memory. */
+function genManyUpdates(g: Gen, f: string, updates: readonly ExceptUpdate[], ctx: Ctx): Code {
+  const { out } = ctx.block;
+  const changes = g.name('u');
+  out.line(`const ${changes} = new Map();`);
+  for (const u of updates) {
+    const key = keyOf(g, nth(u.path, 0), ctx);
+    const old = g.tmpJs(ctx, `${changes}.get(${key}) ?? ${g.at(u.loc, `H.applyOr(${f}, ${key})`)}`);
+    const sub = g.branch(ctx);
+    const value = genUpdate(g, old, u, 1, sub);
+    out.parts.push(`if (${old} !== -2) {`, sub.block.out, `${changes}.set(${key}, ${value});\n} else unchanged(${key}, ${g.loc(u.loc)});`);
+  }
+  return g.tmp(ctx, { js: `UPDATED(${f}, ${changes})`, rep: 'id' });
+}
+
+function keyOf(g: Gen, selector: ExceptUpdate['path'][number], ctx: Ctx): string {
+  return g.tmpJs(ctx, selector.k === 'field' ? String(g.heap.str(selector.name)) : g.id(selector.arg, ctx));
 }
 
 /** One update of the value `f`, from the `from`-th selector of its path on. As in TLC, a key outside of the domain changes nothing. */
@@ -354,7 +374,7 @@ export function genUpdate(g: Gen, f: string, u: ExceptUpdate, from: number, ctx:
     const old: Code = { js: f, rep: 'id', ...(lazy ? { lazy } : {}) };
     return g.tmpJs(ctx, (lazy ? g.any : g.part).call(g, u.value, g.bind(ctx, u.at, old)));
   }
-  const key = g.tmpJs(ctx, selector.k === 'field' ? String(g.heap.str(selector.name)) : g.id(selector.arg, ctx));
+  const key = keyOf(g, selector, ctx);
   const { out } = ctx.block;
   const old = g.name('o');
   const r = g.name('u');

@@ -21,6 +21,7 @@ interface Runtime extends Listing {
   readonly CAT: (a: number, b: number) => number;
   readonly TUPLE: (id: number, n: number, loc: number) => void;
   readonly SORT: (s: number, before: (a: number, b: number) => boolean) => number;
+  readonly UPDATED: (f: number, changes: ReadonlyMap<number, number>) => number;
   readonly LAZY: (f: () => number) => () => number;
   readonly FORCE: (p: number | (() => number)) => number;
   readonly RESULT: (results: Results, args: readonly unknown[]) => Result;
@@ -75,6 +76,7 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     },
     FORCE: (p) => (typeof p === 'number' ? p : p()),
     RESULT: resultOf,
+    UPDATED: (f, changes) => updated(heap, f, changes),
     inConst: (cache, set, id, loc) => {
       if ((id & 1) === 1) return heap.has(set, id);
       const i = id >> 1;
@@ -124,6 +126,15 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     mixA,
     mixB,
   };
+}
+
+/** A function with new values for some elements of its domain. */
+function updated(heap: Heap, f: number, changes: ReadonlyMap<number, number>): number {
+  if (!heap.isFn(f)) return [...changes].reduce((result, [key, value]) => heap.except(result, key, value), f);
+  const domain = heap.norm(heap.domain(f));
+  const base = heap.begin();
+  for (let i = 0, n = heap.size(domain); i < n; i++) heap.push(changes.get(heap.elem(domain, i)) ?? heap.fnValue(f, i));
+  return heap.fnFrom(domain, base);
 }
 
 /** The results of a large definition, by its first argument, then by the second, and so on. */

@@ -58,6 +58,8 @@ export interface Thresholds {
   readonly nestedArms: number;
   /** Below more nested rests of an action, branches that set different variables share one rest. */
   readonly separateRests: number;
+  /** An `EXCEPT` with more updates stores only its final result. */
+  readonly separateUpdates: number;
 
   /** Temporal properties are first judged after this many states. */
   readonly firstCycleCheck: number;
@@ -94,6 +96,7 @@ export const THRESHOLDS: Thresholds = {
   inlinedAction: 3,
   nestedArms: 16,
   separateRests: 3,
+  separateUpdates: 16,
   firstCycleCheck: 100_000,
   queueBlock: 2 ** 13,
   fingerprintChunk: 1024,

@@ -109,6 +109,13 @@ describe('ten times the text', () => {
     ['@@', 50, (n) => ({ inv: `(${join(n, ' @@ ', (i) => `(${i >> 1} :> ${i})`)})[x] = 2 * x` })],
     ['\\cup', 50, (n) => ({ inv: `Cardinality(${join(n, ' \\cup ', (i) => `{x + ${i}}`)}) = ${n}` })],
     ['\\o', 50, (n) => ({ inv: `${join(n, ' \\o ', (i) => `<<x + ${i}>>`)} = [i \\in 1..${n} |-> x + i - 1]` })],
+    [
+      'EXCEPT',
+      50,
+      (n) => ({
+        inv: `[[i \\in 1..${n} |-> i] EXCEPT ${join(2 * n, ', ', (i) => `![${(i % n) + 1}] = @ + x`)}] = [i \\in 1..${n} |-> i + 2 * x]`,
+      }),
+    ],
     ['CASE', 300, (n) => ({ inv: `(CASE ${join(n, ' [] ', (i) => `x >= ${n - i - 1} -> ${n - i - 1}`)}) = x` })],
     ['CASE in an action', 300, (n) => ({ next: `CASE ${join(n, ' [] ', (i) => `x = ${i} -> x' = ${(i + 1) % 3}`)}` })],
     [

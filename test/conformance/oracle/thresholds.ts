@@ -36,6 +36,7 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   inlinedAction: low('inlinedAction', 0, 1),
   nestedArms: low('nestedArms', 0, 1),
   separateRests: low('separateRests', 0),
+  separateUpdates: low('separateUpdates', 0, 1),
   firstCycleCheck: low('firstCycleCheck', 1, 3),
   queueBlock: fc.constantFrom(8, 32),
   fingerprintChunk: fc.constantFrom(1, 4),
