@@ -66,6 +66,7 @@ export class KnownStates implements Known, Reached {
   /** This thread's places. */
   private next = 0;
   private limit = 0;
+  private isClosed = false;
 
   constructor(shared: SharedStates, gate: Gate) {
     this.shared = shared;
@@ -76,7 +77,8 @@ export class KnownStates implements Known, Reached {
     // It may be less than was asked for.
     const largest = Math.floor(Math.log2(shared.table.byteLength / 4)) - 1;
     this.capacity = Math.min(Math.floor(this.words.length / WORDS), 2 ** (largest - 1)) - SLACK;
-    gate.onChange(() => this.look());
+    // The gate outlives a search that starts again with another layout, and the files of that search are removed.
+    gate.onChange(() => (this.isClosed ? undefined : this.look()));
     this.look();
   }
 
@@ -279,6 +281,7 @@ export class KnownStates implements Known, Reached {
   }
 
   close(): void {
+    this.isClosed = true;
     this.archive.close();
   }
 }
