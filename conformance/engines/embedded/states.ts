@@ -84,6 +84,8 @@ export class KnownStates implements Known, Reached {
 
   /** Uses what is there now. */
   private look(): void {
+    // The gate outlives a search that starts again, but the files of that search are gone.
+    if (this.isClosed) return;
     this.useTable(Atomics.load(this.control, TABLE_BITS));
     const base = Atomics.load(this.control, BASE);
     if (base !== this.base) {

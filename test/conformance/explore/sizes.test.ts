@@ -85,7 +85,7 @@ it('a search on disk shows its counterexample after it has started again with an
   const body = String.raw`${HEAD}
 VARIABLES n, pair
 Init == n = 0 /\ pair = <<0, 0>>
-Next == n' = n + 1 /\ pair' = IF n = 1600 THEN <<>> ELSE pair
+Next == n' = n + 1 /\ pair' = IF n = 2600 THEN <<>> ELSE pair
 Inv == n < 3000`;
   const result = loaded(body, `${CFG}INVARIANT Inv`).run({ workers: 1, memory: 1 });
   expect(result).toMatchObject({ verdict: 'safety', trace: { states: { length: 3001 } } });
