@@ -102,6 +102,7 @@ function modelOf(module: ResolvedModule, config: Config, heap: Heap): Model {
     heap,
     run: new Run(),
     ...binding,
+    warnings: [...binding.warnings, ...config.periodic.map(({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`)],
     modelValues,
     assumes: module.assumes.map((a, i) => ({ name: a.name ?? `assumption ${i + 1}`, x: a.body })),
     ...behaviour,
