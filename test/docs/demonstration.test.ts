@@ -20,12 +20,10 @@ function inReadme(pattern: RegExp): string {
   return pattern.exec(readme)?.[1] ?? expect.fail(`The README does not contain ${pattern}`);
 }
 
-function copyWithoutGuard(): void {
+function copySources(): void {
   for (const path of ['conformance', 'scripts', 'spec', 'src', 'package.json', 'package-lock.json', 'tsconfig.json'])
     cpSync(join(root, path), join(clone.path, path), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(clone.path, 'node_modules'));
-  const file = inReadme(/Delete the guard `.*?` from `(.*?)`/);
-  clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/Delete the guard `(.*?)`/)}\n`, '') });
   // --open must not start the developer's browser.
   for (const opener of ['programs/open', 'programs/xdg-open']) {
     clone.write({ [opener]: '#!/bin/sh\n' });
@@ -39,8 +37,14 @@ async function addressIn(output: NodeJS.ReadableStream): Promise<string> {
 }
 
 test('without the guard, the "See it" command shows the step that only the code takes', async (ctx) => {
-  copyWithoutGuard();
-  const compared = spawnSync(inReadme(/^(npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
+  copySources();
+  const compare = () => spawnSync(inReadme(/^(npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
+  expect(compare().stdout).toContain(inReadme(/```text\n(IDENTICAL .*)\n```/));
+  const file = inReadme(/Delete the guard `.*?` from `(.*?)`/);
+  clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/Delete the guard `(.*?)`/)}\n`, '') });
+  const compared = compare();
+  for (const part of inReadme(/Delete the guard[\s\S]*?```text\n([\s\S]*?)See it/).split('  ...\n'))
+    expect(compared.stdout).toContain(part);
   const see = inReadme(/^See it: (.*)$/m);
   expect(compared.stdout).toContain(`\nSee it: ${see}\n`);
   expect(compared.status).toBe(20);
