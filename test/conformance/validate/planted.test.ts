@@ -55,7 +55,8 @@ const withSeen =
   (line: Line): readonly Line[] => [{ ...line, seen: { ...line.seen, ...more } }];
 
 beforeAll(async () => {
-  logs = tracedRun({ protocol: 'raft', seed: 8, steps: 1000 });
+  // This seed has a line for each planted fault, such as a restart with several entries on the disk.
+  logs = tracedRun({ protocol: 'raft', seed: 5, steps: 1000 });
   const [first = []] = logs.values();
   const header = new ProcessLog({ name: '', lines: first }, 0).header.groups[0];
   spec = new Specification(findSpec(process.cwd(), 'spec/raft/TraceRaftLease.tla', {}), header ?? {});

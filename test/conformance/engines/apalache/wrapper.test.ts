@@ -141,7 +141,7 @@ describe('a program', () => {
     );
     expect(args).toContain(`--config-file=${cwd}/settings.json`);
     expect(env.TMPDIR).toBe(`${cwd}/tmp`);
-    expect(env.JVM_ARGS).toContain('-XX:-UsePerfData -Xmx512m');
+    expect(env.JVM_ARGS).toContain('-XX:-UsePerfData -Duser.home=. -Xmx512m');
     expect(config).toBe('INIT Init\n');
     expect(modules).toEqual(expect.arrayContaining(['Extra.tla', 'Lift.tla', 'Typo.tla']));
     expect(existsSync(cwd)).toBe(false);
