@@ -34,10 +34,21 @@ const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
 
 /** The error for a place in a JSON text: a TlaError of class 'usage' whose message starts with `path:line:col`. */
 export function jsonError(path: string, text: string, at: number, message: string): TlaError {
-  const before = text.slice(0, at);
-  const line = before.split('\n').length;
-  const col = at - before.lastIndexOf('\n');
+  const [line] = linesAt(text, [at]);
+  const col = at - text.slice(0, at).lastIndexOf('\n');
   return new TlaError('usage', `${path}:${line}:${col}: ${message}`);
+}
+
+/** The line of each offset, counted from 1. It takes one pass over the text, in whatever order the offsets are. */
+export function linesAt(text: string, offsets: readonly number[]): readonly number[] {
+  const lines = new Map<number, number>();
+  let line = 1;
+  let end = text.indexOf('\n');
+  for (const at of [...offsets].sort((a, b) => a - b)) {
+    for (; end >= 0 && end < at; end = text.indexOf('\n', end + 1)) line++;
+    lines.set(at, line);
+  }
+  return offsets.map((at) => lines.get(at) ?? line);
 }
 
 /** Parses a JSON document (RFC 8259). Raises a TlaError of class 'usage' at the first thing that is wrong. */

@@ -11,7 +11,7 @@ import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
 import type { Id } from '../tla-to-ts/internal.ts';
 import type { JsonNode } from './json.ts';
-import { type JsonExtent, JsonParser, jsonError, parseExtent } from './json.ts';
+import { type JsonExtent, JsonParser, jsonError, linesAt, parseExtent } from './json.ts';
 import { type ApalacheType, readType } from './types.ts';
 import type { DecodeContext, Json } from './values.ts';
 import { decodeValue, encodeValue } from './values.ts';
@@ -75,7 +75,7 @@ export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}
  * Parses a trace, but for the values in it: most of them are in another state, too, and are decoded once.
  * @throws TlaError `usage` for what is no trace, or has a state with missing or unknown variables
  */
-export function openItfTrace(text: string, path: string): OpenItf {
+export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[] } {
   const source: TraceSource = { path, text };
   const parser = new JsonParser(text, path);
   const begin = parser.begin();
@@ -118,7 +118,8 @@ export function openItfTrace(text: string, path: string): OpenItf {
       throw error;
     }
   };
-  return { vars, decode };
+  const starts = found.map(({ at }) => at);
+  return { vars, lines: linesAt(text, starts), decode };
 }
 
 const FORM = 'a trace is a JSON object with "vars" and "states"';
@@ -182,7 +183,7 @@ function readStates(parser: JsonParser): readonly StateText[] {
   parser.elements((at) => {
     const values = new Map<string, JsonExtent>();
     let meta: JsonNode | undefined;
-    if (parser.peek() !== '{') parser.fail(`state ${states.length} must be an object`);
+    if (parser.peek() !== '{') parser.fail(`state ${states.length + 1} must be an object`);
     parser.entries((key, keyAt) => {
       if (values.has(key) || (key === '#meta' && meta !== undefined)) parser.twice(key, keyAt);
       if (key === '#meta') meta = parser.value();
@@ -234,15 +235,15 @@ function decodeLoop(context: TraceSource, node: JsonNode | undefined, length: nu
 /** Has the state all variables, and no other? */
 function checkState(source: TraceSource, state: StateText, position: number, vars: readonly string[], known: ReadonlySet<string>): void {
   for (const [key, extent] of state.values) {
-    if (!known.has(key)) refuse(source, extent, `state ${position} has the variable ${key}, which "vars" does not name`);
+    if (!known.has(key)) refuse(source, extent, `state ${position + 1} has the variable ${key}, which "vars" does not name`);
   }
-  for (const name of vars) if (!state.values.has(name)) refuse(source, state, `state ${position} lacks the variable ${name}`);
+  for (const name of vars) if (!state.values.has(name)) refuse(source, state, `state ${position + 1} lacks the variable ${name}`);
 }
 
 function decodeState(context: StateContext, state: StateText, position: number, vars: readonly string[]): ItfState {
   const values = vars.map((name) => decodeText(context, state, position, name));
   const { meta } = state;
-  if (meta !== undefined && meta.kind !== 'object') return refuse(context, meta, `"#meta" of state ${position} must be an object`);
+  if (meta !== undefined && meta.kind !== 'object') return refuse(context, meta, `"#meta" of state ${position + 1} must be an object`);
   const index = meta?.entries.get('index');
   if (index !== undefined && index.kind !== 'number') return refuse(context, index, '"index" must be a number');
   return {
@@ -253,13 +254,13 @@ function decodeState(context: StateContext, state: StateText, position: number, 
 }
 
 function decodeText(context: StateContext, state: StateText, position: number, name: string): Id {
-  const extent = state.values.get(name) ?? refuse(context, state, `state ${position} lacks the variable ${name}`);
+  const extent = state.values.get(name) ?? refuse(context, state, `state ${position + 1} lacks the variable ${name}`);
   const told = context.types.get(name);
   // The same text may stand for another value of another type.
   const text = `${told?.text ?? ''}${context.text.slice(extent.at, extent.end)}`;
   const known = context.texts.get(text);
   if (known !== undefined) return known;
-  const value = decodeAt(context, parseExtent(context.text, context.path, extent), `state ${position}, variable ${name}`, told?.type);
+  const value = decodeAt(context, parseExtent(context.text, context.path, extent), `state ${position + 1}, variable ${name}`, told?.type);
   context.texts.set(text, value);
   return value;
 }
@@ -284,14 +285,14 @@ function decodeAt(context: DecodeContext, node: JsonNode, what: string, type?: A
 
 function decodeAction(context: DecodeContext, node: JsonNode | undefined, position: number): ItfAction | undefined {
   if (node === undefined || node.kind === 'null') return undefined;
-  const form = `"action" of state ${position} must be {"name": string, "parameters": array}`;
+  const form = `"action" of state ${position + 1} must be {"name": string, "parameters": array}`;
   if (node.kind !== 'object') return refuse(context, node, form);
   const name = required(context, node, 'name');
   const parameters = node.entries.get('parameters');
   if (name.kind !== 'string') return refuse(context, name, form);
   if (parameters === undefined) return { name: name.value, parameters: [] };
   if (parameters.kind !== 'array') return refuse(context, parameters, form);
-  const what = `state ${position}, parameters of ${name.value}`;
+  const what = `state ${position + 1}, parameters of ${name.value}`;
   return { name: name.value, parameters: parameters.items.map((item) => decodeAt(context, item, what)) };
 }
 

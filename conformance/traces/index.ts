@@ -45,6 +45,20 @@ function jsonFormatOf(text: string): Format | undefined {
   return ['#meta', 'vars', 'states'].some((key) => keys.has(key)) ? 'itf' : undefined;
 }
 
+/** Why a file cannot be replayed. */
+export interface NoTrace {
+  readonly reason: string;
+  /** The file does contain a trace, in a format that cannot be read. */
+  readonly holdsTrace: boolean;
+}
+
+const NOT_A_TRACE = "this is not a trace: traces are ITF, or TLC's output, -dumpTrace or simulation files";
+
+/** Why `openTraces` finds no trace in a text. Undefined if the text is a trace, even a damaged one. */
+export function whyNoTrace(text: string): NoTrace | undefined {
+  return formatOf(text) === undefined ? { reason: NOT_A_TRACE, holdsTrace: false } : undefined;
+}
+
 /** Does a file hold a trace? @param head its first few thousand characters @param whole reads all of it, which only JSON needs */
 export function looksLikeTrace(head: string, whole: () => string = () => head): boolean {
   return formatOf(beginsWithObject(head) ? whole() : head) !== undefined;
@@ -72,7 +86,7 @@ export function openTraces(text: string, path: string): readonly OpenTrace[] {
     case undefined:
       // What is wrong with it is said best by the reader of the format that it is meant to be in.
       if (/^\uFEFF?\s*([{[]|$)/.test(text)) return [openItf(source)];
-      throw jsonError(path, text, 0, "this is not a trace: traces are ITF, or TLC's output, -dumpTrace or simulation files");
+      throw jsonError(path, text, 0, NOT_A_TRACE);
   }
 }
 
@@ -95,6 +109,6 @@ function openDump(source: TraceText): OpenTrace {
 }
 
 function openItf({ text, path }: TraceText): OpenTrace {
-  const { vars, decode } = openItfTrace(text, path);
-  return { vars, decode: ({ heap, ...options }) => decode(heap, options) };
+  const { vars, lines, decode } = openItfTrace(text, path);
+  return { vars, lines, decode: ({ heap, ...options }) => ({ ...decode(heap, options), lines }) };
 }

@@ -1,6 +1,6 @@
 /** Traces of any tool, before and after it is known which model they are of. */
 
-import { jsonError } from '../itf/json.ts';
+import { jsonError, linesAt } from '../itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from '../itf/trace.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
 import type { Id } from '../tla-to-ts/internal.ts';
@@ -31,12 +31,16 @@ export interface Notation {
 /** A trace that was read: its values are those of the model's heap, unless it has a notation. */
 export interface RecordedTrace extends ItfTrace {
   readonly notation?: Notation;
+  /** For a trace from a file: the line on which each state begins, counted from 1. */
+  readonly lines?: readonly number[];
 }
 
 /** A trace that was parsed; what its values are depends on the model. */
 export interface OpenTrace {
   /** All variables that it speaks of. */
   readonly vars: readonly string[];
+  /** The line of the file on which each state begins, counted from 1. */
+  readonly lines: readonly number[];
   /** @throws TlaError `usage`, with path, line and column, for what is no value */
   decode(model: TraceModel): RecordedTrace;
 }
@@ -96,6 +100,10 @@ export function openStates<N>(
     sameVariables(source, state, vars);
   });
   const states = loop === undefined ? written : [...written, closing(source, written, loop)];
+  const lines = linesAt(
+    source.text,
+    states.map(({ at }) => at),
+  );
   const decode = (model: TraceModel): RecordedTrace => {
     const { value, notation } = decoding(source, model);
     const decoded = states.map(
@@ -106,9 +114,9 @@ export function openStates<N>(
       }),
     );
     // The values stand in the order of the first state's.
-    return { vars, states: decoded, loop: undefined, description: undefined, ...(notation === undefined ? {} : { notation }) };
+    return { vars, lines, states: decoded, loop: undefined, description: undefined, ...(notation === undefined ? {} : { notation }) };
   };
-  return { vars, decode };
+  return { vars, lines, decode };
 }
 
 function sameVariables<N>(source: TraceText, state: WrittenState<N>, vars: readonly string[]): void {
