@@ -29,6 +29,7 @@ export const catalogues: readonly Catalogue[] = [
   ...storageMutants,
 ];
 
+const SHORT_LOGS = 'The logs of a model are short, so they are arrays already. The round-trip tests use long logs.';
 const OWNER = 'Every ballot has an owner: the guard is for the compiler.';
 
 /** Generated mutants that are no bugs: whatever the state, the code does the same. The run must find each of them identical. By the protocol of the catalogue. */
@@ -94,7 +95,7 @@ export const equivalents: Readonly<Record<string, readonly Equivalent[]>> = {
       'requests-without-one-eumei',
       'MachineAt-without-one-r82ga',
     ]),
-    { id: 'durable-no-operand-441z7', reason: 'No snapshot is the same as a snapshot that is undefined.' },
+    { id: 'sharedDurable-no-operand-3xbs6', reason: 'No snapshot is the same as a snapshot that is undefined.' },
     ...alike('What has to do with snapshots adds nothing to the history, whoever is asked.', [
       'remember-no-operand-4xyvv',
       'remember-no-operand-2ymgx',
@@ -241,6 +242,7 @@ export const survivors: Readonly<Record<string, readonly Equivalent[]>> = {
     { id: 'Resend-one-more-8rduw', reason: 'The network of the specification forgets nothing, so what is sent again is there already.' },
     { id: 'Phase2b-compare-k0moj', reason: 'It takes a request that is just a million slots ahead, which is still accepted.' },
     { id: 'isBetweenReplicas-no-operand-ud3j1', reason: NOBODY },
+    { id: 'durable-keep-field-159uz', reason: SHORT_LOGS },
     { id: 'snapshotMessage-keep-field-blxsy', reason: 'Messages are decoded by running servers alone, and tested there.' },
     ...alike('It takes a third replica, which does not know yet that the one that wants to lead has a vote.', [
       'IsFromOutside-no-operand-6oayu',
@@ -256,6 +258,7 @@ export const survivors: Readonly<Record<string, readonly Equivalent[]>> = {
     },
   ],
   raft: [
+    { id: 'durable-keep-field-nef4d', reason: SHORT_LOGS },
     { id: 'TakeSnapshot-keep-field-3ajje', reason: 'The specification does not condense the state machine; the tests of snapshots do.' },
     { id: 'isBetweenServers-no-operand-fk909', reason: NOBODY },
     { id: 'paces-compare-7a512', reason: 'The models then ask a running server for all that fits, and never for less.' },

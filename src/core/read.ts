@@ -10,11 +10,11 @@ import type { Tagged } from './types.ts';
 /** Reads one value, or says `undefined`. */
 export type Reader<T> = (x: unknown) => T | undefined;
 
-/** Is it an object as JSON has them? */
+/** Is it a plain object? It may come from another realm, as the result of `structuredClone` does in a test runner's sandbox. */
 function isPlain(x: unknown): x is object {
   if (typeof x !== 'object' || x === null || Array.isArray(x)) return false;
   const prototype: unknown = Object.getPrototypeOf(x);
-  return prototype === Object.prototype || prototype === null;
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 /** The values of an object that has just these fields, as data of its own: no getters, nothing inherited. */
@@ -94,6 +94,15 @@ export function tagged<T extends Tagged>(
     Object.entries<Fields<object>>(kinds).map(([type, fields]) => [type, fieldReader<T>(asRead(fields), 1, { type })]),
   );
   return (x) => readers.get(peek(x, 'type'))?.(x);
+}
+
+/** Like `reader`, but a missing field `key` counts as `undefined`, because JSON omits fields with that value. */
+export function omittable<T>(key: string, reader: Reader<T>): Reader<T> {
+  return (x) => {
+    if (!isPlain(x) || Object.hasOwn(x, key)) return reader(x);
+    // Descriptors are copied instead of values, so that no getter runs.
+    return reader(Object.defineProperties({ [key]: undefined }, Object.getOwnPropertyDescriptors(x)));
+  };
 }
 
 /** What the first of these reads that can. */

@@ -27,7 +27,12 @@ export type Outcome<S, M> = Step<S, M> | undefined;
 export interface Protocol<C, S, I extends Tagged, M, D> {
   init(config: C, self: string): S;
   step(config: C, self: string, state: S, input: I): Outcome<S, M>;
+  /**
+   * The part of a state that must survive a crash. The result is plain data at any size, so `JSON.stringify` and `structuredClone` accept
+   * it. A long log is copied into an array, which takes time proportional to its length; an unchanged log gives the same array again.
+   */
   durable(state: S): D;
+  /** The state of a process that restarts from the result of `durable`. */
   restart(config: C, self: string, durable: D): S;
 }
 

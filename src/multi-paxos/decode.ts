@@ -3,8 +3,8 @@ import { Base } from './log.ts';
 import type { Entry, Members, MultiPaxosDurable, MultiPaxosMessage, Snapshot, Vote } from './types.ts';
 
 /**
- * From data of unknown origin to messages. Whatever is not exactly a message is `undefined`: a field that is missing or unknown, a number
- * that is no ballot or slot. What is returned shares nothing with what came in.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
+ * `undefined` if a field is missing, unknown or invalid.
  */
 
 const { all, either, fieldsOf, index, list, name, names, object, peek, text, where } = read;
@@ -58,8 +58,9 @@ const durable = either<MultiPaxosDurable>(
 );
 
 /**
- * What is durable of a replica, from what was found on a disk; `undefined` if that is not it. To accept at a ballot is also to have
- * seen it, and what is known to be decided was accepted, or is in the snapshot.
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
+ * `protocol.restart`. Returns `undefined` if the data is not a valid durable state. In a valid state, no vote has a ballot
+ * above `maxBal`, and every committed slot has a vote or is in the snapshot.
  */
 export const decodeDurable: Reader<MultiPaxosDurable> = where(durable, (d) => {
   const known = d.commit - Base(d);
@@ -121,7 +122,10 @@ function readResponse(x: unknown): MultiPaxosMessage | undefined {
   return { type: 'ReadResponse', bal: 0, read: read[0], index: read[1] };
 }
 
-/** The message that this is, or `undefined` if it is none. */
+/**
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
+ * message. `snapshots.decode` also accepts `Snapshot`, and `members.decode` accepts both `Snapshot` and `HandOver`.
+ */
 export function decode(x: unknown): MultiPaxosMessage | undefined {
   switch (peek(x, 'type')) {
     case '1a':

@@ -105,7 +105,7 @@ const handOverMessage = read.object<HandOverMessage>({
   bal: positive,
 });
 
-/** The message that this is, or `undefined` if it is none. */
+/** Like `snapshots.decode`, but also accepts `HandOver` messages. */
 export function decode(x: unknown): Message | undefined {
   return read.peek(x, 'type') === 'HandOver' ? handOverMessage(x) : snapshots.decode(x);
 }

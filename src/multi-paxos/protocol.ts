@@ -1,6 +1,7 @@
 import { none, type Outcome, type Protocol, unreachable } from '../core/index.ts';
+import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
-import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState } from './types.ts';
+import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Vote } from './types.ts';
 
 /** MultiPaxos as a protocol: one kind of process, and one input for each action of the specification. */
 
@@ -52,9 +53,20 @@ export function step(
   }
 }
 
-/** What has to be on disk before any message of the step leaves. Said here for all actions, so that none can forget it. */
-export function durable(s: MultiPaxosState): MultiPaxosDurable {
+/**
+ * The variables that must be on disk before the messages of a step are sent. `votes` is the state's own `List`, so the call takes constant
+ * time and `changedPlaces` finds the changes quickly. Use `protocol.durable` to get plain data.
+ */
+export function sharedDurable(s: MultiPaxosState): MultiPaxosDurable {
   return { maxBal: s.maxBal, votes: s.votes, commit: s.commit, ...(s.snapshot && { snapshot: s.snapshot }) };
+}
+
+const arrayOf = cachedItems<Vote>();
+
+/** The same variables as plain data: `votes` is an array at any length. `decodeDurable` accepts the result, also after JSON. */
+export function durable(s: MultiPaxosState): MultiPaxosDurable {
+  const d = sharedDurable(s);
+  return { ...d, votes: arrayOf(d.votes) };
 }
 
 /** The replica after a crash, from what was on disk. */

@@ -153,7 +153,7 @@ const snapshotMessage = read.either<SnapshotMessage>(
   read.object<Required<SnapshotMessage>>({ ...fields, members }),
 );
 
-/** The message that this is, or `undefined` if it is none. */
+/** Like the `decode` of plain MultiPaxos, but also accepts `Snapshot` messages. */
 export function decode(x: unknown): Message | undefined {
   return read.peek(x, 'type') === 'Snapshot' ? snapshotMessage(x) : decodePlain(x);
 }

@@ -31,7 +31,7 @@ export function step(c: PaxosModelConfig, self: string, s: PaxosState, i: PaxosI
   }
 }
 
-/** What has to be on disk before any message of the step leaves. Said here for all actions, so that none can forget it. */
+/** The variables that must be on disk before the messages of a step are sent. `decodeDurable` accepts the result, also after JSON. */
 export function durable(s: PaxosState): PaxosDurable {
   switch (s.role) {
     case 'proposer':

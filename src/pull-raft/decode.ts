@@ -12,11 +12,11 @@ import type {
 } from './types.ts';
 
 /**
- * From data of unknown origin to messages. Whatever is not exactly a message is `undefined`: a field that is missing or unknown, a
- * number that is no index, a position that is none. What is returned shares nothing with what came in.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
+ * `undefined` if a field is missing, unknown or invalid.
  */
 
-const { all, fieldsOf, flag, index, list, name, names, peek, record, text } = read;
+const { all, fieldsOf, flag, index, list, name, names, omittable, peek, record, text } = read;
 
 /** An entry has a value, or it is a no-op and has none. */
 const entry: Reader<Entry> = (x) => {
@@ -62,8 +62,7 @@ const memberConfig: Reader<MemberConfig> = (x) => {
 
 const entries = list(entry);
 
-/** What is durable of a member, from what was found on a disk; `undefined` if that is not it. */
-export function decodeDurable(x: unknown): PullRaftDurable | undefined {
+function durableFields(x: unknown): PullRaftDurable | undefined {
   const hasSnapshot = peek(x, 'snapshot') !== undefined;
   const hasConfig = peek(x, 'config') !== undefined;
   const keys = ['currentTerm', 'votedFor', 'log', 'rollbackId'];
@@ -77,6 +76,12 @@ export function decodeDurable(x: unknown): PullRaftDurable | undefined {
   if (hasSnapshot !== (taken !== undefined) || hasConfig !== (config !== undefined)) return undefined;
   return { currentTerm, votedFor, log, rollbackId, ...(taken && { snapshot: taken }), ...(config && { config }) };
 }
+
+/**
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
+ * `protocol.restart`. Returns `undefined` if the data is not a valid durable state.
+ */
+export const decodeDurable: Reader<PullRaftDurable> = omittable('votedFor', durableFields);
 
 /** The fields that all messages between members begin with. */
 const HEAD: readonly string[] = ['type', 'to', 'from', 'term'];
@@ -165,7 +170,7 @@ function readResponse(x: unknown): PullRaftMessage | undefined {
   return { type: 'ReadResponse', from: found[0], term: 0, read: found[1], index: found[2] };
 }
 
-/** A message with a configuration. */
+/** Like `decode`, for the two messages of membership changes: `ConfigRequest` and `ConfigResponse`. */
 export function decodeConfig(x: unknown): ConfigRequest | ConfigResponse | undefined {
   const type = peek(x, 'type');
   const { head, rest } = partsOf(x, ['config']) ?? { rest: [] };
@@ -178,7 +183,10 @@ export function decodeConfig(x: unknown): ConfigRequest | ConfigResponse | undef
   return config && { type: 'ConfigResponse', ...head, config };
 }
 
-/** The message that this is, or `undefined` if it is none. */
+/**
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
+ * message. The two messages of membership changes need `decodeConfig`: use `decode(x) ?? decodeConfig(x)` to accept all messages.
+ */
 export function decode(x: unknown): PullRaftMessage | undefined {
   const type = peek(x, 'type');
   switch (type) {

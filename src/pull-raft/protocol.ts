@@ -1,7 +1,8 @@
 import { none, type Outcome, type Protocol, unreachable } from '../core/index.ts';
+import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import { among } from './configurations.ts';
-import type { PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftState } from './types.ts';
+import type { Entry, PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftState } from './types.ts';
 
 /** Pull-based Raft as a protocol: one kind of process, and one input for each action of the specification. */
 
@@ -74,12 +75,23 @@ export function step(all: PullRaftConfig, i: string, s: PullRaftState, input: Pu
   }
 }
 
-/** What has to be on disk before any message of the step leaves. Said here for all actions, so that none can forget it. */
-export function durable(s: PullRaftState): PullRaftDurable {
+/**
+ * The variables that must be on disk before the messages of a step are sent. `log` is the state's own `List`, so the call takes constant
+ * time and `changedPlaces` finds the changes quickly. Use `protocol.durable` to get plain data.
+ */
+export function sharedDurable(s: PullRaftState): PullRaftDurable {
   const { currentTerm, votedFor, log, rollbackId, snapshot, config } = s;
   const whole = { currentTerm, votedFor, log, rollbackId };
   const cut = snapshot === undefined ? whole : { ...whole, snapshot };
   return config === undefined ? cut : { ...cut, config };
+}
+
+const arrayOf = cachedItems<Entry>();
+
+/** The same variables as plain data: `log` is an array at any length. `decodeDurable` accepts the result, also after JSON. */
+export function durable(s: PullRaftState): PullRaftDurable {
+  const d = sharedDurable(s);
+  return { ...d, log: arrayOf(d.log) };
 }
 
 /** The member after a crash, from what was on disk. */

@@ -3,11 +3,11 @@ import { Electors } from './log.ts';
 import type { AppendEntriesResponse, Configuration, Entry, Index, RaftDurable, RaftMessage, Snapshot, Term, VoteRequest } from './types.ts';
 
 /**
- * From data of unknown origin to messages. Whatever is not exactly a message is `undefined`: a field that is missing or unknown, a
- * number that is no index, a set that is not in order. What is returned shares nothing with what came in.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
+ * `undefined` if a field is missing, unknown or invalid.
  */
 
-const { either, flag, index, is, list, maybe, name, names, object, tagged, text, where } = read;
+const { either, flag, index, is, list, maybe, name, names, object, omittable, tagged, text, where } = read;
 
 /** Two servers cannot be one: who votes does not only learn. */
 const configuration = where(
@@ -36,13 +36,14 @@ const snapshot = where(object<Snapshot>({ lastIncludedIndex: index, lastIncluded
   isPosition(found.lastIncludedIndex, found.lastIncludedTerm),
 );
 
-/** What is durable of a server, from what was found on a disk; `undefined` if that is not it. */
-export const decodeDurable: Reader<RaftDurable> = object<RaftDurable>({
-  currentTerm: index,
-  votedFor: maybe(name),
-  log: entries,
-  snapshot,
-});
+/**
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
+ * `protocol.restart`. Returns `undefined` if the data is not a valid durable state.
+ */
+export const decodeDurable: Reader<RaftDurable> = omittable(
+  'votedFor',
+  object<RaftDurable>({ currentTerm: index, votedFor: maybe(name), log: entries, snapshot }),
+);
 
 const voteRequest = { to: name, term: index, candidateId: name, lastLogIndex: index, lastLogTerm: index };
 const voteResponse = { to: name, term: index, from: name, voteGranted: flag };
@@ -88,7 +89,10 @@ const plainMessage = tagged<RaftMessage>({
   ReadResponse: { term: is(0), read: text, index },
 });
 
-/** The message that this is, or `undefined` if it is none. */
+/**
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
+ * message.
+ */
 export const decode: Reader<RaftMessage> = where(either<RaftMessage>(plainMessage, messageWithLeases), (m) => {
   switch (m.type) {
     case 'RequestPreVoteRequest':

@@ -1,8 +1,9 @@
 import { none, type Outcome, type Protocol, unreachable } from '../core/index.ts';
+import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import * as timed from './lease.ts';
 import { NoSnapshot } from './log.ts';
-import type { Beside, LeaseTimes, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftState } from './types.ts';
+import type { Beside, Entry, LeaseTimes, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftState } from './types.ts';
 
 /** Raft as a protocol: one kind of process, and one input for each action of the specification. */
 
@@ -123,9 +124,20 @@ function stepBeside(c: RaftConfig, i: string, s: RaftState, input: Beside): Outc
   }
 }
 
-/** What has to be on disk before any message of the step leaves. Said here for all actions, so that none can forget it. */
-export function durable(s: RaftState): RaftDurable {
+/**
+ * The variables that must be on disk before the messages of a step are sent. `log` is the state's own `List`, so the call takes constant
+ * time and `changedPlaces` finds the changes quickly. Use `protocol.durable` to get plain data.
+ */
+export function sharedDurable(s: RaftState): RaftDurable {
   return { currentTerm: s.currentTerm, votedFor: s.votedFor, log: s.log, snapshot: s.snapshot };
+}
+
+const arrayOf = cachedItems<Entry>();
+
+/** The same variables as plain data: `log` is an array at any length. `decodeDurable` accepts the result, also after JSON. */
+export function durable(s: RaftState): RaftDurable {
+  const d = sharedDurable(s);
+  return { ...d, log: arrayOf(d.log) };
 }
 
 /** The server after a crash, from what was on disk. */

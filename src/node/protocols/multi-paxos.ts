@@ -14,6 +14,7 @@ import {
   VoteOf,
   VotersAt,
 } from '../../multi-paxos/index.ts';
+import { sharedDurable } from '../../multi-paxos/protocol.ts';
 import type { NewVoters, ReplicaEvent, Role, Runnable, View, Weight } from '../runnable.ts';
 
 /** MultiPaxos as the shell runs it: src/multi-paxos/members.ts. */
@@ -126,7 +127,7 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, members.Mes
   }),
   init: members.protocol.init,
   restart: members.protocol.restart,
-  durable: members.protocol.durable,
+  durable: sharedDurable,
   act: members.protocol.step,
   step,
   newVoters: { step, whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) },

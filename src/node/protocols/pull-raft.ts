@@ -14,6 +14,7 @@ import {
   type RunningMember,
   Writable,
 } from '../../pull-raft/index.ts';
+import { sharedDurable } from '../../pull-raft/protocol.ts';
 import type { Role, Runnable, View } from '../runnable.ts';
 
 /** Pull-based Raft as the shell runs it: src/pull-raft/step.ts, initial-sync.ts and members-step.ts. */
@@ -81,7 +82,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, members.Message, 
   }),
   init: membersStep.runningProtocol.init,
   restart: membersStep.runningProtocol.restart,
-  durable: membersStep.runningProtocol.durable,
+  durable: sharedDurable,
   act: membersStep.runningProtocol.step,
   step: (c, i, s, event) => {
     switch (event.type) {

@@ -21,6 +21,7 @@ import {
   type TimedInput,
   timedStep,
 } from '../../raft/index.ts';
+import { sharedDurable } from '../../raft/protocol.ts';
 
 import type { NewVoters, ReplicaEvent, Role, Runnable } from '../runnable.ts';
 
@@ -130,7 +131,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | Ti
   // To others, and in a trace log, the first start is one like any other.
   init: (c, self) => protocol.restart(c, self, protocol.durable(protocol.init(c, self))),
   restart: protocol.restart,
-  durable: protocol.durable,
+  durable: sharedDurable,
   act: (c, self, s, input) =>
     input.type === 'LeaseRead' || input.type === 'Elapse' ? timedStep(s, input) : joint.protocol.step(c, self, s, input),
   step,
