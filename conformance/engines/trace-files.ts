@@ -59,10 +59,17 @@ export function findTraces(
   }
   // A subfolder that was named too is not left out.
   const read = new Set([...files.keys(), ...paths.map((path) => resolve(cwd, path))]);
-  const leftOut = [...others].flatMap(([key, entry]) => (read.has(key) ? [] : [entry]));
+  const leftOut = [...others].flatMap(([key, entry]) => (read.has(key) ? [] : [isCopy(key, read) ? { ...entry, ...COPY } : entry]));
   if (files.size > 0) return { files: [...files.values()], leftOut };
   const reasons = leftOut.map(({ path, reason }) => `\n  ${path}: ${reason}`).join('');
   throw new TlaError('usage', `There is no trace in the folder ${paths.join(', ')}${reasons}`);
+}
+
+const COPY: NoTrace = { reason: 'this is a binary copy of the trace in the .tla file of the same name', holdsTrace: false };
+
+/** By default, TLC writes each counterexample to two files. */
+function isCopy(path: string, read: ReadonlySet<string>): boolean {
+  return /_TTrace_\d+\.bin$/.test(path) && read.has(path.replace(/bin$/, 'tla'));
 }
 
 /** @throws TlaError `usage` if the path does not exist */

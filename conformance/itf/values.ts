@@ -84,7 +84,7 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
     case 'number':
       return decodeInteger(context, node, node.text);
     case 'string':
-      return decodeName(context, node.value);
+      return decodeName(context.heap, context.modelValues, node.value);
     case 'array':
       return sequenceOf(context.heap, decodeItems(context, node.items, type));
     case 'object':
@@ -93,10 +93,10 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
 }
 
 /** A string or a model value; Apalache writes a value of the uninterpreted type T as `name_OF_T`. */
-function decodeName({ heap, modelValues }: DecodeContext, text: string): Id {
-  if (modelValues.has(text)) return heap.model(text);
+export function decodeName(heap: Heap, modelValues: ReadonlySet<string> | undefined, text: string): Id {
+  if (modelValues?.has(text) === true) return heap.model(text);
   const [, name = ''] = /^(.+)_OF_[A-Z][A-Z0-9_]*$/.exec(text) ?? [];
-  return modelValues.has(name) ? heap.model(name) : heap.str(text);
+  return modelValues?.has(name) === true ? heap.model(name) : heap.str(text);
 }
 
 function refuse(context: DecodeContext, node: JsonNode, message: string): never {

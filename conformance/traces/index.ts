@@ -1,34 +1,110 @@
+/** Tells the format of a trace by its content, and opens it with the reader of that format. */
 import { JsonParser, jsonError } from '../itf/json.ts';
-import { openItfTrace } from '../itf/trace.ts';
+import { isAuxiliary, KnownTexts, openItfTrace } from '../itf/trace.ts';
 import { orUndefined } from '../tla-to-ts/errors.ts';
-import { openJsonDump, openJsonLines } from './tlc-json.ts';
-import { type NodeParts, openCounterexample, openOutput, openSimulation, tlaText } from './tlc-text.ts';
-import type { OpenTrace, TraceText } from './trace.ts';
-import { type TlaNode, ValueReader } from './value.ts';
+import type { Model } from '../tla-to-ts/index.ts';
+import { APALACHE_JSON, APALACHE_MODULE, openApalacheJson, openApalacheModules } from './apalache.ts';
+import { plainLog } from './log.ts';
+import { openJsonDump, openJsonLines, openJsonSequence } from './tlc-json.ts';
+import { COUNTEREXAMPLE, openCounterexamples, openSequences, openSimulations, SEQUENCE, SIMULATION } from './tlc-modules.ts';
+import { isOutput, openOutput, showsNoBehaviour } from './tlc-output.ts';
+import type { OpenTrace, RecordedTrace, TraceText } from './trace.ts';
 
 export type { OpenTrace, RecordedTrace, TraceModel } from './trace.ts';
 
-/** Which format a trace has, by what it contains. */
-type Format = 'itf' | 'json dump' | 'json lines' | 'simulation' | 'dump' | 'output';
-
-/** How the formats other than JSON begin, in the order in which they are tried. */
-const BEGINNINGS: readonly (readonly [Format, RegExp])[] = [
-  ['dump', /^\s*-{4,}[^\n]*\n[\s\S]{0,1000}^CounterExample ==/m],
-  ['simulation', /^\s*-{4,} *MODULE [^\n]*\n[\s\S]{0,1000}^STATE_\d+ *==/m],
-  ['output', /^(TLC2 Version |@!@!@STARTMSG |State 1: <)/m],
-];
-
-function formatOf(text: string): Format | undefined {
-  if (beginsWithObject(text)) return jsonFormatOf(text);
-  return BEGINNINGS.find(([, pattern]) => pattern.test(text))?.[0];
+/** Why a file cannot be replayed. */
+export interface NoTrace {
+  readonly reason: string;
+  /** The file contains a trace, or may contain one, in a form that cannot be read. */
+  readonly holdsTrace: boolean;
 }
 
-function beginsWithObject(text: string): boolean {
-  return /^\s*\{/.test(text);
+/**
+ * Parses the traces in the text of a file, whose format is told by its content: ITF; TLC's output, also inside a CI log; the files of TLC's
+ * `-dumpTrace` and `-simulate`, and its `_TTrace` modules; Apalache's `.tla`, `.json` and `MC.out` files; and newline-delimited JSON.
+ * @param path the name of the file in messages
+ * @returns at least one trace; pass each to `decodeTrace`
+ * @throws TlaError `usage`, with path, line and column, for a damaged trace. For a format without states, it names the option to use instead
+ */
+export function openTraces(text: string, path: string): readonly OpenTrace[] {
+  const format = formatOf(text);
+  if (typeof format === 'function') return [format({ path, text })].flat();
+  // The ITF reader says best what is wrong with an empty file or with JSON.
+  if (format === UNKNOWN && /^\s*([{[]|$)/.test(text)) return [openItf({ path, text })];
+  throw jsonError(path, text, 0, format.reason);
+}
+
+/** Gives the values of a trace their meaning in a model, for `replay`. @throws TlaError `usage` for a value that the model does not have */
+export function decodeTrace(trace: OpenTrace, { heap, modelValues, module }: Model): RecordedTrace {
+  return trace.decode({ heap, modelValues, variables: new Set(module.variables.map(({ name }) => name)), texts: new KnownTexts() });
+}
+
+/** Why `openTraces` finds no trace in a text. Undefined if the text is a trace, even a damaged one. */
+export function whyNoTrace(text: string): NoTrace | undefined {
+  const format = formatOf(text);
+  return typeof format === 'function' ? undefined : format;
+}
+
+/** Does a file hold a trace? @param head its first few thousand characters @param whole reads all of it */
+export function looksLikeTrace(head: string, whole: () => string = () => head): boolean {
+  return whyNoTrace(whole()) === undefined;
+}
+
+type Reader = (source: TraceText) => OpenTrace | readonly OpenTrace[];
+
+const USE_DUMP = 'use -dumpTrace json or tla';
+const USE_BEHAVIOURS = `${USE_DUMP} for a counterexample, or -simulate file=PREFIX,num=N for random behaviours`;
+
+const UNKNOWN: NoTrace = {
+  reason: "this is not a trace: traces are ITF, TLC's output, or the trace files of TLC or Apalache",
+  holdsTrace: false,
+};
+
+const NO_BEHAVIOUR: NoTrace = { reason: `TLC's output shows no behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false };
+
+function unreadable(reason: string): NoTrace {
+  return { reason, holdsTrace: true };
+}
+
+/** The formats other than JSON and TLC's output, in the order in which they are tried. */
+const FORMATS: readonly (readonly [RegExp, Reader | NoTrace])[] = [
+  [SIMULATION, openSimulations],
+  [COUNTEREXAMPLE, openCounterexamples],
+  [SEQUENCE, openSequences],
+  [APALACHE_MODULE, openApalacheModules],
+  [/^\s*-{4,} MODULE \w+_TTrace/, unreadable('this _TTrace module of TLC contains no states; it may be truncated')],
+  [/^_next\(_idx\) ==/m, unreadable(`this is a file of -dumpTrace tlcaction, which lists actions but no states; ${USE_DUMP}`)],
+  [/^\s*digraph MyGraph \{/, unreadable(`this is a file of -dumpTrace dot, which does not name the variables; ${USE_DUMP}`)],
+  [
+    /^\s*(strict )?digraph DiskGraph/,
+    { reason: `this is the state graph of -dump dot, not a behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false },
+  ],
+  [/^\s*State 1:\s/, { reason: `this is the list of all states of -dump, not a behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false }],
+  [
+    /# APALACHE version: /,
+    { reason: "this is Apalache's log, which contains no states; use the .itf.json files in its output folder", holdsTrace: false },
+  ],
+];
+
+/** A gzip file begins with 1F 8B; `decodeText` turns invalid bytes into surrogates. Unlike `gzip`, Java writes no name, time or system. */
+const GZIP = '\u001f\udc8b';
+const JAVA_GZIP = ['\0', '\udcff'].map((system) => `${GZIP}\b\0\0\0\0\0\0${system}`);
+
+function formatOf(text: string): Reader | NoTrace {
+  if (JAVA_GZIP.some((header) => text.startsWith(header)))
+    return unreadable(`this is the binary format of -dumpTrace tlc and of _TTrace .bin files; ${USE_DUMP}`);
+  if (text.startsWith(GZIP) || text.startsWith('PK\u0003\u0004')) return unreadable('this file is compressed; unpack it');
+  const json = jsonReader(text);
+  if (json !== undefined) return json;
+  const log = plainLog(text);
+  if (isOutput(log)) return showsNoBehaviour(log) ? NO_BEHAVIOUR : ({ path }) => openOutput({ path, text: log });
+  return FORMATS.find(([pattern]) => text.search(pattern) >= 0)?.[1] ?? UNKNOWN;
 }
 
 /** JSON is known by the keys of its first object, in any order, and by whether another object follows. */
-function jsonFormatOf(text: string): Format | undefined {
+function jsonReader(text: string): Reader | undefined {
+  if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
+  if (!/^\s*\{/.test(text)) return undefined;
   const parser = new JsonParser(text, '');
   const keys = new Set<string>();
   // The reader of the format reports what is malformed.
@@ -40,75 +116,21 @@ function jsonFormatOf(text: string): Format | undefined {
     });
     return parser.isFollowedByObject();
   });
-  if (isFollowed === true && !(keys.has('vars') && keys.has('states'))) return 'json lines';
-  if (keys.has('counterexample')) return 'json dump';
-  return ['#meta', 'vars', 'states'].some((key) => keys.has(key)) ? 'itf' : undefined;
-}
-
-/** Why a file cannot be replayed. */
-export interface NoTrace {
-  readonly reason: string;
-  /** The file does contain a trace, in a format that cannot be read. */
-  readonly holdsTrace: boolean;
-}
-
-const NOT_A_TRACE = "this is not a trace: traces are ITF, or TLC's output, -dumpTrace or simulation files";
-
-/** Why `openTraces` finds no trace in a text. Undefined if the text is a trace, even a damaged one. */
-export function whyNoTrace(text: string): NoTrace | undefined {
-  return formatOf(text) === undefined ? { reason: NOT_A_TRACE, holdsTrace: false } : undefined;
-}
-
-/** Does a file hold a trace? @param head its first few thousand characters @param whole reads all of it, which only JSON needs */
-export function looksLikeTrace(head: string, whole: () => string = () => head): boolean {
-  return formatOf(beginsWithObject(head) ? whole() : head) !== undefined;
-}
-
-/**
- * Parses the traces of a file: our ITF, Apalache's and Quint's; TLC's output, with and without `-tool`, its `-dumpTrace` as JSON and TLA+ text,
- * the files of its simulation, and newline-delimited JSON. @throws TlaError `usage`, with path, line and column, for anything else
- */
-export function openTraces(text: string, path: string): readonly OpenTrace[] {
-  const source: TraceText = { path, text };
-  switch (formatOf(text)) {
-    case 'itf':
-      return [openItf(source)];
-    case 'json dump':
-      return [openJsonDump(source)];
-    case 'json lines':
-      return [openJsonLines(source)];
-    case 'dump':
-      return [openDump(source)];
-    case 'simulation':
-      return [openSimulation(source)];
-    case 'output':
-      return openOutput(source);
-    case undefined:
-      // What is wrong with it is said best by the reader of the format that it is meant to be in.
-      if (/^\uFEFF?\s*([{[]|$)/.test(text)) return [openItf(source)];
-      throw jsonError(path, text, 0, NOT_A_TRACE);
-  }
-}
-
-const TLA_PARTS: NodeParts<TlaNode> = {
-  at: (node) => node.at,
-  items: (node) => (node.k === 'set' || node.k === 'tuple' ? node.items : undefined),
-  fields: (node) => (node.k === 'record' ? node.fields : undefined),
-  integer: (node) => (node.k === 'int' && Number(node.text) > 0 ? Number(node.text) : undefined),
-  string: (node) => (node.k === 'str' ? node.value : undefined),
-  text: (node) => JSON.stringify(node, (key, value) => (key === 'at' ? undefined : value instanceof Map ? [...value] : value)),
-  decoding: tlaText,
-};
-
-function openDump(source: TraceText): OpenTrace {
-  const begin = /^CounterExample ==/m.exec(source.text);
-  const reader = new ValueReader(source, (begin?.index ?? 0) + (begin?.[0].length ?? 0));
-  const root = reader.value();
-  reader.need('====');
-  return openCounterexample(source, TLA_PARTS, root);
+  if (keys.has('counterexample')) return openJsonDump;
+  if (keys.has('modules') && APALACHE_JSON.test(text)) return openApalacheJson;
+  if (isFollowed === true && !(keys.has('vars') && keys.has('states'))) return openJsonLines;
+  if (['#meta', 'vars', 'states'].some((key) => keys.has(key))) return openItf;
+  // Older versions of TLC write the counterexample without an object around it.
+  return keys.has('state') && keys.has('action') ? openJsonDump : undefined;
 }
 
 function openItf({ text, path }: TraceText): OpenTrace {
   const { vars, lines, decode } = openItfTrace(text, path);
-  return { vars, lines, decode: ({ heap, ...options }) => ({ ...decode(heap, options), lines }) };
+  return {
+    vars,
+    extras: vars.filter(isAuxiliary),
+    lines,
+    isItf: true,
+    decode: ({ heap, ...options }) => ({ ...decode(heap, options), lines }),
+  };
 }

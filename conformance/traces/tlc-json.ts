@@ -7,7 +7,7 @@ import { canonicalJson, type JsonNode, jsonError, parseJson, parseJsonLines } fr
 import { functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
 import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../tla-to-ts/internal.ts';
-import { type NodeParts, openCounterexample } from './tlc-text.ts';
+import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,
   type Notation,
@@ -42,8 +42,12 @@ const JSON_PARTS: NodeParts<JsonNode> = {
 export function openJsonDump(source: TraceText): OpenTrace {
   const root = parseJson(source.text, source.path);
   const found = root.kind === 'object' ? root.entries.get('counterexample') : undefined;
-  if (found === undefined) throw jsonError(source.path, source.text, root.at, '"counterexample" is missing');
-  return openCounterexample(source, JSON_PARTS, found);
+  return openCounterexample(source, JSON_PARTS, found ?? root);
+}
+
+/** An array of states, as `JsonSerialize(file, Trace)` writes it. @throws TlaError `usage` */
+export function openJsonSequence(source: TraceText): OpenTrace {
+  return openSequence(source, JSON_PARTS, parseJson(source.text, source.path));
 }
 
 /**

@@ -1,7 +1,4 @@
-/**
- * Behaviours that TLC prints, in which values are TLA+ text and nothing is lost: the counterexamples of its output, with and without
- * `-tool`, and the files of `-simulate file=PREFIX`.
- */
+/** The parts that TLC's formats share: a state and an action as TLA+ text, and the record or sequence that holds a whole trace. */
 import { jsonError } from '../itf/json.ts';
 import {
   type Decoding,
@@ -12,61 +9,7 @@ import {
   type WrittenLoop,
   type WrittenState,
 } from './trace.ts';
-import { decodeTla, NAME, type TlaNode, ValueReader } from './value.ts';
-
-/** The lines that begin a state, or say where a lasso goes on. Groups: the state's number and what led there, or the same of the way back. */
-const PLAIN = /^State (\d+): (.*)$|^Back to state (\d+):?(.*)$/gm;
-const TOOL = /^@!@!@STARTMSG (?:2217|2218):\d+ @!@!@\r?\n(\d+): (.*)$|^@!@!@STARTMSG 2122:\d+ @!@!@\r?\n(\d+): Back to state:?(.*)$/gm;
-const SIMULATION = /^(?:\\\* *(<.*)\r?\n\s*)?STATE_(\d+) *==/gm;
-
-/** The behaviours that TLC's output shows; with `-continue` it may be several. @throws TlaError `usage` where there is none */
-export function openOutput(source: TraceText): readonly OpenTrace[] {
-  const { path, text } = source;
-  const tool = text.includes('@!@!@STARTMSG');
-  if (/^TLC2 Version /m.test(text) && !/^Finished in /m.test(text))
-    throw jsonError(path, text, text.length, "TLC's output ends before TLC did; it may be truncated");
-  const behaviours: { readonly states: WrittenState<TlaNode>[]; loop?: WrittenLoop<TlaNode> }[] = [];
-  for (const found of text.matchAll(tool ? TOOL : PLAIN)) {
-    const [line, number, how = '', back, backHow = ''] = found;
-    const at = found.index;
-    const reader = new ValueReader(source, at + line.length);
-    const index = Number(number ?? back) - 1;
-    if (index === 0 && number !== undefined) behaviours.push({ states: [] });
-    const last = behaviours.at(-1);
-    if (last === undefined) throw jsonError(path, text, at, `the behaviour begins with state ${index + 1}`);
-    if (number === undefined) last.loop = { at, to: index, action: actionAt(source, at + line.length - backHow.length) };
-    // A behaviour that stutters from here on takes no further step.
-    else if (how.trim() !== 'Stuttering') {
-      const action = index === 0 ? undefined : actionAt(source, at + line.length - how.length);
-      last.states.push({ at, index, action, values: printedState(reader) });
-      if (tool) reader.need('@!@!@ENDMSG');
-    }
-  }
-  if (behaviours.length === 0) throw jsonError(path, text, 0, "TLC's output shows no behaviour");
-  return behaviours.map(({ states, loop }) => openStates(source, states, loop, tlaText));
-}
-
-/** A file that TLC's simulation wrote: a module with a definition for each state. @throws TlaError `usage` */
-export function openSimulation(source: TraceText): OpenTrace {
-  const states: WrittenState<TlaNode>[] = [];
-  let end = 0;
-  for (const found of source.text.matchAll(SIMULATION)) {
-    const [header, how, number] = found;
-    const index = Number(number) - 1;
-    const reader = new ValueReader(source, found.index + header.length);
-    const action = how === undefined || index === 0 ? undefined : actionAt(source, found.index + header.indexOf(how));
-    states.push({ at: found.index, index, action, values: printedState(reader) });
-    end = reader.at;
-    if (reader.match(/\\\*|STATE_|====/y) === undefined) reader.expected('a state, or the end of the module,');
-  }
-  const reader = new ValueReader(source, end);
-  if (states.length > 0) reader.need('====');
-  return openStates(source, states, undefined, tlaText);
-}
-
-function actionAt(source: TraceText, at: number): WrittenAction<TlaNode> | undefined {
-  return printedAction(new ValueReader(source, at));
-}
+import { decodeTla, NAME, type TlaNode, textOfNode, type ValueReader } from './value.ts';
 
 /** Values that are TLA+ text. */
 export const tlaText: Decoding<TlaNode> = (source, { heap, modelValues }) => ({
@@ -118,6 +61,28 @@ export interface NodeParts<N> {
   readonly decoding: Decoding<N>;
   /** The same text for the same value. */
   readonly text: (node: N) => string;
+}
+
+export const TLA_PARTS: NodeParts<TlaNode> = {
+  at: (node) => node.at,
+  items: (node) => (node.k === 'set' || node.k === 'tuple' ? node.items : undefined),
+  fields: (node) => (node.k === 'record' ? node.fields : undefined),
+  integer: (node) => (node.k === 'int' && Number(node.text) > 0 ? Number(node.text) : undefined),
+  string: (node) => (node.k === 'str' ? node.value : undefined),
+  text: textOfNode,
+  decoding: tlaText,
+};
+
+/** The trace of a sequence of states, each of which is a record. @throws TlaError `usage` for any other value */
+export function openSequence<N>(source: TraceText, parts: NodeParts<N>, root: N, loop?: WrittenLoop<N>): OpenTrace {
+  const refuse = (node: N, message: string): never => {
+    throw jsonError(source.path, source.text, parts.at(node), message);
+  };
+  const states = (parts.items(root) ?? refuse(root, 'the trace must be a sequence of states')).map((node, index): WrittenState<N> => {
+    const values = parts.fields(node) ?? refuse(node, `state ${index + 1} must be a record of its variables`);
+    return { at: parts.at(node), index, action: undefined, values };
+  });
+  return openStates(source, states, loop, parts.decoding);
 }
 
 /** The trace of a counterexample. @throws TlaError `usage` where it has not the form of one */

@@ -37,10 +37,14 @@ export interface RecordedTrace extends ItfTrace {
 
 /** A trace that was parsed; what its values are depends on the model. */
 export interface OpenTrace {
-  /** All variables that it speaks of. */
+  /** The names to which each state gives a value. */
   readonly vars: readonly string[];
+  /** The names in `vars` that the specification need not have: a tool's own variables, and constants. Decoding drops those it lacks. */
+  readonly extras: readonly string[];
   /** The line of the file on which each state begins, counted from 1. */
   readonly lines: readonly number[];
+  /** The trace is in ITF, which numbers its states from 0. */
+  readonly isItf?: true;
   /** @throws TlaError `usage`, with path, line and column, for what is no value */
   decode(model: TraceModel): RecordedTrace;
 }
@@ -90,6 +94,7 @@ export function openStates<N>(
   written: readonly WrittenState<N>[],
   loop: WrittenLoop<N> | undefined,
   decoding: Decoding<N>,
+  extras: readonly string[] = [],
 ): OpenTrace {
   const [first] = written;
   if (first === undefined) throw jsonError(source.path, source.text, 0, 'the trace has no state');
@@ -106,26 +111,37 @@ export function openStates<N>(
   );
   const decode = (model: TraceModel): RecordedTrace => {
     const { value, notation } = decoding(source, model);
+    const kept = vars.filter((name) => model.variables.has(name) || !extras.includes(name));
+    // With `-difftrace`, states share the nodes of unchanged variables.
+    const known = new Map<N, Id>();
+    const once = (node: N): Id => {
+      const id = known.get(node) ?? value(node);
+      known.set(node, id);
+      return id;
+    };
     const decoded = states.map(
       ({ index, action, values }): ItfState => ({
         index,
         action: action === undefined ? undefined : { name: action.name, parameters: action.parameters.map(value) },
-        values: [...values.values()].map(value),
+        values: kept.flatMap((name) => values.get(name) ?? []).map(once),
       }),
     );
-    // The values stand in the order of the first state's.
-    return { vars, lines, states: decoded, loop: undefined, description: undefined, ...(notation === undefined ? {} : { notation }) };
+    return { vars: kept, lines, states: decoded, loop: undefined, description: undefined, ...(notation === undefined ? {} : { notation }) };
   };
-  return { vars, lines, decode };
+  return { vars, extras, lines, decode };
+}
+
+/** Splits the states of files that were joined into their behaviours. */
+export function splitAtFirstStates<N>(states: readonly WrittenState<N>[]): readonly (readonly WrittenState<N>[])[] {
+  const starts = [0, ...states.flatMap(({ index }, i) => (index === 0 && i > 0 ? [i] : []))];
+  return starts.map((start, i) => states.slice(start, starts[i + 1]));
 }
 
 function sameVariables<N>(source: TraceText, state: WrittenState<N>, vars: readonly string[]): void {
   const here = [...state.values.keys()];
   const missing = vars.find((name) => !state.values.has(name));
-  if (missing !== undefined) {
-    const hint = 'the file may be truncated, or TLC ran with -difftrace, which leaves out unchanged variables';
-    throw jsonError(source.path, source.text, state.at, `state ${state.index + 1} lacks ${missing}; ${hint}`);
-  }
+  if (missing !== undefined)
+    throw jsonError(source.path, source.text, state.at, `state ${state.index + 1} lacks ${missing}; the file may be truncated`);
   const unknown = here.find((name) => !vars.includes(name));
   if (unknown !== undefined)
     throw jsonError(source.path, source.text, state.at, `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`);

@@ -5,7 +5,7 @@
  */
 
 import { jsonError } from '../itf/json.ts';
-import { functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
+import { decodeName, functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
@@ -25,6 +25,42 @@ export type TlaNode = { readonly at: number } & (
   | { readonly k: 'function'; readonly pairs: readonly (readonly [TlaNode, TlaNode])[] }
   | { readonly k: 'interval'; readonly from: TlaNode; readonly to: TlaNode }
 );
+
+/** The same text for nodes that were written alike, wherever they stand. */
+export function textOfNode(node: TlaNode): string {
+  switch (node.k) {
+    case 'int':
+      return node.text;
+    case 'bool':
+      return node.value ? 'TRUE' : 'FALSE';
+    case 'str':
+      return JSON.stringify(node.value);
+    case 'name':
+      return node.name;
+    case 'set':
+      return `{${node.items.map(textOfNode)}}`;
+    case 'tuple':
+      return `<<${node.items.map(textOfNode)}>>`;
+    case 'record':
+      return `[${[...node.fields].map(([name, value]) => `${name}|->${textOfNode(value)}`)}]`;
+    case 'function':
+      return `(${node.pairs.map((pair) => pair.map(textOfNode).join(':>'))})`;
+    case 'interval':
+      return `${textOfNode(node.from)}..${textOfNode(node.to)}`;
+  }
+}
+
+/** Apalache writes a function as `SetAsFun({<<key, value>>})` and a variant as `Variant("Tag", value)`. Undefined for any other call. */
+export function apalacheCall(at: number, name: string, [first, second]: readonly TlaNode[]): TlaNode | undefined {
+  if (name === 'Variant' && first?.k === 'str' && second !== undefined)
+    return { k: 'record', at, fields: new Map([[first.value, second]]) };
+  if (name !== 'SetAsFun' || first?.k !== 'set') return undefined;
+  const pairs = first.items.flatMap((pair) => {
+    const [key, value] = pair.k === 'tuple' ? pair.items : [];
+    return key === undefined || value === undefined ? [] : [[key, value] as const];
+  });
+  return pairs.length === first.items.length ? { k: 'function', at, pairs } : undefined;
+}
 
 /** Nesting beyond this is refused before it exhausts the stack. */
 const MAX_DEPTH = 500;
@@ -119,7 +155,11 @@ export class ValueReader {
     if (text !== undefined) return { k: 'int', at, text };
     const word = this.match(NAME) ?? this.expected('a value');
     if (word === 'TRUE' || word === 'FALSE') return { k: 'bool', at, value: word === 'TRUE' };
-    return { k: 'name', at, name: word };
+    if (word === 'SUBSET' || word === 'UNION')
+      this.fail('this large set is printed as a formula; use -dumpTrace json, which lists its elements', at);
+    if (this.source.text[this.at] !== '(') return { k: 'name', at, name: word };
+    this.at++;
+    return apalacheCall(at, word, this.list(')')) ?? this.fail(`${word}(...) does not give a value that can be read`, at);
   }
 
   private string(start: number): string {
@@ -176,6 +216,8 @@ export interface ValueContext {
   /** The names that are model values; undefined: any name is one. */
   readonly modelValues: ReadonlySet<string> | undefined;
   readonly source: TraceText;
+  /** Apalache writes model values as strings. */
+  readonly quotesModelValues?: boolean;
 }
 
 /** The value that was written. @throws TlaError `usage`, with its place, for names that are no model values, and for sets that cannot be */
@@ -203,7 +245,7 @@ function decode(context: ValueContext, node: TlaNode): Id {
     case 'bool':
       return node.value ? 2 : 0;
     case 'str':
-      return heap.str(node.value);
+      return context.quotesModelValues === true ? decodeName(heap, context.modelValues, node.value) : heap.str(node.value);
     case 'name':
       if (context.modelValues?.has(node.name) === false) return refuse(context, node, `${node.name} is not a model value of this model`);
       return heap.model(node.name);

@@ -1,39 +1,11 @@
 /** Traces as TLC and Apalache write them: read without loss, or recognised; and nothing that is wrong with them passes. */
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { KnownTexts } from '../../../conformance/itf/index.ts';
 import { Heap } from '../../../conformance/tla-to-ts/index.ts';
-import { looksLikeTrace, openTraces, type RecordedTrace } from '../../../conformance/traces/index.ts';
-
-function recorded(name: string): string {
-  return readFileSync(new URL(`./tlc/${name}`, import.meta.url), 'utf8');
-}
-
-const NAMES = ['a', 'b', 'a1', 'a2', 'a3', 'p1', 'p2', 'v1', 'v2', 'l1', 'None'];
-
-function read(text: string, heap: Heap = new Heap(), variables: readonly string[] = ['x']): readonly RecordedTrace[] {
-  const model = { heap, modelValues: new Set(NAMES), variables: new Set(variables), texts: new KnownTexts() };
-  return openTraces(text, 'f').map((t) => t.decode(model));
-}
-
-function only(text: string, heap?: Heap, variables?: readonly string[]): RecordedTrace {
-  const [trace, ...others] = read(text, heap, variables);
-  if (trace === undefined || others.length > 0) throw new Error('not one trace');
-  return trace;
-}
-
-/** A trace as text: the action and the variables of each state, in the order of their names. */
-function shown(trace: RecordedTrace, heap: Heap): readonly string[] {
-  const order = trace.vars.map((name, i) => [name, i] as const).sort(([a], [b]) => (a < b ? -1 : 1));
-  return trace.states.map(({ action, values }) => {
-    const state = order.map(([name, i]) => `${name} = ${heap.toText(values[i] ?? -1)}`).join(' ');
-    return action === undefined ? state : `${action.name}(${action.parameters.map((p) => heap.toText(p))}) ${state}`;
-  });
-}
+import { whyNoTrace } from '../../../conformance/traces/index.ts';
+import { only, read, recorded, shown, statesOf } from './support.ts';
 
 function text(name: string): readonly string[] {
-  const heap = new Heap();
-  return shown(only(recorded(name), heap), heap);
+  return statesOf(recorded(name));
 }
 
 const LASSO = [
@@ -76,6 +48,48 @@ describe('TLC, as TLA+ text', () => {
     const found = text('simulation');
     expect(found.length).toBeGreaterThan(5);
     expect(found[1]).toMatch(/^Phase1a\(/);
+  });
+
+  const unnamed = LASSO.map((state) => state.replace(/^\w+\(\w*\) /, ''));
+
+  test('a _TTrace module has the states and the loop', () => {
+    expect(text('lasso-ttrace.tla')).toEqual(unnamed);
+  });
+
+  test.each(['lasso-tlcplain.tla', 'lasso-tlcTESpec.tla'])('%s has only the states', (name) => {
+    expect(text(name)).toEqual(unnamed.slice(0, 4));
+  });
+
+  test('-dfid names no actions, and a violation in the initial state has no number', () => {
+    expect(text('dfid.txt')).toEqual(unnamed.slice(0, 3));
+    expect(text('initial.txt')).toEqual(unnamed.slice(0, 1));
+  });
+
+  test('with -difftrace, unchanged variables keep their values', () => {
+    expect(recorded('difftrace.txt').match(/ r = /g)).toHaveLength(1);
+    expect(text('difftrace.txt')).toEqual(LASSO.slice(0, 3));
+  });
+
+  test('a state that lost a line is not mistaken for one of -difftrace', () => {
+    expect(() => read(recorded('lasso.txt').replace('/\\ x = 2\n', ''))).toThrow(/state 3 lacks x/);
+  });
+
+  test.each(['lasso.txt', 'lasso-tool.txt', 'lasso.tla', 'lasso-ttrace.tla', 'lasso-tlcplain.tla', 'simulation'])(
+    '%s twice in one file is two traces',
+    (name) => {
+      const heap = new Heap();
+      expect(read(`${recorded(name)}\n${recorded(name)}`, heap).map((trace) => shown(trace, heap))).toEqual([text(name), text(name)]);
+    },
+  );
+
+  test.each([
+    ['lasso.txt', /^State \d|^Back to/],
+    ['lasso-tool.txt', /^\d: /],
+    ['simulation', /^STATE_/],
+    ['lasso-ttrace.tla', /^ +\(\[r|^_TTraceLassoStart/],
+  ])('%s: each state has its line', (name, heading) => {
+    const lines = recorded(name).split('\n');
+    expect(only(recorded(name)).lines).toEqual(lines.flatMap((line, i) => (heading.test(line) ? [i + 1] : [])));
   });
 
   test('any value', () => {
@@ -143,6 +157,69 @@ describe('TLC, as JSON', () => {
   });
 });
 
+describe('other JSON', () => {
+  const values = (json: string): readonly string[] => {
+    const { states, notation } = only(json);
+    return states.map((state) => state.values.map((told) => notation?.toText(told)).join());
+  };
+
+  test('the keys of a state may be in any order', () => {
+    expect(values('{"x":1,"y":2}\n{"y":3,"x":4}\n')).toEqual(['1,2', '4,3']);
+  });
+
+  test('an array of states', () => {
+    expect(values('[{"x":1,"y":2},\n{"x":4,"y":3}]')).toEqual(['1,2', '4,3']);
+  });
+
+  test('a counterexample without an object around it', () => {
+    const whole = recorded('lasso.json.txt');
+    expect(values(JSON.stringify(JSON.parse(whole).counterexample))).toEqual(values(whole));
+  });
+});
+
+describe('Apalache', () => {
+  const variables = ['f', 'r', 's', 'v', 'x'];
+
+  test.each(['kinds.tla', 'kinds.out', 'kinds.json.txt'])('%s has the states of the ITF file', (name) => {
+    const expected = statesOf(recorded('kinds.itf.json.txt', 'apalache'), variables);
+    expect(expected[1]).toBe(
+      'f = (a :> {<<-1, "s">>} @@ b :> {}) r = [e |-> <<FALSE, FALSE>>, t |-> "one"] s = <<{a, b}>> v = [Some |-> -1] x = 0',
+    );
+    expect(statesOf(recorded(name, 'apalache'), variables)).toEqual(expected);
+  });
+
+  test('the constants that it lists in each state are left out, but no variable is', () => {
+    const output = recorded('constants.out', 'apalache');
+    expect(statesOf(output, ['x'])).toEqual(['x = 0', 'x = 1', 'x = 2']);
+    expect(statesOf(output, ['N'])).toEqual(['N = 2 x = 0', 'N = 2 x = 1', 'N = 2 x = 2']);
+  });
+
+  test('a module that ends between two states is refused', () => {
+    const module = recorded('kinds.tla', 'apalache');
+    expect(() => read(module.slice(0, module.indexOf('(* State2')))).toThrow(/^f:\d+:1: the module has no end/);
+  });
+});
+
+describe('a format without behaviours is named, with the option to use instead', () => {
+  test.each([
+    ['lasso.bin', '-dumpTrace tlc ', true],
+    ['lasso-tlcaction.tla', '-dumpTrace tlcaction', true],
+    ['lasso.dot', '-dumpTrace dot', true],
+    ['graph.dot', 'state graph of -dump dot', false],
+    ['states.dump', 'all states of -dump,', false],
+  ])('%s', (name, format, holdsTrace) => {
+    expect(() => read(recorded(name))).toThrow(new RegExp(`${format}.*; use -dumpTrace json or tla`));
+    expect(whyNoTrace(recorded(name))?.holdsTrace).toBe(holdsTrace);
+  });
+
+  test.each(['{"name":"ApalacheIR"}', '---- MODULE M ----\nTrace == <<[x |-> 1]>>\n====\n', 'SPECIFICATION Spec\n', '# Title\n'])(
+    '%j is no trace',
+    (other) => {
+      expect(whyNoTrace(other)).toEqual({ reason: expect.stringMatching(/^this is not a trace/), holdsTrace: false });
+    },
+  );
+});
+
 describe('ITF of other tools', () => {
   const itf = (vars: readonly string[], ...states: readonly object[]): string =>
     JSON.stringify({ vars, params: ['N'], states: states.map((s) => ({ ...s, N: { '#bigint': '3' } })) });
@@ -184,7 +261,11 @@ describe('what is wrong is said with its place', () => {
     [`${header}Back to state 3: <Up>\n`, 'f:5:1: the trace goes back to state 3, which it does not have'],
     ['@!@!@STARTMSG 2217:4 @!@!@\n1: <Initial predicate>\nx = 1\n', /^f:4:1: the text ends where "@!@!@ENDMSG" is expected/],
     [`TLC2 Version 2\n${header}`, /^f:6:1: TLC's output ends before TLC did/],
-    ['TLC2 Version 2\nFinished in 1s\n', "f:1:1: TLC's output shows no behaviour"],
+    ['TLC2 Version 2\nFinished in 1s\n', /^f:1:1: TLC's output shows no behaviour; use/],
+    [`TLC2 Version 2\n${header}TLC2 Version 2\nFinished in 1s\n`, /^f:6:1: TLC's output ends before TLC did/],
+    ['TLC2 Version 2\nThe behavior up to this point is:\nFinished in 1s\n', /^f:1:1: the output lacks the states/],
+    ['State 1: <Initial predicate>\nx = 1 + 1\n', 'f:2:7: unexpected "+" where the end of the line is expected'],
+    ['State 1: <Initial predicate>\nx = SUBSET (1..9)\n', /^f:2:5: this large set is printed as a formula; use -dumpTrace json/],
     ['{"x":1}\n{"x":1.5}\n', 'f:2:6: 1.5 is not an integer'],
     ['{"x":1}\n{"y":1}\n', /^f:2:1: state 2 lacks x/],
     ['{"x":1}\n{"x":', /^f:2:6: the file ends where a value is expected/],
@@ -194,7 +275,7 @@ describe('what is wrong is said with its place', () => {
     expect(failed).toThrow(message instanceof RegExp ? message : new RegExp(`^${message.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`));
   });
 
-  test.each(['counterexample.json.txt', 'counterexample.tla', 'output.txt', 'output-tool.txt', 'simulation'])(
+  test.each(['counterexample.json.txt', 'counterexample.tla', 'output.txt', 'output-tool.txt', 'simulation', 'lasso-tlcplain.tla'])(
     '%s, wherever it ends',
     (name) => {
       const whole = recorded(name).trimEnd();
@@ -207,11 +288,4 @@ describe('what is wrong is said with its place', () => {
     const at = json.indexOf('"x":2');
     expect(() => read(`${json.slice(0, at)}"x":9${json.slice(at + 5)}`)).toThrow(/this state 3 is not the one in the list of states/);
   });
-});
-
-test('a trace is known by its beginning', () => {
-  for (const name of ['counterexample.json.txt', 'counterexample.tla', 'output.txt', 'output-tool.txt', 'simulation'])
-    expect(looksLikeTrace(recorded(name).slice(0, 4096))).toBe(true);
-  for (const other of ['{"name":"ApalacheIR"}', '---- MODULE M ----\nx == 1\n====\n', 'SPECIFICATION Spec\n', '# Title\n'])
-    expect(looksLikeTrace(other)).toBe(false);
 });

@@ -1,0 +1,121 @@
+/** Apalache's traces other than ITF: `violation.tla`, and the same module in its intermediate form, `violation.json`. They name no actions. */
+import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
+import { isAuxiliary } from '../itf/trace.ts';
+import { printedState } from './tlc-text.ts';
+import { type Decoding, type OpenTrace, openStates, splitAtFirstStates, type TraceText, type WrittenState } from './trace.ts';
+import { apalacheCall, decodeTla, type TlaNode, textOfNode, ValueReader } from './value.ts';
+
+const apalacheText: Decoding<TlaNode> = (source, { heap, modelValues }) => ({
+  value: (node) => decodeTla({ heap, modelValues, source, quotesModelValues: true }, node),
+});
+
+/** Apalache lists the constants of `--cinit` in every state, like variables. So any name whose value never changes may be a constant. */
+export function openApalacheStates(source: TraceText, states: readonly WrittenState<TlaNode>[]): OpenTrace {
+  const extras = [...(states[0]?.values ?? [])].flatMap(([name, first]) => {
+    const text = textOfNode(first);
+    return isAuxiliary(name) || states.every(({ values }) => textOfNode(values.get(name) ?? first) === text) ? [name] : [];
+  });
+  const unnamed = states.map((state) => ({ ...state, action: undefined }));
+  return openStates(source, unnamed, undefined, apalacheText, extras);
+}
+
+export const APALACHE_MODULE: RegExp = /^-{4,} MODULE counterexample -{4,}\s+EXTENDS .*\s+\(\* Constant initialization state/m;
+
+/** @throws TlaError `usage` */
+export function openApalacheModules(source: TraceText): readonly OpenTrace[] {
+  const { path, text } = source;
+  if (!/^====/m.test(text.slice(text.lastIndexOf('\nState'))))
+    throw jsonError(path, text, text.length, 'the module has no end; it may be truncated');
+  const states = [...text.matchAll(/^State(\d+) ==/gm)].map((found): WrittenState<TlaNode> => {
+    const reader = new ValueReader(source, found.index + found[0].length);
+    const values = printedState(reader);
+    if (reader.match(/\(\*|State\d|InvariantViolation|====/y) === undefined) reader.expected('the end of the state');
+    return { at: found.index, index: Number(found[1]), action: undefined, values };
+  });
+  return splitAtFirstStates(states).map((behaviour) => openApalacheStates(source, behaviour));
+}
+
+/** Apalache writes whole specifications in its intermediate form too. The module of a trace is named `counterexample`. */
+export const APALACHE_JSON: RegExp = /"kind":\s*"TlaModule",\s*"name":\s*"counterexample"/;
+
+/** @throws TlaError `usage` */
+export function openApalacheJson(source: TraceText): OpenTrace {
+  const form = new IntermediateForm(source);
+  const declarations = form.list(parseJson(source.text, source.path), 'modules').flatMap((module) => form.list(module, 'declarations'));
+  const states = declarations.flatMap((declaration): readonly WrittenState<TlaNode>[] => {
+    const number = /^State(\d+)$/.exec(form.text(declaration, 'name'))?.[1];
+    if (number === undefined) return [];
+    return [{ at: declaration.at, index: Number(number), action: undefined, values: form.state(form.field(declaration, 'body')) }];
+  });
+  return openApalacheStates(source, states);
+}
+
+/** Reads the expressions of Apalache's ADR-005 that a state consists of. */
+class IntermediateForm {
+  private readonly source: TraceText;
+
+  constructor(source: TraceText) {
+    this.source = source;
+  }
+
+  field(node: JsonNode, key: string): JsonNode {
+    return (node.kind === 'object' ? node.entries.get(key) : undefined) ?? this.refuse(node, `"${key}" is missing`);
+  }
+
+  list(node: JsonNode, key: string): readonly JsonNode[] {
+    const found = this.field(node, key);
+    return found.kind === 'array' ? found.items : this.refuse(found, `"${key}" must be an array`);
+  }
+
+  text(node: JsonNode, key: string): string {
+    const found = this.field(node, key);
+    return found.kind === 'string' ? found.value : this.refuse(found, `"${key}" must be a string`);
+  }
+
+  state(body: JsonNode): ReadonlyMap<string, TlaNode> {
+    const equations = this.text(body, 'oper') === 'AND' ? this.list(body, 'args') : [body];
+    return new Map(
+      equations.map((equation) => {
+        const [name, value] = this.list(equation, 'args');
+        if (this.text(equation, 'oper') !== 'EQ' || name === undefined || value === undefined)
+          return this.refuse(equation, 'a state must consist of equations');
+        return [this.text(name, 'name'), this.value(value)];
+      }),
+    );
+  }
+
+  private value(node: JsonNode): TlaNode {
+    if (this.text(node, 'kind') === 'ValEx') return this.literal(this.field(this.field(node, 'value'), 'value'));
+    const { at } = node;
+    const operator = this.text(node, 'oper');
+    const items = this.list(node, 'args').map((item) => this.value(item));
+    if (operator === 'SET_ENUM') return { k: 'set', at, items };
+    if (operator === 'TUPLE') return { k: 'tuple', at, items };
+    if (operator === 'RECORD') return { k: 'record', at, fields: this.fields(node, items) };
+    return (
+      apalacheCall(at, operator.replace(/^\w+!/, ''), items) ?? this.refuse(node, `${operator} does not give a value that can be read`)
+    );
+  }
+
+  /** Names and values alternate. */
+  private fields(record: JsonNode, items: readonly TlaNode[]): ReadonlyMap<string, TlaNode> {
+    const fields = new Map<string, TlaNode>();
+    for (let i = 0; i < items.length; i += 2) {
+      const [name, value] = [items[i], items[i + 1]];
+      if (name?.k !== 'str' || value === undefined) return this.refuse(record, 'a record must consist of names and values');
+      fields.set(name.value, value);
+    }
+    return fields;
+  }
+
+  private literal(node: JsonNode): TlaNode {
+    const { at } = node;
+    if (node.kind === 'string') return { k: 'str', at, value: node.value };
+    if (node.kind === 'boolean') return { k: 'bool', at, value: node.value };
+    return { k: 'int', at, text: node.kind === 'number' ? node.text : this.text(node, 'bigInt') };
+  }
+
+  private refuse(node: JsonNode, message: string): never {
+    throw jsonError(this.source.path, this.source.text, node.at, message);
+  }
+}

@@ -1,0 +1,31 @@
+/** Removes what terminals and CI services add to TLC's output: colour codes, and a prefix on every line, such as a timestamp. */
+
+/** Escape sequences, and the byte order marks of files that were joined. */
+const INVISIBLE = new RegExp(`${String.fromCharCode(27)}\\[[\\d;?]*[A-Za-z]|\\ufeff`, 'g');
+
+/** Lines that only TLC prints. Whatever precedes one on its line is a prefix. */
+const ANCHOR = /TLC2 Version \d|@!@!@STARTMSG \d+:\d+ @!@!@[ \t]*$|State 1: <Init.*>[ \t]*$/gm;
+
+const LONGEST_PREFIX = 300;
+
+/** The log with blanks in place of its prefixes, so that errors still name the right line and column. */
+export function plainLog(log: string): string {
+  const text = log.replace(INVISIBLE, '');
+  const prefixes = new Set<string>();
+  for (const { index } of text.matchAll(ANCHOR)) {
+    const before = text.slice(Math.max(0, index - LONGEST_PREFIX), index);
+    const prefix = before.slice(before.lastIndexOf('\n') + 1);
+    if (prefix.trim() !== '' && prefix.length < LONGEST_PREFIX) prefixes.add(patternOf(prefix));
+  }
+  if (prefixes.size === 0) return text;
+  const longestFirst = [...prefixes].sort((a, b) => b.length - a.length);
+  return text.replace(new RegExp(`^[ \\t]*(?:${longestFirst.join('|')})`, 'gm'), (prefix) => ' '.repeat(prefix.length));
+}
+
+/** Matches the same prefix with other numbers in it, however they are padded. */
+function patternOf(prefix: string): string {
+  return prefix
+    .trim()
+    .replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
+    .replace(/[ \t]*\d+|[ \t]+/g, (part) => (/\d/.test(part) ? '[ \\t]*\\d+' : '[ \\t]+'));
+}

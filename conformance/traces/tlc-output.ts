@@ -1,0 +1,105 @@
+/** The counterexamples in TLC's console output, with and without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
+import { jsonError } from '../itf/json.ts';
+import { openApalacheStates } from './apalache.ts';
+import { printedAction, printedState, tlaText } from './tlc-text.ts';
+import { type OpenTrace, openStates, type TraceText, type WrittenAction, type WrittenLoop, type WrittenState } from './trace.ts';
+import { type TlaNode, textOfNode, ValueReader } from './value.ts';
+
+/** With `-tool`, a heading has no word before its number, and follows the line that starts its message. */
+const TOOL = String.raw`(?<tool>@!@!@STARTMSG (?:221[678]|2122):\d+ @!@!@\s+)`;
+const NUMBERED = String.raw`(?:State |${TOOL})(?<number>\d+):(?<how>.*)`;
+const BACK = String.raw`Back to state (?<back>\d+):?(?<backHow>.*)`;
+/** A behaviour of one state has no number. */
+const INITIAL = String.raw`(?:Error: )?(?:Invariant|Property) .* is violated by the initial state:[ \t]*`;
+const HEADING = new RegExp(String.raw`^[ \t]*(?:${NUMBERED}|${BACK}|${INITIAL})$`, 'gm');
+
+const BANNER = /^[ \t]*(?:TLC2 Version |@!@!@STARTMSG )/m;
+
+/** Is this the output of TLC, or a part of it that begins with a behaviour? */
+export function isOutput(text: string): boolean {
+  return BANNER.test(text) || /^[ \t]*State 1: </m.test(text);
+}
+
+/** Is this the output of runs that ended without printing a behaviour? */
+export function showsNoBehaviour(text: string): boolean {
+  return text.search(HEADING) < 0 && !/The (following )?behavior (up to|constitutes)/.test(text) && unfinishedRun(text) === undefined;
+}
+
+/** Where the first run ends that TLC did not finish. */
+function unfinishedRun(text: string): number | undefined {
+  let isRunning = false;
+  for (const { index, 1: start } of text.matchAll(/^[ \t]*(?:(TLC2 Version )|Finished(?: in |\. \())/gm)) {
+    if (isRunning && start !== undefined) return index;
+    isRunning = start !== undefined;
+  }
+  return isRunning ? text.length : undefined;
+}
+
+interface Behaviour {
+  readonly states: WrittenState<TlaNode>[];
+  loop?: WrittenLoop<TlaNode>;
+}
+
+/** The behaviours of an output; with `-continue`, or from several runs, there may be several. @throws TlaError `usage` if there is none */
+export function openOutput(source: TraceText): readonly OpenTrace[] {
+  const { path, text } = source;
+  const cut = unfinishedRun(text);
+  if (cut !== undefined) throw jsonError(path, text, cut, "TLC's output ends before TLC did; it may be truncated");
+  const behaviours = behavioursOf(source);
+  if (behaviours.length === 0) throw jsonError(path, text, 0, 'the output lacks the states of its behaviour; it may be truncated');
+  if (/^[ \t]*Created by Apalache /m.test(text)) return behaviours.map(({ states }) => openApalacheStates(source, states));
+  return behaviours.map(({ states, loop }) => openStates(source, states, loop, tlaText));
+}
+
+function behavioursOf(source: TraceText): readonly Behaviour[] {
+  const behaviours: Behaviour[] = [];
+  for (const found of source.text.matchAll(HEADING)) {
+    const { tool, number, how = '', back, backHow } = found.groups ?? {};
+    const end = found.index + found[0].length;
+    const at = source.text.lastIndexOf('\n', end - 1) + 1;
+    const index = Number(number ?? back ?? 1) - 1;
+    const wayBack = backHow ?? /^ Back to state:?(.*)/.exec(how)?.[1];
+    const action = (): WrittenAction<TlaNode> | undefined => {
+      const written = wayBack ?? how;
+      return written.trim() === '' ? undefined : printedAction(new ValueReader(source, end - written.length));
+    };
+    if (index === 0 && wayBack === undefined) behaviours.push({ states: [] });
+    const last = behaviours.at(-1);
+    if (last === undefined) throw jsonError(source.path, source.text, at, `the behaviour begins with state ${index + 1}`);
+    if (wayBack !== undefined) last.loop = { at, to: index, action: action() };
+    // A behaviour that stutters from here on takes no further step.
+    else if (how.trim() !== 'Stuttering') {
+      const reader = new ValueReader(source, end);
+      const values = stateAt(source, reader, last.states.at(-1)?.values);
+      last.states.push({ at, index, action: index === 0 ? undefined : action(), values });
+      if (tool !== undefined) reader.need('@!@!@ENDMSG');
+    }
+  }
+  return behaviours;
+}
+
+type Values = ReadonlyMap<string, TlaNode>;
+
+/**
+ * Reads a state. With `-difftrace`, TLC prints only the variables that changed, and the others keep their values. A state that merely lost
+ * some lines is not completed, so that it is reported: it lacks the empty line at its end, or it repeats an unchanged value.
+ */
+function stateAt(source: TraceText, reader: ValueReader, before: Values | undefined): Values {
+  const values = printedState(reader);
+  const hasMore = reader.space();
+  const lineEnds = lineEndsBefore(source.text, reader.at);
+  if (hasMore && lineEnds === 0) reader.expected('the end of the line');
+  if (before === undefined || values.size >= before.size || lineEnds < 2) return values;
+  const repeats = [...values].some(([name, node]) => {
+    const old = before.get(name);
+    return old !== undefined && textOfNode(old) === textOfNode(node);
+  });
+  return repeats ? values : new Map([...before, ...values]);
+}
+
+/** Counts the line ends in the white space before an offset. */
+function lineEndsBefore(text: string, at: number): number {
+  let count = 0;
+  for (let i = at - 1; i >= 0 && text.charCodeAt(i) <= 32; i--) if (text[i] === '\n') count++;
+  return count;
+}

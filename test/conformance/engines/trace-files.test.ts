@@ -1,0 +1,77 @@
+/** A folder reads what a named file reads, and lists everything else. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import { expect, onTestFinished, test } from 'vitest';
+import { findTraces, readTraces } from '../../../conformance/engines/trace-files.ts';
+import { recorded } from '../traces/support.ts';
+
+const TRACE = recorded('lasso.txt');
+const BINARY = readFileSync(new URL('../traces/tlc/lasso.bin', import.meta.url));
+
+function folderWith(files: Readonly<Record<string, string | Uint8Array>>): string {
+  const cwd = mkdtempSync(join(tmpdir(), 'lockstep-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, 't', name)), { recursive: true });
+    writeFileSync(join(cwd, 't', name), content);
+  }
+  return cwd;
+}
+
+test('a trace is found however it was saved', () => {
+  const cwd = folderWith({
+    '.hidden': TRACE,
+    '2.log': `${'compiling\n'.repeat(50_000)}${TRACE}`,
+    '10.out': Buffer.from(`\ufeff${TRACE}`, 'utf16le'),
+    several: recorded('several.txt'),
+  });
+  const { traces, leftOut } = readTraces('t', cwd);
+  expect(traces.map(({ name }) => name)).toEqual(['t/.hidden', 't/2.log', 't/10.out', ...[1, 2, 3, 4, 5].map((n) => `t/several (${n})`)]);
+  expect(traces[1]?.trace.lines).toEqual(traces[0]?.trace.lines.map((line) => line + 50_000));
+  expect(leftOut).toEqual([]);
+  expect(readTraces([pathToFileURL(join(cwd, 't'))]).traces).toHaveLength(8);
+});
+
+test('every other entry is listed, and says whether a trace was lost', () => {
+  const cwd = folderWith({
+    '.gitkeep': '',
+    'a.out': TRACE,
+    'a.out.gz': gzipSync(TRACE),
+    'b.bin': BINARY,
+    'M_TTrace_1.bin': BINARY,
+    'M_TTrace_1.tla': recorded('lasso-ttrace.tla'),
+    'more/b.out': TRACE,
+    'passed.out': 'TLC2 Version 2\nFinished in 1s\n',
+  });
+  expect(findTraces(cwd, ['t']).leftOut.map(({ path, reason, holdsTrace }) => [path, reason, holdsTrace])).toEqual([
+    ['t/.gitkeep', expect.stringContaining('not a trace'), false],
+    ['t/a.out.gz', expect.stringContaining('compressed'), true],
+    ['t/b.bin', expect.stringContaining('-dumpTrace tlc'), true],
+    ['t/M_TTrace_1.bin', expect.stringContaining('copy'), false],
+    ['t/more', expect.stringContaining('folder'), false],
+    ['t/passed.out', expect.stringContaining('no behaviour'), false],
+  ]);
+});
+
+test('a file is read once, and a subfolder that is named is not left out', () => {
+  const cwd = folderWith({ 'a.out': TRACE, 'more/b.out': TRACE });
+  expect(findTraces(cwd, ['t', './t/a.out', 't/more'])).toEqual({ files: ['t/a.out', 't/more/b.out'], leftOut: [] });
+});
+
+test.each([
+  ['empty.out', '', /empty\.out:1:1: the file is empty/],
+  ['cut.out', TRACE.slice(0, 700), /cut\.out:\d+:\d+: .*truncated/],
+  ['wrong.itf.json', '{}', /wrong\.itf\.json:1:1: "vars" is missing/],
+])('%s is an error, because it was meant to be a trace', (name, content, message) => {
+  expect(() => readTraces('t', folderWith({ 'a.out': TRACE, [name]: content }))).toThrow(message);
+});
+
+test('a folder without a trace says why each file is none, and a broken link is an error', () => {
+  const cwd = folderWith({ 'b.bin': BINARY });
+  expect(() => findTraces(cwd, ['t'])).toThrow(/no trace in the folder t\n {2}t\/b\.bin: .*use -dumpTrace json or tla/);
+  symlinkSync('nowhere', join(cwd, 't/link'));
+  expect(() => findTraces(cwd, ['t'])).toThrow('The trace t/link cannot be read: there is no such file or folder');
+});
