@@ -8,6 +8,7 @@ import { type CfgName, type CfgValue, type Config, parseConfig } from '../../tla
 import { type Answer, type ByName, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { reason } from '../files.ts';
 import { readTextFile } from '../read.ts';
+import { isEmptySet, withTypedEmptySets } from './empty-sets.ts';
 import { type Apalache, apalache, type LaunchOptions, type Result, type RunOptions } from './index.ts';
 import { type CheckOptions, DEFAULT_LENGTH } from './options.ts';
 import type { ApalacheTrace, CheckOutcome, Complaint, Refusal } from './outcome.ts';
@@ -81,14 +82,17 @@ async function run(
   const none: Renamed = new Map();
   const featured = features === undefined ? {} : { features };
   // The types of the constants decide what model values are to Apalache.
-  const typed = hasModelValues(config) ? await program.typecheck(spec, { libraries, ...featured, ...options() }) : undefined;
+  const needsTypes = hasModelValues(config) || config.assignments.some(isEmptySet);
+  const typed = needsTypes ? await program.typecheck(spec, { libraries, ...featured, ...options() }) : undefined;
   if (typed !== undefined && typed.outcome.kind !== 'ok') return { outcome: typed.outcome, renamed: none };
   // Named to it, an invariant may be one of steps; in a configuration it may not.
   const file = inv === undefined ? config : { ...config, invariants: [] };
-  const { text, renamed } = configText(file, typed?.outcome.kind === 'ok' ? declaredTypes(typed.outcome.json) : undefined);
+  const types = typed?.outcome.kind === 'ok' ? declaredTypes(typed.outcome.json) : undefined;
+  const wrapped = withTypedEmptySets({ spec, libraries, config: file }, types);
+  const { text, renamed } = configText(wrapped.config, types);
   const common: CheckOptions & RunOptions = {
     ...(text === '' ? {} : { config: { text } }),
-    libraries,
+    libraries: wrapped.libraries,
     ...featured,
     length: simulate?.depth ?? question.maxDepth ?? DEFAULT_LENGTH,
     ...(checkDeadlock === undefined ? {} : { deadlock: checkDeadlock }),
@@ -96,11 +100,15 @@ async function run(
     ...(inv === undefined ? {} : { inv }),
     ...options(),
   };
-  const result: Result<CheckOutcome> =
-    simulate === undefined
-      ? await program.check(spec, common)
-      : await program.simulate(spec, { ...common, maxRun: simulate.runs, outputTraces: simulate.folder !== undefined });
-  return { outcome: result.outcome, renamed };
+  try {
+    const result: Result<CheckOutcome> =
+      simulate === undefined
+        ? await program.check(wrapped.spec, common)
+        : await program.simulate(wrapped.spec, { ...common, maxRun: simulate.runs, outputTraces: simulate.folder !== undefined });
+    return { outcome: result.outcome, renamed };
+  } finally {
+    wrapped.remove();
+  }
 }
 
 interface Context {

@@ -65,6 +65,9 @@ async function probing<T>(run: () => Promise<T>): Promise<T> {
 
 async function check(tlc: Installed, question: Question): Promise<Answer> {
   if (question.maxDepth !== undefined) throw new TlaError('usage', 'TLC cannot be told to stop its search at a depth');
+  // TLC would split the option at the comma, and write to another place.
+  if (question.simulate?.folder?.includes(',') === true)
+    throw new TlaError('usage', `TLC cannot write behaviours to ${question.simulate.folder}, because the path contains a comma`);
   if (question.simulate?.folder !== undefined) mkdirSync(question.simulate.folder, { recursive: true });
   const model = await ownModel(question);
   return probing(() =>
