@@ -16,12 +16,32 @@ import { raftLeaseBinding } from './raft-lease.ts';
 import { jointRaftStepBinding } from './raft-step.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage.ts';
 
-export { multiPaxosBinding } from './multi-paxos.ts';
-export { multiPaxosStepBinding } from './multi-paxos-step.ts';
-export { paxosBinding } from './paxos.ts';
-export { pullRaftBinding } from './pull-raft.ts';
 export { raftBinding } from './raft.ts';
 export { raftStepBinding } from './raft-step.ts';
+export {
+  clientBinding,
+  jointRaftBinding,
+  jointRaftStepBinding,
+  logFileBinding,
+  membersBinding,
+  membersStepBinding,
+  multiPaxosBinding,
+  multiPaxosStepBinding,
+  pageStoreBinding,
+  paxosBinding,
+  pullRaftArbitersBinding,
+  pullRaftBinding,
+  pullRaftMembersBinding,
+  pullRaftMembersStepBinding,
+  pullRaftReconfigBinding,
+  pullRaftStepBinding,
+  pullRaftSyncBinding,
+  pullRaftSyncStepBinding,
+  raftLeaseBinding,
+  raftOnDiskBinding,
+  snapshotsBinding,
+  snapshotsStepBinding,
+};
 
 export const bindings: readonly AnyBinding[] = [
   anyBinding(paxosBinding()),

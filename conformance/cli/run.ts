@@ -210,6 +210,12 @@ const GROUPS: readonly Group[] = [
         load: async () => (await import('./commands/conform.ts')).registerConform,
       },
       {
+        name: 'replay',
+        summary: "replay a model checker's traces on specification and code",
+        example: 'lockstep replay raft traces/',
+        load: async () => (await import('./commands/replay.ts')).registerReplay,
+      },
+      {
         name: 'mutate',
         summary: 'plant known bugs in the code, and check that each is caught',
         example: 'lockstep mutate paxos',

@@ -4,17 +4,21 @@
  */
 
 import type { Tagged } from '../../src/core/index.ts';
-import { type AnyBinding, anyBinding, type Binding } from '../lockstep/binding.ts';
-import { requireParts } from '../lockstep/fit.ts';
+import type { AnyBinding, Binding } from '../lockstep/binding.ts';
 import { TlaError } from '../tla-to-ts/errors.ts';
-import { type Catalogue, type Search, selectModels } from './conform/catalogue.ts';
+import { type Search, selectModels } from './conform/catalogue.ts';
 import { compare } from './conform/job.ts';
 import { type ConformReport, claim, type ModelReport, neverTaken, overallVerdict } from './print/conform.ts';
 import { protocolCoverage } from './print/coverage.ts';
 import { colorsFor } from './print/numbers.ts';
+import { catalogueOf } from './replay/assertions.ts';
 import { conformReport } from './reporters/conform.ts';
 import { problemsOf } from './reporters/finding.ts';
 import { anySeed, DEPTH } from './simulate.ts';
+
+export { type LeftOut, readTraces, type TraceInFile } from '../engines/trace-files.ts';
+export type { Guard } from '../replay/guards.ts';
+export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTests, type TracesReplayed } from './replay/assertions.ts';
 
 /** What is to be compared, and what is asked for besides. */
 export interface ExpectOptions {
@@ -54,18 +58,16 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
   options: ExpectOptions = {},
 ): Promise<Compared> {
-  const { coverage = 'actions', root = process.cwd() } = options;
-  const given = 'open' in binding ? binding : anyBinding(binding);
-  given.open(requireParts);
-  const catalogue: Catalogue = { bindings: [given], root };
+  const { coverage = 'actions' } = options;
+  const catalogue = catalogueOf(binding, options.root);
   const task = taskOf(options);
   const models: ModelReport[] = [];
   const warnings = new Set<string>();
   try {
     for (const selected of selectModels(catalogue, options.model, task.mode === 'simulate')) {
       const asked = { argument: binding.protocol, cwd: process.cwd(), colors: false, coverage: coverage === 'guards', task };
-      const { report } = await compare(catalogue, selected, asked, { warn: (text) => warnings.add(text), progress: () => {} });
-      models.push(report);
+      const { reports } = await compare(catalogue, selected, asked, { warn: (text) => warnings.add(text), progress: () => {} });
+      models.push(...reports);
     }
   } catch (error) {
     throw error instanceof TlaError ? new Error(explained(error, options)) : error;

@@ -23,3 +23,8 @@ export function entryOf<S, A extends Tagged, R>(
 export function exportsOf<M>(module: object): M {
   return module as M;
 }
+
+/** A result holds a state of the code as `unknown`, because it outlives the binding's types. Only the same binding may take the state back. */
+export function stateOf<S>(codeState: unknown): S {
+  return codeState as S;
+}

@@ -9,7 +9,7 @@ import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import type { Divergence, LockstepResult, PathStep } from '../lockstep/result.ts';
 import { type CodeSuccessor, callText, type Pair, pairA, pairB, Sides, STUTTER } from '../lockstep/sides.ts';
 import { stateDifferences } from '../report/diff.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
+import type { ActionLabel, Heap } from '../tla-to-ts/index.ts';
 import type { Program } from '../tla-to-ts/internal.ts';
 import type { Notation, RecordedTrace } from '../traces/trace.ts';
 
@@ -17,7 +17,7 @@ import type { Notation, RecordedTrace } from '../traces/trace.ts';
 
 /** Why a trace is no behaviour of the two sides, where these agree with one another. */
 export interface ReplayFailure {
-  /** The position of the state that cannot be reached. */
+  /** The position of the state that cannot be reached, from 0. Messages count from 1, as TLC does. */
   readonly state: number;
   /** The step to it, if the trace names one. */
   readonly action: string | undefined;
@@ -27,6 +27,10 @@ export interface ReplayFailure {
   readonly expected: readonly number[];
   /** Where the nearest enabled step leads. */
   readonly nearest: PathStep | undefined;
+  /** The step of the specification that the trace takes there, if it is known. If it is enabled, it leads to another state. */
+  readonly step?: { readonly label: string; readonly action: ActionLabel; readonly enabled: boolean };
+  /** The state of the code at the end of the path. */
+  readonly codeState?: unknown;
 }
 
 /** The outcome for one trace. */
@@ -37,6 +41,9 @@ export interface TraceOutcome {
   readonly message: string | undefined;
   readonly failure: ReplayFailure | undefined;
   readonly divergence: Divergence | undefined;
+  /** The state that cannot be reached, or in which the two sides differ: its number, from 1 as in TLC, and its line in the file. */
+  readonly stateNumber?: number;
+  readonly line?: number;
 }
 
 export interface TraceResult extends TraceOutcome {
@@ -52,6 +59,12 @@ export interface ReplayResult extends LockstepResult {
 export interface NamedTrace {
   readonly name: string;
   readonly trace: RecordedTrace;
+  /** ITF counts states from 0, so messages give that index too. */
+  readonly isItf?: boolean;
+  /** For a trace of a changed specification: our action for one of its actions, or undefined if any action may take the step. */
+  readonly actionFor?: (name: string) => string | undefined;
+  /** Finds the step that should lead to a position, if the trace does not name it in full. Only used to explain a failure. */
+  readonly stepTo?: (position: number) => ActionLabel | undefined;
 }
 
 /** Replays one trace after another on a model; what it finds out about the states of one serves the others. */
@@ -74,14 +87,14 @@ export class Replayer<S, A extends Tagged> {
     const started = performance.now();
     const taken = new Map<string, number>(this.names.map((name) => [name, 0]));
     const results: TraceResult[] = [];
-    for (const { name, trace } of traces) results.push({ name, ...this.one(trace, taken) });
+    for (const trace of traces) results.push({ name: trace.name, ...this.one(trace, taken) });
     const limits = this.sides.isOneWay ? ({ oneWay: true } as const) : {};
     return { ...summary(results), ...limits, actions: taken, seconds: (performance.now() - started) / 1000 };
   }
 
-  private one(trace: RecordedTrace, taken: Map<string, number>): TraceOutcome {
+  private one(trace: NamedTrace, taken: Map<string, number>): TraceOutcome {
     const { initial } = this;
-    if ('pairs' in initial) return new Replay(this.sides, initial.pairs, this.comparisons, taken).run(trace);
+    if ('pairs' in initial) return new Replay(this.sides, initial.pairs, this.comparisons, taken, trace).run();
     const { divergence } = initial;
     return { verdict: 'divergent', steps: 0, message: divergence.message, failure: undefined, divergence };
   }
@@ -143,19 +156,27 @@ class Replay<S, A extends Tagged> {
   /** How often the trace took each action. */
   private readonly taken: Map<string, number>;
   private readonly passed: Reached<S, A>[] = [];
-  private notation: Notation;
+  private readonly named: NamedTrace;
+  private readonly notation: Notation;
   private steps = 0;
 
-  constructor(sides: Sides<S, A>, initial: readonly Pair<S>[], comparisons: Comparisons<S, A>, taken: Map<string, number>) {
+  constructor(
+    sides: Sides<S, A>,
+    initial: readonly Pair<S>[],
+    comparisons: Comparisons<S, A>,
+    taken: Map<string, number>,
+    named: NamedTrace,
+  ) {
     this.sides = sides;
     this.initial = initial;
     this.taken = taken;
     this.comparisons = comparisons;
-    this.notation = exactly(sides.program.model.heap);
+    this.named = named;
+    this.notation = named.trace.notation ?? exactly(sides.program.model.heap);
   }
 
-  run(trace: RecordedTrace): TraceOutcome {
-    this.notation = trace.notation ?? this.notation;
+  run(): TraceOutcome {
+    const { trace } = this.named;
     const unsuitable = this.unsuitable(trace);
     if (unsuitable !== undefined) return this.outcome('divergent', unsuitable);
     let candidates: readonly Reached<S, A>[] = [];
@@ -182,7 +203,8 @@ class Replay<S, A extends Tagged> {
     if (unknown.length > 0) return `the trace has variables that the specification lacks: ${unknown.join(', ')}`;
     const start = trace.states[0]?.index ?? 0;
     const gap = trace.states.findIndex((s, i) => s.index - start !== i);
-    if (gap >= 0) return `state ${gap} of the trace has the index ${trace.states[gap]?.index}: earlier states are missing`;
+    if (gap >= 0)
+      return `state ${gap + 1} of the trace has the index ${trace.states[gap]?.index}, not ${start + gap}: earlier states are missing`;
     return undefined;
   }
 
@@ -198,14 +220,14 @@ class Replay<S, A extends Tagged> {
     const candidates = this.initial.filter((p) => this.isAt(p, target));
     if (candidates.length > 0) return { candidates };
     const nearest = this.nearest(this.initial, target);
-    return { outcome: this.outcome('divergent', 'state 0 of the trace is not an initial state', this.failure(target, nearest)) };
+    return { outcome: this.failed(`${this.stateText(0)} is not an initial state`, this.failure(target, nearest)) };
   }
 
   private step(from: readonly Reached<S, A>[], target: Target): Progress<S, A> {
     const closure = this.closure(from);
     if ('outcome' in closure) return closure;
     const { reached, successors } = closure;
-    const wanted = successors.filter((c) => this.fits(c, target) && this.isAt(c, target));
+    const wanted = successors.filter((c) => this.fits(c.label, target) && this.isAt(c, target));
     if (wanted.length > 0) {
       const [first] = wanted;
       const name = first === undefined ? undefined : nameOf(this.sides, first);
@@ -213,7 +235,7 @@ class Replay<S, A extends Tagged> {
       this.steps += 1;
     }
     // A trace that names no action may stutter, as every behaviour of a specification may.
-    const stays = target.action === undefined ? reached.filter((c) => this.isAt(c, target)) : [];
+    const stays = this.actionOf(target) === undefined ? reached.filter((c) => this.isAt(c, target)) : [];
     const candidates = this.distinct([...wanted, ...stays]);
     if (candidates.length > 0) return { candidates };
     return { outcome: this.stuck(successors, target) };
@@ -234,7 +256,9 @@ class Replay<S, A extends Tagged> {
       if (found === undefined) {
         const { mismatches, successors: taken } = comparisons.check;
         const divergence = divergenceOf(sides, pair, this.path(), mismatches, taken);
-        return { outcome: { ...this.outcome('divergent', divergence.message), divergence } };
+        const position = this.passed.length - 1;
+        const message = `${divergence.message}; this is ${this.stateText(position)}`;
+        return { outcome: { ...this.outcome('divergent', message), divergence, ...this.placeOf(position) } };
       }
       for (const c of found) {
         if (c.label !== STUTTER) successors.push(c);
@@ -267,39 +291,75 @@ class Replay<S, A extends Tagged> {
     return own.length === values.length && values.every((told, i) => this.notation.matches(told, own[i] ?? -1));
   }
 
-  /** Is this the step that the trace names? Parameters that it does not name may be any. */
-  private fits(c: CodeSuccessor<S, A>, { action }: Target): boolean {
+  /** The action of the specification that the trace names. */
+  private actionOf({ action }: Target): ItfAction | undefined {
+    if (action === undefined || this.taken.has(action.name) || this.named.actionFor === undefined) return action;
+    const name = this.named.actionFor(action.name);
+    return name === undefined ? undefined : { ...action, name };
+  }
+
+  /** Is this the label of the step that the trace names? Parameters that it does not name may be any. */
+  private fits(label: number, target: Target): boolean {
+    const action = this.actionOf(target);
     if (action === undefined) return true;
-    const label = this.sides.action(c.label);
-    if (label === undefined || label.name !== action.name) return false;
+    const own = this.sides.action(label);
+    if (own === undefined || own.name !== action.name) return false;
     const { parameters } = action;
     return (
       parameters.length === 0 ||
-      (parameters.length === label.parameters.length &&
-        label.parameters.every((p, i) => this.notation.matches(parameters[i] ?? -1, p.value)))
+      (parameters.length === own.parameters.length && own.parameters.every((p, i) => this.notation.matches(parameters[i] ?? -1, p.value)))
     );
+  }
+
+  /** The label of the one step that the trace means, enabled or not. */
+  private labelOf(target: Target): number | undefined {
+    const { sides } = this;
+    const labels = [...sides.instanceOfLabel.keys()].filter((label) => this.fits(label, target));
+    if (labels.length < 2) return labels[0];
+    const meant = this.named.stepTo?.(target.position);
+    const key = (action: ActionLabel | undefined): string => [action?.name, action?.parameters.map((p) => p.value)].join();
+    return labels.find((label) => key(sides.action(label)) === key(meant));
   }
 
   /** Neither side goes where the trace goes. */
   private stuck(successors: readonly CodeSuccessor<S, A>[], target: Target): TraceOutcome {
-    const enabled = successors.filter((c) => this.fits(c, target));
-    const nearest = this.nearest(enabled.length > 0 ? enabled : successors, target);
-    const message = this.stuckMessage(target, enabled.length > 0, nearest);
-    return this.outcome('divergent', message, this.failure(target, nearest));
+    const label = this.labelOf(target);
+    const action = label === undefined ? undefined : this.sides.action(label);
+    const enabled = successors.filter((c) => (label === undefined ? this.fits(c.label, target) : c.label === label));
+    // If the trace names a step that is refused, another step only matters if it leads to the same state.
+    const others = successors.filter((c) => this.isAt(c, target));
+    const nearest = this.nearest(enabled.length > 0 ? enabled : label === undefined ? successors : others, target);
+    const failure = this.failure(target, nearest);
+    const message = this.stuckMessage(target, enabled.length > 0, nearest, label);
+    if (label === undefined || action === undefined) return this.failed(message, failure);
+    return this.failed(message, { ...failure, step: { label: this.sides.labelText(label), action, enabled: enabled.length > 0 } });
   }
 
-  private stuckMessage(target: Target, enabled: boolean, nearest: PathStep | undefined): string {
-    const { action, position } = target;
-    const { module } = this.sides.program.model;
-    const instead = nearest?.label === undefined ? 'no step is' : `the nearest enabled step: ${nearest.label}`;
-    if (action === undefined) {
-      const near = nearest?.label === undefined ? 'no step is enabled' : `the nearest: ${nearest.label}`;
-      return `no step leads to state ${position} of the trace; ${near}`;
-    }
-    const step = this.stepText(action);
-    if (enabled) return `${step} does not lead to state ${position} of the trace`;
-    if (!this.taken.has(action.name)) return `the step to state ${position} of the trace is ${step}; ${module.name} has no such action`;
-    return `${step}, the step to state ${position} of the trace, is not enabled; ${instead}`;
+  private stuckMessage(target: Target, enabled: boolean, nearest: PathStep | undefined, label: number | undefined): string {
+    const state = this.stateText(target.position);
+    const action = this.actionOf(target);
+    const near = nearest?.label === undefined ? '' : `; the nearest enabled step: ${nearest.label}`;
+    const own = label === undefined ? undefined : this.sides.labelText(label);
+    const step = target.action === undefined ? own : this.stepText(target.action);
+    if (step === undefined || (action ?? own) === undefined) return `no step leads to ${state}${near}`;
+    if (enabled) return `${step} does not lead to ${state}`;
+    if (action === undefined || this.taken.has(action.name)) return `${step}, the step to ${state}, is not enabled${near}`;
+    return `the step to ${state} is ${step}; ${this.sides.program.model.module.name} has no such action`;
+  }
+
+  /** A state as TLC numbers it, with its place in the file. */
+  private stateText(position: number): string {
+    const { trace, isItf } = this.named;
+    const { line } = this.placeOf(position);
+    const index = isItf === true ? trace.states[position]?.index : undefined;
+    const places = [...(line === undefined ? [] : [`line ${line}`]), ...(index === undefined ? [] : [`ITF index ${index}`])];
+    return `state ${position + 1} of the trace${places.length === 0 ? '' : ` (${places.join(', ')})`}`;
+  }
+
+  private placeOf(position: number): Pick<TraceOutcome, 'stateNumber' | 'line'> {
+    const { lines, loop } = this.named.trace;
+    const line = lines?.[position] ?? lines?.[loop ?? -1];
+    return { stateNumber: position + 1, ...(line === undefined ? {} : { line }) };
   }
 
   private stepText({ name, parameters }: ItfAction): string {
@@ -319,6 +379,7 @@ class Replay<S, A extends Tagged> {
       path,
       expected: like === undefined ? [] : this.valuesLike(values, like),
       nearest,
+      codeState: this.passed.at(-1)?.state,
     };
   }
 
@@ -336,8 +397,12 @@ class Replay<S, A extends Tagged> {
     return ranked[0] === undefined ? undefined : pathStep(this.sides, ranked[0].p);
   }
 
-  private outcome(verdict: TraceOutcome['verdict'], message: string | undefined, failure?: ReplayFailure): TraceOutcome {
-    return { verdict, steps: this.steps, message, failure, divergence: undefined };
+  private outcome(verdict: TraceOutcome['verdict'], message: string | undefined): TraceOutcome {
+    return { verdict, steps: this.steps, message, failure: undefined, divergence: undefined };
+  }
+
+  private failed(message: string, failure: ReplayFailure): TraceOutcome {
+    return { ...this.outcome('divergent', message), failure, ...this.placeOf(failure.state) };
   }
 }
 

@@ -29,6 +29,8 @@ export interface ReportPlaces {
   readonly notes: readonly string[];
   /** The guards of the specification that are false there, where it does not take a step of the code: each with its place. */
   readonly guards?: readonly string[];
+  /** The guard of the code that refuses a step of the specification, with its place. */
+  readonly codeGuard?: string | undefined;
   /** Is the path a shortest one? */
   readonly shortest: boolean;
 }
@@ -52,10 +54,10 @@ export function divergenceText(model: ReportModel, divergence: Divergence, place
 /** So many lines of a list of differences are shown. */
 const MAX_LINES = 20;
 
-/** The report of a trace that could not be replayed. */
-export function failureText(model: ReportModel, result: TraceResult, style: ReportStyle = PLAIN): string {
+/** The report of a trace that could not be replayed. @param reasons lines that say why, if more is known than the result has */
+export function failureText(model: ReportModel, result: TraceResult, style: ReportStyle = PLAIN, reasons: readonly string[] = []): string {
   const { failure } = result;
-  const parts = [`${style.heading(result.name)}: ${result.message ?? ''}`];
+  const parts = [`${style.heading(result.name)}: ${result.message ?? ''}`, ...reasons];
   if (failure !== undefined) {
     const { path, expected, nearest } = failure;
     const last = path.at(-1);
@@ -63,7 +65,7 @@ export function failureText(model: ReportModel, result: TraceResult, style: Repo
       if (lines.length > 0) parts.push([style.label(title), ...shortened(lines)].join('\n'));
     };
     const from = (to: readonly number[]): readonly string[] => {
-      if (last === undefined) return [];
+      if (last === undefined || to.length === 0) return [];
       const found = differenceLines(model, stateDifferences(model.heap, model.variables, last.values, to));
       return found.length === 0 ? ['  (nothing changes)'] : found.map((l) => `  ${l}`);
     };
@@ -77,7 +79,7 @@ export function failureText(model: ReportModel, result: TraceResult, style: Repo
         found.map((d) => `  ${differenceText(model.heap, d, 'the trace', name)}`),
       );
     }
-    parts.push(style.minor('Specification and code take the same steps up to there, so the error is in the trace.'));
+    parts.push(style.minor('Specification and code take the same steps up to there.'));
   }
   return `${parts.join('\n')}\n`;
 }
@@ -199,7 +201,8 @@ function helperText({ heap }: ReportModel, { helper }: Divergence, style: Report
   return [style.label(`The difference arises in ${name} (${source}):`), results].join('\n');
 }
 
-function guardsText({ guards = [] }: ReportPlaces, style: ReportStyle): string {
+function guardsText({ guards = [], codeGuard }: ReportPlaces, style: ReportStyle): string {
+  if (codeGuard !== undefined) return `${style.label('The code refuses it here:')}\n  ${codeGuard}`;
   return guards.length === 0
     ? ''
     : [style.label('The specification does not take it, as this is false there:'), ...guards.map((g) => `  ${g}`)].join('\n');
@@ -286,7 +289,14 @@ export type SourceReader = (file: string) => string | undefined;
 export function codePlace(source: { readonly file: string; readonly name: string }, read: SourceReader): string {
   const text = read(source.file);
   if (text === undefined) return source.file;
-  const pattern = new RegExp(`^export (async )?(function\\*?|class|const|let|var) ${source.name.replace(/[^\w]/g, '\\$&')}(?![\\w$])`);
-  const line = text.split('\n').findIndex((l) => pattern.test(l));
-  return line < 0 ? source.file : `${source.file}:${line + 1}`;
+  const start = functionStart(text, source.name);
+  return start === undefined ? source.file : `${source.file}:${text.slice(0, start).split('\n').length}`;
+}
+
+/** The offset of the line that defines a function or a method. An exported definition comes first. */
+export function functionStart(text: string, name: string): number | undefined {
+  const word = `${name.replace(/[^\w]/g, '\\$&')}(?![\\w$])`;
+  const declared = `(async )?(function\\*?|class|const|let|var) ${word}`;
+  const patterns = [`^export ${declared}`, `^[ \\t]*${declared}`, `^[ \\t]*((public|private|static) )*${word}(\\(.*\\{\\s*$|: \\(.*=>)`];
+  return patterns.map((pattern) => new RegExp(pattern, 'm').exec(text)?.index).find((at) => at !== undefined);
 }

@@ -125,6 +125,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/four-checks.md'],
     ['docs/cli.md', 'The command'],
     ['docs/your-own.md'],
+    ['docs/replay.md'],
     ['docs/explorer.md'],
     ['docs/bindings.md'],
     ['docs/ci.md'],

@@ -89,6 +89,8 @@ type Operands = readonly string[];
 export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readonly string[]>>> = {
   'conform protocol': async () => ['all', ...(await protocols())],
   'conform --model': ([protocol]) => models(protocol),
+  'replay binding': async () => ['all', ...(await protocols())],
+  'replay --model': ([protocol]) => models(protocol),
   'explore subject': async () => (await import('./explore.ts')).protocolNames(),
   'mutate protocol': async () => (await catalogues()).map((c) => c.protocol),
   'mutate --model': async ([protocol]) => [...new Set((await catalogues(protocol)).flatMap((c) => c.models.map((m) => m.name)))],

@@ -7,6 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { bindings } from '../../bindings/index.ts';
 import { readTextFile } from '../../engines/read.ts';
 import { moduleAddress } from '../../engines/threads.ts';
+import type { LeftOut } from '../../engines/trace-files.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../../lockstep/binding.ts';
 import { requireParts } from '../../lockstep/fit.ts';
 import { usageError } from '../host.ts';
@@ -99,7 +100,7 @@ export function selectModels(catalogue: Catalogue, name: string | undefined, wal
   throw usageError(`There is no ${name === undefined ? 'default model' : `model ${name}`}; there are: ${known.join(', ')}`);
 }
 
-function modelsOf(catalogue: Catalogue): readonly Selected[] {
+export function modelsOf(catalogue: Catalogue): readonly Selected[] {
   return catalogue.bindings.flatMap((binding) =>
     binding.models.map((model) => ({ name: `${titleOf(binding)}/${model.name}`, binding, model })),
   );
@@ -165,7 +166,20 @@ export type Task =
   | { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }
   | { readonly mode: 'simulate'; readonly walks: number; readonly depth: number; readonly seed: number }
   /** The traces of these files, which are read where they are replayed. */
-  | { readonly mode: 'replay'; readonly files: readonly string[] };
+  | Replaying;
+
+export interface Replaying {
+  readonly mode: 'replay';
+  readonly files: readonly string[];
+  /** The entries of folders that are not replayed. */
+  readonly leftOut: readonly LeftOut[];
+  /** `--config`. */
+  readonly config: string | undefined;
+  /** The model checker that wrote the traces for this run. */
+  readonly generated?:
+    | { readonly engine: string; readonly version: string; readonly seed: number | undefined; readonly depth: number }
+    | undefined;
+}
 
 /** What is to be done with the states of a model, however they are chosen. */
 export type Search = Exclude<Task, { readonly mode: 'replay' }>;

@@ -1,5 +1,6 @@
 /** A divergence, and a trace that cannot be replayed, as `--json` prints them: with everything that the text report shows. */
 import type { Divergence } from '../../lockstep/result.ts';
+import type { Guard } from '../../replay/guards.ts';
 import type { ReplayFailure } from '../../replay/index.ts';
 import { stateDifferences } from '../../report/index.ts';
 import { formatLoc, type Model } from '../../tla-to-ts/index.ts';
@@ -11,7 +12,7 @@ type StateDocument = Readonly<Record<string, string>>;
 type Changes = readonly { readonly path: string; readonly before: string | null; readonly after: string | null }[];
 
 export interface TraceFailureDocument {
-  /** The position of the state that cannot be reached, and the step to it, if the trace names one. */
+  /** The position of the state that cannot be reached, from 0, and the step to it, if the trace names one. */
   readonly state: number;
   readonly action: string | null;
   /** The enabled step that comes nearest; null where there is none. */
@@ -20,6 +21,13 @@ export interface TraceFailureDocument {
   readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly nearest: string | null }[];
   /** What the step changes according to the trace, and what the nearest step changes. */
   readonly changes: { readonly trace: Changes | null; readonly nearest: Changes | null };
+  /** The step of the specification that the trace takes there, if it is known. */
+  readonly step?: string;
+  /** The guards that refuse this step. Both are absent if the step is enabled and leads to another state. */
+  readonly specGuard?: Guard;
+  readonly codeGuard?: Guard;
+  /** The model's constants that the step depends on, as `N = 3`. */
+  readonly constants?: readonly string[];
   /** What opens the last reachable state in the explorer: a URL, or a command. */
   readonly explorer?: string;
 }
@@ -57,6 +65,8 @@ export interface DivergenceDocument {
   readonly replay: string | null;
   /** The guards of the specification that keep it from a step which the code takes, each with its place. */
   readonly guards?: readonly string[];
+  /** The guard of the code that refuses a step of the specification, with its place. Only a replay looks for it. */
+  readonly codeGuard?: string;
   /** What opens the state in the explorer: a URL, or a command. */
   readonly explorer?: string;
 }

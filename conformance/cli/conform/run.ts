@@ -1,18 +1,16 @@
 /** Runs one model in the way that was asked for, ends with what it has when it is stopped, and explains what went wrong. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { outOfMemory, stackOverflow } from '../../engines/threads.ts';
-import { SpecGuards } from '../../explorer/session/machine.ts';
 import { writeItfTrace } from '../../itf/index.ts';
 import { type Binding, titleOf } from '../../lockstep/binding.ts';
 import { type LockstepOptions, lockstep } from '../../lockstep/exhaustive.ts';
 import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../../lockstep/result.ts';
 import { walks } from '../../lockstep/walk.ts';
-import type { TraceResult } from '../../replay/index.ts';
+import { falseGuards, guardText } from '../../replay/guards.ts';
 import {
   codePlace,
   divergenceText,
   divergenceTrace,
-  failureText,
   type ReportModel,
   type ReportStyle,
   type SpaceTime,
@@ -20,9 +18,11 @@ import {
 } from '../../report/index.ts';
 import { type Model, TlaError } from '../../tla-to-ts/index.ts';
 import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../../tla-to-ts/internal.ts';
+import { boundsText } from '../check/subject.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer-link.ts';
 import { findSpec } from '../files.ts';
 import { Interrupted } from '../host.ts';
+import type { ModelReport } from '../print/conform.ts';
 import { colorsFor } from '../print/numbers.ts';
 import { seeText } from '../reporters/finding.ts';
 import {
@@ -42,6 +42,13 @@ import { type DivergenceDocument, divergenceDocument } from './documents.ts';
 export const INTERRUPTED = 'interrupted';
 /** The message of a result that there was no room for. */
 export const OUT_OF_MEMORY = 'out of memory';
+
+/** Hears how a job gets on. */
+export interface Watcher {
+  warn(text: string): void;
+  /** `soFar`: the report if the job ended here. @throws Interrupted where the user does not want to wait any more */
+  progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
+}
 
 /** Hears how a run gets on. */
 interface Listener {
@@ -139,8 +146,25 @@ export function stopped(why: string, last: LockstepProgress | undefined): Lockst
   };
 }
 
+/** The report of a job that ended before it had read a model. */
+export function emptyReport(name: string, why: string): ModelReport {
+  const nothing = { spec: '', relation: 'identical', bounds: '', traces: [], divergence: undefined, details: '' } as const;
+  return { name, binding: name, ...nothing, result: stopped(why, undefined) };
+}
+
+/** The report without an explanation. Only plain data is taken over: a divergence holds a state of the code. */
+export function reportOf(
+  { name, binding }: Selected,
+  spec: string,
+  model: Model,
+  { divergence: _, ...result }: LockstepResult,
+): ModelReport {
+  const relation = binding.relation ?? 'identical';
+  return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds: boundsText(model) };
+}
+
 /** What an explanation needs to know of the run. */
-interface Context {
+export interface Context {
   readonly cwd: string;
   readonly colors: boolean;
   readonly catalogue: Catalogue;
@@ -166,18 +190,19 @@ interface Explanation {
 }
 
 /** Explains a result; of one without a divergence there is nothing to explain. */
-export function explain(context: Context, { divergence }: LockstepResult): Explanation {
+export function explain(context: Context, { divergence }: LockstepResult, codeGuard?: string): Explanation {
   const { task } = context;
   if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
   const code = codeOf(context, divergence);
   const explorer = explorerOf(context, divergence.path);
   const guards = refusing(context.model, divergence);
-  const places = { code, notes: seeText(explorer), guards, shortest: task.mode === 'exhaustive' };
+  const places = { code, notes: seeText(explorer), guards, codeGuard, shortest: task.mode === 'exhaustive' };
   return {
     details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
     divergence: {
       ...divergenceDocument(context.model, divergence, code),
       ...(guards.length === 0 ? {} : { guards }),
+      ...(codeGuard === undefined ? {} : { codeGuard }),
       ...(explorer === undefined ? {} : { explorer }),
     },
     trace: task.mode === 'replay' ? undefined : draftOf(context, divergence),
@@ -185,40 +210,18 @@ export function explain(context: Context, { divergence }: LockstepResult): Expla
   };
 }
 
-/** Explains the first traces that failed, and finds what opens each in the explorer. @param most so many */
-export function explainTraces(
-  context: Context,
-  traces: readonly TraceResult[],
-  most: number,
-): readonly { readonly name: string; readonly text: string; readonly explorer: string | undefined }[] {
-  const { model, colors } = context;
-  const failed = traces.filter((t) => t.verdict !== 'identical').slice(0, most);
-  return failed.map((t) => {
-    const explorer = t.failure === undefined || t.failure.path.length === 0 ? undefined : explorerOf(context, t.failure.path);
-    const see = seeText(explorer).map((line) => `${line}\n`);
-    return { name: t.name, text: `${failureText(reportModel(model), t, styleFor(colors))}${see.join('')}`, explorer };
-  });
-}
-
 /** The guards of the specification that are false where the code takes a step, and it does not. */
 function refusing(model: Model, { kind, path, step, spec }: Divergence): readonly string[] {
   const last = path.at(-1);
   if (kind !== 'code-only' || spec.length > 0 || last === undefined || step?.action === undefined) return [];
-  const { name, parameters } = step.action;
-  const state = { values: last.values, fpA: 0, fpB: 0 };
-  const found = new SpecGuards(model).of(
-    state,
-    name,
-    parameters.map(({ value }) => model.heap.toText(value)),
-  );
-  return found
-    .filter(({ result }) => result === 'fails')
-    .map(({ place, text }) => `${place.path}:${place.line}: ${text.replace(/\s+/g, ' ')}`);
+  return falseGuards(model, last.values, step.action).map(guardText);
 }
 
 /** What opens the end of a path in the explorer; undefined where it cannot follow it. */
-function explorerOf({ selected, catalogue, model, cwd }: Context, path: readonly PathStep[]): string | undefined {
+export function explorerOf({ selected, catalogue, model, cwd }: Context, path: readonly PathStep[]): string | undefined {
   const { binding, model: bound } = selected;
+  // A link names one of the binding's models.
+  if (!binding.models.includes(bound)) return undefined;
   const title = titleOf(binding);
   const isOwn = catalogue.root === packageRoot() && binding.relation !== 'refines';
   const program = compileProgram(withoutProperties(model), plainLayout(model.module));
@@ -233,11 +236,11 @@ function explorerOf({ selected, catalogue, model, cwd }: Context, path: readonly
   return linkText(linkInFiles(files, wordsFor(files, { config }), at));
 }
 
-function reportModel({ heap, module }: Model): ReportModel {
+export function reportModel({ heap, module }: Model): ReportModel {
   return { heap, variables: module.variables.map((v) => v.name) };
 }
 
-function styleFor(enabled: boolean): ReportStyle {
+export function styleFor(enabled: boolean): ReportStyle {
   const colors = colorsFor(enabled);
   return { heading: colors.bold, label: colors.cyan, minor: colors.dim };
 }

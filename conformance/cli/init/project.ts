@@ -30,6 +30,7 @@ export const EXAMPLES = {
   counter: 'a counter with a limit: the smallest there is',
   'two-phase-commit': 'two-phase commit: several processes and a network',
   'bounded-queue': 'a bounded queue: code structured unlike its specification',
+  replay: "an election whose tests replay TLC's traces and a counterexample",
 } as const;
 
 export type Example = keyof typeof EXAMPLES;

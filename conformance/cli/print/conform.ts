@@ -34,8 +34,23 @@ export interface ModelReport {
 }
 
 /** What came of one trace. */
-export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message'> {
+export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
   readonly failure: TraceFailureDocument | undefined;
+  /** The report of a failure, as text. Empty after the first few failures of a model. */
+  readonly details: string;
+}
+
+/** This many failed traces of a model are explained. */
+export const EXPLAINED = 10;
+
+/** What went wrong in a model: its first failed traces, and the divergence of the two sides. */
+export function detailsOf({ traces, details }: ModelReport): string {
+  const failed = traces.filter(({ verdict }) => verdict !== 'identical');
+  const shown = failed.slice(0, EXPLAINED).map((trace) => trace.details);
+  const more = failed.length - shown.length;
+  return [...shown, more > 0 ? `${counted(more, 'more trace')} failed; --json names them all\n` : '', details]
+    .filter((part) => part !== '')
+    .join('\n');
 }
 
 /** All that was run, with the verdict. */
@@ -59,6 +74,7 @@ export interface ConformReport {
 export function overallVerdict(
   models: readonly ModelReport[],
   never: readonly string[],
+  task?: Task,
 ): { verdict: ConformVerdict; message: string | undefined } {
   // A difference of the two sides counts more than a trace that is wrong.
   const divergent = models.find((m) => m.divergence !== undefined) ?? models.find((m) => m.result.verdict === 'divergent');
@@ -69,6 +85,8 @@ export function overallVerdict(
     };
   const incomplete = models.find((m) => m.result.verdict === 'incomplete');
   if (incomplete !== undefined) return { verdict: 'incomplete', message: `${incomplete.name}: ${incomplete.result.message}` };
+  const unread = task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
+  if (unread !== undefined) return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
   if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
   if (never.length > 0) return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
   return { verdict: 'identical', message: undefined };
@@ -107,11 +125,13 @@ export function conformDocument(report: ConformReport): unknown {
       ...(traces.length === 0
         ? {}
         : {
-            traces: traces.map(({ name: file, verdict, steps, message, failure }) => ({
+            traces: traces.map(({ name: file, verdict, steps, message, stateNumber, line, failure }) => ({
               file,
               verdict,
               steps,
               message: message ?? null,
+              stateNumber,
+              line,
               ...(failure === undefined ? {} : { failure }),
             })),
           }),
@@ -121,6 +141,7 @@ export function conformDocument(report: ConformReport): unknown {
     ...(report.coverage === undefined ? {} : { coverage: report.coverage }),
     mode: task.mode,
     ...(task.mode === 'simulate' ? { seed: task.seed, walks: task.walks, walkDepth: task.depth } : {}),
+    ...(task.mode === 'replay' ? { leftOut: task.leftOut, generated: task.generated } : {}),
     command,
   };
 }
@@ -140,18 +161,26 @@ export interface ConformStyle {
 
 /** The summary: what went wrong, the models, the actions, the claim. */
 export function conformText(report: ConformReport, { colors, columns, reading, verbose, guards }: ConformStyle): string {
-  const { models, command } = report;
+  const { models, command, task } = report;
   const full = verbose || report.verdict !== 'identical';
   const parts = [
-    ...models.filter((m) => m.details !== '').map((m) => `${colors.bold(colors.red(m.name))}\n${m.details.trimEnd()}`),
+    ...models.filter((m) => detailsOf(m) !== '').map((m) => `${colors.bold(colors.red(m.name))}\n${detailsOf(m).trimEnd()}`),
     full || models.length <= MANY ? modelTable(report, colors) : bindingTable(report, colors),
-    ...(full ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))] : []),
+    ...(verbose || (full && task.mode !== 'replay')
+      ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))]
+      : []),
     coverageText(report, colors, full || guards),
     outsideText(report),
+    leftOutText(task),
     verbose && models.length > FEW ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
     `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${paragraph(claim(report, colors), reading)}`,
   ];
   return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
+}
+
+function leftOutText(task: Task): string {
+  if (task.mode !== 'replay' || task.leftOut.length === 0) return '';
+  return ['Left out:', ...task.leftOut.map(({ path, reason }) => `  ${path}: ${reason}`)].join('\n');
 }
 
 /** The line about the actions outside a named model shows this many names. */
@@ -384,10 +413,14 @@ function shownText({ relation, result: { oneWay } }: ModelReport, models: readon
         : `No difference in ${walks} and ${steps} transitions. Nothing is proved of what the walks did not reach.`;
     }
     case 'replay': {
+      const { generated, leftOut } = task;
+      const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
+      const from = generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
+      const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
       const traces = `${counted(
         models.reduce((sum, m) => sum + m.traces.length, 0),
         'trace',
-      )}, ${steps} step${steps === '1' ? '' : 's'}`;
+      )}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
       return composite
         ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Nothing is proved of other behaviours.${limit}`
         : `${traces}: behaviours of both specification and code, for ${names}. Nothing is proved of other behaviours.`;

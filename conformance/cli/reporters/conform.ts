@@ -1,7 +1,7 @@
 /** What `lockstep conform` found, for the reporters: a check for each model, and for what all models of a binding have to show together. */
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../tla-to-ts/internal.ts';
-import { type ConformReport, claim, type DivergenceDocument, type ModelReport } from '../print/conform.ts';
+import { type ConformReport, claim, type DivergenceDocument, detailsOf, type ModelReport } from '../print/conform.ts';
 import { coverageTable } from '../print/coverage.ts';
 import { colorsFor } from '../print/numbers.ts';
 import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, type TraceStep } from './finding.ts';
@@ -11,6 +11,7 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
     ...report.models.map(modelFinding),
+    ...unreadFindings(report),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
   ];
@@ -40,10 +41,10 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
 }
 
 function modelFinding(model: ModelReport): Finding {
-  const { name, binding, result, divergence, details } = model;
+  const { name, binding, result, divergence } = model;
   const of = { suite: binding, name, seconds: result.seconds };
   const whole = specOf(model);
-  const text = stripVTControlCharacters(details).trimEnd();
+  const text = stripVTControlCharacters(detailsOf(model)).trimEnd();
   switch (result.verdict) {
     case 'identical':
       return { ...of, verdict: 'passed' };
@@ -61,6 +62,14 @@ function modelFinding(model: ModelReport): Finding {
       return problemFinding(of, 'failed', { rule: 'divergence', message, details: text, ...more });
     }
   }
+}
+
+/** A trace in a format that cannot be read was not replayed. */
+function unreadFindings({ task }: ConformReport): readonly Finding[] {
+  const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
+  return unread.map(({ path, reason }) =>
+    problemFinding({ suite: 'traces', name: path, seconds: 0 }, 'error', { rule: 'incomplete', message: reason, places: [{ file: path }] }),
+  );
 }
 
 /** For what is wrong with no line more than with another. */

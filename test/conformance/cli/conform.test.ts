@@ -281,7 +281,7 @@ describe('replay', () => {
     folder.write({ [name]: JSON.stringify(trace) });
     const { code, out } = await folder.run(['conform', file, '--traces', 'traces']);
     expect(code).toBe(20);
-    expect(out).toMatch(/traces\/behaviour-2\.itf\.json: \w+(\(\d\))? does not lead to state 4 of the trace\n/);
+    expect(out).toMatch(/traces\/behaviour-2\.itf\.json: \w+(\(\d\))? does not lead to state 5 of the trace \(line \d+, ITF index 4\)\n/);
     expect(out).toMatch(/ {2}n: the trace 99, \w+(\(\d\))? \d\n/);
   });
 

@@ -71,10 +71,14 @@ describe('what TLC writes', () => {
       file: `changed-${name}`,
       verdict: 'divergent',
       steps: 3,
-      message: expect.stringMatching(/^ReceivePromise\("?p1"?, "?a1"?, 1\) does not lead to state 4 of the trace$/),
+      message: expect.stringMatching(/^ReceivePromise\("?p1"?, "?a1"?, 1\) does not lead to state 5 of the trace \(line \d+\)$/),
+      stateNumber: 5,
+      line: expect.any(Number),
       failure: {
         state: 4,
         action: expect.stringMatching(/^ReceivePromise/),
+        step: 'ReceivePromise(p1, a1, 1)',
+        constants: ['Quorum <- Majorities'],
         nearest: 'ReceivePromise(p1, a1, 1)',
         differences: [{ path: 'maxBal[a1]', trace: '2', nearest: '1' }],
         changes: { trace: expect.arrayContaining([{ path: 'maxBal[a1]', before: '1', after: '2' }]), nearest: expect.any(Array) },
@@ -96,13 +100,17 @@ describe('what TLC writes', () => {
     const [name, change] = CHANGED[2] ?? ['', (text: string) => text];
     folder.write({ 'bad.txt': change(recorded(name)) });
     const { out } = await conform('--traces', 'bad.txt');
-    expect(out).toContain('bad.txt: ReceivePromise(p1, a1, 1) does not lead to state 4 of the trace\n');
+    const line =
+      recorded(name)
+        .split('\n')
+        .findIndex((text) => text.startsWith('State 5:')) + 1;
+    expect(out).toContain(`bad.txt: ReceivePromise(p1, a1, 1) does not lead to state 5 of the trace (line ${line})\n`);
     expect(out).toContain('\nWhat changes there according to the trace:\n  promises[p1]: + ');
     expect(out).toContain('\nWhat ReceivePromise(p1, a1, 1) changes:\n  promises[p1]: + ');
     expect(out).toContain(
       '\nWhat differs between the trace and ReceivePromise(p1, a1, 1):\n  maxBal[a1]: the trace 2, ReceivePromise(p1, a1, 1) 1\n',
     );
-    expect(out).toContain('\nSpecification and code take the same steps up to there, so the error is in the trace.\n');
+    expect(out).toContain('\nSpecification and code take the same steps up to there.\n');
     expect(out).toMatch(/\nDIVERGENT A trace is not a behaviour of specification and code: paxos\/small: bad\.txt: Receive/);
   });
 
@@ -170,9 +178,10 @@ describe('many traces', () => {
 
   test('what is no trace is passed over, and that is said; an empty file is not', async () => {
     folder.write({ 'mixed/a.txt': recorded('output.txt'), 'mixed/M.tla': '---- MODULE M ----\n====\n', 'mixed/notes.md': '# Notes\n' });
-    const { code, err } = await conform('--traces', 'mixed');
+    const { code, out } = await conform('--traces', 'mixed');
     expect(code).toBe(0);
-    expect(err).toContain('Warning: mixed/M.tla and 1 other file skipped: no trace begins like this\n');
+    expect(out).toMatch(/\nLeft out:\n {2}mixed\/M\.tla: .*\n {2}mixed\/notes\.md: .*\n/);
+    expect(out).toContain('IDENTICAL 1 trace, 9 steps (2 other files left out)');
     folder.write({ 'mixed/b.txt': '' });
     expect(await conform('--traces', 'mixed')).toMatchObject({
       code: 1,

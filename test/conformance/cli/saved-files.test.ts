@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { contents } from '../../../conformance/cli/backup/file.ts';
-import { findTraces } from '../../../conformance/cli/conform/job.ts';
 import { nodeArgs } from '../../../conformance/engines/threads.ts';
+import { findTraces } from '../../../conformance/engines/trace-files.ts';
 import { openTraces } from '../../../conformance/traces/index.ts';
 import { backupOf, type Row, readBackup } from '../../../src/node/backup.ts';
 import { SAVED } from '../text/saved.ts';
@@ -126,7 +126,7 @@ describe('a trace in JSON', () => {
     expect(openTraces(text, 't').map((trace) => trace.vars)).toEqual([vars]);
     folder.write({ 'traces/settings.json': '{"name":"x"}' });
     save('traces/t.json', Buffer.from(`\ufeff${text}`, 'utf16le'));
-    expect(findTraces(folder.path, ['traces'])).toEqual({ files: ['traces/t.json'], passedOver: ['traces/settings.json'] });
+    expect(findTraces(folder.path, ['traces'])).toMatchObject({ files: ['traces/t.json'], leftOut: [{ path: 'traces/settings.json' }] });
   });
 });
 

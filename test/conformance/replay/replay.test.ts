@@ -86,14 +86,14 @@ describe('a good trace', () => {
     expect(run([good(), good('none')])).toMatchObject({ verdict: 'identical', transitions: 10 });
     const mixed = run([good(), bad, good()]);
     expect(mixed.verdict).toBe('divergent');
-    expect(mixed.message).toMatch(/^trace 1: Lose\(n1, 1\), the step to state 2/);
+    expect(mixed.message).toMatch(/^trace 1: Lose\(n1, 1\), the step to state 3/);
     expect(mixed.traces.map((t) => t.verdict)).toEqual(['identical', 'divergent', 'identical']);
   });
 
   test('of the engine, in the order of another tool, with a loop', () => {
     const trace = good('none');
     expect(one({ ...trace, vars: ['msgs', 'count'], loop: 0 }).verdict).toBe('identical');
-    expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 6/) });
+    expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 7/) });
   });
 
   test('that stutters, if it names no actions', () => {
@@ -140,29 +140,29 @@ describe('a good trace', () => {
 
 describe('a trace that was tampered with', () => {
   const tampered: readonly [string, (t: TraceJson) => void, string | RegExp][] = [
-    ['a value', (t) => Object.assign(t.states[3] ?? {}, { msgs: { '#set': [] } }), 'Increment(n1) does not lead to state 3 of the trace'],
+    ['a value', (t) => Object.assign(t.states[3] ?? {}, { msgs: { '#set': [] } }), 'Increment(n1) does not lead to state 4 of the trace'],
     [
       'an action',
       (t) => Object.assign(meta(t, 3), { action: { name: 'Reset', parameters: ['n1'] } }),
-      'Reset(n1), the step to state 3 of the trace, is not enabled; the nearest enabled step: Increment(n1)',
+      'Reset(n1), the step to state 4 of the trace, is not enabled; the nearest enabled step: Increment(n1)',
     ],
     [
       'a parameter',
       (t) => Object.assign(meta(t, 3), { action: { name: 'Increment', parameters: ['n2'] } }),
-      'Increment(n2) does not lead to state 3 of the trace',
+      'Increment(n2) does not lead to state 4 of the trace',
     ],
     [
       'the number of parameters',
       (t) => Object.assign(meta(t, 3), { action: { name: 'Increment', parameters: ['n1', 'n1'] } }),
-      /^Increment\(n1, n1\), the step to state 3 of the trace, is not enabled/,
+      /^Increment\(n1, n1\), the step to state 4 of the trace, is not enabled/,
     ],
     [
       'an unknown action',
       (t) => Object.assign(meta(t, 3), { action: { name: 'Jump', parameters: [] } }),
-      'the step to state 3 of the trace is Jump; Toy has no such action',
+      'the step to state 4 of the trace is Jump; Toy has no such action',
     ],
-    ['a state taken out', (t) => t.states.splice(2, 1), 'state 2 of the trace has the index 3: earlier states are missing'],
-    ['the first state taken out', (t) => t.states.shift(), 'state 0 of the trace is not an initial state'],
+    ['a state taken out', (t) => t.states.splice(2, 1), 'state 3 of the trace has the index 3, not 2: earlier states are missing'],
+    ['the first state taken out', (t) => t.states.shift(), 'state 1 of the trace is not an initial state'],
     [
       'another variable',
       (t) => t.states.forEach((s) => Object.assign(s, { clock: int(0) })),
@@ -185,7 +185,7 @@ describe('a trace that was tampered with', () => {
     const trace = good('none');
     Object.assign(trace.states[3] ?? {}, { msgs: { '#set': [] } });
     const result = one(trace);
-    expect(result.message).toBe('no step leads to state 3 of the trace; the nearest: Increment(n1)');
+    expect(result.message).toBe('no step leads to state 4 of the trace; the nearest enabled step: Increment(n1)');
     expect(result.failure).toMatchObject({ state: 3, nearest: { label: 'Increment(n1)' } });
     expect(result.failure?.path).toHaveLength(3);
     expect(result.steps).toBe(2);
@@ -217,7 +217,7 @@ describe('a bug in the code', () => {
   test('on the path of the trace', () => {
     const result = run([good()], { next: (s, a) => (a.type === 'Lose' ? undefined : next(s, a)) });
     expect(result).toMatchObject({ verdict: 'divergent', divergence: { kind: 'spec-only' } });
-    expect(result.message).toBe('trace 0: the specification takes Lose(n1, 1) here, the code does not');
+    expect(result.message).toBe('trace 0: the specification takes Lose(n1, 1) here, the code does not; this is state 3 of the trace');
   });
 
   test('beside the path, at the last state even', () => {

@@ -1,0 +1,104 @@
+/** `lockstep replay`: the code takes the steps of a model checker's traces. */
+
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { bindings } from '../../bindings/index.ts';
+import { ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
+import { titleOf } from '../../lockstep/binding.ts';
+import { type Host, positiveInteger, usageError } from '../host.ts';
+import { type Generating, RUNS, STEPS, withBehaviours } from '../replay/generate.ts';
+import { reporterOption, reportOption } from '../reporters/reporting.ts';
+import { anySeed, seedOption } from '../simulate.ts';
+import { type ConformFlags, conform, defaultArgument } from './conform.ts';
+
+type ReplayFlags = ConformFlags & Generating;
+
+const HELP = `
+Examples:
+  lockstep replay traces/                        with binding.ts of this project
+  lockstep replay raft tlc.out                   with Lockstep's Raft, on the models that fit
+  lockstep replay bug.out --config Spec_bug.cfg  show the guard that refuses a counterexample
+  lockstep replay raft --engine tlc              let TLC generate behaviours, and replay them
+
+Exit codes:
+  0   every trace is a behaviour of specification and code
+  20  the code differs from the specification, or both refuse a trace
+  21  incomplete: a trace has no step or was not replayed, or the run was interrupted
+  1   wrong usage, or a file cannot be read`;
+
+export function registerReplay(program: Command, host: Host): void {
+  program
+    .command('replay')
+    .description(
+      'Replays traces of TLC, Apalache or Lockstep on a specification and its code. In every state of a trace, both must allow exactly the same steps. Without a trace, a model checker generates random behaviours first.',
+    )
+    .argument('[binding]', "a file that exports your bindings, one of Lockstep's protocols, or all (default: as for conform)")
+    .argument('[files...]', 'traces, or folders of traces')
+    .addOption(
+      new Option('--config <file>', 'the configuration that the traces were made with (default: the models that fit)').conflicts('model'),
+    )
+    .option('--model <name>', "one of the binding's models, instead of --config")
+    .addOption(
+      new Option('--engine <name>', 'without traces: the model checker that generates them (default: embedded)').choices(ENGINE_NAMES),
+    )
+    .option(
+      '--walks <n>',
+      `without traces: number of behaviours (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
+      positiveInteger('--walks'),
+    )
+    .option(
+      '--depth <n>',
+      `without traces: steps in each behaviour (default: ${STEPS.embedded}; with Apalache, ${STEPS.apalache})`,
+      positiveInteger('--depth'),
+    )
+    .option('--seed <n>', 'without traces: seed; the same seed gives the same behaviours (default: random)', seedOption)
+    .option('--trace-out <dir>', 'without traces: keep the behaviours in this folder (default: keep them only after a failure)')
+    .option('--workers <n>', 'traces to replay at the same time (default: one per processor)', positiveInteger('--workers'))
+    .option('--coverage', 'print how often each guard of the specification was true and false')
+    .option('--verbose', 'also print the bounds of each model, and how often each action was taken')
+    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(reporterOption())
+    .addOption(reportOption())
+    .addHelpText('after', HELP)
+    .action(async (_: unknown, __: unknown, flags: ReplayFlags, { args }: Command) => host.exit(await replay(host, args, flags)));
+}
+
+async function replay(host: Host, args: readonly string[], flags: ReplayFlags): Promise<number> {
+  const { engine, walks, depth, seed, traceOut, ...common } = flags;
+  const binding = bindingIn(host.io.cwd, args, engine !== undefined);
+  const traces = args.slice(binding === undefined ? 0 : 1);
+  if (traces.length > 0) {
+    const options = { '--engine': engine, '--walks': walks, '--depth': depth, '--seed': seed, '--trace-out': traceOut };
+    const [option] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
+    if (option !== undefined)
+      throw usageError(`${option} is for generating traces, but ${traces[0]} is named as a trace; leave out one of them`);
+    return conform(host, binding, { ...common, traces });
+  }
+  const argument = binding ?? defaultArgument(host.io, flags, 'replay');
+  if (engine === 'apalache' && seed !== undefined) throw usageError('Apalache takes no seed; --trace-out DIR keeps its behaviours');
+  const chosen = seed ?? anySeed();
+  const repeating = seed === undefined && engine !== 'apalache' ? { ...host, argv: [...host.argv, '--seed', String(chosen)] } : host;
+  try {
+    return await withBehaviours(host.io, argument, { ...flags, seed: chosen }, (found) =>
+      conform(repeating, argument, { ...common, ...found }),
+    );
+  } catch (error) {
+    if (!(error instanceof EngineFailure)) throw error;
+    // As in `check`, a failure of our own engine is an error of the command.
+    if (engine === undefined || engine === 'embedded') throw error.cause;
+    return (await import('../outer-engine.ts')).engineFailed(host, error, flags.json === true);
+  }
+}
+
+/** The first argument, if it names a binding and not a trace. @throws TlaError `usage` if it names neither */
+function bindingIn(cwd: string, [first, ...others]: readonly string[], generates: boolean): string | undefined {
+  if (first === undefined || /\.[cm]?[jt]s$/.test(first)) return first;
+  const exists = existsSync(resolve(cwd, first));
+  // A folder of traces is often named after its protocol.
+  if (first === 'all' || bindings.some((b) => b.protocol === first || titleOf(b) === first))
+    return exists && others.length === 0 && !generates ? undefined : first;
+  if (exists || /[./\\]/.test(first)) return undefined;
+  const protocols = [...new Set(bindings.map((b) => b.protocol))].join(', ');
+  throw usageError(`${first} is neither a file or folder of traces nor one of the protocols: ${protocols}, all`);
+}
