@@ -56,10 +56,10 @@ module.exports = {
       to: { path: '^src/', pathNot: ['^src/core/', '^src/$1/'] },
     },
     {
-      name: 'system-below-node',
-      comment: 'src/system lifts protocols to whole systems; it never imports the runtime shell.',
+      name: 'pure-below-node',
+      comment: 'Whole systems and the loop of a replica run without the server.',
       severity: 'error',
-      from: { path: '^src/system/' },
+      from: { path: '^src/(system|replica)/' },
       to: { path: '^src/node/' },
     },
     {
@@ -70,14 +70,14 @@ module.exports = {
       to: { path: '^src/node/', pathNot: ['^src/node/$1/', '^src/node/(world|envelope)\\.ts$'] },
     },
     {
-      name: 'src-imports-two-packages',
-      comment: 'The pure code needs immer (through src/core/immer.ts alone) and ts-pattern, and nothing else.',
+      name: 'src-imports-few-packages',
+      comment: 'The pure code needs immer (through src/core/immer.ts alone) and ts-pattern, and SHA-256 for trace logs.',
       severity: 'error',
       from: { path: '^src/', pathNot: '^src/node/' },
       to: {
         dependencyTypesNot: ['local', 'localmodule'],
         path: 'node_modules|^[a-z@]',
-        pathNot: ['^(src|conformance|test|scripts)/', '(^|/)node_modules/(immer|ts-pattern)/'],
+        pathNot: ['^(src|conformance|test|scripts)/', '(^|/)node_modules/(immer|ts-pattern|@noble/hashes)/'],
       },
     },
     {

@@ -36,7 +36,7 @@ function sourceOf(built: string): string {
 
 export default defineConfig({
   resolve: {
-    alias: Object.fromEntries(parts),
+    alias: parts.map(([name, replacement]) => ({ find: new RegExp(`^${name}$`), replacement })),
   },
   test: {
     // For what does not end: a busy machine may need a minute for what takes ten seconds.

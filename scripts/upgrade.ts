@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { PROTOCOLS, startNode } from '../src/node/index.ts';
-import { type Random, randomOf } from '../src/node/simulation/random.ts';
+import { type Random, randomOf } from '../src/replica/random.ts';
 import { Cluster, ELECTION } from './nemesis/cluster.ts';
 import { connect, differing, Load } from './upgrade/load.ts';
 

@@ -2,7 +2,7 @@ import type { Reply } from '../../src/client/index.ts';
 import type { KeyOp, KvOp, KvResponse } from '../../src/node/kv/operations.ts';
 import type { Result, Server, SessionRequest } from '../../src/node/server.ts';
 import type { Machines } from '../../src/node/simulation/machines.ts';
-import type { Random } from '../../src/node/simulation/random.ts';
+import type { Random } from '../../src/replica/random.ts';
 import type { Operation } from '../linearizability/index.ts';
 
 /** Clients of the simulated servers. Each does one operation after another, and all of them together keep a record of what they saw. */

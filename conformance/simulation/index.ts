@@ -1,4 +1,4 @@
-import type { ProtocolName } from '../../src/node/protocols/index.ts';
+import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import type { RunReport } from './run.ts';
 import type { Found } from './watch.ts';
 

@@ -1,8 +1,8 @@
-import { type ProtocolName, withProtocol } from '../../src/node/protocols/index.ts';
 import type { GroupStatus, Settings } from '../../src/node/server.ts';
 import { EPISODES, type FaultKind, Faults, NOISES, planOf } from '../../src/node/simulation/faults.ts';
 import { DiskFault, Machines } from '../../src/node/simulation/machines.ts';
-import { randomOf } from '../../src/node/simulation/random.ts';
+import { type ProtocolName, withProtocol } from '../../src/replica/protocols/index.ts';
+import { randomOf } from '../../src/replica/random.ts';
 import { judgeHistory, violationText } from '../linearizability/index.ts';
 import { keyValueModel } from '../linearizability/key-value.ts';
 import { Clients, type KvServer, Operators } from './clients.ts';

@@ -2,10 +2,10 @@ import type { Tagged, Taken } from '../../src/core/index.ts';
 import type { Application } from '../../src/node/application.ts';
 import { createServer, leaseTimesFor } from '../../src/node/create-server.ts';
 import { keyStore } from '../../src/node/kv/key-store.ts';
-import type { ReplicaEvent, Runnable } from '../../src/node/runnable.ts';
 import type { Settings } from '../../src/node/server.ts';
-import { createTracer, type Traced, type Tracer } from '../../src/node/trace/tracer.ts';
 import type { World } from '../../src/node/world.ts';
+import type { ReplicaEvent, Runnable } from '../../src/replica/runnable.ts';
+import { createTracer, type Traced, type Tracer } from '../../src/replica/trace/tracer.ts';
 import type { KvServer } from './clients.ts';
 import { ensure, type Watch } from './watch.ts';
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Operation } from '../../conformance/linearizability/index.ts';
 import type { KeyOp, KeyResponse } from '../../src/node/kv/operations.ts';
-import { randomOf } from '../../src/node/simulation/random.ts';
+import { randomOf } from '../../src/replica/random.ts';
 import { Problem } from './faults/fault.ts';
 import { RedisClient, type Reply } from './redis-client.ts';
 import { Work } from './work.ts';

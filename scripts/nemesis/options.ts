@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { PROTOCOLS, type ProtocolName, protocolName } from '../../src/node/protocols/index.ts';
+import { PROTOCOLS, type ProtocolName, protocolName } from '../../src/replica/protocols/index.ts';
 import { corrupt, diskFull } from './faults/disks.ts';
 import type { Fault } from './faults/fault.ts';
 import { absent, members } from './faults/members.ts';

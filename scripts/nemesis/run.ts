@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { judgeHistory, violationText } from '../../conformance/linearizability/index.ts';
 import { keyValueModel } from '../../conformance/linearizability/key-value.ts';
-import { type Random, randomOf } from '../../src/node/simulation/random.ts';
+import { type Random, randomOf } from '../../src/replica/random.ts';
 import { Clients, type History } from './clients.ts';
 import { Cluster, type ServerArgs } from './cluster.ts';
 import { type Fault, Problem, type RunVerdict, type Witness, worst } from './faults/fault.ts';

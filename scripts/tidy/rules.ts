@@ -21,6 +21,8 @@ export const MAX_FUNCTION_LINES = 69;
 
 const isCode = (path: string): boolean => /\.(tsx?|mjs|cjs)$/.test(path);
 const isPure = (path: string): boolean => path.startsWith('src/') && !path.startsWith('src/node/') && isCode(path);
+/** The loop of a replica has no I/O, but keeps its state in objects. */
+const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith('src/replica/');
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
 
 /** The files that may cast, one for each part: each cast there is explained, and everything else calls it by name. */
@@ -231,8 +233,8 @@ export const RULES: readonly Rule[] = [
   { name: 'no test is skipped or run alone', applies: isTest, check: checkSkipped },
   { name: 'nothing is left unfinished', applies: everywhere, check: (file) => grep(file, UNFINISHED, 'unfinished') },
   { name: 'src is pure', applies: isPure, check: checkPurity },
-  { name: 'src has no class and no promise', applies: isPure, check: checkNoClassNoPromise },
-  { name: 'src is readonly', applies: isPure, check: checkReadonly },
+  { name: 'src has no class and no promise', applies: isFunctional, check: checkNoClassNoPromise },
+  { name: 'src is readonly', applies: isFunctional, check: checkReadonly },
   { name: 'immer is imported once', applies: (path) => isCode(path) && path !== 'src/core/immer.ts', check: checkImmer },
   { name: 'no path of one machine', applies: everywhere, check: (file) => grep(file, MACHINE_PATH, 'a path of one machine') },
   {

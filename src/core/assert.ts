@@ -22,3 +22,8 @@ export function asRecord(value: object): Readonly<Record<string, unknown>> {
 export function asRead<T>(value: object): T {
   return value as T;
 }
+
+/** An application gave a value of type `T`, and this is what JSON has made of it. Only the application could check that. */
+export function asGiven<T>(value: unknown): T {
+  return value as T;
+}

@@ -22,9 +22,9 @@ import {
 } from '../core/index.ts';
 import { positive } from './decode.ts';
 import { initHistory } from './history.ts';
-import { ChangeSlots, Electorates, IsSettled, LastSlot, Newest, Owner, PlaceOf, StepDown } from './log.ts';
+import { Electorates, IsSettled, Newest, Owner, PlaceOf, StepDown } from './log.ts';
 import { sender } from './next.ts';
-import { Behind, LastAgain, ProposeAgain, Proposed } from './proposals.ts';
+import { Behind, LastAgain, ProposeAgain, Proposed, whyNotNow } from './proposals.ts';
 import * as snapshots from './snapshots.ts';
 import type {
   Ballot,
@@ -175,13 +175,6 @@ export type Event = Exclude<snapshots.Event, { readonly type: 'Receive' }> | { r
 export type StepAction = ({ readonly i: string } & Event) | Extract<snapshots.StepAction, { readonly type: 'Restart' }>;
 export type Taken = TakenBy<MultiPaxosState, Message, Input>;
 type Course = CourseOf<MultiPaxosState, Message, Input>;
-
-/** Why a leader makes no change now, if that is so. It makes one at a time, so that an operator sees which one is in force. */
-function whyNotNow(c: MultiPaxosConfig, s: MultiPaxosState): string | undefined {
-  if (s.best.length > 0) return 'it has not learned yet all that was decided before it led';
-  if (ChangeSlots(s, s.commit, LastSlot(s)).length > 0 || !IsSettled(c, s)) return 'the previous change is not in force yet';
-  return undefined;
-}
 
 /** Without a name that is there, and with it. */
 function without(names: readonly string[], others: readonly string[]): readonly string[] {

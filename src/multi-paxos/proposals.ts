@@ -1,5 +1,5 @@
 import { compare, none, type Outcome, spliced } from '../core/index.ts';
-import { Base, LastSlot, msg2a, Newest, NoOp, VoteAt, VoteOf, VotersAt } from './log.ts';
+import { Base, ChangeSlots, IsSettled, LastSlot, msg2a, Newest, NoOp, VoteAt, VoteOf, VotersAt } from './log.ts';
 import type { Entry, Members, Msg2a, MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState, Slot, Vote } from './types.ts';
 
 /** What a new leader proposes, and in which slots: the definitions of MultiPaxos.tla and MultiPaxosMembers.tla that several actions share. */
@@ -62,4 +62,11 @@ export function ProposeAgain(c: MultiPaxosConfig, i: string, s: MultiPaxosState,
 export function Behind(c: MultiPaxosConfig, i: string, s: MultiPaxosState, { voters }: Members): string | undefined {
   const known = [i, ...Newest(c, s).voters, ...(s.reading.current ?? [])];
   return voters.find((j) => !known.includes(j));
+}
+
+/** Why a leader makes no change now, if that is so. It makes one at a time, so that an operator sees which one is in force. */
+export function whyNotNow(c: MultiPaxosConfig, s: MultiPaxosState): string | undefined {
+  if (s.best.length > 0) return 'it has not learned yet all that was decided before it led';
+  if (ChangeSlots(s, s.commit, LastSlot(s)).length > 0 || !IsSettled(c, s)) return 'the previous change is not in force yet';
+  return undefined;
 }

@@ -1,9 +1,16 @@
 import type { Entry, StateMachine } from '../client/index.ts';
 import { read } from '../core/index.ts';
+import { parsed } from '../replica/records.ts';
+import { firstDifference, jsonFault } from './json.ts';
 
 /**
  * What a group replicates. `V`: the value of the state machine, which never changes (each command makes another one), `O`: operations and `R`:
- * responses, which are plain data.
+ * responses, which must be JSON data. A response may also be `undefined`. `submit` refuses an operation that would not survive JSON and `decode`.
+ *
+ * `execute` must be deterministic, and must not throw. If it does, the server stops with an error that names the entry, and waiting calls get `stopped`.
+ * Correct `execute` and start the server again: it executes the entry anew. A `query` that throws fails only that read.
+ *
+ * `replicate`, in the package's main module, is easier to use, and also checks the state.
  */
 export interface Application<V, O, R> {
   readonly machine: StateMachine<V, O, R>;
@@ -47,13 +54,29 @@ export class UnreadableError extends Error {
   }
 }
 
-/** Would every server read this operation back from the log? If not, it must not be appended, because it would stop all of them. */
-export function isDecodable<O>(op: O, decodeOp: (x: unknown) => O | undefined): boolean {
-  try {
-    return decodeOp(JSON.parse(JSON.stringify(op))) !== undefined;
-  } catch {
-    return false;
+/** The application threw while it executed a committed command. The server stops: another one might not throw, and the two would differ. */
+export class ApplyError extends Error {
+  constructor(place: string, cause: unknown) {
+    const advice = 'The data of this server is kept: change the application so that it handles this command, and start the server again';
+    super(`the application threw at a command in ${place}: ${cause instanceof Error ? cause.message : String(cause)}. ${advice}`, {
+      cause,
+    });
+    this.name = 'ApplyError';
   }
+}
+
+/** Why other servers would not get this operation as it is; `undefined` if they would. A command that they cannot decode would stop all of them. */
+export function whyNotSend<O>(op: O, app: Pick<Application<unknown, O, unknown>, 'decode' | 'isRead'>): string | undefined {
+  const fault = jsonFault(op, 'op');
+  if (fault === undefined && app.isRead(op)) return undefined;
+  try {
+    const decoded = app.decode(JSON.parse(JSON.stringify(op)));
+    // `decode` may rebuild what JSON lacks, such as a Date.
+    if (decoded !== undefined && (fault === undefined || firstDifference(op, decoded, 'op') === undefined)) return undefined;
+  } catch {
+    // It is refused below.
+  }
+  return `it was not executed: ${fault?.message ?? 'the application cannot decode this operation from JSON'}`;
 }
 
 /**
@@ -96,13 +119,4 @@ function entryOf<O>(row: readonly unknown[], decodeOp: (x: unknown) => O | undef
 export function decodeBatch<O>(value: string, decodeOp: (x: unknown) => O | undefined): readonly Entry<O>[] | undefined {
   const entry = (x: unknown): Entry<O> | undefined => (Array.isArray(x) ? entryOf(x, decodeOp) : undefined);
   return list(entry)(parsed(value));
-}
-
-/** Text as JSON; `undefined` where it is none. */
-export function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

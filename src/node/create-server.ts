@@ -1,18 +1,19 @@
 import type { LoggedRequest, Reply } from '../client/index.ts';
+import { asGiven } from '../core/assert.ts';
 import { assert, type Tagged } from '../core/index.ts';
-import { type Application, isDecodable, UnreadableError } from './application.ts';
+import { openReplica } from '../replica/replica.ts';
+import type { LeaseTimes, NewVoters, Runnable, View } from '../replica/runnable.ts';
+import type { Tracer } from '../replica/trace/tracer.ts';
+import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
 import { Cuts } from './cuts.ts';
 import type { Envelope } from './envelope.ts';
+import type { Withdraw } from './gateway.ts';
 import { Group, type Parts } from './group.ts';
-import { openReplica } from './replica.ts';
-import type { LeaseTimes, NewVoters, Runnable, View } from './runnable.ts';
+import { type Goal, Membership, type Progress } from './membership.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, replicated } from './state-machine.ts';
-import type { Tracer } from './trace/tracer.ts';
 import { isFormatRecord, Versions } from './versions.ts';
 import type { Cancel, Change, World } from './world.ts';
-
-const UNDECODABLE = 'it was not executed: the application cannot decode this operation from JSON';
 
 /** What a server can say of all of its groups at once. */
 export interface Cutting<V> {
@@ -24,17 +25,37 @@ export interface Cutting<V> {
   watch(group: number, see: (value: V) => void): () => void;
 }
 
+/** What the library (library/) needs of a server with one group, beyond what its clients do. */
+export interface Embedded<V, O, R> extends Server<O, R>, Cutting<V> {
+  /** As `submit`, for an operation that is known to be JSON, and without a time limit. */
+  enqueue(op: O, done: (result: Result<R>) => void): Withdraw;
+  /** See `Membership.pursue`. */
+  pursue(goal: Goal, tell: (progress: Progress) => void): Cancel;
+  /** See `Replica.meet`. */
+  meet(server: string): void;
+  /** Calls `see` now and after each turn, with the group's view and its state. It replaces the previous observer. */
+  observe(see: (view: View, value: V) => void): void;
+  /** Calls `tell` if the server has failed or fails, before the calls that wait are answered. */
+  onFailure(tell: (error: Error) => void): void;
+  /** Ends the server as after a failure. */
+  fail(error: Error): void;
+}
+
 /**
  * A server with its groups, whose ticks, disk and connections they share. A turn takes all that has come in since the last one; what
  * changed is one write to the disk, and only when that is done does anything leave the server that relies on it. What comes in meanwhile waits for the next turn.
  */
-class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
+class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private readonly settings: Settings;
   private readonly world: World;
   private readonly app: Application<V, O, R>;
   private readonly protocol: string;
   private readonly groups: readonly Group<V, O, R>[];
   private readonly cuts: Cuts<V>;
+  private readonly membership: Membership;
+  private observer: (view: View, value: V) => void = () => {};
+  private readonly failureListeners: ((error: Error) => void)[] = [];
+  private failure: Error | undefined;
   private readonly versions: Versions<V, O> | undefined;
   private readonly flush: () => void;
   private readonly outbox: Map<string, Envelope[]> = new Map();
@@ -69,6 +90,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
       wake: () => this.wake(),
     });
     this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups: this.groups, world, send });
+    this.membership = new Membership({ settings, group: this.first(), world, send, wake: () => this.wake() });
     this.flush();
     this.beatAt = world.now() + settings.heartbeat;
     this.tickLater();
@@ -76,8 +98,26 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
   }
 
   submit(op: O, done: (result: Result<R>) => void): void {
-    if (!this.app.isRead(op) && !isDecodable(op, this.app.decode)) return this.refuse(UNDECODABLE, done);
+    const refusal = whyNotSend(op, this.app);
+    if (refusal !== undefined) return this.refuse(refusal, done);
     this.group(this.groupOf(this.app.key(op)), done)?.submit(op, done);
+  }
+
+  enqueue(op: O, done: (result: Result<R>) => void): Withdraw {
+    return this.group(0, done)?.submit(op, done, Number.POSITIVE_INFINITY) ?? (() => true);
+  }
+
+  pursue(goal: Goal, tell: (progress: Progress) => void): Cancel {
+    return this.membership.pursue(goal, tell);
+  }
+
+  meet(server: string): void {
+    for (const { replica } of this.groups) replica.meet(server);
+  }
+
+  observe(see: (view: View, value: V) => void): void {
+    this.observer = see;
+    this.show();
   }
 
   request(group: number, { client, command }: SessionRequest<O>, done: (result: Result<Reply<R>>) => void): void {
@@ -119,7 +159,8 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     const outdated = this.versions?.outdated().find((name) => isLater && !(wanted.type === 'RemoveServer' && wanted.j === name));
     if (this.state !== 'running' || found === undefined) {
       this.world.soon(() => done(found === undefined ? `there is no group ${group}` : 'the server is stopping'));
-    } else if (unknown !== undefined) this.world.soon(() => done(`${unknown} is not a server that this one knows`));
+    } else if (unknown !== undefined && this.settings.acceptsUnlisted !== true)
+      this.world.soon(() => done(`${unknown} is not a server that this one knows`));
     else if (outdated !== undefined) this.world.soon(() => done(`${outdated} is not known to support this change: upgrade it first`));
     else found.change(wanted, done);
   }
@@ -147,13 +188,49 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     if (this.phase !== 'writing') this.world.soon(() => this.stopped());
   }
 
+  onFailure(tell: (error: Error) => void): void {
+    if (this.failure === undefined) this.failureListeners.push(tell);
+    else tell(this.failure);
+  }
+
+  fail(error: Error): void {
+    if (this.state === 'stopped') return;
+    this.state = 'stopped';
+    this.failure = error;
+    this.cancelTick();
+    try {
+      for (const tell of this.failureListeners) tell(error);
+      this.answerAll(`the server has failed: ${error.message.split('\n', 1).join('')}`);
+    } finally {
+      this.world.fail(error);
+      for (const done of this.onStopped.splice(0)) done();
+    }
+  }
+
+  private first(): Group<V, O, R> {
+    const [group] = this.groups;
+    assert(group !== undefined, 'a server has no group');
+    return group;
+  }
+
+  private show(): void {
+    const group = this.first();
+    this.observer(group.loop.status(), group.current().value);
+  }
+
+  private answerAll(message: string): void {
+    for (const g of this.groups) g.stop(message);
+    this.cuts.stop(message);
+  }
+
   private refuse(message: string, done: (result: Result<never>) => void): void {
     this.world.soon(() => done({ type: 'timeout', message }));
   }
 
   /** Checks a command that does not pass this server's gateway. */
   private whyNotAppend(op: O): string | undefined {
-    if (!isDecodable(op, this.app.decode)) return UNDECODABLE;
+    const refusal = whyNotSend(op, { decode: this.app.decode, isRead: () => false });
+    if (refusal !== undefined) return refusal;
     const admission = this.versions?.admit('command', op, this.settings.self) ?? 'send';
     if (admission === 'wait') return 'it was not executed: the versions of the other members are not known yet';
     return admission === 'send' ? undefined : admission.refusal;
@@ -183,8 +260,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
   private stopped(): void {
     if (this.state !== 'stopped') {
       this.state = 'stopped';
-      for (const g of this.groups) g.stop();
-      this.cuts.stop();
+      this.answerAll('the server was stopped');
       this.world.disk.close();
     }
     for (const done of this.onStopped.splice(0)) done();
@@ -200,9 +276,9 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     if (group === undefined) return drop();
     switch (envelope.kind) {
       case 'protocol':
-        return group.receive(from, envelope.m);
+        return group.receive(from, envelope);
       case 'request': {
-        if (this.cuts.surveys.request(from, envelope)) return;
+        if (this.cuts.surveys.request(from, envelope) || this.membership.request(from, envelope)) return;
         const { request } = envelope;
         if (request.type === 'RegisterRequest') return group.request(from, request);
         const op = this.app.decode(request.op);
@@ -211,9 +287,11 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
         return group.request(from, { ...request, op });
       }
       case 'reply': {
-        if (this.cuts.surveys.reply(envelope)) return;
+        if (this.cuts.surveys.reply(envelope) || this.membership.reply(envelope)) return;
         const { reply } = envelope;
         if (reply.type !== 'Answer') return group.reply(reply);
+        if (envelope.failure !== undefined) return group.failure(reply.client, reply.serial, envelope.failure);
+        if (envelope.isVoid === true) return group.reply({ ...reply, response: asGiven(undefined) });
         const response = this.app.decodeResponse(reply.response);
         return response === undefined ? drop() : group.reply({ ...reply, response });
       }
@@ -252,34 +330,26 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     try {
       f();
     } catch (error) {
-      if (error instanceof UnreadableError) return this.fail(error);
+      if (error instanceof UnreadableError || error instanceof ApplyError) return this.fail(error);
       // Whoever reads this has nothing else to find the place by.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
     }
-  }
-
-  private fail(error: Error): void {
-    this.state = 'stopped';
-    this.cancelTick();
-    this.world.fail(error);
   }
 
   private turn(): void {
     if (this.state !== 'running') return;
     assert(this.phase === 'scheduled', 'two turns at once');
     this.counts.turns += 1;
-    const changes: Change[] = [];
-    for (const g of this.groups) changes.push(...g.turn());
-    changes.push(...(this.versions?.changes() ?? []));
+    const changes: readonly Change[] = [...this.groups.flatMap((g) => g.turn()), ...(this.versions?.changes() ?? [])];
     this.flush();
     if (changes.length === 0) return this.release();
     this.phase = 'writing';
     this.counts.writes += 1;
-    for (const g of this.groups) g.hurry();
     this.post();
     this.world.disk.write(changes, (error) => {
       // What is on the disk is not known any more: whatever was promised from here on might not be kept.
       if (error !== undefined) return this.fail(error);
+      if (this.state === 'stopped') return;
       this.guard(() => {
         assert(this.phase === 'writing', 'a write has ended twice');
         this.release();
@@ -296,6 +366,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
     for (const g of this.groups) g.advance();
     this.isReleasing = false;
     this.post();
+    this.show();
     if (this.state === 'stopping') this.stopped();
   }
 
@@ -303,7 +374,7 @@ class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V> {
   private tickLater(): void {
     const { heartbeat, election } = this.settings;
     const now = this.world.now();
-    const due = Math.min(election / 10, this.beatAt - now, ...this.groups.map((g) => g.standsIn()));
+    const due = Math.min(election / 10, this.beatAt - now, ...this.groups.map((g) => g.loop.standsIn()));
     const period = Math.max(1, due);
     this.cancelTick = this.world.after(period, () => {
       const beat = this.world.now() >= this.beatAt;
@@ -347,8 +418,19 @@ export function createServer<C, S, M, I extends Tagged, D, V, O, R>(
   world: World,
   tracer?: Tracer<S, M, I>,
 ): Server<O, R> & Cutting<V> {
+  return createEmbedded(given, runnable, app, world, tracer);
+}
+
+/** As `createServer`. */
+export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
+  given: Settings,
+  runnable: Runnable<C, S, M, I, D>,
+  app: Application<V, O, R>,
+  world: World,
+  tracer?: Tracer<S, M, I>,
+): Embedded<V, O, R> {
   const settings = { ...given, pipeline: Math.min(given.pipeline, runnable.mostOpen ?? given.pipeline) };
-  const { self, members, servers, boundaries, sessionTimeout } = settings;
+  const { self, members, servers, boundaries, sessionTimeout, acceptsUnlisted = false } = settings;
   const leases = leaseTimesFor(settings);
   const records = world.disk.read();
   const count = boundaries.length + 1;
@@ -366,8 +448,9 @@ export function createServer<C, S, M, I extends Tagged, D, V, O, R>(
     (parts) =>
       own.map((recordsOfGroup, group) => {
         const machine = replicated(app, sessionTimeout);
-        const config = runnable.config(members, condenser(app, sessionTimeout), servers, leases, settings.acceptQuorum);
-        const replica = openReplica(runnable, config, self, group, recordsOfGroup, tracer);
+        const condense = condenser(app, sessionTimeout);
+        const config = (known: readonly string[]): C => runnable.config(members, condense, known, leases, settings.acceptQuorum);
+        const replica = openReplica({ runnable, self, group, servers, acceptsUnlisted, config, records: recordsOfGroup, tracer });
         return new Group({ ...parts, group, machine, replica });
       }),
   );

@@ -261,7 +261,7 @@ export class Cuts<V> {
     this.open.add(look);
   }
 
-  stop(): void {
-    for (const cut of this.open) cut.end({ type: 'stopped', message: 'the server was stopped' });
+  stop(message: string): void {
+    for (const cut of this.open) cut.end({ type: 'stopped', message });
   }
 }

@@ -24,6 +24,10 @@ export interface ReplyEnvelope {
   readonly kind: 'reply';
   readonly group: number;
   readonly reply: Reply<unknown>;
+  /** The response is `undefined`, which JSON cannot say. */
+  readonly isVoid?: boolean;
+  /** The query threw this error, and there is no response. */
+  readonly failure?: string;
 }
 
 /** The sender does not lead the group, and so did nothing about the request; `leader`: who does, as far as it knows. */
@@ -69,7 +73,7 @@ function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, un
 
 function isEnvelope(x: unknown): x is Envelope {
   if (typeof x !== 'object' || x === null) return false;
-  const { kind, group, m, request, reply, formats } = asRecord(x);
+  const { kind, group, m, request, reply, failure, formats } = asRecord(x);
   if (!isIndex(group)) return false;
   if (formats !== undefined && !(Array.isArray(formats) && isIndex(formats[0]) && isIndex(formats[1]))) return false;
   switch (kind) {
@@ -78,7 +82,7 @@ function isEnvelope(x: unknown): x is Envelope {
     case 'request':
       return isRequest(Object(request));
     case 'reply':
-      return isReply(Object(reply));
+      return isReply(Object(reply)) && (failure === undefined || typeof failure === 'string');
     case 'refusal':
       return isRefusal(asRecord(x));
     default:

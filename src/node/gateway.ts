@@ -30,6 +30,9 @@ export type Admission = 'send' | 'wait' | { readonly refusal: string };
 
 export type Admit<O> = (kind: 'command' | 'read', op: O, leader: string) => Admission;
 
+/** Takes back an operation that was not sent yet; it then gets no answer. @returns false if it is too late for that */
+export type Withdraw = () => boolean;
+
 interface Waiting<T> {
   readonly kind: 'command' | 'read';
   readonly deadline: number;
@@ -85,8 +88,14 @@ export class Gateway<O, R> {
   }
 
   /** Takes an operation of a client without a session. */
-  submit(kind: 'command' | 'read', op: O, done: (result: Result<R>) => void, now: number): void {
-    this.queue.push({ kind, op, done, deadline: now + this.settings.patience });
+  submit(kind: 'command' | 'read', op: O, done: (result: Result<R>) => void, deadline: number): Withdraw {
+    const queued = { kind, op, done, deadline };
+    this.queue.push(queued);
+    return () => {
+      const { length } = this.queue;
+      this.queue = this.queue.filter((q) => q !== queued);
+      return this.queue.length < length;
+    };
   }
 
   /** Takes a request of a client with a session of its own. */
@@ -130,6 +139,14 @@ export class Gateway<O, R> {
     }
   }
 
+  /** The leader could not answer a read. */
+  failed(client: string, serial: Serial, message: string): void {
+    const w = client === this.settings.client ? this.waiting.get(serial) : undefined;
+    if (w?.kind !== 'read') return;
+    this.abandon(serial);
+    w.done({ type: 'timeout', message });
+  }
+
   /** A server does not lead. The gateway asks again once it knows who does. @param leader who does, as that server says */
   refused(refused: string, leader: string | undefined, now: number): void {
     this.target = undefined;
@@ -143,13 +160,12 @@ export class Gateway<O, R> {
   }
 
   /** Gives up everything. */
-  stop(): void {
-    const result = { type: 'stopped', message: 'the server was stopped' } as const;
-    for (const w of [...this.queue, ...this.waiting.values()]) w.done(result);
-    for (const w of this.relayed.values()) w.done(result);
+  stop(message: string): void {
+    const all = [...this.queue, ...this.waiting.values(), ...this.relayed.values()];
     this.queue = [];
     this.waiting.clear();
     this.relayed.clear();
+    for (const w of all) w.done({ type: 'stopped', message });
   }
 
   private act(outcome: ReturnType<typeof actions.SendRead<O>>): boolean {

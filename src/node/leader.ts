@@ -1,11 +1,6 @@
-import { electors } from './elections.ts';
-import type { View } from './runnable.ts';
 import type { World } from './world.ts';
 
-/**
- * What only a leader keeps: the commands that it was asked for until they are in its log, the reads until they can be answered, the servers that have to be
- * told that they are no members any more, and the time of the log.
- */
+/** What a leader keeps for its clients: commands until they are in the log, where their answers go, and the time of the log. */
 
 /** The entry of a command, as text, until it is appended. */
 interface Pending {
@@ -127,6 +122,7 @@ export class Pace {
 
   /** The entries up to here are committed. */
   committed(commit: number): void {
+    if ((this.open[0]?.last ?? Number.POSITIVE_INFINITY) > commit) return;
     const now = this.world.now();
     for (const { last, at } of this.open) if (last <= commit) this.round += WEIGHT * (now - at - this.round);
     this.open = this.open.filter(({ last }) => last > commit);
@@ -155,120 +151,6 @@ export class Pace {
   private goOn(): void {
     this.isWaiting = false;
     if (this.open.length > 0) this.wake();
-  }
-}
-
-/** Reads of one round; they can be answered once this index is applied. */
-interface Readable<T> {
-  readonly index: number;
-  readonly readers: readonly T[];
-}
-
-/**
- * A read is answered from the leader's own state. Before that the leader makes sure, in a round, that it still leads, and applies all that was committed
- * when the round began.
- */
-export class Reads<T> {
-  /** The reads that the next round will confirm. */
-  private waiting: T[] = [];
-  private round: { readonly name: string; readonly readers: readonly T[] } | undefined;
-  private readable: Readable<T>[] = [];
-
-  get isEmpty(): boolean {
-    return this.waiting.length === 0;
-  }
-
-  /** Does a round go on? */
-  get isAsking(): boolean {
-    return this.round !== undefined;
-  }
-
-  add(reader: T): void {
-    this.waiting.push(reader);
-  }
-
-  /** A round of this name begins, for all that wait. */
-  begin(name: string): void {
-    this.round = { name, readers: this.waiting };
-    this.waiting = [];
-  }
-
-  /** The round was refused: those that it was for go on waiting. */
-  refused(): void {
-    this.waiting = [...(this.round?.readers ?? []), ...this.waiting];
-    this.round = undefined;
-  }
-
-  /** The leader leads, and this index was committed when the round began. An answer to another round says nothing. */
-  confirmed(name: string, index: number): void {
-    if (this.round?.name !== name) return;
-    this.answerAt(index, this.round.readers);
-    this.round = undefined;
-  }
-
-  /** Those that no round is for can be answered once this index is applied. */
-  answerWaiting(index: number): void {
-    this.answerAt(index, this.waiting);
-    this.waiting = [];
-  }
-
-  /** These can be answered once this index is applied. */
-  answerAt(index: number, readers: readonly T[]): void {
-    this.readable.push({ index, readers });
-  }
-
-  /** Takes those that can be answered now. */
-  due(applied: number): readonly T[] {
-    if (!this.readable.some(({ index }) => index <= applied)) return [];
-    const due = this.readable.filter(({ index }) => index <= applied);
-    this.readable = this.readable.filter(({ index }) => index > applied);
-    return due.flatMap(({ readers }) => readers);
-  }
-
-  /** Forgets everything. @returns what was not answered */
-  clear(): readonly T[] {
-    const all = [...this.waiting, ...(this.round?.readers ?? []), ...this.readable.flatMap(({ readers }) => readers)];
-    [this.waiting, this.round, this.readable] = [[], undefined, []];
-    return all;
-  }
-}
-
-/** Does a server take part, as far as a replica knows? */
-export function isMember(view: View, server: string): boolean {
-  return view.learners.includes(server) || electors(view).includes(server);
-}
-
-/**
- * A leader speaks to members alone, so a follower that is removed hears of nothing: it takes itself for a member, and stands for election for
- * ever. When it does, the leader tells it. One that is only behind is a member, and is never told: the leader makes sure that it still leads,
- * and that the configuration without that server is committed.
- */
-export class Outsiders {
-  private readonly view: () => View;
-  private readonly survey: (tell: () => void) => void;
-  private readonly tell: (server: string) => void;
-  /** By server: the term in which the leader began to make sure, and is not sure yet. */
-  private readonly asking: Map<string, number> = new Map();
-
-  /** @param survey calls back when this server surely leads, and has applied what was committed before; otherwise never */
-  constructor(view: () => View, survey: (tell: () => void) => void, tell: (server: string) => void) {
-    [this.view, this.survey, this.tell] = [view, survey, tell];
-  }
-
-  /** A server has sent a message of the protocol. */
-  heard(from: string): void {
-    const { role, term, last } = this.view();
-    if (role !== 'leader' || this.isMember(from) || this.asking.get(from) === term) return;
-    this.asking.set(from, term);
-    this.survey(() => {
-      this.asking.delete(from);
-      // What was in the log at that time is committed, and with it the configuration.
-      if (this.view().commit >= last && !this.isMember(from)) this.tell(from);
-    });
-  }
-
-  private isMember(server: string): boolean {
-    return isMember(this.view(), server);
   }
 }
 

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { compare } from '../core/index.ts';
-import type { ProtocolName } from './protocols/index.ts';
+import type { ProtocolName } from '../replica/protocols/index.ts';
 import type { Settings } from './server.ts';
 import type { Address } from './tcp/link.ts';
 import type { Certificates } from './tcp/peers.ts';
@@ -21,6 +21,10 @@ export interface ServerOptions {
    */
   readonly cluster?: string;
   readonly protocol?: ProtocolName;
+  /**
+   * The first members. At its very first start a server waits for all `peers`, members or not, because any of them may know that it has lost its
+   * folder. If some are listed only so that they can be added later, set `isNew` for that start.
+   */
   readonly members?: readonly string[];
   /** So many groups share the keys; or, by `boundaries`, those whose ranges begin with these keys, and the one before them. */
   readonly groups?: number;
@@ -140,4 +144,33 @@ export function checkHost(host: string, insecure: boolean, hasUsers = false): vo
   if (insecure || isOfThisMachine(host)) return;
   const why = hasUsers ? 'where others could read their passwords in transit' : 'without authentication';
   throw new OptionError(`clients would be served on ${host}, ${why}: allow that (insecure)`);
+}
+
+/** The settings of a server. @param client a name that no client had before */
+export function settingsFor(
+  { self, peers, protocol, leaseReads, clockDrift, tuning }: Omit<ServerOptions, 'data'>,
+  agreed: Readonly<Record<string, string>>,
+  client: string,
+): Settings {
+  const members = (agreed.members ?? '').split(',');
+  return {
+    self,
+    members,
+    servers: Object.keys(peers).toSorted(),
+    boundaries: JSON.parse(agreed.boundaries ?? '[]'),
+    heartbeat: 100,
+    election: 1000,
+    // Who pulls entries asks for the next ones when it has the last.
+    pipeline: protocol === 'pull-raft' ? 1 : 8,
+    batchSize: 1_000_000,
+    snapshotSize: 16_000_000,
+    leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
+    ...(leaseReads === undefined ? {} : { leaseReads }),
+    ...(clockDrift === undefined ? {} : { clockDrift }),
+    ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
+    ...tuning,
+    // The same on all servers, or their state machines would not be.
+    sessionTimeout: 3_600_000,
+    gateway: { client, window: 10_000, patience: 10_000, retry: 1000 },
+  };
 }

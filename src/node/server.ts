@@ -1,6 +1,6 @@
 import type { Reply, Serial } from '../client/index.ts';
+import type { NewVoters, View } from '../replica/runnable.ts';
 import type { Envelope } from './envelope.ts';
-import type { NewVoters, View } from './runnable.ts';
 
 /** Settings of the client that a server is itself. */
 export interface GatewaySettings {
@@ -21,6 +21,8 @@ export interface Settings {
   readonly members: readonly string[];
   /** All that can ever take part, sorted: more than the members where more are to be added. */
   readonly servers: readonly string[];
+  /** Servers that `servers` does not list may become members, too. */
+  readonly acceptsUnlisted?: boolean;
   /** The first keys of the ranges of all groups but the first, ascending: one group more than there are keys here. */
   readonly boundaries: readonly string[];
   readonly heartbeat: number;
@@ -45,7 +47,10 @@ export interface Settings {
   readonly gateway: GatewaySettings;
 }
 
-/** What became of an operation. `unknown`: nobody can say whether it was executed, once; it will not be executed again. */
+/**
+ * What became of an operation. `timeout`: it was not executed, for the reason in the message. `unknown` and `stopped`: it may be executed, at most
+ * once.
+ */
 export type Result<R> =
   | { readonly type: 'done'; readonly response: R }
   | { readonly type: 'timeout' | 'unknown' | 'stopped'; readonly message: string };

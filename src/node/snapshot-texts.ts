@@ -1,7 +1,8 @@
 import type { Machine, Response, Session } from '../client/index.ts';
+import { asGiven } from '../core/assert.ts';
 import { read } from '../core/index.ts';
-import { type Application, encodeBatch, parsed, UnreadableError } from './application.ts';
-import type { Change, Key } from './world.ts';
+import { parsed } from '../replica/records.ts';
+import { type Application, encodeBatch, UnreadableError } from './application.ts';
 
 /**
  * The state machine of a group as texts, which is how snapshots have it:
@@ -59,6 +60,9 @@ export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): 
 
 function sessionReader<V, O, R>(app: Application<V, O, R>): (x: unknown) => Session<R> | undefined {
   const response = (x: unknown): Response<R> | undefined => {
+    // JSON leaves out a response that is `undefined`.
+    const alone = index(fieldsOf(x, ['serial'])?.[0]);
+    if (alone !== undefined) return { serial: alone, response: asGiven(undefined) };
     const fields = fieldsOf(x, ['serial', 'response']) ?? [];
     const [serial, said] = [index(fields[0]), app.decodeResponse(fields[1])];
     return serial === undefined || said === undefined ? undefined : { serial, response: said };
@@ -172,54 +176,4 @@ export class SnapshotTexts<V, O, R> {
 
 function followed(texts: readonly string[], batches: readonly string[]): readonly string[] {
   return batches.length === 0 ? texts : [...texts, encodeBatch(batches)];
-}
-
-/**
- * The state machine of a snapshot on the disk: each of its texts is a record. Those that the next snapshot has, too, are not written again; and
- * most of them are written before it is taken, as they are made. A snapshot names them by their indices.
- */
-export class Pieces {
-  private readonly group: number;
-  private readonly indices: Map<string, number> = new Map();
-  private next = 0;
-  /** What is not on the disk yet. */
-  private fresh: Change[] = [];
-
-  constructor(group: number, records: readonly (readonly [key: Key, value: string])[]) {
-    this.group = group;
-    for (const [{ index }, text] of records) {
-      this.indices.set(text, index);
-      this.next = Math.max(this.next, index + 1);
-    }
-  }
-
-  /** The index of a text, which is written with the next changes if it is new. */
-  keep(text: string): number {
-    const known = this.indices.get(text);
-    if (known !== undefined) return known;
-    const index = this.next;
-    this.next += 1;
-    this.indices.set(text, index);
-    this.fresh.push({ key: this.key(index), value: text });
-    return index;
-  }
-
-  /** Removes all texts but these. */
-  retain(indices: readonly number[]): void {
-    const kept = new Set(indices);
-    for (const [text, index] of this.indices) {
-      if (kept.has(index)) continue;
-      this.indices.delete(text);
-      this.fresh.push({ key: this.key(index), value: undefined });
-    }
-  }
-
-  /** What has changed since the last time. */
-  changes(): readonly Change[] {
-    return this.fresh.splice(0);
-  }
-
-  private key(index: number): Key {
-    return { group: this.group, part: 'machine', index };
-  }
 }

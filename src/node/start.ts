@@ -1,26 +1,21 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Access, accessBy, accessOf } from './access/users.ts';
+import { protocolName, withProtocol } from '../replica/protocols/index.ts';
+import { createTracer } from '../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
-import { type Cutting, createServer, leaseTimesFor } from './create-server.ts';
+import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './create-server.ts';
+import { Directory } from './directory.ts';
 import { StoreError } from './disk/identity.ts';
 import { openStore, type Store } from './disk/store.ts';
-import { serveHttp } from './http/index.ts';
-import { keyStore } from './kv/key-store.ts';
-import type { KvOp, KvResponse } from './kv/operations.ts';
-import { measured } from './latency.ts';
-import type { Listening } from './listening.ts';
-import { addressOf, agreement, checkHost, checkOptions, OptionError, type ServerOptions } from './options.ts';
-import { protocolName, withProtocol } from './protocols/index.ts';
-import { serveResp } from './resp/index.ts';
+import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
 import type { Server, Settings } from './server.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
 import { Peers, RefusedError } from './tcp/peers.ts';
-import { createTracer, openTraceFile, type TraceFile } from './trace/tracer.ts';
-import { realWorld } from './world.ts';
+import { openTraceFile, type TraceFile } from './trace-file.ts';
+import { realWorld, type World } from './world.ts';
 
-/** Starts servers that are processes of their own: `startServer` with any application, `startNode` with keys and values for clients of Redis and HTTP. */
+/** Starts a server with a folder and TCP connections. */
 
 /** The most messages that are remembered. */
 const MAX_MESSAGES = 1000;
@@ -70,34 +65,8 @@ class Closing {
   }
 }
 
-function settingsFor(
-  { self, peers, protocol, leaseReads, clockDrift, tuning }: ServerOptions,
-  agreed: Readonly<Record<string, string>>,
-): Settings {
-  return {
-    self,
-    members: (agreed.members ?? '').split(','),
-    servers: Object.keys(peers).toSorted(),
-    boundaries: JSON.parse(agreed.boundaries ?? '[]'),
-    heartbeat: 100,
-    election: 1000,
-    // Who pulls entries asks for the next ones when it has the last.
-    pipeline: protocol === 'pull-raft' ? 1 : 8,
-    batchSize: 1_000_000,
-    snapshotSize: 16_000_000,
-    leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
-    ...(leaseReads === undefined ? {} : { leaseReads }),
-    ...(clockDrift === undefined ? {} : { clockDrift }),
-    ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
-    ...tuning,
-    // The same on all servers, or their state machines would not be.
-    sessionTimeout: 3_600_000,
-    gateway: { client: `${self}.${randomUUID()}`, window: 10_000, patience: 10_000, retry: 1000 },
-  };
-}
-
 /** The connections with the other servers. What they send before there is a server to take it is lost. */
-function connect<O, R>(options: ServerOptions, store: Store, party: Party, receiver: () => Server<O, R> | undefined): Peers {
+function connect(options: ServerOptions, directory: Directory, party: Party, receive: Server<never, unknown>['receive']): Peers {
   const { self, peers, tls, log = () => {} } = options;
   const quiet = quietLog(log, QUIET_MS);
   const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
@@ -105,12 +74,9 @@ function connect<O, R>(options: ServerOptions, store: Store, party: Party, recei
     party,
     others: Object.fromEntries(others),
     ...(tls === undefined ? {} : { tls }),
-    meet: ({ name, store: theirs, joined }) => {
-      if (peers[name] === undefined) return `${self} was not told of ${name}`;
-      if (joined ? store.knows(name, theirs) : (store.identity.peers[name] ?? theirs) === theirs) return undefined;
-      return `${name} has taken part before, and has lost what it knew: start it under another name, add that as a member, and remove ${name}`;
-    },
-    receive: (from, envelopes) => receiver()?.receive(from, envelopes),
+    ...(directory.isOpen && { directory }),
+    meet: (visitor) => directory.meet(visitor),
+    receive: (from, envelopes) => (directory.admits(from) ? receive(from, envelopes) : undefined),
     broken: (who, why) => quiet(`${who}: ${why}`),
   });
 }
@@ -122,7 +88,9 @@ async function join({ isNew = false, log = () => {}, signal }: ServerOptions, st
     const asked = peers.ask({ ...party, joined: false }, signal);
     const timer = setInterval(() => {
       const missing = peers.missing().join(', ');
-      log(`waiting for ${missing}: at its first start a server asks all others whether they know it (with --new it does not ask)`);
+      log(
+        `waiting for ${missing}: at its first start a server asks all others whether they know it (with the option isNew, or --new, it does not ask)`,
+      );
     }, WAITING_MS);
     try {
       await asked;
@@ -141,11 +109,9 @@ function create<V, O, R>(
   options: ServerOptions,
   settings: Settings,
   store: Store,
-  peers: Peers,
-  fail: (error: Error) => void,
+  world: World,
   trace?: TraceFile,
-): Server<O, R> & Cutting<V> {
-  const world = { ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail), upgraded: () => store.raiseFormat() };
+): Embedded<V, O, R> {
   const protocol = protocolName(store.identity.agreed.protocol ?? '');
   if (protocol === undefined) throw new Error(`there is no protocol ${store.identity.agreed.protocol}`);
   return withProtocol(protocol, (runnable, traced) => {
@@ -160,7 +126,7 @@ function create<V, O, R>(
         act: runnable.act,
         write: trace.write,
       });
-    return createServer(settings, runnable, app, world, tracer);
+    return createEmbedded(settings, runnable, app, world, tracer);
   });
 }
 
@@ -187,113 +153,83 @@ async function handOver<O, R>(server: Server<O, R>, peers: Peers, patience: numb
  * @throws Error where a port is taken, or another server refuses this one
  */
 export async function startServer<V, O, R>(options: ServerOptions, app: Application<V, O, R>): Promise<RunningServer<O, R> & Cutting<V>> {
+  const { server, failed, stop } = await startEmbedded(options, app);
+  return {
+    server,
+    failed,
+    stop: () => stop(),
+    cut: (done) => server.cut(done),
+    look: (group, done) => server.look(group, done),
+    watch: (group, see) => server.watch(group, see),
+  };
+}
+
+/** A server as the library has it. */
+export interface Started<V, O, R> extends RunningServer<O, R> {
+  readonly server: Embedded<V, O, R>;
+  readonly directory: Directory;
+  /** @param handedOver called after the server has stopped leading, before it ends */
+  stop(handedOver?: () => void): Promise<void>;
+}
+
+/** @throws OptionError where the protocol of the folder lacks what the options ask for */
+function checkProtocol({ leaseReads }: ServerOptions, agreed: Readonly<Record<string, string>>): void {
+  if (leaseReads === true && agreed.protocol !== 'raft') throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
+  if (agreed['accept-quorum'] !== undefined && agreed.protocol !== 'multi-paxos')
+    throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
+}
+
+/** As `startServer`. @param firstMembers for a cluster that takes members that nobody has listed; only a new folder uses the names */
+export async function startEmbedded<V, O, R>(
+  options: ServerOptions,
+  app: Application<V, O, R>,
+  firstMembers?: readonly string[],
+): Promise<Started<V, O, R>> {
   checkOptions(options);
   const { self, peers: addresses, key, log = () => {} } = options;
   const closing = new Closing();
   try {
-    const store = await openStore(options.data, { name: self, ...agreement(options) }, log);
+    const { asked, defaults } = agreement(options);
+    const first = firstMembers && { members: firstMembers.toSorted().join(',') };
+    const store = await openStore(options.data, { name: self, asked, defaults: { ...defaults, ...first } }, log);
     closing.add(() => store.close());
     const { store: id, agreed } = store.identity;
-    if (options.leaseReads === true && agreed.protocol !== 'raft')
-      throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
-    if (agreed['accept-quorum'] !== undefined && agreed.protocol !== 'multi-paxos')
-      throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
+    checkProtocol(options, agreed);
     const party: Party = { self, store: id, joined: true, agreed, ...(key === undefined ? {} : { key: keyFrom(key) }) };
-    let server: Server<O, R> | undefined;
-    const peers = connect(options, store, party, () => server);
+    const directory = new Directory(store, addresses, first !== undefined);
+    let running: Embedded<V, O, R> | undefined;
+    const peers = connect(options, directory, party, (from, envelopes) => running?.receive(from, envelopes));
     closing.add(() => peers.close());
     await peers.listen(addressOf(options.listen ?? addresses[self] ?? ''));
     await join(options, store, party, peers);
     const trace =
       options.trace === undefined ? undefined : openTraceFile(options.trace, (error) => log(`the trace log ends here: ${error}`));
     if (trace !== undefined) closing.add(() => trace.close());
-    const settings = settingsFor(options, agreed);
+    const listed = settingsFor(options, agreed, `${self}.${randomUUID()}`);
+    const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
+    const settings = first === undefined ? listed : { ...listed, servers, acceptsUnlisted: true };
     let fail = (_: Error): void => {};
     const failed = new Promise<Error>((resolve) => {
       fail = resolve;
     });
-    const running = create(app, options, settings, store, peers, fail, trace);
-    server = running;
-    closing.add(() => new Promise((done) => running.stop(done)));
+    const world: World = {
+      ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail),
+      upgraded: () => store.raiseFormat(),
+      introduce: (name, address) => directory.introduce(name, address),
+    };
+    const server = create(app, options, settings, store, world, trace);
+    running = server;
+    closing.add(() => new Promise((done) => server.stop(done)));
+    directory.serve(peers, server);
     peers.dial(party);
-    const stop = async (): Promise<void> => {
-      await handOver(running, peers, settings.election);
+    const stop = async (handedOver?: () => void): Promise<void> => {
+      await handOver(server, peers, settings.election);
+      handedOver?.();
       await closing.run();
     };
-    return {
-      server: running,
-      failed,
-      stop,
-      cut: (done) => running.cut(done),
-      look: (group, done) => running.look(group, done),
-      watch: (group, see) => running.watch(group, see),
-    };
+    return { server, directory, failed, stop };
   } catch (error) {
     await closing.run();
     throw error instanceof UnreadableError ? new StoreError(`${options.data}: ${error.message}`) : error;
-  }
-}
-
-/** What a server of keys and values is told. */
-export interface NodeOptions extends ServerOptions {
-  /** Ports for clients, of Redis and of HTTP; 0: any that is free. */
-  readonly respPort: number;
-  readonly httpPort: number;
-  /** Where it listens for clients; 127.0.0.1 where nothing is said. */
-  readonly host?: string;
-  /**
-   * Who may connect as a client, and do what: the text of a file of users as Redis has it. Everybody may do everything where neither this nor a password
-   * is given.
-   */
-  readonly users?: string;
-  /** Whoever knows it may do everything. */
-  readonly password?: string;
-}
-
-/** A server of keys and values, and the ports that it has. */
-export interface RunningNode extends RunningServer<KvOp, KvResponse> {
-  readonly respPort: number;
-  readonly httpPort: number;
-}
-
-/** @throws OptionError */
-function accessIn({ users, password }: NodeOptions): Access | undefined {
-  if (users !== undefined && password !== undefined)
-    throw new OptionError('a file of users already has their passwords; leave out the other one');
-  if (password === '') throw new OptionError('the password is empty');
-  if (users !== undefined) return accessOf(users);
-  return password === undefined ? undefined : accessBy(password);
-}
-
-/** Starts a server that keeps keys and values, as `startServer` does, and serves clients. @throws Error as it does */
-export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  const { host = '127.0.0.1', respPort, httpPort, insecure = false } = options;
-  const access = accessIn(options);
-  checkHost(host, insecure, access !== undefined);
-  const running = await startServer(options, keyStore);
-  const clients = measured(running.server);
-  const listening: Listening[] = [];
-  const stop = async (): Promise<void> => {
-    // Clients that wait get their answers while the server hands over.
-    await running.stop();
-    await Promise.all(listening.map((l) => l.close()));
-  };
-  try {
-    const states = { look: running.look, watch: running.watch };
-    const resp = await serveResp({ ...clients.server, ...states }, { host, port: respPort, access });
-    listening.push(resp);
-    const http = await serveHttp(clients.server, {
-      host,
-      port: httpPort,
-      access,
-      latencies: clients.latencies,
-      cut: running.cut,
-      unmeasured: running.server,
-    });
-    listening.push(http);
-    return { ...running, respPort: resp.port, httpPort: http.port, stop };
-  } catch (error) {
-    await stop();
-    throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { ApplyEntry, type Entry, InitMachine, type LoggedRequest, type Reply, type SessionConfig, TableReplies } from '../client/index.ts';
-import { type Application, decodeBatch, UnreadableError } from './application.ts';
-import type { Condense, MachineAt } from './runnable.ts';
+import type { Condense, MachineAt } from '../replica/runnable.ts';
+import { type Application, ApplyError, decodeBatch, UnreadableError } from './application.ts';
 import type { Settings } from './server.ts';
 import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-texts.ts';
 
@@ -21,7 +21,7 @@ export interface Replicated<O, R, V = unknown> {
   sessions(): number;
   /**
    * Applies the next entry of the log; `undefined`: it is not a client's. Returns what to tell the clients, if this server leads.
-   * @throws UnreadableError
+   * @throws UnreadableError, ApplyError
    */
   apply(value: string | undefined): readonly Reply<R>[];
   /** Takes what a snapshot has in place of what was applied. @throws Error if it is none of this application */
@@ -39,8 +39,10 @@ export interface Replicated<O, R, V = unknown> {
   shorter(): readonly string[];
   /** The latest time in the log. */
   time(): number;
-  /** @param time what the clock shows; `undefined` where the log has to know that time before the answer holds */
-  query(op: O, time?: number): R | undefined;
+  /** Does the log have to know this time before the answer to a query holds? */
+  isEarly(op: O, time: number): boolean;
+  /** @param time what the clock shows */
+  query(op: O, time?: number): R;
   /** What is known of a request that was executed before (ClientSessions!TableReplies). */
   tableReply(request: LoggedRequest<O>): Reply<R> | undefined;
 }
@@ -49,27 +51,34 @@ function configOf<V, O, R>(app: Application<V, O, R>, timeout: number): SessionC
   return { machine: app.machine, timeout, filters: true };
 }
 
+function placeOf(index: number | undefined): string {
+  return index === undefined ? 'a snapshot' : `committed entry ${index}`;
+}
+
 /** @param index of the value in the log; `undefined` in a snapshot @throws UnreadableError */
 function entriesOf<V, O, R>(app: Application<V, O, R>, value: string, index?: number): readonly Entry<O>[] {
   const entries = decodeBatch(value, app.decode);
   if (entries !== undefined) return entries;
-  throw new UnreadableError(
-    `${index === undefined ? 'a snapshot' : `committed entry ${index}`} has a command that this version cannot decode`,
-  );
+  throw new UnreadableError(`${placeOf(index)} has a command that this version cannot decode`);
 }
 
-/** @param replies gets what the clients are told */
+/** @param replies gets what the clients are told @param index as in `entriesOf` @throws ApplyError */
 function execute<V, O, R>(
   config: SessionConfig<V, O, R>,
   { machine, count }: Counted<V, R>,
   entries: readonly Entry<O>[],
   replies: Reply<R>[],
+  index?: number,
 ): Counted<V, R> {
-  for (const entry of entries) {
-    count += 1;
-    const next = ApplyEntry(config, machine, entry, count);
-    machine = next.machine;
-    if (next.reply !== undefined) replies.push(next.reply);
+  try {
+    for (const entry of entries) {
+      count += 1;
+      const next = ApplyEntry(config, machine, entry, count);
+      machine = next.machine;
+      if (next.reply !== undefined) replies.push(next.reply);
+    }
+  } catch (error) {
+    throw new ApplyError(placeOf(index), error);
   }
   return { machine, count };
 }
@@ -117,18 +126,21 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
 
   apply(value: string | undefined): readonly Reply<R>[] {
     const entries = value === undefined ? [] : entriesOf(this.app, value, this.last + 1);
-    this.last += 1;
-    if (value === undefined) return [];
     const replies: Reply<R>[] = [];
-    this.live = execute(this.config, this.live, entries, replies);
-    this.texts.add(value, entries.length > 0);
+    this.live = execute(this.config, this.live, entries, replies, this.last + 1);
+    this.last += 1;
+    if (value !== undefined) this.texts.add(value, entries.length > 0);
     return replies;
   }
 
-  query(op: O, clock = 0): R | undefined {
+  isEarly(op: O, clock: number): boolean {
     const { value, time: known } = this.live.machine;
-    const time = Math.max(known, clock);
-    return this.app.isEarly?.(value, op, known, time) === true ? undefined : this.app.machine.query(value, op, time);
+    return this.app.isEarly?.(value, op, known, Math.max(known, clock)) === true;
+  }
+
+  query(op: O, clock = 0): R {
+    const { value, time: known } = this.live.machine;
+    return this.app.machine.query(value, op, Math.max(known, clock));
   }
 
   tableReply(request: LoggedRequest<O>): Reply<R> | undefined {

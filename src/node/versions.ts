@@ -1,10 +1,11 @@
 import { readRequest } from '../client/index.ts';
 import { read } from '../core/index.ts';
-import { type LogFormats, parsed, UnreadableError } from './application.ts';
-import { electors } from './elections.ts';
+import { electors } from '../replica/elections.ts';
+import { parsed } from '../replica/records.ts';
+import type { View } from '../replica/runnable.ts';
+import { type LogFormats, UnreadableError } from './application.ts';
 import type { Envelope } from './envelope.ts';
 import type { Admission } from './gateway.ts';
-import type { View } from './runnable.ts';
 import type { FormatStatus, Settings } from './server.ts';
 import type { Change, Key, World } from './world.ts';
 

@@ -1,23 +1,12 @@
+import type { Change, Key } from '../replica/records.ts';
 import type { Envelope } from './envelope.ts';
+
+export type { Change, Key };
 
 /**
  * All that a server has to do with the world outside, so that a simulation can be the world: time, chance, other servers, and the disk.
  * Every function calls back later or not at all, and never before it returns.
  */
-
-/** The name of a record on the disk: a group, a part of its replica, and an index within that (0 where there is only one). */
-export interface Key {
-  readonly group: number;
-  readonly part: 'meta' | 'snapshot' | 'machine' | 'log';
-  readonly index: number;
-}
-
-/** A record, or that there is none any more. */
-export interface Change {
-  readonly key: Key;
-  /** Text (JSON); `undefined` removes the record. */
-  readonly value: string | undefined;
-}
 
 /** Durable storage of one server. One write at a time. */
 export interface Disk {
@@ -50,6 +39,8 @@ export interface World {
   readonly disk: Disk;
   /** Every member announces its log formats, so releases that skip unknown commands must not run on this disk again. */
   upgraded?(): void;
+  /** The leader has accepted a new member that listens at this address. Called before any message about that member is sent. */
+  introduce?(name: string, address: string): void;
   /** The server cannot go on: its process must end. Nothing of it is called after that. */
   fail(error: Error): void;
 }

@@ -82,7 +82,7 @@ function membersAfter({ voters, learners }: Members, change: Change): Members {
 }
 
 /** Why no change may begin now. */
-function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): string | undefined {
+export function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): string | undefined {
   if (s.wanted !== undefined) return 'the previous change is not complete yet';
   if (!HasCommittedInTerm(s)) return 'it has committed nothing in its term yet';
   // A configuration of an older term is brought into this one first.

@@ -10,6 +10,9 @@ import { filesOf, moduleAt, partsOf, programOf } from './surface/program.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const released = `${root}test/compat/surface/released/`;
 
+/** The parts of the package that no release had. */
+const UNRELEASED = ['.', './replica'];
+
 /** What is exported, as it was and as it is, and what is wrong with that; nothing where programs do not notice. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
   ['const a: 1, b: 2;', 'const a: 1;', 'm.b is gone'],
@@ -66,7 +69,7 @@ it.each(RELEASES)('every program that was written against %s has what it imports
   /** Declarations are written from the sources, which are always there. */
   const sourceOf = (types: string): string => types.replace('./dist/', root).replace(/\.d\.ts$/, '.ts');
   const recordOf = (types: string): string => types.replace('./dist/', released);
-  const parts = partsOf(root);
+  const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path)));
   const program = programOf(
     [...parts.values()].flatMap((types) => [sourceOf(types), recordOf(types)]),
     old,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
 import type { Path, Session, TextFile } from '../../conformance/explorer/session/types.ts';
-import type { ProtocolName } from '../../src/node/protocols/index.ts';
+import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { tracedRun } from '../conformance/validate/traced-run.ts';
 import { nodeHost } from './host.ts';
 

@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty, ReadStream } from 'node:tty';
 import { type Command, Option } from 'commander';
-import { PROTOCOLS, type ProtocolName } from '../../../src/node/protocols/index.ts';
+import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { type Folder, openFolder, Roster } from '../cluster/folder.ts';
 import { Members, Nodes, Ports } from '../cluster/nodes.ts';
 import { isReady, isServing, look, type Row } from '../cluster/watch.ts';

@@ -95,7 +95,7 @@ export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readon
   'mutate protocol': async () => (await catalogues()).map((c) => c.protocol),
   'mutate --model': async ([protocol]) => [...new Set((await catalogues(protocol)).flatMap((c) => c.models.map((m) => m.name)))],
   'mutate --only': async ([protocol]) => (await catalogues(protocol)).flatMap((c) => c.mutants.map((m) => m.id)),
-  'simulate protocol': async () => ['all', ...(await import('../../../src/node/protocols/index.ts')).PROTOCOLS],
+  'simulate protocol': async () => ['all', ...(await import('../../../src/replica/protocols/index.ts')).PROTOCOLS],
   'crosscheck models': async () => ['all', ...new Set((await protocols()).map((name) => name.replace(/\/.*/, '')))],
 };
 

@@ -7,8 +7,8 @@ import { type Command, Option } from 'commander';
 import { asRecord } from '../../../src/core/assert.ts';
 import { StoreError } from '../../../src/node/disk/identity.ts';
 import { OptionError } from '../../../src/node/options.ts';
-import { PROTOCOLS, type ProtocolName } from '../../../src/node/protocols/index.ts';
-import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/start.ts';
+import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/start-node.ts';
+import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { readData, readDataFile, readText } from '../../engines/read.ts';
 import { EXIT, type Host, naturalNumber, positiveInteger, usageError } from '../host.ts';
 

@@ -1,7 +1,7 @@
 /** Simulates a seed with the trace logs of its servers, which are what `lockstep validate` reads: written to files, or held against the specification. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ProtocolName } from '../../../src/node/protocols/index.ts';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { traceSpecifications } from '../../bindings/traces.ts';
 import { added, emptyTally, type Found, type RunOptions, type RunReport, simulate, type Tally, tallyOf } from '../../simulation/index.ts';
 import { ProcessLog } from '../../validate/log.ts';

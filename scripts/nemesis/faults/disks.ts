@@ -2,7 +2,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, trun
 import { join } from 'node:path';
 import { MARK, MarkFile } from '../../../src/node/disk/mark.ts';
 import { BLOCK, encodeRecord, HEAD, headOf, seedOf, spaceFor } from '../../../src/node/disk/records.ts';
-import type { Random } from '../../../src/node/simulation/random.ts';
+import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from '../cluster.ts';
 import { RedisClient } from '../redis-client.ts';
 import { type Fault, Problem } from './fault.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '../../../src/node/simulation/random.ts';
+import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster, ServerArgs } from '../cluster.ts';
 
 /** What a fault is, and what a run ends with. */

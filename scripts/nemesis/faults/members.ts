@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../../src/node/simulation/random.ts';
+import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from '../cluster.ts';
 import { RedisClient } from '../redis-client.ts';
 import { type Fault, Problem } from './fault.ts';

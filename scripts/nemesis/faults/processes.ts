@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Random } from '../../../src/node/simulation/random.ts';
+import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Fault } from './fault.ts';
 

@@ -1,6 +1,6 @@
 /** The process in which one bug is tried: `run.ts` starts it. It may run without end, or use up the memory. */
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
-import type { ProtocolName } from '../../../src/node/protocols/index.ts';
+import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { digestOf, judgeTrial } from './judge.ts';
 import type { Setting } from './trial.ts';
 

@@ -1,8 +1,8 @@
-import { MAX_ENTRIES } from '../../../src/node/protocols/raft.ts';
-import type { NewVoters, View } from '../../../src/node/runnable.ts';
 import type { Change, Server } from '../../../src/node/server.ts';
 import type { Machines } from '../../../src/node/simulation/machines.ts';
 import type { World } from '../../../src/node/world.ts';
+import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
+import type { NewVoters, View } from '../../../src/replica/runnable.ts';
 
 /** So many messages are remembered, to be repeated. */
 const REMEMBERED = 200;

@@ -8,14 +8,14 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { createServer } from '../../../src/node/create-server.ts';
 import { keyStore } from '../../../src/node/kv/key-store.ts';
 import type { KeyOp, KeyResponse, KvOp, KvResponse } from '../../../src/node/kv/operations.ts';
-import { type ProtocolName, withProtocol } from '../../../src/node/protocols/index.ts';
-import type { Runnable } from '../../../src/node/runnable.ts';
 import type { Change, Result, Server, Settings } from '../../../src/node/server.ts';
 import { Faults, type Plan, planOf } from '../../../src/node/simulation/faults.ts';
 import { CALM, Machines } from '../../../src/node/simulation/machines.ts';
-import { type Random, randomOf } from '../../../src/node/simulation/random.ts';
-import { createTracer, type Traced } from '../../../src/node/trace/tracer.ts';
 import type { World } from '../../../src/node/world.ts';
+import { type ProtocolName, withProtocol } from '../../../src/replica/protocols/index.ts';
+import { type Random, randomOf } from '../../../src/replica/random.ts';
+import type { Runnable } from '../../../src/replica/runnable.ts';
+import { createTracer, type Traced } from '../../../src/replica/trace/tracer.ts';
 import { Work } from '../work.ts';
 import { Director, scenes } from './scenes.ts';
 

@@ -43,7 +43,7 @@ export const planted: readonly Planted[] = [
     id: 'stale-read',
     title: 'a leader answers reads at once, without asking the others whether it still leads',
     why: 'Another leader may have been elected, and have written since.',
-    file: 'src/node/group.ts',
+    file: 'src/replica/loop.ts',
     find: "    const { taken } = this.handle({ type: 'ClientRead', r: name });",
     replace: `    this.reads.confirmed(name, 0);
     const taken = name !== '';`,
@@ -74,10 +74,9 @@ export const planted: readonly Planted[] = [
     id: 'forgotten-vote',
     title: 'a server forgets its vote when it starts again',
     why: 'It may vote once more in the same term, and two leaders are elected.',
-    file: 'src/node/replica.ts',
-    find: '  const durable = onDisk === undefined ? undefined : runnable.restored(config, onDisk);',
-    replace: `  if (onDisk !== undefined) onDisk = { ...onDisk, meta: { ...Object(onDisk.meta), votedFor: undefined } };
-  const durable = onDisk === undefined ? undefined : runnable.restored(config, onDisk);`,
+    file: 'src/replica/replica.ts',
+    find: 'runnable.restored(config, stored)',
+    replace: 'runnable.restored(config, { ...stored, meta: { ...Object(stored.meta), votedFor: undefined } })',
     faults: [kill],
   },
   {

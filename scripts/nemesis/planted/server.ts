@@ -1,7 +1,7 @@
 /** A server without the rest of the command, so that it can be built with a bug in it. It takes the arguments of `lockstep node`. */
 import { parseArgs } from 'node:util';
-import { protocolName } from '../../../src/node/protocols/index.ts';
-import { startNode } from '../../../src/node/start.ts';
+import { startNode } from '../../../src/node/start-node.ts';
+import { protocolName } from '../../../src/replica/protocols/index.ts';
 
 const text = { type: 'string', default: '' } as const;
 const { values } = parseArgs({

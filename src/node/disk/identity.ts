@@ -26,7 +26,20 @@ export interface Identity {
   readonly agreed: Readonly<Record<string, string>>;
   /** The stores of the other servers, by name, as they have taken part. */
   readonly peers: Readonly<Record<string, string>>;
+  /** Where the members listen that were added while the cluster ran. Absent until there is one. */
+  readonly addresses?: Readonly<Record<string, Listed>>;
 }
+
+/** The address of a server. A correction has a higher version. */
+export interface Listed {
+  readonly address: string;
+  readonly version: number;
+}
+
+/** Reads addresses from data of unknown origin. */
+export const readAddresses: (x: unknown) => Readonly<Record<string, Listed>> | undefined = read.record(
+  read.object<Listed>({ address: read.name, version: read.index }),
+);
 
 const { fieldsOf, flag, name, peek, record, text } = read;
 
@@ -77,12 +90,13 @@ export function readIdentity(folder: string): Identity | undefined {
     throw new StoreError(
       `${folder} was written by a newer version of lockstep (it has format ${format}, but this version reads up to ${FORMAT})`,
     );
-  const [, ...fields] = fieldsOf(said, ['format', 'name', 'store', 'joined', 'agreed', 'peers']) ?? [];
+  const addresses = readAddresses(peek(said, 'addresses'));
+  const [, ...fields] = fieldsOf(said, ['format', 'name', 'store', 'joined', 'agreed', 'peers', ...(addresses ? ['addresses'] : [])]) ?? [];
   const found = [name(fields[0]), name(fields[1]), flag(fields[2]), record(text)(fields[3]), record(name)(fields[4])] as const;
   if ((format !== 1 && format !== FORMAT) || !isWhole(written) || !read.all(found))
     throw new StoreError(`${path} is damaged, or is not a lockstep file`);
   const [server, store, joined, agreed, peers] = found;
-  return { format, name: server, store, joined, agreed, peers };
+  return { format, name: server, store, joined, agreed, peers, ...(addresses && { addresses }) };
 }
 
 /** @throws Error where the disk does not take it */

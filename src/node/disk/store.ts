@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../core/index.ts';
 import { syncFolder } from './files.ts';
 import { foreignFiles } from './foreign.ts';
-import { FILE, FORMAT, type Identity, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
+import { FILE, FORMAT, type Identity, type Listed, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
 /** The folder of a server: who it is, whom it knows, and its records. One process has it at a time. */
@@ -113,6 +113,13 @@ export class Store {
         known.peers[name] = store;
       });
     return before === undefined || before === store;
+  }
+
+  /** Keeps the address of a member that was added while the cluster ran. */
+  list(name: string, listed: Listed): void {
+    this.change((known) => {
+      known.addresses = { ...known.addresses, [name]: listed };
+    });
   }
 
   /** Lets go of the folder. */

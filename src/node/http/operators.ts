@@ -1,13 +1,13 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { asRecord } from '../../core/assert.ts';
+import type { NewVoters, Role } from '../../replica/runnable.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup.ts';
 import type { Cutting } from '../create-server.ts';
 import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 import { NEVER, type Store } from '../kv/store.ts';
 import { partsOf } from '../kv/structures/saved.ts';
 import { BOUNDS, type Latencies } from '../latency.ts';
-import type { NewVoters, Role } from '../runnable.ts';
 import type { GroupStatus, Result, Server, Status, Change as Wanted } from '../server.ts';
 import { type Answer, HttpError } from './requests.ts';
 

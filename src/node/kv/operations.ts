@@ -1,5 +1,5 @@
 import { asRecord } from '../../core/assert.ts';
-import { parsed } from '../application.ts';
+import { parsed } from '../../replica/records.ts';
 import { NO_INTEGER } from './numbers.ts';
 import { keysIn } from './structures/call.ts';
 import { calls } from './structures/calls.ts';

@@ -1,5 +1,5 @@
+import { type Random, randomOf } from '../../replica/random.ts';
 import { CALM, type Conditions, type Machines, type Process, type WriteFault } from './machines.ts';
-import { type Random, randomOf } from './random.ts';
 
 /**
  * What goes wrong in a run. Each seed switches on some kinds of faults and not others, and each with a force of its own: where everything

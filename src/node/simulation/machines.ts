@@ -1,6 +1,6 @@
+import { type Random, randomOf } from '../../replica/random.ts';
 import type { Envelope } from '../envelope.ts';
 import type { Cancel, Change, Key, World } from '../world.ts';
-import { type Random, randomOf } from './random.ts';
 
 /**
  * Machines on a clock, a network and disks that a program has: what runs on them cannot tell, but everything follows from a seed. One event
@@ -128,10 +128,13 @@ export class Machines<P extends Process> {
     [this.seed, this.start, this.listener] = [seed, start, listener];
     this.random = randomOf(seed, 'machines');
     this.network = new Network(randomOf(seed, 'network'));
-    for (const name of names) {
-      const clock = { rate: 1, ahead: 0 };
-      this.machines.set(name, { name, records: new Records(), clock, run: undefined, fault: undefined, starts: 0 });
-    }
+    for (const name of names) this.add(name);
+  }
+
+  /** One more machine, with an empty disk. */
+  add(name: string): void {
+    const clock = { rate: 1, ahead: 0 };
+    this.machines.set(name, { name, records: new Records(), clock, run: undefined, fault: undefined, starts: 0 });
   }
 
   /** Milliseconds since the begin. */

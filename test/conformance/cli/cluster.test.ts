@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { run } from '../../../conformance/cli/run.ts';
-import { PROTOCOLS } from '../../../src/node/protocols/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { command, RawClient } from '../../src/node/resp/client.ts';
 import { realRedisTools } from '../engines/real.ts';
 import { Folder } from './support.ts';

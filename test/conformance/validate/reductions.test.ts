@@ -6,7 +6,7 @@ import { ProcessLog } from '../../../conformance/validate/log.ts';
 import type { ValidationResult } from '../../../conformance/validate/result.ts';
 import { Specification, type SpecificationFiles } from '../../../conformance/validate/specification.ts';
 import { type Limits, Validator } from '../../../conformance/validate/validator.ts';
-import { PROTOCOLS } from '../../../src/node/protocols/index.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { type Logs, tracedRun } from './traced-run.ts';
 
 /** What the configurations replace, but for the bounds of models, which a running server has none of. */

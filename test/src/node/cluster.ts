@@ -3,9 +3,9 @@ import type { Tagged } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/application.ts';
 import { type Cutting, createServer } from '../../../src/node/create-server.ts';
 import type { Envelope } from '../../../src/node/envelope.ts';
-import type { Runnable } from '../../../src/node/runnable.ts';
 import type { Result, Server, Settings } from '../../../src/node/server.ts';
 import type { Change, Key, World } from '../../../src/node/world.ts';
+import type { Runnable } from '../../../src/replica/runnable.ts';
 
 /** Adds to counters: the least that shows whether something was done twice. */
 export interface Add {

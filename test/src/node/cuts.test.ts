@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { PROTOCOLS, withProtocol } from '../../../src/node/protocols/index.ts';
-import { raft } from '../../../src/node/protocols/raft.ts';
 import type { Result, Settings } from '../../../src/node/server.ts';
+import { PROTOCOLS, withProtocol } from '../../../src/replica/protocols/index.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
 import { type Counters, type TestCluster, threeServers } from './cluster.ts';
 
 /** A key of each of three groups. */

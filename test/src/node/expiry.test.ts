@@ -4,12 +4,12 @@ import { createServer } from '../../../src/node/create-server.ts';
 import { keyStore } from '../../../src/node/kv/key-store.ts';
 import type { KvResponse, StoreOp } from '../../../src/node/kv/operations.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
-import { PROTOCOLS, withProtocol } from '../../../src/node/protocols/index.ts';
 import type { Server } from '../../../src/node/server.ts';
 import { Faults, planOf } from '../../../src/node/simulation/faults.ts';
 import { Machines } from '../../../src/node/simulation/machines.ts';
-import { type Random, randomOf } from '../../../src/node/simulation/random.ts';
 import type { World } from '../../../src/node/world.ts';
+import { PROTOCOLS, withProtocol } from '../../../src/replica/protocols/index.ts';
+import { type Random, randomOf } from '../../../src/replica/random.ts';
 import { type TestCluster, threeServersOf } from './cluster.ts';
 
 type Cluster = TestCluster<StoreOp, KvResponse, Store>;

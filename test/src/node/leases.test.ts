@@ -1,8 +1,8 @@
 /** Servers that read by leases, on a clock of the test (thesis 6.4.1). */
 import { describe, expect, it } from 'vitest';
 import { leaseTimesFor } from '../../../src/node/create-server.ts';
-import { raft } from '../../../src/node/protocols/raft.ts';
 import type { Result, Settings } from '../../../src/node/server.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
 import { leadersClockStands } from '../../conformance/simulation/plants.ts';
 import { type Add, type TestCluster, threeServers } from './cluster.ts';
 

@@ -1,7 +1,7 @@
 /** Servers of MultiPaxos, whose phases have quorums of different sizes. */
 import { expect, it } from 'vitest';
-import { multiPaxos } from '../../../src/node/protocols/multi-paxos.ts';
 import type { Result } from '../../../src/node/server.ts';
+import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
 import { type TestCluster, threeServers } from './cluster.ts';
 
 /** Adds to the counter, and says what came of it within a second. */

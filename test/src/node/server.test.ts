@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { PROTOCOLS, withProtocol } from '../../../src/node/protocols/index.ts';
-import { pullRaft } from '../../../src/node/protocols/pull-raft.ts';
-import { raft } from '../../../src/node/protocols/raft.ts';
 import type { Result, Settings } from '../../../src/node/server.ts';
+import { PROTOCOLS, withProtocol } from '../../../src/replica/protocols/index.ts';
+import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
 import { ask, counters, NAMES, type TestCluster, threeServers, threeServersOf, total } from './cluster.ts';
 
 describe.each(PROTOCOLS)('three servers of %s', (protocol) => {

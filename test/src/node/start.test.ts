@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Ports } from '../../../conformance/cli/cluster/nodes.ts';
 import type { KvOp, KvResponse } from '../../../src/node/kv/operations.ts';
 import { boundariesFor, checkHost, checkOptions } from '../../../src/node/options.ts';
-import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/start.ts';
+import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/start-node.ts';
 
 const NAMES = ['n1', 'n2', 'n3'] as const;
 type Name = (typeof NAMES)[number];

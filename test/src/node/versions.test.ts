@@ -6,8 +6,8 @@ import { keyStore } from '../../../src/node/kv/key-store.ts';
 import { decode, type KvResponse, type StoreOp } from '../../../src/node/kv/operations.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import { calls } from '../../../src/node/kv/structures/calls.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../src/node/protocols/index.ts';
 import type { Change, Result } from '../../../src/node/server.ts';
+import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../src/replica/protocols/index.ts';
 import { COMMANDS } from '../../compat/commands.ts';
 import { NAMES, TestCluster } from './cluster.ts';
 
@@ -208,7 +208,7 @@ it('a membership change that the first release would ignore is refused, unless i
 it('an operation that would not decode from the log is refused alone, and stops no server', () => {
   const mixed = new Mixed('raft', ['today', 'today', 'today']);
   for (const name of NAMES) {
-    expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain('the application cannot decode this operation');
+    expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain('op.by is NaN');
     expect(mixed.submit(name, SET)).toBe('done');
   }
   expect(mixed.cluster.failed).toEqual([]);

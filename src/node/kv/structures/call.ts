@@ -1,4 +1,4 @@
-import { parsed } from '../../application.ts';
+import { parsed } from '../../../replica/records.ts';
 import { integerOf, NO_INTEGER } from '../numbers.ts';
 import { type Keys, Refusal } from './keys.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Health } from '../../../../src/node/http/health.ts';
 import { keyStore } from '../../../../src/node/kv/key-store.ts';
-import { PROTOCOLS, withProtocol } from '../../../../src/node/protocols/index.ts';
+import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { NAMES, threeServersOf } from '../cluster.ts';
 import { StubServer } from '../kv/stub.ts';
 

@@ -12,7 +12,7 @@ import { RateLimiterRedis } from 'rate-limiter-flexible';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { Ports } from '../../../../conformance/cli/cluster/nodes.ts';
-import { type RunningNode, startNode } from '../../../../src/node/start.ts';
+import { type RunningNode, startNode } from '../../../../src/node/start-node.ts';
 import { realRedisPy, realRedisTools } from '../../../conformance/engines/real.ts';
 
 const run = promisify(execFile);

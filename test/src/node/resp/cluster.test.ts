@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { keyStore } from '../../../../src/node/kv/key-store.ts';
 import type { Listening } from '../../../../src/node/listening.ts';
-import { PROTOCOLS, withProtocol } from '../../../../src/node/protocols/index.ts';
 import { serveResp } from '../../../../src/node/resp/index.ts';
+import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { threeServersOf } from '../cluster.ts';
 import { command, RawClient } from './client.ts';
 

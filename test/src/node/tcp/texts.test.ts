@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isLong, piecesOf } from '../../../../src/node/tcp/sender.ts';
+import { piecesOf } from '../../../../src/node/tcp/sender.ts';
+import { isLong } from '../../../../src/replica/length.ts';
 
 const data = fc.jsonValue({ maxDepth: 4, stringUnit: 'binary' });
 

@@ -119,6 +119,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, members.Message, 
       'it makes no sense'
     );
   },
+  whyUnsettled: membersStep.whyNotNow,
   decode: (x) => decodeConfig(x) ?? decode(x),
   receiver: (m) => m.to,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),

@@ -5,8 +5,8 @@
  * A turn is written before its disk write begins, and before any of its messages is sent. So a process that was killed may have written down
  * one turn that did not happen, the last one; and nothing that another process has seen is missing, unless the end of the file itself was lost.
  */
-import { createHash } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { compare, type Outcome, type Tagged, type Taken } from '../../core/index.ts';
 import type { NewVoters, ReplicaEvent } from '../runnable.ts';
 
@@ -18,7 +18,7 @@ const DIGITS = 15;
 
 /** What stands for a command in a trace log, which shows no client's data: the beginning of its SHA-256. */
 export function commandId(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, DIGITS);
+  return bytesToHex(sha256(utf8ToBytes(text))).slice(0, DIGITS);
 }
 
 /**
@@ -60,6 +60,8 @@ export interface Tracer<S, M, I extends Tagged> {
   timed?(group: number, before: S, result: Taken<S, M, I>): void;
   /** The same where several voters were to change at once. */
   newVoters?(group: number, before: S, change: NewVoters, result: Taken<S, M, I>): void;
+  /** The replica has met a server that the header does not list. The log ends, with a line that no validation passes over. */
+  unlisted?(group: number, server: string): void;
   /** Ends the turn and writes it. To be called before the disk write of the turn begins. */
   flush(): void;
 }
@@ -86,22 +88,26 @@ function changed(before: Readonly<Record<string, unknown>>, after: Readonly<Reco
   return Object.fromEntries(Object.entries(after).filter(([name, value]) => compare(before[name], value) !== 0));
 }
 
+/** The message is needed where the specification says that there is one: for the action that handles it, and for the term that it has. */
+function ofMessage<C, S, M, I extends Tagged>(
+  traced: Traced<C, S, M, I>,
+  input: I,
+  received: M | undefined,
+): Readonly<Record<string, unknown>> {
+  const m = input.type === 'UpdateTerm' ? received : traced.handled(input);
+  return m === undefined ? {} : { m: traced.message(m) };
+}
+
 /** A tracer, with the header of the log written. A server without one does nothing at all for it. */
 export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings<C, S, M, I>): Tracer<S, M, I> {
   const { self, groups, traced, act, write } = settings;
-  const configs = Array.from({ length: groups }, (_, g) => settings.config(g));
+  let configs = Array.from({ length: groups }, (_, g) => settings.config(g));
   let lines: string[] = [];
   let turn = 0;
 
   const line = (data: Readonly<Record<string, unknown>>): void => void lines.push(`${JSON.stringify(data)}\n`);
 
   line({ trace: TRACE_VERSION, protocol: traced.protocol, process: self, groups: configs.map((c) => traced.constants(c)) });
-
-  /** The message is needed where the specification says that there is one: for the action that handles it, and for the term that it has. */
-  const ofMessage = (input: I, received: M | undefined): Readonly<Record<string, unknown>> => {
-    const m = input.type === 'UpdateTerm' ? received : traced.handled(input);
-    return m === undefined ? {} : { m: traced.message(m) };
-  };
 
   /** Writes down the actions that were taken, one after another. */
   const actions = (c: C, before: S, taken: readonly I[], lineOf: (input: I) => Readonly<Record<string, unknown>>): void => {
@@ -122,7 +128,7 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
     const c = configs[group];
     if (c === undefined) return;
     const actionOf = (input: I): Readonly<Record<string, unknown>> => {
-      return { g: group, turn, action: input.type, ...traced.parameters(c, input), ...ofMessage(input, received) };
+      return { g: group, turn, action: input.type, ...traced.parameters(c, input), ...ofMessage(traced, input, received) };
     };
     actions(c, before, taken, actionOf);
     // A message that was handled has had its effect.
@@ -144,6 +150,10 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
       const c = configs[group];
       if (c !== undefined) actions(c, before, taken, (input) => ({ g: group, turn, action: input.type, ...traced.parameters(c, input) }));
     },
+    unlisted: (group, j) => {
+      if (configs.length > 0) line({ g: group, turn, action: 'MeetUnlistedServer', j });
+      configs = [];
+    },
     flush: () => {
       turn += 1;
       if (lines.length === 0) return;
@@ -152,40 +162,4 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
       write(text);
     },
   };
-}
-
-/** A trace log on disk. */
-export interface TraceFile {
-  /** Appends whole lines, as one write to the operating system, which keeps them when the process is killed. It is not synced to the disk. */
-  write(text: string): void;
-  close(): void;
-}
-
-/** Does the file end in the middle of a line? */
-function isTorn(fd: number): boolean {
-  const { size } = fstatSync(fd);
-  const last = Buffer.alloc(1);
-  return size > 0 && readSync(fd, last, 0, 1, size - 1) === 1 && last.toString() !== '\n';
-}
-
-/**
- * Opens a trace log to append to it. A line that was torn by a crash is ended, so that it spoils no other.
- * @param onError told once of a write that failed. Nothing is written after that: a log may lack its end, but nothing in between
- * @throws Error where the file cannot be opened
- */
-export function openTraceFile(path: string, onError: (error: unknown) => void): TraceFile {
-  const fd = openSync(path, 'a+');
-  let broken = false;
-  const write = (text: string): void => {
-    if (broken) return;
-    try {
-      const bytes = Buffer.from(text);
-      for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done);
-    } catch (error) {
-      broken = true;
-      onError(error);
-    }
-  };
-  if (isTorn(fd)) write('\n');
-  return { write, close: () => closeSync(fd) };
 }

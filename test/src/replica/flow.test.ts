@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Flow } from '../../../src/node/flow.ts';
-import { raft } from '../../../src/node/protocols/raft.ts';
-import type { Follower } from '../../../src/node/runnable.ts';
-import { type TestCluster, threeServers } from './cluster.ts';
+import { Flow } from '../../../src/replica/flow.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
+import type { Follower } from '../../../src/replica/runnable.ts';
+import { type TestCluster, threeServers } from '../node/cluster.ts';
 
 describe('what a leader sends before it has an answer', () => {
   const log = (last: number, length = 10, first = 1) => [{ first, last }, () => length] as const;

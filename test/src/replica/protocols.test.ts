@@ -1,7 +1,7 @@
 /** What each protocol lets leave before the disk has it. */
 import { describe, expect, it } from 'vitest';
-import { pullRaft } from '../../../src/node/protocols/pull-raft.ts';
-import { raft } from '../../../src/node/protocols/raft.ts';
+import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
 
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 

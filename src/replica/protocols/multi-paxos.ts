@@ -14,6 +14,7 @@ import {
   VoteOf,
   VotersAt,
 } from '../../multi-paxos/index.ts';
+import { whyNotNow } from '../../multi-paxos/proposals.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
 import type { NewVoters, ReplicaEvent, Role, Runnable, View, Weight } from '../runnable.ts';
 
@@ -132,6 +133,7 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, members.Mes
   step,
   newVoters: { step, whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) },
   whyRefused: (self, s, event, c) => ('j' in event ? whyRefused(c, self, s, event) : 'it makes no sense'),
+  whyUnsettled: (c, _, s) => whyNotNow(c, s),
   decode: members.decode,
   receiver: (m) => m.to,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),

@@ -1,5 +1,5 @@
+import { lengthOf } from './length.ts';
 import type { Outgoing } from './replica.ts';
-import { lengthOf } from './tcp/sender.ts';
 
 /** The most heavy messages on their way to a server that has not answered. */
 const MAX_HEAVY = 4;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Mail } from '../../../src/node/mail.ts';
-import type { Outgoing } from '../../../src/node/replica.ts';
+import { Mail } from '../../../src/replica/mail.ts';
+import type { Outgoing } from '../../../src/replica/replica.ts';
 
 const outgoing = (to: string, m: string, replaceable: Outgoing['replaceable']): Outgoing => ({ to, m, replaceable, isEarly: false });
 const sent = (messages: readonly Outgoing[]): readonly unknown[] => messages.map(({ m }) => m);

@@ -147,6 +147,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | Ti
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly,
   whyRefused,
+  whyUnsettled: (_, __, s) => whyNotNow(s),
   hasPreVote: true,
   // Each request has entries of its own.
   replaceable: () => undefined,

@@ -140,6 +140,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   readonly mostOpen?: number;
   /** Why a leader has refused what an operator asked for. Absent: the protocol does not say. */
   whyRefused?(self: string, state: S, event: ReplicaEvent<M>, c: C): string;
+  /** Why a leader cannot say yet that its members are final; `undefined`: it can. */
+  whyUnsettled?(c: C, self: string, state: S): string | undefined;
   /** Several voters change at once: as `step`, and as `whyRefused`. Absent: the protocol has no such change. */
   readonly newVoters?: {
     step(c: C, self: string, state: S, change: NewVoters): Taken<S, M, I>;

@@ -1,8 +1,22 @@
 import type { ReplicaEvent, View } from './runnable.ts';
-import type { Settings } from './server.ts';
-import type { World } from './world.ts';
 
 /** When a leader falls silent, when another server stands for election, and how long leases last. */
+
+/** Time and chance, as a replica gets them. */
+export interface Clock {
+  /** Milliseconds since some moment. It never goes back. */
+  now(): number;
+  /** From 0 up to, but without, 1. */
+  random(): number;
+}
+
+/** The settings of the timers, in milliseconds. */
+export interface Timing {
+  readonly self: string;
+  readonly heartbeat: number;
+  readonly election: number;
+  readonly leaseReads?: boolean;
+}
 
 /** Who votes, as far as a replica knows; while several voters change at once the old ones do, too. */
 export function electors({ voters, outgoing = [] }: View): readonly string[] {
@@ -48,8 +62,12 @@ export class Contact {
     return true;
   }
 
+  hears(server: string, now: number): boolean {
+    return now - (this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY) < this.patience;
+  }
+
   private hearsMajority(self: string, voters: readonly string[], now: number): boolean {
-    const heard = voters.filter((j) => j === self || now - (this.heardAt.get(j) ?? Number.NEGATIVE_INFINITY) < this.patience);
+    const heard = voters.filter((j) => j === self || this.hears(j, now));
     return 2 * heard.length > voters.length;
   }
 }
@@ -128,7 +146,7 @@ export class Timers {
   private readonly self: string;
   private readonly heartbeat: number;
   private readonly election: number;
-  private readonly world: Pick<World, 'now'>;
+  private readonly clock: Pick<Clock, 'now'>;
   private readonly contact: Contact;
   private readonly timer: ElectionTimer;
   private tickedAt: number;
@@ -137,11 +155,11 @@ export class Timers {
   /** Does it lead, and say nothing, as it hears nobody? */
   private isSilent = false;
 
-  constructor({ self, heartbeat, election }: Settings, world: Pick<World, 'now' | 'random'>, view: View) {
-    [this.self, this.heartbeat, this.election, this.world] = [self, heartbeat, election, world];
+  constructor({ self, heartbeat, election }: Timing, clock: Clock, view: View) {
+    [this.self, this.heartbeat, this.election, this.clock] = [self, heartbeat, election, clock];
     this.contact = new Contact(election);
-    this.tickedAt = world.now();
-    this.timer = new ElectionTimer(election, () => world.random(), this.tickedAt);
+    this.tickedAt = clock.now();
+    this.timer = new ElectionTimer(election, () => clock.random(), this.tickedAt);
     // There is no leader that it could hear.
     if (electors(view).every((name) => name === self)) this.hurry(view);
   }
@@ -151,7 +169,7 @@ export class Timers {
    * @param period milliseconds since the last tick, if the process has not stood still: then it has heard no leader, and that was not the leader's silence
    */
   due(beat: boolean, period: number, view: View): readonly ReplicaEvent<never>[] {
-    const now = this.world.now();
+    const now = this.clock.now();
     const stood = now - this.tickedAt - period;
     if (stood > Math.min(this.heartbeat, this.election / 10)) {
       this.timer.shift(stood);
@@ -173,43 +191,48 @@ export class Timers {
 
   /** Milliseconds until this server stands for election, if nothing happens before that. */
   standsIn({ role }: View): number {
-    return role === 'leader' ? Number.POSITIVE_INFINITY : this.timer.left(this.world.now());
+    return role === 'leader' ? Number.POSITIVE_INFINITY : this.timer.left(this.clock.now());
   }
 
   /** Another server has said something. */
   heard(from: string): void {
-    this.contact.heard(from, this.world.now());
+    this.contact.heard(from, this.clock.now());
+  }
+
+  /** Has this server said something within the last election timeout? */
+  hears(server: string): boolean {
+    return this.contact.hears(server, this.clock.now());
   }
 
   /** A leader was heard, or a vote given. */
   restart(): void {
-    this.timer.heard(this.world.now());
+    this.timer.heard(this.clock.now());
   }
 
   /** The leader hears nobody. */
   hurry(view: View): void {
-    this.timer.hurry(this.world.now(), this.placeIn(view));
+    this.timer.hurry(this.clock.now(), this.placeIn(view));
   }
 
   /** Has the leader that this server follows said nothing for an election timeout? */
   missesLeader({ role, leader }: View): boolean {
-    return role !== 'leader' && leader !== undefined && this.timer.hearsNobody(this.world.now());
+    return role !== 'leader' && leader !== undefined && this.timer.hearsNobody(this.clock.now());
   }
 
   /** From now on the server leads. */
   leads(): void {
-    this.contact.begin(this.world.now());
+    this.contact.begin(this.clock.now());
   }
 
   /** A successor that has not taken over within an election timeout never will (thesis 3.10). */
   handsOver(): void {
-    this.transferEnds = this.world.now() + this.election;
+    this.transferEnds = this.clock.now() + this.election;
   }
 
   /** May the server say something? `falls silent`: not from now on, and the others need not wait until they miss it. */
   speech({ role, voters, outgoing }: View): 'speaks' | 'falls silent' | 'is silent' {
     const wasSilent = this.isSilent;
-    this.isSilent = role === 'leader' && !this.contact.maySpeak(this.self, voters, this.world.now(), outgoing);
+    this.isSilent = role === 'leader' && !this.contact.maySpeak(this.self, voters, this.clock.now(), outgoing);
     if (!this.isSilent) return 'speaks';
     return wasSilent ? 'is silent' : 'falls silent';
   }
@@ -225,19 +248,19 @@ export class Timers {
  */
 export class LeaseClock {
   private readonly isNeeded: boolean;
-  private readonly world: Pick<World, 'now'>;
+  private readonly clock: Pick<Clock, 'now'>;
   private shown: number;
 
-  constructor({ leaseReads }: Settings, world: Pick<World, 'now'>) {
-    [this.isNeeded, this.world] = [leaseReads === true, world];
-    this.shown = Math.floor(world.now());
+  constructor({ leaseReads }: Timing, clock: Pick<Clock, 'now'>) {
+    [this.isNeeded, this.clock] = [leaseReads === true, clock];
+    this.shown = Math.floor(clock.now());
   }
 
   /** So much has passed since this was asked before; nothing where nobody has leases. */
   passed(): number {
     if (!this.isNeeded) return 0;
     const before = this.shown;
-    this.shown = Math.floor(this.world.now());
+    this.shown = Math.floor(this.clock.now());
     return this.shown - before;
   }
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { Contact } from '../../../src/node/elections.ts';
-import { multiPaxos } from '../../../src/node/protocols/multi-paxos.ts';
-import { pullRaft } from '../../../src/node/protocols/pull-raft.ts';
-import { raft } from '../../../src/node/protocols/raft.ts';
-import { type TestCluster, threeServers } from './cluster.ts';
+import { Contact } from '../../../src/replica/elections.ts';
+import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
+import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
+import { type TestCluster, threeServers } from '../node/cluster.ts';
 
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
 

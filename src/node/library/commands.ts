@@ -1,0 +1,91 @@
+import type { Withdraw } from '../gateway.ts';
+import type { Result } from '../server.ts';
+import type { Batch, Outcome } from './machine.ts';
+
+/** The commands of one member on their way to the leader. One batch is under way at a time, so they are applied in the order of the calls. */
+
+/** A command that waits for its answer. */
+export interface Queued {
+  readonly data: unknown;
+  readonly length: number;
+  readonly done: (result: Result<Outcome>) => void;
+}
+
+/** A batch is full at so many commands, or characters. */
+const MAX_COMMANDS = 1000;
+const MAX_LENGTH = 2 ** 20;
+
+type Send = (batch: Batch, done: (result: Result<readonly Outcome[]>) => void) => Withdraw;
+
+interface Flight {
+  readonly commands: ReadonlySet<Queued>;
+  /** `undefined`: it has left this member. */
+  withdraw: Withdraw | undefined;
+}
+
+export class CommandQueue {
+  private readonly send: Send;
+  private readonly soon: (f: () => void) => void;
+  /** All commands without an answer, in their order. */
+  private readonly waiting: Set<Queued> = new Set();
+  private flight: Flight | undefined;
+  private isScheduled = false;
+
+  constructor(send: Send, soon: (f: () => void) => void) {
+    [this.send, this.soon] = [send, soon];
+  }
+
+  get isEmpty(): boolean {
+    return this.waiting.size === 0;
+  }
+
+  add(command: Queued): void {
+    this.waiting.add(command);
+    this.schedule();
+  }
+
+  /** The command gets no answer any more. @returns whether it may be applied nonetheless */
+  remove(command: Queued): boolean {
+    const { flight } = this;
+    this.waiting.delete(command);
+    if (flight?.commands.has(command) !== true) return false;
+    if (flight.withdraw?.() !== true) {
+      flight.withdraw = undefined;
+      return true;
+    }
+    // The others of its batch leave again, without it.
+    this.flight = undefined;
+    this.schedule();
+    return false;
+  }
+
+  private schedule(): void {
+    if (this.isScheduled || this.flight !== undefined) return;
+    this.isScheduled = true;
+    this.soon(() => {
+      this.isScheduled = false;
+      if (this.waiting.size > 0) this.sendBatch();
+    });
+  }
+
+  private sendBatch(): void {
+    const commands: Queued[] = [];
+    let length = 0;
+    for (const command of this.waiting) {
+      if (commands.length >= MAX_COMMANDS || length >= MAX_LENGTH) break;
+      commands.push(command);
+      length += command.length;
+    }
+    const flight: Flight = { commands: new Set(commands), withdraw: undefined };
+    this.flight = flight;
+    const batch = commands.map(({ data }) => data);
+    flight.withdraw = this.send(batch, (result) => {
+      if (this.flight !== flight) return;
+      this.flight = undefined;
+      for (const [n, command] of commands.entries())
+        if (this.waiting.delete(command))
+          command.done(result.type === 'done' ? { type: 'done', response: result.response[n] ?? {} } : result);
+      this.schedule();
+    });
+  }
+}

@@ -1,0 +1,312 @@
+import { EventEmitter } from 'node:events';
+import { asGiven } from '../../core/assert.ts';
+import { lengthOf } from '../../replica/length.ts';
+import { whyNoName } from '../../replica/names.ts';
+import type { Role, View } from '../../replica/runnable.ts';
+import type { Embedded } from '../create-server.ts';
+import type { Goal } from '../membership.ts';
+import { OptionError } from '../options.ts';
+import type { Cancel } from '../world.ts';
+import { CommandQueue, type Queued } from './commands.ts';
+import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
+import { type Batch, type Box, encoded, type Outcome, resultOf, type StateMachine } from './machine.ts';
+
+/** The handle of one member of a cluster: promises and events, over a server that calls back. */
+
+export interface CallOptions {
+  /** Milliseconds until the call fails with `TimeoutError`; `Infinity` waits for ever. Default: the member's `timeout`. */
+  readonly timeout?: number;
+  /** Makes the call fail with `AbortError`. */
+  readonly signal?: AbortSignal;
+}
+
+/** The cluster, as one member knows it. It may be out of date. */
+export interface MemberStatus {
+  /** `learner`: it has no vote, or is no member. */
+  readonly role: Role;
+  readonly leader: string | undefined;
+  /** The term of Raft, or the ballot of MultiPaxos. */
+  readonly term: number;
+  readonly voters: readonly string[];
+  readonly learners: readonly string[];
+}
+
+export interface MemberEvents<S> {
+  /** This member's role has changed, or the leader that it knows. */
+  readonly role: MemberStatus;
+  /** This member has applied commands. One event may stand for several. */
+  readonly state: S;
+  /** This member has failed and stopped. Without a listener, the error ends the process. */
+  readonly error: Error;
+}
+
+/** One member of a cluster. Every call works on every member, leader or not, and settles exactly once. Calls fail with a `ReplicationError`. */
+export interface Member<S, C, R = undefined> {
+  readonly name: string;
+  /** This member's copy of the state. It may lack recent commands, even its own: `read` does not. */
+  readonly state: S;
+  readonly status: MemberStatus;
+  /** Applies a command once, on all members, and gives its result. The commands of one member are applied in the order of the calls. */
+  submit(command: C, options?: CallOptions): Promise<R>;
+  /** Gives the state with every command that any member had answered before this call (a linearizable read). */
+  read(options?: CallOptions): Promise<S>;
+  /** The same, through a function, which runs on this member. */
+  read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
+  /**
+   * Adds a member that listens at `host:port`, and waits until it has caught up and votes. With `learner`, it gets the commands but no vote. After a
+   * timeout it may be left as a learner: call this again, or remove it.
+   */
+  addMember(name: string, address: string, options?: CallOptions & { readonly learner?: boolean }): Promise<void>;
+  /** Removes a member, which may be the leader or this one. Stop it afterwards. */
+  removeMember(name: string, options?: CallOptions): Promise<void>;
+  /** Makes a member the leader. */
+  transferLeadership(name: string, options?: CallOptions): Promise<void>;
+  /** @returns a function that removes the listener */
+  on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void;
+  /** Hands over the leadership if it has it, closes its connections and its folder, and fails the calls that still wait. It stays a member. */
+  stop(): Promise<void>;
+}
+
+/** What a handle runs on: a process, or a test cluster. */
+export interface Host<S> {
+  readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
+  after(milliseconds: number, f: () => void): Cancel;
+  soon(f: () => void): void;
+  /** A call begins. @returns what to call when it has settled */
+  track?(): () => void;
+  /** Why this member cannot be added at this address, if there is a reason. */
+  whyNotAt(name: string, address: string, hasVote: boolean): string | undefined;
+  /** @param halt to be called when the member has stopped leading, before the server ends */
+  stop(halt: () => void): Promise<void>;
+}
+
+/** A call that waits. */
+interface Waiting {
+  /** Ends the waiting. @returns whether the call may take effect nonetheless */
+  readonly giveUp: () => boolean;
+  /** What it waits for, if there is more to say than that it needs a leader. */
+  readonly reason?: () => string | undefined;
+}
+
+/** Ends a call with what the function returns or throws. */
+type Settle<T> = (outcome: () => T) => void;
+
+const DEFAULT_TIMEOUT = 10_000;
+/** Timers overflow above this. */
+const MAX_TIMEOUT = 2 ** 31 - 1;
+/** Characters of one command. Messages between members are limited to 256 MiB, and may hold 16 entries. */
+const MAX_COMMAND = 2 ** 22;
+
+/** @throws OptionError */
+export function checkTimeout(timeout: number | undefined): void {
+  if (timeout !== undefined && !(typeof timeout === 'number' && timeout > 0))
+    throw new OptionError(`timeout must be a number of milliseconds above 0, not ${timeout}`);
+}
+
+function fails(error: Error): () => never {
+  return () => {
+    throw error;
+  };
+}
+
+export class MemberHandle<S, C, R> implements Member<S, C, R> {
+  readonly name: string;
+  private readonly host: Host<S>;
+  private readonly codec: StateMachine<S, C, R>['codec'];
+  private readonly timeout: number;
+  private readonly commands: CommandQueue;
+  private readonly events = new EventEmitter();
+  /** For each call that waits, what fails it. */
+  private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
+  /** Reads wait here while the leader is asked for earlier ones, and are then confirmed together. */
+  private readers: Set<(state: S) => void> = new Set();
+  private reading: Set<(state: S) => void> | undefined;
+  private seen: { readonly view: View; readonly box: Box<S> } | undefined;
+  private ended: { readonly message: string; readonly cause?: Error } | undefined;
+  private stopping: Promise<void> | undefined;
+
+  constructor(name: string, { codec }: StateMachine<S, C, R>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
+    [this.name, this.codec, this.host, this.timeout] = [name, codec, host, timeout];
+    this.commands = new CommandQueue((batch, done) => host.server.enqueue(batch, done), host.soon);
+    this.events.setMaxListeners(0);
+    host.server.observe((view, box) => this.see(view, box));
+    host.server.onFailure((error) => this.failed(error));
+  }
+
+  get state(): S {
+    return asGiven(this.seen?.box.state);
+  }
+
+  get status(): MemberStatus {
+    const { role = 'learner', leader, term = 0, voters = [], learners = [] } = this.seen?.view ?? {};
+    return { role, leader, term, voters: [...voters], learners: [...learners] };
+  }
+
+  /** Does a command of this member wait for its answer? */
+  get hasCommands(): boolean {
+    return !this.commands.isEmpty;
+  }
+
+  async submit(command: C, options: CallOptions = {}): Promise<R> {
+    const data = encoded(command, this.codec?.command, 'command');
+    if (data.fault !== undefined) throw new InvalidValueError(data.fault);
+    const length = lengthOf(data.copy);
+    if (length > MAX_COMMAND)
+      throw new InvalidValueError({ path: 'command', message: `command has about ${length} characters, but the limit is ${MAX_COMMAND}` });
+    return this.call(options, (settle) => {
+      const queued: Queued = {
+        data: data.copy,
+        length,
+        done: (result) => {
+          if (result.type === 'done') settle(() => resultOf(result.response, this.codec?.result));
+          else if (result.type === 'unknown') settle(fails(new TimeoutError(result.message, true)));
+          else settle(fails(new StoppedError(result.message, result.type === 'stopped')));
+        },
+      };
+      this.commands.add(queued);
+      return { giveUp: () => this.commands.remove(queued) };
+    });
+  }
+
+  read(options?: CallOptions): Promise<S>;
+  read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
+  read(first?: CallOptions | ((state: S) => unknown), second?: CallOptions): Promise<unknown> {
+    const [query, options = {}] = typeof first === 'function' ? [first, second] : [(state: S) => state, first];
+    return this.call(options, (settle) => {
+      const reader = (state: S): void =>
+        settle(() => {
+          try {
+            return query(state);
+          } catch (error) {
+            throw new QueryError(error);
+          }
+        });
+      this.readers.add(reader);
+      if (this.readers.size === 1) this.host.soon(() => this.confirmReads());
+      const giveUp = (): boolean => {
+        this.readers.delete(reader);
+        this.reading?.delete(reader);
+        return false;
+      };
+      return { giveUp };
+    });
+  }
+
+  async addMember(name: string, address: string, options: CallOptions & { readonly learner?: boolean } = {}): Promise<void> {
+    const refusal = whyNoName(name) ?? this.host.whyNotAt(name, address, this.status.voters.includes(name));
+    if (refusal !== undefined) throw new RejectedError(refusal);
+    return this.pursue({ be: options.learner === true ? 'learner' : 'voter', name, address }, options);
+  }
+
+  removeMember(name: string, options: CallOptions = {}): Promise<void> {
+    return this.pursue({ be: 'removed', name }, options);
+  }
+
+  transferLeadership(name: string, options: CallOptions = {}): Promise<void> {
+    return this.pursue({ be: 'leader', name }, options);
+  }
+
+  on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void {
+    if (!['role', 'state', 'error'].includes(event)) throw new OptionError(`there is no event ${event}: choose role, state or error`);
+    this.events.on(event, listener);
+    return () => void this.events.off(event, listener);
+  }
+
+  stop(): Promise<void> {
+    this.stopping ??= this.host.stop(() => this.halt(`${this.name} was stopped`));
+    return this.stopping;
+  }
+
+  /** Fails all calls, now and from now on. */
+  halt(message: string, cause?: Error): void {
+    this.ended ??= { message, ...(cause && { cause }) };
+    for (const fail of this.open) fail((mayHaveApplied) => new StoppedError(message, mayHaveApplied, cause));
+  }
+
+  /** Listeners hear of a failure after the calls have failed and the folder is free. */
+  private failed(error: Error): void {
+    this.halt(`${this.name} has failed: ${error.message.split('\n', 1).join('')}`, error);
+    queueMicrotask(() => void this.stop().finally(() => this.emit('error', error)));
+  }
+
+  private call<T>(options: CallOptions, begin: (settle: Settle<T>) => Waiting): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const { timeout = this.timeout, signal } = options;
+      checkTimeout(timeout);
+      if (this.ended !== undefined) throw new StoppedError(this.ended.message, false, this.ended.cause);
+      if (signal?.aborted === true) throw new AbortError(false, signal.reason);
+      const fail = (error: (mayHaveApplied: boolean) => Error): void => settle(fails(error(waiting.giveUp())));
+      const abort = (): void => fail((mayHaveApplied) => new AbortError(mayHaveApplied, signal?.reason));
+      const late = (): void =>
+        fail((mayHaveApplied) => new TimeoutError(`no answer in ${timeout} ms: ${waiting.reason?.() ?? this.whyLate()}`, mayHaveApplied));
+      signal?.addEventListener('abort', abort);
+      const cancelTimer = timeout > MAX_TIMEOUT ? undefined : this.host.after(timeout, late);
+      const untrack = this.host.track?.();
+      const settle: Settle<T> = (outcome) => {
+        if (!this.open.delete(fail)) return;
+        cancelTimer?.();
+        signal?.removeEventListener('abort', abort);
+        untrack?.();
+        try {
+          resolve(outcome());
+        } catch (error) {
+          reject(error);
+        }
+      };
+      this.open.add(fail);
+      const waiting = begin(settle);
+    });
+  }
+
+  private whyLate(): string {
+    const { leader, voters, learners } = this.status;
+    if (![...voters, ...learners].includes(this.name)) return `${this.name} is not a member; call addMember on one that is`;
+    const majority = `a majority of ${voters.join(', ')} must be running and connected`;
+    return leader === undefined ? `${this.name} knows no leader; ${majority}` : `${leader} was the last leader; ${majority}`;
+  }
+
+  private confirmReads(): void {
+    if (this.reading !== undefined || this.readers.size === 0) return;
+    const { readers } = this;
+    [this.reading, this.readers] = [readers, new Set()];
+    this.host.server.look(0, (result) => {
+      this.reading = undefined;
+      if (result.type === 'done') for (const reader of readers) reader(result.response.state);
+      // Each call has a timeout of its own.
+      else this.readers = new Set([...readers, ...this.readers]);
+      if (result.type !== 'stopped') this.host.soon(() => this.confirmReads());
+    });
+  }
+
+  private async pursue(goal: Goal, options: CallOptions): Promise<void> {
+    const refusal = whyNoName(goal.name);
+    if (refusal !== undefined) throw new RejectedError(refusal);
+    return this.call(options, (settle) => {
+      let last: string | undefined;
+      const cancel = this.host.server.pursue(goal, ({ state, reason }) => {
+        last = reason;
+        if (state === 'waiting') return;
+        cancel();
+        settle(state === 'reached' ? () => undefined : fails(new RejectedError(reason)));
+      });
+      const giveUp = (): boolean => {
+        cancel();
+        return true;
+      };
+      return { giveUp, reason: () => last };
+    });
+  }
+
+  private see(view: View, box: Box<S>): void {
+    const before = this.seen;
+    this.seen = { view, box };
+    if (before === undefined) return;
+    if (view.role !== before.view.role || view.leader !== before.view.leader) this.emit('role', this.status);
+    if (box !== before.box) this.emit('state', box.state);
+  }
+
+  /** Listeners run outside the server's turn, so that one that throws does not stop the server. */
+  private emit<E extends keyof MemberEvents<S>>(event: E, value: MemberEvents<S>[E]): void {
+    if (event === 'error' || this.events.listenerCount(event) > 0) queueMicrotask(() => this.events.emit(event, value));
+  }
+}

@@ -1,0 +1,119 @@
+import { whyNoName } from '../../replica/names.ts';
+import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
+import { addressOf, OptionError, type ServerOptions } from '../options.ts';
+import { startEmbedded } from '../start.ts';
+import type { Certificates } from '../tcp/peers.ts';
+import { messageOf } from './errors.ts';
+import { applicationOf, type StateMachine } from './machine.ts';
+import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
+
+/** Starts a member with a folder and TCP connections. */
+
+export interface ReplicateOptions<S, C, R = undefined> extends StateMachine<S, C, R> {
+  /** The name of this member. One that has lost its folder must come back under a new name. */
+  readonly name: string;
+  /** The members that the cluster begins with, each with its `host:port`. A member that joins later passes the same names. */
+  readonly members: Readonly<Record<string, string>>;
+  /** The `host:port` at which this member listens. Needed if `members` does not list it, or lists an address that is translated. */
+  readonly address?: string | undefined;
+  /** This member's own folder. It is created if it is missing. */
+  readonly data: string;
+  /** The same on every member. The folder keeps it. Default: `raft`. */
+  readonly protocol?: ProtocolName;
+  /** The default time limit of calls, in milliseconds. Default: 10,000. */
+  readonly timeout?: number;
+  /** Milliseconds between a leader's heartbeats. Default: 100. */
+  readonly heartbeat?: number;
+  /** Milliseconds without a leader before a member stands for election; it waits up to half as long again. Default: 1000. */
+  readonly election?: number;
+  /** Members of clusters with different names refuse each other. The folder keeps it. */
+  readonly cluster?: string;
+  /** A secret of 16 characters or more that all members share. To listen on another address than localhost, give a key or `tls`, or set `insecure`. */
+  readonly key?: string;
+  /** Encrypts the connections between members. */
+  readonly tls?: Certificates;
+  readonly insecure?: boolean;
+  /** Skips the wait for the other members at the very first start. Never set it for a member that has lost its folder. */
+  readonly isNew?: boolean;
+  /** The path of a trace log for `lockstep validate`. The log ends when a member is added that `members` does not list. */
+  readonly trace?: string;
+  /** Gets warnings for operators. Default: `console.warn`. */
+  readonly log?: (message: string) => void;
+  /** Ends the wait for the other members at the very first start. */
+  readonly signal?: AbortSignal;
+}
+
+type Plain = Omit<ReplicateOptions<unknown, unknown>, keyof StateMachine<unknown, unknown>>;
+
+const KNOWN: readonly string[] =
+  'initial apply codec name members address data protocol timeout heartbeat election cluster key tls insecure isNew trace log signal'.split(
+    ' ',
+  );
+
+/** Checks what a member and a test cluster have in common. @throws OptionError */
+export function checkCommon(names: readonly string[], { protocol = 'raft', timeout }: Pick<Plain, 'protocol' | 'timeout'>): void {
+  if (names.length === 0) throw new OptionError('members must name at least one member');
+  const refusal = names.map(whyNoName).find((why) => why !== undefined);
+  if (refusal !== undefined) throw new OptionError(refusal);
+  if (protocolName(protocol) === undefined)
+    throw new OptionError(`there is no protocol ${protocol}: choose one of ${PROTOCOLS.join(', ')}`);
+  checkTimeout(timeout);
+}
+
+/** @throws OptionError */
+function serverOptions(options: Plain): ServerOptions {
+  const { name, members, address, data, timeout: _, heartbeat = 100, election = 1000, ...rest } = options;
+  const unknown = Object.keys(options).find((key) => !KNOWN.includes(key));
+  if (unknown !== undefined) throw new OptionError(`there is no option ${unknown}; the options are ${KNOWN.join(', ')}`);
+  if (typeof members !== 'object' || members === null || Array.isArray(members))
+    throw new OptionError("members must be an object of names and addresses, such as { a: '127.0.0.1:7001' }");
+  checkCommon(Object.keys(members), options);
+  checkCommon([name], options);
+  if (typeof data !== 'string' || data === '') throw new OptionError('data must be the path of a folder');
+  if (!(heartbeat > 0 && election > heartbeat)) throw new OptionError('heartbeat must be above 0, and election above heartbeat');
+  const own = members[name] ?? address;
+  if (own === undefined) throw new OptionError(`members does not list ${name}. To join a running cluster, give it an address`);
+  return {
+    cluster: 'library',
+    log: (message) => console.warn(`${name}: ${message}`),
+    ...rest,
+    self: name,
+    data,
+    peers: { ...members, [name]: own },
+    listen: address ?? own,
+    tuning: { heartbeat, election },
+    // One that joins takes no part until it is added. The members tell it if it has lost a folder.
+    ...(members[name] === undefined && { isNew: true }),
+  };
+}
+
+/**
+ * Starts one member of a replicated state machine. At the very first start it waits until all `members` run, so start them at the same time. Later, a
+ * majority is enough.
+ * @throws OptionError if an option is wrong
+ * @throws InvalidValueError if the initial state would not survive its codec
+ * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
+ * @throws Error if the port is taken
+ */
+export async function replicate<S, C, R = undefined>(options: ReplicateOptions<S, C, R>): Promise<Member<S, C, R>> {
+  const { server, directory, stop } = await startEmbedded(serverOptions(options), applicationOf(options), Object.keys(options.members));
+  const host: Host<S> = {
+    server,
+    after: (milliseconds, f) => {
+      const timer = setTimeout(f, milliseconds);
+      return () => clearTimeout(timer);
+    },
+    soon: (f) => void setImmediate(f),
+    whyNotAt: (name, address, hasVote) => {
+      try {
+        addressOf(address);
+      } catch (error) {
+        return messageOf(error);
+      }
+      const known = directory.addressOf(name) ?? address;
+      return hasVote && known !== address ? `${name} is a member already, at ${known}` : undefined;
+    },
+    stop,
+  };
+  return new MemberHandle(options.name, options, host, options.timeout);
+}

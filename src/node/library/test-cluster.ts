@@ -1,0 +1,245 @@
+import { setImmediate as yieldToCallers } from 'node:timers/promises';
+import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
+import { createEmbedded } from '../create-server.ts';
+import { firstDifference } from '../json.ts';
+import { OptionError, settingsFor } from '../options.ts';
+import { Machines } from '../simulation/machines.ts';
+import type { World } from '../world.ts';
+import { InvalidValueError } from './errors.ts';
+import { applicationOf, encoded, type StateMachine } from './machine.ts';
+import { type Host, type Member, MemberHandle } from './member.ts';
+import { checkCommon } from './replicate.ts';
+
+/** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
+
+export interface TestClusterOptions<S, C, R = undefined> extends StateMachine<S, C, R> {
+  /** The names of the first members. Default: a, b and c. */
+  readonly members?: readonly string[];
+  /** Default: `raft`. */
+  readonly protocol?: ProtocolName;
+  /** The same seed and the same calls give the same run. Default: 1. */
+  readonly seed?: number;
+  /** The default time limit of calls, in simulated milliseconds. Default: 10,000. */
+  readonly timeout?: number;
+}
+
+/**
+ * A cluster in memory. Its clock runs only while a call waits, and jumps from one event to the next. It needs no cleaning up. Members take snapshots
+ * after a few dozen commands, so that short tests use the state's codec.
+ */
+export interface TestCluster<S, C, R = undefined> {
+  /** Simulated milliseconds since the start. */
+  readonly now: number;
+  /** The handle of a member. After a restart it has a new one. */
+  member(name: string): Member<S, C, R>;
+  /** Waits until there is a leader that a majority follows. */
+  leader(): Promise<Member<S, C, R>>;
+  /** Lets simulated time pass. */
+  advance(milliseconds: number): Promise<void>;
+  /** Cuts these members off from all others, until `heal`. They still reach one another. */
+  partition(...names: readonly string[]): void;
+  heal(): void;
+  /** Ends a member at once, like `kill -9`. It keeps what its disk has. */
+  crash(name: string): void;
+  /** Starts a member from its disk. A new name starts with an empty disk, and waits for `addMember`, which takes any address. */
+  start(name: string): Member<S, C, R>;
+  /**
+   * Waits until all running members have applied all commands, and gives their state.
+   * @throws Error if a member has failed, if their states differ, or if they do not catch up in a simulated minute
+   * @throws InvalidValueError if the state would not survive its codec
+   */
+  settle(): Promise<S>;
+}
+
+const SNAPSHOT_SIZE = 2000;
+/** Simulated milliseconds: how long `leader` and `settle` wait, and how often they look. */
+const PATIENCE = 60_000;
+const POLL = 10;
+/** So many events happen at most before the test's own code gets a turn. */
+const SLICE = 10_000;
+
+class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
+  private readonly options: TestClusterOptions<S, C, R>;
+  private readonly members: readonly string[];
+  private readonly machines: Machines<Host<S>['server']>;
+  private readonly handles: Map<string, MemberHandle<S, C, R>> = new Map();
+  private readonly failures: Map<string, Error> = new Map();
+  private readonly cuts: { readonly names: readonly string[]; mend: () => void }[] = [];
+  private starts = 0;
+  private calls = 0;
+  private settled = 0;
+  private isRunning = false;
+
+  constructor(options: TestClusterOptions<S, C, R>) {
+    const { members = ['a', 'b', 'c'], seed = 1 } = options;
+    if (!Array.isArray(members)) throw new OptionError("members must be a list of names, such as ['a', 'b', 'c']");
+    checkCommon(members, options);
+    [this.options, this.members] = [options, [...new Set(members)].toSorted()];
+    this.machines = new Machines(seed, [], (name, world) => this.boot(name, world), {
+      handled: () => {},
+      ended: (name) => this.handles.get(name)?.halt(`${name} has crashed`),
+    });
+    for (const name of this.members) this.start(name);
+  }
+
+  get now(): number {
+    return this.machines.now;
+  }
+
+  member(name: string): Member<S, C, R> {
+    const handle = this.handles.get(name);
+    if (handle === undefined) throw new OptionError(`there is no member ${name}, only ${this.machines.names.join(', ')}`);
+    return handle;
+  }
+
+  leader(): Promise<Member<S, C, R>> {
+    return this.until('no leader was elected', () => this.findLeader());
+  }
+
+  advance(milliseconds: number): Promise<void> {
+    if (!Number.isFinite(milliseconds) || milliseconds < 0) throw new OptionError('advance takes a number of milliseconds');
+    const untrack = this.track();
+    return new Promise((resolve) =>
+      this.machines.after(milliseconds, () => {
+        untrack();
+        resolve();
+      }),
+    );
+  }
+
+  partition(...names: readonly string[]): void {
+    for (const name of names) this.member(name);
+    this.cuts.push({ names, mend: this.cutOff(names) });
+  }
+
+  heal(): void {
+    for (const { mend } of this.cuts.splice(0)) mend();
+  }
+
+  crash(name: string): void {
+    this.member(name);
+    this.machines.crash(name);
+  }
+
+  start(name: string): Member<S, C, R> {
+    checkCommon([name], {});
+    if (!this.handles.has(name)) {
+      this.machines.add(name);
+      // A new machine is outside of all partitions.
+      for (const cut of this.cuts) {
+        cut.mend();
+        cut.mend = this.cutOff(cut.names);
+      }
+    }
+    this.failures.delete(name);
+    this.machines.boot(name);
+    return this.member(name);
+  }
+
+  async settle(): Promise<S> {
+    const { leader, members } = await this.until('the members did not catch up', () => {
+      const [failure] = this.failures.values();
+      if (failure !== undefined) throw failure;
+      return this.findCaughtUp();
+    });
+    for (const { name, state } of members) {
+      const path = firstDifference(leader.state, state, 'state') ?? firstDifference(state, leader.state, 'state');
+      if (path !== undefined)
+        throw new Error(`${leader.name} and ${name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`);
+    }
+    const { fault } = encoded(leader.state, this.options.codec?.state, 'state');
+    if (fault !== undefined) throw new InvalidValueError(fault);
+    return leader.state;
+  }
+
+  private boot(name: string, world: World): Host<S>['server'] {
+    const { options, machines } = this;
+    const { protocol = 'raft' } = options;
+    const peers = Object.fromEntries([...this.members, name].map((server) => [server, '']));
+    const given = { self: name, peers, protocol, tuning: { snapshotSize: SNAPSHOT_SIZE } };
+    const settings = { ...settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`), acceptsUnlisted: true };
+    const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, applicationOf(options), world));
+    const host: Host<S> = {
+      server,
+      after: world.after,
+      soon: world.soon,
+      track: () => this.track(),
+      whyNotAt: () => undefined,
+      stop: async (halt) => {
+        halt();
+        if (machines.process(name) === server) machines.crash(name);
+      },
+    };
+    const handle = new MemberHandle(name, options, host, options.timeout);
+    // `settle` reports failures, so they need not end the process.
+    handle.on('error', () => {});
+    server.onFailure((error) => this.failures.set(name, error));
+    this.handles.set(name, handle);
+    return server;
+  }
+
+  private cutOff(names: readonly string[]): () => void {
+    const others = this.machines.names.filter((name) => !names.includes(name));
+    return this.machines.network.cut(names.flatMap((a) => others.flatMap((b) => [[a, b] as const, [b, a] as const])));
+  }
+
+  private reaches(a: string, b: string): boolean {
+    return this.cuts.every(({ names }) => names.includes(a) === names.includes(b));
+  }
+
+  private running(): readonly Member<S, C, R>[] {
+    return [...this.handles.values()].filter(({ name }) => this.machines.process(name) !== undefined);
+  }
+
+  private findLeader(): Member<S, C, R> | undefined {
+    const running = this.running();
+    return running.find(({ name, status: { role, term, voters } }) => {
+      const follows = (other: Member<S, C, R>): boolean =>
+        voters.includes(other.name) && other.status.leader === name && other.status.term === term && this.reaches(name, other.name);
+      return role === 'leader' && 2 * running.filter(follows).length > voters.length;
+    });
+  }
+
+  private findCaughtUp(): { readonly leader: Member<S, C, R>; readonly members: readonly Member<S, C, R>[] } | undefined {
+    const leader = this.findLeader();
+    if (leader === undefined) return undefined;
+    const logOf = ({ name }: Member<S, C, R>) => this.machines.process(name)?.status().groups[0];
+    const { voters, learners } = leader.status;
+    const members = this.running().filter(({ name }) => voters.includes(name) || learners.includes(name));
+    const isIdle = members.every(({ name }) => this.handles.get(name)?.hasCommands === false);
+    return isIdle && members.every((member) => logOf(member)?.applied === logOf(leader)?.last) ? { leader, members } : undefined;
+  }
+
+  private async until<T>(failure: string, find: () => T | undefined): Promise<T> {
+    for (const end = this.now + PATIENCE; this.now < end; await this.advance(POLL)) {
+      const found = find();
+      if (found !== undefined) return found;
+    }
+    const running = this.running().map(({ name }) => name);
+    const cut = this.cuts.map(({ names }) => `; cut off: ${names.join(', ')}`).join('');
+    throw new Error(`${failure} in ${PATIENCE / 1000} simulated seconds (running: ${running.join(', ') || 'none'}${cut})`);
+  }
+
+  private track(): () => void {
+    this.calls += 1;
+    if (!this.isRunning) void this.run();
+    return () => {
+      this.settled += 1;
+    };
+  }
+
+  /** Time stops whenever a call has settled, so that the test goes on at that very moment. */
+  private async run(): Promise<void> {
+    this.isRunning = true;
+    for (await yieldToCallers(); this.settled < this.calls; await yieldToCallers()) {
+      const { settled } = this;
+      for (let n = 0; n < SLICE && this.settled === settled; n++) this.machines.step();
+    }
+    this.isRunning = false;
+  }
+}
+
+/** Starts a cluster in memory. @throws OptionError, InvalidValueError */
+export function createTestCluster<S, C, R = undefined>(options: TestClusterOptions<S, C, R>): TestCluster<S, C, R> {
+  return new SimulatedCluster(options);
+}

@@ -1,0 +1,37 @@
+import { closeSync, fstatSync, openSync, readSync, writeSync } from 'node:fs';
+
+/** A trace log on disk. */
+export interface TraceFile {
+  /** Appends whole lines, as one write to the operating system, which keeps them when the process is killed. It is not synced to the disk. */
+  write(text: string): void;
+  close(): void;
+}
+
+/** Does the file end in the middle of a line? */
+function isTorn(fd: number): boolean {
+  const { size } = fstatSync(fd);
+  const last = Buffer.alloc(1);
+  return size > 0 && readSync(fd, last, 0, 1, size - 1) === 1 && last.toString() !== '\n';
+}
+
+/**
+ * Opens a trace log to append to it. A line that was torn by a crash is ended, so that it spoils no other.
+ * @param onError told once of a write that failed. Nothing is written after that: a log may lack its end, but nothing in between
+ * @throws Error where the file cannot be opened
+ */
+export function openTraceFile(path: string, onError: (error: unknown) => void): TraceFile {
+  const fd = openSync(path, 'a+');
+  let broken = false;
+  const write = (text: string): void => {
+    if (broken) return;
+    try {
+      const bytes = Buffer.from(text);
+      for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done);
+    } catch (error) {
+      broken = true;
+      onError(error);
+    }
+  };
+  if (isTorn(fd)) write('\n');
+  return { write, close: () => closeSync(fd) };
+}

@@ -1,0 +1,374 @@
+import { assert } from '../core/index.ts';
+import { type Clock, electors, LeaseClock, Timers, type Timing } from './elections.ts';
+import { Flow } from './flow.ts';
+import { Mail } from './mail.ts';
+import { Outsiders } from './outsiders.ts';
+import { Reads } from './reads.ts';
+import type { Change } from './records.ts';
+import type { Handled, Outgoing, Replica } from './replica.ts';
+import type { MachineAt, NewVoters, ReplicaEvent, View } from './runnable.ts';
+
+/**
+ * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in. `ready` says what to write, send and apply, and
+ * `advance` reports that the write is done. The server (src/node/group.ts) and `createRawNode` both drive this class.
+ */
+
+/** What one replica says to another. */
+export type Body =
+  /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. */
+  | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true }
+  /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender hears no majority, so the others need a new leader. */
+  | { readonly kind: 'removed' | 'deaf' };
+
+/** A message for another replica. It is plain JSON data. */
+export interface Message {
+  readonly from: string;
+  readonly to: string;
+  readonly body: Body;
+}
+
+/** Why a request was refused, and whom to ask instead, if this replica knows a leader. */
+export interface Refusal {
+  readonly accepted: false;
+  readonly reason: string;
+  readonly leader: string | undefined;
+}
+
+/** The leader has taken a request. It takes effect only when it is committed, and a new leader may drop it before that. */
+export interface Acceptance {
+  readonly accepted: true;
+  /** The last index of the log, after the request. */
+  readonly index: number;
+}
+
+/** A change of the members or of the leader. */
+export type ClusterChange = Extract<ReplicaEvent<never>, { readonly j: string }> | NewVoters;
+
+/** A committed entry. It has no value if it is the protocol's own, such as a no-op or a change of members. */
+export interface Committed {
+  readonly index: number;
+  readonly value: string | undefined;
+}
+
+/** The work of one turn, in the order in which to do it. `T`: the caller's token for a read. */
+export interface Turn<T> {
+  readonly sendNow: readonly Message[];
+  readonly write: readonly Change[];
+  readonly sendAfterWrite: readonly Message[];
+  /** Replaces the state machine, before the entries are applied. */
+  readonly snapshot: MachineAt | undefined;
+  readonly apply: readonly Committed[];
+  /** These can be answered once the entries are applied. */
+  readonly reads: readonly T[];
+  /** These were not confirmed, because the replica does not lead. */
+  readonly refusedReads: readonly T[];
+}
+
+/** A read of the caller, or one that the loop makes to be sure that it still leads. */
+type Reader<T> = { readonly token: T } | { readonly confirm: () => void };
+
+/** A turn hands out entries up to this length. A replica that comes back has a long log to apply, and must hear the others meanwhile. */
+const MAX_APPLIED = 65_536;
+
+export class Loop<T> {
+  private readonly timing: Timing;
+  private readonly clock: Clock;
+  private readonly replica: Replica;
+  private readonly mail: Mail;
+  private readonly flow: Flow;
+  private readonly timers: Timers;
+  private readonly leaseClock: LeaseClock;
+  private readonly outsiders: Outsiders;
+  private readonly reads: Reads<Reader<T>> = new Reads();
+  /** Ticks and messages wait for the next turn. So a leader counts no answer to an entry before its own write of that entry has ended. */
+  private events: ReplicaEvent<unknown>[] = [];
+  private outgoing: Outgoing[] = [];
+  private notices: Message[] = [];
+  private current: View;
+  private phase: 'idle' | 'taken' | 'writing' = 'idle';
+  private handedOut = 0;
+  private rounds = 0;
+  private remover: string | undefined;
+
+  constructor(replica: Replica, timing: Timing, clock: Clock) {
+    [this.replica, this.timing, this.clock] = [replica, timing, clock];
+    this.current = replica.view();
+    this.meetMembers();
+    this.mail = new Mail(timing.heartbeat);
+    this.flow = new Flow(timing.heartbeat);
+    this.leaseClock = new LeaseClock(timing, clock);
+    this.timers = new Timers(timing, clock, this.current);
+    this.outsiders = new Outsiders(
+      () => this.current,
+      (confirm) => this.reads.add({ confirm }),
+      (to) => this.notices.push({ from: timing.self, to, body: { kind: 'removed' } }),
+    );
+  }
+
+  get view(): View {
+    return this.current;
+  }
+
+  /** The index of the last entry that was handed out to be applied. */
+  get applied(): number {
+    return this.handedOut;
+  }
+
+  /** Has `ready` been called, and `advance` not yet? */
+  get isWriting(): boolean {
+    return this.phase === 'writing';
+  }
+
+  /** The leader that said that this replica is no longer a member, if no leader has been heard since. */
+  get removedBy(): string | undefined {
+    return this.remover;
+  }
+
+  /** The view for operators. The protocol of a removed replica still takes it for a candidate. */
+  status(): View {
+    const view = this.current;
+    if (this.remover === undefined) return view;
+    const others = (names: readonly string[]): readonly string[] => names.filter((name) => name !== this.timing.self);
+    const { voters, learners, outgoing } = view;
+    return {
+      ...view,
+      role: 'learner',
+      voters: others(voters),
+      learners: others(learners),
+      ...(outgoing && { outgoing: others(outgoing) }),
+    };
+  }
+
+  /** Time has passed. See `Timers.due`. */
+  tick(beat: boolean, period: number): void {
+    this.events.push(...this.timers.due(beat, period, this.current));
+  }
+
+  /** Milliseconds until this replica stands for election, if nothing happens before that. */
+  standsIn(): number {
+    return this.timers.standsIn(this.current);
+  }
+
+  /** See `Timers.hears`. */
+  hears(server: string): boolean {
+    return this.timers.hears(server);
+  }
+
+  receive(from: string, body: Body): void {
+    if (body.kind === 'protocol') {
+      this.replica.meet(from);
+      this.mail.heard(from);
+      this.flow.heard(from);
+      this.timers.heard(from);
+      this.outsiders.heard(from);
+      this.events.push({ type: 'Receive', m: body.m });
+    } else if (body.kind === 'removed') this.remover = from;
+    // With leases, a replica that heard this leader has promised to wait.
+    else if (this.current.leader === from && this.timing.leaseReads !== true) this.timers.hurry(this.current);
+  }
+
+  /** Appends a value to the log. */
+  propose(value: string): Acceptance | Refusal {
+    if (this.handle({ type: 'ClientRequest', v: value }).taken) return this.accepted();
+    return this.refusal('it is new, is handing over, or has too many entries that are not committed');
+  }
+
+  change(change: ClusterChange): Acceptance | Refusal {
+    if (!this.handle(change).taken) return this.refusal(this.replica.whyRefused(change) ?? 'its protocol does not support this change');
+    if (change.type === 'TransferLeadership') this.timers.handsOver();
+    return this.accepted();
+  }
+
+  /** Asks for a linearizable read. The token comes back in a later turn. */
+  read(token: T): void {
+    this.reads.add({ token });
+  }
+
+  /** Hands out confirmed reads again, once this index is applied. */
+  readAgainAt(index: number, tokens: readonly T[]): void {
+    this.reads.answerAt(
+      index,
+      tokens.map((token) => ({ token })),
+    );
+  }
+
+  /**
+   * Replaces the log, as far as it was handed out, by the state machine after it.
+   * @returns the snapshot; `undefined` if committed entries are not handed out yet, or none is new
+   */
+  takeSnapshot(machine: () => readonly string[]): MachineAt | undefined {
+    if (this.handedOut !== this.current.commit || !this.handle({ type: 'TakeSnapshot', machine: machine() }).taken) return undefined;
+    this.look();
+    const at = this.replica.machineAt();
+    assert(at === undefined || at.index === this.handedOut, 'a snapshot has the machine of another index');
+    return at;
+  }
+
+  /** Handles the ticks and messages that wait. `ready` does that, too. Call it first to propose on the newest view, in the same turn. */
+  takeEvents(): void {
+    assert(this.phase !== 'writing', 'a turn begins before the disk has the last one');
+    if (this.phase === 'taken') return;
+    this.phase = 'taken';
+    const { replica, events } = this;
+    const passed = this.leaseClock.passed();
+    if (passed > 0) replica.timed({ type: 'Elapse', d: passed });
+    // It forgets a silent leader, and tells nobody: it would now vote for whoever stands first.
+    if (replica.hasPreVote && this.timers.missesLeader(this.current)) replica.handle({ type: 'ElectionTimeout' });
+    this.events = [];
+    for (const event of events) {
+      if (event.type !== 'HeartbeatTimeout') this.handle(event);
+      else {
+        this.renewLease();
+        this.flow.beat();
+      }
+    }
+    this.look();
+    if (this.current.leader !== undefined) this.remover = undefined;
+  }
+
+  /** Ends the turn, and says what to do. @param applies false: committed entries wait for a later turn */
+  ready(applies = true): Turn<T> {
+    this.takeEvents();
+    this.phase = 'writing';
+    const leads = this.current.role === 'leader';
+    if (leads) this.confirmReads();
+    const refusedReads = leads ? [] : this.reads.clear().flatMap((reader) => ('token' in reader ? [reader.token] : []));
+    const replication = this.flow.due(this.replica, this.current, this.clock.now());
+    if (replication !== undefined) this.handle(replication);
+    this.look();
+    const { snapshot, apply } = applies ? this.committed() : { snapshot: undefined, apply: [] };
+    const reads = this.dueReads();
+    const { sendNow, sendAfterWrite } = this.messages();
+    return { sendNow, write: this.replica.changes(), sendAfterWrite, snapshot, apply, reads, refusedReads };
+  }
+
+  /** The write of the last turn is durable. */
+  advance(): void {
+    assert(this.phase === 'writing', 'the disk has what no turn has changed');
+    this.phase = 'idle';
+    this.replica.written();
+  }
+
+  /** Would another turn do something, other than hand out committed entries? */
+  hasWork(): boolean {
+    return this.events.length > 0 || (this.current.role !== 'leader' && !this.reads.isEmpty);
+  }
+
+  /** @param whyNotNow the reason, if this replica leads */
+  refusal(whyNotNow: string): Refusal {
+    const { role, leader } = this.current;
+    const reason = leader === undefined ? 'no leader is known' : `${leader} leads`;
+    return { accepted: false, reason: role === 'leader' ? `the leader cannot do that now: ${whyNotNow}` : reason, leader };
+  }
+
+  private accepted(): Acceptance {
+    this.look();
+    return { accepted: true, index: this.current.last };
+  }
+
+  private handle(event: ReplicaEvent<unknown> | NewVoters): Handled {
+    const handled = this.replica.handle(event);
+    for (const message of handled.send) this.outgoing.push(message);
+    // A candidate's vote for itself does not restart its timer.
+    if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.restart();
+    for (const { read, index } of handled.reads) this.reads.confirmed(read, index);
+    return handled;
+  }
+
+  /** Takes the replica's newest view. */
+  private look(): void {
+    const [before, after] = [this.current, this.replica.view()];
+    if (after === before) return;
+    assert(after.term >= before.term, 'the term of a replica has gone back');
+    assert(after.commit >= before.commit, 'fewer entries are committed than before');
+    assert(after.commit <= after.last, 'an entry is committed that the replica does not have');
+    if (after.role === 'leader' && before.role !== 'leader') {
+      this.timers.leads();
+      this.flow.begin();
+    }
+    // A leader of MultiPaxos may go on with another ballot, and forgets the round of the one before.
+    if (after.term > before.term) this.reads.refused();
+    this.current = after;
+    if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
+  }
+
+  private meetMembers(): void {
+    for (const name of [...electors(this.current), ...this.current.learners]) this.replica.meet(name);
+  }
+
+  private confirmReads(): void {
+    const { reads } = this;
+    if (!reads.isEmpty && this.timing.leaseReads === true) this.readByLease();
+    // A round may be over at once. Otherwise it begins with a heartbeat, and need not wait for the next.
+    if (!reads.isEmpty && !reads.isAsking && this.askWhoLeads() && reads.isAsking) this.flow.beat();
+    this.look();
+  }
+
+  /** Begins a round for the reads that wait. @returns false if the replica refuses it */
+  private askWhoLeads(): boolean {
+    const name = this.nextRead();
+    this.reads.begin(name);
+    const { taken } = this.handle({ type: 'ClientRead', r: name });
+    if (!taken) this.reads.refused();
+    return taken;
+  }
+
+  /** A name that no other read has: a replica that restarts never leads in the same term again. */
+  private nextRead(): string {
+    this.rounds += 1;
+    return `${this.timing.self}.${this.replica.view().term}.${this.rounds}`;
+  }
+
+  /** A heartbeat goes to all others in any case. With a round in it, their replies renew the lease. */
+  private renewLease(): void {
+    if (this.timing.leaseReads === true && this.current.role === 'leader' && !this.reads.isAsking) this.askWhoLeads();
+  }
+
+  /** Confirms the reads that wait, if the leader has a lease. */
+  private readByLease(): void {
+    const [answer] = this.replica.timed({ type: 'LeaseRead', r: this.nextRead() }).reads;
+    if (answer !== undefined) this.reads.answerWaiting(answer.index);
+  }
+
+  private committed(): Pick<Turn<T>, 'snapshot' | 'apply'> {
+    const { first, commit } = this.current;
+    const at = this.replica.machineAt();
+    const snapshot = at !== undefined && at.index > this.handedOut ? at : undefined;
+    this.handedOut = snapshot?.index ?? this.handedOut;
+    assert(this.handedOut + 1 >= first, 'the log lacks entries that were not applied');
+    const apply: Committed[] = [];
+    for (let length = 0; this.handedOut < commit && length < MAX_APPLIED; ) {
+      this.handedOut += 1;
+      const value = this.replica.value(this.handedOut);
+      length += 1 + (value?.length ?? 0);
+      apply.push({ index: this.handedOut, value });
+    }
+    return { snapshot, apply };
+  }
+
+  private dueReads(): readonly T[] {
+    const tokens: T[] = [];
+    for (const reader of this.reads.due(this.handedOut)) {
+      if ('token' in reader) tokens.push(reader.token);
+      else reader.confirm();
+    }
+    return tokens;
+  }
+
+  /** The messages of this turn that are worth sending. A leader that hears no majority sends none. */
+  private messages(): Pick<Turn<T>, 'sendNow' | 'sendAfterWrite'> {
+    const { outgoing, notices: sendAfterWrite, current: view } = this;
+    [this.outgoing, this.notices] = [[], []];
+    const from = this.timing.self;
+    const sendNow: Message[] = [];
+    const speech = this.timers.speech(view);
+    if (speech === 'falls silent') for (const to of electors(view)) if (to !== from) sendNow.push({ from, to, body: { kind: 'deaf' } });
+    for (const { to, m, isEarly, missed } of speech === 'speaks' ? this.mail.sorted(outgoing, this.clock.now(), view.term) : [])
+      (isEarly ? sendNow : sendAfterWrite).push({
+        from,
+        to,
+        body: { kind: 'protocol', m, ...(missed !== undefined && { isPatient: true }) },
+      });
+    return { sendNow, sendAfterWrite };
+  }
+}

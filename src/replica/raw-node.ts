@@ -1,0 +1,217 @@
+import { read } from '../core/index.ts';
+import { type Acceptance, type Body, type ClusterChange, Loop, type Message, type Refusal } from './loop.ts';
+import { checkName } from './names.ts';
+import { PROTOCOLS, type ProtocolName, protocolName, withProtocol } from './protocols/index.ts';
+import { randomOf } from './random.ts';
+import type { Key, Records } from './records.ts';
+import { openReplica } from './replica.ts';
+import type { View } from './runnable.ts';
+import { createTracer } from './trace/tracer.ts';
+
+/** The low level of the library: one replica of a log, for which the caller provides the clock, the storage and the transport. */
+
+export interface RawNodeOptions {
+  /** The name of this replica. A replica that has lost its storage must come back under a new name. */
+  readonly name: string;
+  /** The members that the cluster began with. The list is the same on every replica, including those that join later, and at every start. */
+  readonly members: readonly string[];
+  /** The same on every replica, and at every start. Default: `raft`. */
+  readonly protocol?: ProtocolName;
+  /** All keys and values in the storage, in any order. Nothing at the first start. */
+  readonly stored?: Iterable<readonly [key: string, value: string]>;
+  /**
+   * Other replicas that take part at some time. Most programs need not list them. A trace log needs the same full list on every replica. With
+   * MultiPaxos, list the removed members, so that the leader can refuse a new name that would share their ballots.
+   */
+  readonly others?: readonly string[];
+  /** Milliseconds between a leader's heartbeats. Default: 100. */
+  readonly heartbeat?: number;
+  /** Milliseconds without a leader before a replica stands for election; it waits up to half as long again. Default: 1000. */
+  readonly election?: number;
+  /** Gives numbers from 0 to below 1, to spread election timeouts. Default: a sequence that follows from the name. */
+  readonly random?: () => number;
+  /** Gets the lines of a trace log for `lockstep validate`. Append them to one file per replica, before `ready` returns. */
+  readonly trace?: (lines: string) => void;
+}
+
+/** What a replica has to do next. Work through the fields in this order, then call `advance`. */
+export interface Ready {
+  /** These messages may leave at once. To send them later is safe, too. */
+  readonly sendNow: readonly Message[];
+  /** Changes to the storage: write all of them or none, in order, and make them durable. A change without a value deletes the key. */
+  readonly write: readonly { readonly key: string; readonly value?: string }[];
+  /** These messages must not leave before the write is durable. */
+  readonly sendAfterWrite: readonly Message[];
+  /** After the write: replace the application's state with this one. It is a text that some replica passed to `snapshot`. */
+  readonly snapshot: { readonly index: number; readonly state: string } | undefined;
+  /** After the write: apply these committed values, in order. After a restart they come again, from the last snapshot on. */
+  readonly apply: readonly { readonly index: number; readonly value: string }[];
+  /** After applying: answer the reads with these ids from the application's state. */
+  readonly reads: readonly string[];
+  /** These reads must be asked of the leader instead. */
+  readonly refusedReads: readonly (Refusal & { readonly id: string })[];
+}
+
+/** One replica. It never calls the clock, the storage or the network, and runs wherever JavaScript does. */
+export interface RawNode {
+  /** Says that so many milliseconds have passed. Call it at least once per heartbeat. */
+  tick(milliseconds: number): void;
+  /**
+   * Takes a message from another replica. Messages may be lost, repeated, late or out of order.
+   * @throws TypeError if it is no message, or is for another replica
+   */
+  receive(message: Message): void;
+  /** Appends a value to the log, if this replica leads. To recognise the value when it is applied, put an id into it. */
+  propose(value: string): Acceptance | Refusal;
+  /** Asks for a linearizable read. The id comes back in `reads` or `refusedReads`, unless this replica is a leader that has lost contact. */
+  read(id: string): void;
+  /** Changes the members or the leader, if this replica leads. Add a member with `AddLearner`, and with `AddServer` once it has caught up. */
+  change(change: ClusterChange): Acceptance | Refusal;
+  /**
+   * Shortens the log. `state` is the application's state after the value at `index`, which is the last one that `ready` has handed out.
+   * @returns false if nothing is new, or if committed values still wait to be handed out
+   * @throws Error if it is another index
+   */
+  snapshot(index: number, state: string): boolean;
+  /** What to do next; `undefined` if there is nothing. @throws Error if `advance` was not called for the last one */
+  ready(): Ready | undefined;
+  /** Says that the last `Ready` is done. @throws Error if there is none */
+  advance(): void;
+  /** The role, the leader and the members, as this replica knows them. */
+  status(): View & { readonly applied: number };
+}
+
+const PARTS: readonly Key['part'][] = ['meta', 'snapshot', 'machine', 'log'];
+
+function recordsIn(stored: Iterable<readonly [key: string, value: string]>): Records {
+  const records = Array.from(stored, ([key, value]): Records[number] => {
+    const [, name, digits] = /^(\w+)\/(\d+)$/.exec(key) ?? [];
+    const part = PARTS.find((known) => known === name);
+    if (part === undefined || typeof value !== 'string') throw new Error(`no replica wrote the record ${JSON.stringify(key)} in stored`);
+    return [{ group: 0, part, index: Number(digits) }, value];
+  });
+  return records.sort(([a], [b]) => a.index - b.index);
+}
+
+/** Checks the outside of a message. The protocol checks what is inside. */
+function opened(x: unknown, self: string): { readonly from: string; readonly body: Body } {
+  const [from, to, body] = [read.name(read.peek(x, 'from')), read.peek(x, 'to'), read.peek(x, 'body')];
+  const kind = read.peek(body, 'kind');
+  if (from === undefined || (kind !== 'protocol' && kind !== 'removed' && kind !== 'deaf'))
+    throw new TypeError('receive takes a message from sendNow or sendAfterWrite, as an object');
+  if (to !== self) throw new TypeError(`${self} received a message for ${String(to)}`);
+  checkName(from);
+  return { from, body: kind === 'protocol' ? { kind, m: read.peek(body, 'm') } : { kind } };
+}
+
+function text(x: string, what: string): string {
+  if (typeof x !== 'string') throw new TypeError(`${what} must be a string: encode other values, for example with JSON.stringify`);
+  return x;
+}
+
+function checkOptions({ name, members, others = [], protocol = 'raft', heartbeat = 100, election = 1000 }: RawNodeOptions): void {
+  if (!Array.isArray(members) || members.length === 0) throw new TypeError('members must be a list with at least one name');
+  for (const server of [name, ...members, ...others]) checkName(server);
+  if (protocolName(protocol) === undefined) throw new TypeError(`there is no protocol ${protocol}: choose one of ${PROTOCOLS.join(', ')}`);
+  if (!(heartbeat > 0 && election > heartbeat)) throw new TypeError('heartbeat must be above 0, and election above heartbeat');
+}
+
+class LoopNode implements RawNode {
+  private readonly name: string;
+  private readonly heartbeat: number;
+  private readonly loop: Loop<string>;
+  private readonly flushTrace: () => void;
+  private now = 0;
+  private beatAt: number;
+  /** The index of the last value or snapshot that was handed out. */
+  private lastValue = 0;
+
+  constructor(options: RawNodeOptions) {
+    checkOptions(options);
+    const { name: self, protocol = 'raft', heartbeat = 100, election = 1000, random = randomOf(0, self).next, trace: write } = options;
+    const members = [...new Set(options.members)].sort();
+    const servers = [...new Set([self, ...members, ...(options.others ?? [])])].sort();
+    const { replica, flushTrace } = withProtocol(protocol, (runnable, traced) => {
+      const config = (known: readonly string[]) => runnable.config(members, (machine) => machine, known);
+      const tracer = write && createTracer({ self, groups: 1, traced, config: () => config(servers), act: runnable.act, write });
+      const records = recordsIn(options.stored ?? []);
+      return {
+        replica: openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer }),
+        flushTrace: () => tracer?.flush(),
+      };
+    });
+    [this.name, this.heartbeat, this.beatAt, this.flushTrace] = [self, heartbeat, heartbeat, flushTrace];
+    this.loop = new Loop(replica, { self, heartbeat, election }, { now: () => this.now, random });
+    flushTrace();
+  }
+
+  tick(milliseconds: number): void {
+    if (!Number.isFinite(milliseconds) || milliseconds < 0) throw new TypeError('tick takes the milliseconds since the last tick');
+    this.now += milliseconds;
+    const beat = this.now >= this.beatAt;
+    if (beat) this.beatAt = this.now + this.heartbeat;
+    this.loop.tick(beat, milliseconds);
+  }
+
+  receive(message: Message): void {
+    const { from, body } = opened(message, this.name);
+    this.loop.receive(from, body);
+  }
+
+  propose(value: string): Acceptance | Refusal {
+    return this.loop.propose(text(value, 'a proposal'));
+  }
+
+  read(id: string): void {
+    this.loop.read(id);
+  }
+
+  change(change: ClusterChange): Acceptance | Refusal {
+    for (const server of change.type === 'ChangeVoters' ? change.voters : [change.j]) checkName(server);
+    return this.loop.change(change);
+  }
+
+  snapshot(index: number, state: string): boolean {
+    if (index < this.lastValue || index > this.loop.applied)
+      throw new Error(`a snapshot needs the state after index ${this.lastValue}, the last one that was handed out, and not after ${index}`);
+    return this.loop.takeSnapshot(() => [text(state, 'a snapshot')]) !== undefined;
+  }
+
+  ready(): Ready | undefined {
+    const { loop } = this;
+    if (loop.isWriting) throw new Error('call advance() for the last Ready before you ask for the next one');
+    const { write, snapshot, apply, refusedReads, ...turn } = loop.ready();
+    this.flushTrace();
+    if (snapshot === undefined && [write, apply, refusedReads, ...Object.values(turn)].every((list) => list.length === 0)) {
+      loop.advance();
+      return undefined;
+    }
+    const values = apply.flatMap(({ index, value }) => (value === undefined ? [] : [{ index, value }]));
+    this.lastValue = values.at(-1)?.index ?? snapshot?.index ?? this.lastValue;
+    return {
+      ...turn,
+      write: write.map(({ key, value }) => ({ key: `${key.part}/${key.index}`, ...(value !== undefined && { value }) })),
+      snapshot: snapshot && { index: snapshot.index, state: snapshot.machine.join('') },
+      apply: values,
+      refusedReads: refusedReads.map((id) => ({ id, ...loop.refusal('it has only just been elected') })),
+    };
+  }
+
+  advance(): void {
+    if (!this.loop.isWriting) throw new Error('call advance() once for each Ready');
+    this.loop.advance();
+  }
+
+  status(): View & { readonly applied: number } {
+    return { ...this.loop.status(), applied: this.loop.applied };
+  }
+}
+
+/**
+ * Starts a replica from its storage.
+ * @throws TypeError if an option is wrong
+ * @throws Error if the storage is damaged, or belongs to another protocol
+ */
+export function createRawNode(options: RawNodeOptions): RawNode {
+  return new LoopNode(options);
+}

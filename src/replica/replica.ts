@@ -1,0 +1,249 @@
+import type { Tagged, Taken } from '../core/index.ts';
+import { type Change, difference, Pieces, type Records, recordsOf, storedOf } from './records.ts';
+import type { Follower, MachineAt, NewVoters, ReadAt, ReplicaEvent, Runnable, Stored, TimedEvent, View, Weight } from './runnable.ts';
+import type { Tracer } from './trace/tracer.ts';
+
+/** One replica of a group while it runs: the state of its protocol, and what of it is on the disk. */
+
+/** A message for another server, as plain data. */
+export interface Outgoing {
+  readonly to: string;
+  readonly m: unknown;
+  /** See `Runnable.replaceable`, and `isQuestion`. */
+  readonly replaceable: Weight | 'question' | undefined;
+  /** See `Runnable.leavesEarly`. */
+  readonly isEarly: boolean;
+  /** See `Runnable.missed`. */
+  readonly missed?: number | undefined;
+}
+
+/** What an event has led to. Nothing of it but early messages may leave the server before what changed is on the disk. */
+export interface Handled {
+  /** Was anything done at all? */
+  readonly taken: boolean;
+  readonly send: readonly Outgoing[];
+  readonly reads: readonly ReadAt[];
+  /** Does it begin to wait anew before it stands for election? */
+  readonly restartsTimer: boolean;
+}
+
+/** A replica, whatever its protocol. */
+export interface Replica {
+  /** A message is data of unknown origin. */
+  handle(event: ReplicaEvent<unknown> | NewVoters): Handled;
+  /** Nothing happens where the protocol has no leases. */
+  timed(event: TimedEvent): Handled;
+  /** Why a leader has refused what an operator asked for, where the protocol says it. */
+  whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined;
+  /** See `Runnable.whyUnsettled`. */
+  whyUnsettled(): string | undefined;
+  /** From now on the replica exchanges messages with this server, if it accepts servers that were not listed. */
+  meet(server: string): void;
+  /** Does the protocol have snapshots? */
+  readonly hasSnapshots: boolean;
+  /** See `Runnable.hasPreVote`. */
+  readonly hasPreVote: boolean;
+  /** See `Runnable.followers`; `undefined`: the protocol sends by itself. */
+  followers(): readonly Follower[] | undefined;
+  /** A text that the machine of the next snapshot will have: it is written with the next changes, before the snapshot is. */
+  keep(text: string): void;
+  /** What is not on the disk as it is now. They are to be written before this is called again. */
+  changes(): readonly Change[];
+  /** The changes are on the disk. */
+  written(): void;
+  view(): View;
+  value(k: number): string | undefined;
+  machineAt(): MachineAt | undefined;
+}
+
+const NOTHING: Handled = { taken: false, send: [], reads: [], restartsTimer: false };
+
+/** A message with what the shell has to know of it; `undefined`: it is for a client. */
+function outgoing<C, S, M, I extends Tagged, D>(
+  runnable: Runnable<C, S, M, I, D>,
+  m: M,
+  written: S | undefined,
+  state: S,
+): Outgoing | undefined {
+  const to = runnable.receiver(m);
+  if (to === undefined) return undefined;
+  const replaceable = runnable.isQuestion?.(m) === true ? 'question' : runnable.replaceable(m);
+  return { to, m, replaceable, isEarly: runnable.leavesEarly?.(m, written, state) === true, missed: runnable.missed?.(m, state) };
+}
+
+/** What an event has led to. @param written the state that is on the disk */
+function handledBy<C, S, M, I extends Tagged, D>(
+  runnable: Runnable<C, S, M, I, D>,
+  written: S | undefined,
+  before: S,
+  { state, send, taken }: Taken<S, M, I>,
+): Handled {
+  if (taken.length === 0) return NOTHING;
+  return {
+    taken: true,
+    send: send.flatMap((m) => outgoing(runnable, m, written, state) ?? []),
+    reads: send.flatMap((m) => runnable.readAt(m) ?? []),
+    restartsTimer: runnable.restartsTimer(before, state, taken),
+  };
+}
+
+/** What a replica starts from. */
+export interface ReplicaParts<C, S, M, I extends Tagged, D> {
+  readonly runnable: Runnable<C, S, M, I, D>;
+  readonly self: string;
+  readonly group: number;
+  /** The servers that are known from the start, sorted. */
+  readonly servers: readonly string[];
+  /** May other servers take part later? */
+  readonly acceptsUnlisted: boolean;
+  /** The constants of the protocol, for these servers. */
+  readonly config: (servers: readonly string[]) => C;
+  /** What is on the disk; nothing at the first start. */
+  readonly records: Records;
+  readonly tracer: Tracer<S, M, I> | undefined;
+}
+
+class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
+  readonly hasPreVote: boolean;
+  readonly hasSnapshots: boolean;
+  private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
+  private readonly pieces: Pieces;
+  private servers: readonly string[];
+  private config: C;
+  private state: S;
+  private onDisk: Stored | undefined;
+  /** The state whose records are on the disk. Most events change nothing, and the same state has the same records. */
+  private writtenState: S | undefined;
+  /** The state whose records are on the disk once the last changes are. */
+  private writingState: S | undefined;
+  private viewed: { readonly state: S; readonly view: View };
+
+  constructor({ records, ...p }: ReplicaParts<C, S, M, I, D>) {
+    const { runnable, self, group } = p;
+    const config = p.config(p.servers);
+    [this.p, this.servers, this.config] = [p, p.servers, config];
+    this.pieces = new Pieces(group, recordsOf('machine', records));
+    const stored = records.length === 0 ? undefined : storedOf(group, records);
+    const durable = stored === undefined ? undefined : runnable.restored(config, stored);
+    if (stored !== undefined && durable === undefined)
+      throw new Error(`what is on the disk for group ${group} is no state of ${runnable.name}`);
+    const state = durable === undefined ? runnable.init(config, self) : runnable.restart(config, self, durable);
+    this.state = state;
+    const own = this.stored(state);
+    // The replica has its own objects for what was read. A restart may have changed its first record.
+    this.onDisk = stored && { ...own, meta: stored.meta };
+    this.viewed = { state, view: runnable.view(config, self, state) };
+    this.hasPreVote = runnable.hasPreVote === true;
+    this.hasSnapshots = own.machine !== undefined;
+    p.tracer?.restarted(group, state);
+  }
+
+  handle(event: ReplicaEvent<unknown> | NewVoters): Handled {
+    const { runnable, self, group, tracer } = this.p;
+    if (event.type === 'ChangeVoters')
+      return this.take(runnable.newVoters?.step(this.config, self, this.state, event), (before, result) =>
+        tracer?.newVoters?.(group, before, event, result),
+      );
+    if (event.type === 'AddLearner' && this.isNew(event.j)) {
+      // MultiPaxos refuses a name whose ballots belong to another one. Such a name must stay unknown.
+      if (runnable.step(this.configWith(event.j), self, this.state, event).taken.length === 0) return NOTHING;
+      this.meet(event.j);
+    }
+    if (event.type !== 'Receive') return this.step(event);
+    const m = runnable.decode(event.m);
+    return m === undefined ? NOTHING : this.step({ type: 'Receive', m });
+  }
+
+  timed(event: TimedEvent): Handled {
+    const { runnable, self, group, tracer } = this.p;
+    return this.take(runnable.timed?.(this.config, self, this.state, event), (before, result) => tracer?.timed?.(group, before, result));
+  }
+
+  whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined {
+    const { runnable, self } = this.p;
+    if (event.type === 'ChangeVoters') return runnable.newVoters?.whyRefused(this.state, event, this.config, self);
+    const config = event.type === 'AddLearner' && this.isNew(event.j) ? this.configWith(event.j) : this.config;
+    return runnable.whyRefused?.(self, this.state, event, config);
+  }
+
+  whyUnsettled(): string | undefined {
+    return this.p.runnable.whyUnsettled?.(this.config, this.p.self, this.state);
+  }
+
+  meet(server: string): void {
+    if (!this.isNew(server)) return;
+    this.config = this.configWith(server);
+    this.servers = [...this.servers, server].toSorted();
+    this.p.tracer?.unlisted?.(this.p.group, server);
+  }
+
+  followers(): readonly Follower[] | undefined {
+    return this.p.runnable.followers?.(this.p.self, this.state);
+  }
+
+  keep(text: string): void {
+    this.pieces.keep(text);
+  }
+
+  changes(): readonly Change[] {
+    const { state, writtenState: written, pieces } = this;
+    const isWritten = state === written || (written !== undefined && this.p.runnable.maySkip?.(written, state) === true);
+    this.writingState = isWritten ? written : state;
+    const changes = isWritten ? [] : difference(this.p.group, this.onDisk, this.stored(state), pieces);
+    return [...changes, ...pieces.changes()];
+  }
+
+  written(): void {
+    const { writingState } = this;
+    if (writingState !== undefined && writingState !== this.writtenState) this.onDisk = this.stored(writingState);
+    this.writtenState = writingState;
+  }
+
+  view(): View {
+    const { state } = this;
+    if (this.viewed.state !== state) this.viewed = { state, view: this.p.runnable.view(this.config, this.p.self, state) };
+    return this.viewed.view;
+  }
+
+  value(k: number): string | undefined {
+    return this.p.runnable.value(this.state, k);
+  }
+
+  machineAt(): MachineAt | undefined {
+    return this.p.runnable.machineAt(this.state);
+  }
+
+  private isNew(server: string): boolean {
+    return this.p.acceptsUnlisted && !this.servers.includes(server);
+  }
+
+  private configWith(server: string): C {
+    return this.p.config([...this.servers, server].toSorted());
+  }
+
+  private stored(state: S): Stored {
+    const { runnable } = this.p;
+    return runnable.stored(runnable.durable(state));
+  }
+
+  private step(event: ReplicaEvent<M>): Handled {
+    const { runnable, self, group, tracer } = this.p;
+    return this.take(runnable.step(this.config, self, this.state, event), (before, result) => tracer?.event(group, before, event, result));
+  }
+
+  private take(result: Taken<S, M, I> | undefined, trace: (before: S, result: Taken<S, M, I>) => void): Handled {
+    if (result === undefined) return NOTHING;
+    const before = this.state;
+    trace(before, result);
+    this.state = result.state;
+    return handledBy(this.p.runnable, this.writtenState, before, result);
+  }
+}
+
+/**
+ * Starts a replica from its records, or anew if there are none.
+ * @throws Error if the records are not those of such a replica: one that has lost its vote or its log must not take part
+ */
+export function openReplica<C, S, M, I extends Tagged, D>(parts: ReplicaParts<C, S, M, I, D>): Replica {
+  return new ProtocolReplica(parts);
+}

@@ -1,0 +1,311 @@
+import { describe, expect, it } from 'vitest';
+import {
+  AbortError,
+  createTestCluster,
+  InvalidValueError,
+  PROTOCOLS,
+  QueryError,
+  RejectedError,
+  StoppedError,
+  TimeoutError,
+} from '../../../../src/node/library/index.ts';
+
+const list = { initial: [] as unknown[], apply: (items: unknown[], item: unknown) => ({ state: [...items, item] }) };
+const failure = (call: Promise<unknown>) =>
+  call.then(
+    () => expect.unreachable('the call succeeded'),
+    (error) => error,
+  );
+
+describe.each(PROTOCOLS)('with %s', (protocol) => {
+  it('commands without a result survive snapshots, a full restart, and the trip to a member that was away', async () => {
+    const cluster = createTestCluster({ ...list, protocol });
+    cluster.crash('c');
+    const items = Array.from({ length: 200 }, (_, n) => ({ n }));
+    for (const item of items) expect(await cluster.member('b').submit(item)).toBeUndefined();
+    for (const name of ['a', 'b']) cluster.crash(name);
+    for (const name of ['a', 'b', 'c']) cluster.start(name);
+    expect(await cluster.member('c').read()).toEqual(items);
+    expect(await cluster.settle()).toEqual(items);
+  });
+
+  it('all first members can be replaced, from any member, while one of them is away', async () => {
+    const cluster = createTestCluster({ ...list, protocol });
+    await cluster.member('a').submit(1);
+    cluster.crash('c');
+    for (const name of ['d', 'e']) await cluster.member('b').addMember(cluster.start(name).name, '');
+    await cluster.member('e').transferLeadership('a');
+    await cluster.member('a').removeMember('a');
+    await cluster.member('b').removeMember('b');
+    for (const name of ['a', 'b']) cluster.crash(name);
+    expect((await cluster.leader()).status.voters).toEqual(['c', 'd', 'e']);
+    // It has never heard of d or e.
+    await cluster.start('c').submit(2);
+    expect(await cluster.settle()).toEqual([1, 2]);
+  });
+
+  it('a learner gets the state and no vote, and impossible changes fail at once', async () => {
+    const cluster = createTestCluster({ ...list, protocol, members: ['a'] });
+    const a = cluster.member('a');
+    await a.submit(1);
+    await a.addMember(cluster.start('b').name, '', { learner: true });
+    expect(await cluster.member('b').read()).toEqual([1]);
+    expect(a.status).toMatchObject({ role: 'leader', voters: ['a'], learners: ['b'] });
+    expect(await failure(a.transferLeadership('b'))).toEqual(new RejectedError('b is not a member with a vote'));
+    expect(await failure(a.removeMember('a'))).toEqual(new RejectedError('a is the only member with a vote'));
+    expect(await failure(a.addMember('x,y', ''))).toBeInstanceOf(RejectedError);
+    const absent = await failure(a.addMember('c', ''));
+    expect([absent.name, absent.mayHaveApplied, absent.message]).toEqual([
+      'TimeoutError',
+      true,
+      expect.stringContaining('c has not caught up'),
+    ]);
+    await a.removeMember('c');
+    expect(a.status.learners).toEqual(['b']);
+  });
+});
+
+it('MultiPaxos refuses a name that would share the ballots of a member, and that member can still lead', async () => {
+  const cluster = createTestCluster({ ...list, protocol: 'multi-paxos' });
+  const a = cluster.member('a');
+  // Both have the same sum of characters, which decides the ballots.
+  await a.addMember(cluster.start('BB').name, '');
+  expect((await failure(a.addMember(cluster.start('Aa').name, ''))).message).toContain('Aa would have the same ballots as BB');
+  await a.transferLeadership('BB');
+  await a.submit(1);
+  expect(await cluster.settle()).toEqual([1]);
+});
+
+describe('a value that would not survive', () => {
+  const circle: { self?: unknown } = {};
+  circle.self = circle;
+
+  it.each([
+    [{ tags: new Map([[1, 2]]) }, 'command.tags', 'an instance of Map'],
+    [{ 'a b': [1, 2n] }, 'command["a b"][1]', 'a bigint'],
+    [[{ due: new Date(0) }], 'command[0].due', 'an instance of Date'],
+    [{ n: Number.NaN }, 'command.n', 'NaN'],
+    [[undefined], 'command[0]', 'undefined'],
+    [{ f: () => 1 }, 'command.f', 'a function'],
+    [undefined, 'command', 'undefined'],
+    [circle, 'command', 'contains itself'],
+    ['x'.repeat(2 ** 22 + 1), 'command', 'the limit is 4194304'],
+  ])('is refused alone, with its path: case %#', async (bad, path, words) => {
+    const cluster = createTestCluster(list);
+    const a = cluster.member('a');
+    const [, error] = await Promise.all([a.submit(1), failure(a.submit(bad)), a.submit(2)]);
+    expect(error).toBeInstanceOf(InvalidValueError);
+    expect(error).toMatchObject({ path, mayHaveApplied: false, message: expect.stringContaining(words) });
+    expect(await cluster.settle()).toEqual([1, 2]);
+  });
+
+  it('in the state refuses its command, and in the result is reported as applied', async () => {
+    const cluster = createTestCluster({
+      initial: { n: 0 } as object,
+      apply: (_, bad: string) => ({ state: bad === 'state' ? { seen: [new Set()] } : { n: 1 }, result: bad === 'result' ? 1n : 1 }),
+    });
+    expect(await failure(cluster.member('a').submit('state'))).toMatchObject({ path: 'state.seen[0]', mayHaveApplied: false });
+    expect(await cluster.settle()).toEqual({ n: 0 });
+    expect(await failure(cluster.member('a').submit('result'))).toMatchObject({ path: 'result', mayHaveApplied: true });
+    expect(await cluster.settle()).toEqual({ n: 1 });
+  });
+
+  it('in the initial state is refused at the start', () => {
+    expect(() => createTestCluster({ initial: { m: new Map() }, apply: (state) => ({ state }) })).toThrow(
+      'initial.m is an instance of Map',
+    );
+  });
+
+  it('is a state that grows too deep, although each command adds one level', async () => {
+    const cluster = createTestCluster({ members: ['a'], initial: null as unknown, apply: (next, _: 1) => ({ state: { next } }) });
+    const outcomes = await Promise.allSettled(Array.from({ length: 502 }, () => cluster.member('a').submit(1)));
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toHaveLength(2);
+  });
+});
+
+it('the state is what JSON would make of it, so a member that loads a snapshot has the same', async () => {
+  const cluster = createTestCluster({
+    initial: {} as object,
+    apply: (_, command: object) => ({ state: { ...command, zero: -0, none: undefined, match: /a/.exec('a') } }),
+  });
+  const command = JSON.parse('{"__proto__":{"x":1}}');
+  const call = cluster.member('a').submit(command);
+  command.late = true;
+  await call;
+  const state = await cluster.settle();
+  expect(state).toStrictEqual(JSON.parse('{"__proto__":{"x":1},"zero":0,"match":["a"]}'));
+});
+
+describe('codecs', () => {
+  const entries = { encode: (map: Map<string, bigint>) => [...map].map(([k, v]) => [k, `${v}`]) };
+  const big = { encode: (n: bigint) => `${n}`, decode: (text: string) => BigInt(text) };
+  const options = {
+    initial: new Map<string, bigint>(),
+    apply: (state: Map<string, bigint>, n: bigint) => {
+      state.set('sum', (state.get('sum') ?? 0n) + n);
+      return { state, result: state.get('sum') ?? 0n };
+    },
+    codec: {
+      command: big,
+      result: big,
+      state: { ...entries, decode: (pairs: [string, string][]) => new Map(pairs.map(([k, v]) => [k, BigInt(v)])) },
+    },
+  };
+
+  it.each(PROTOCOLS)('let a state of any kind change in place, through snapshots and restarts of %s', async (protocol) => {
+    const cluster = createTestCluster({ ...options, protocol });
+    for (let n = 1n; n <= 150n; n++) {
+      if (n % 40n === 0n) cluster.crash('c');
+      if (n % 70n === 0n) cluster.start('c');
+      expect(await cluster.member('a').submit(1n)).toBe(n);
+    }
+    expect(await cluster.settle()).toEqual(new Map([['sum', 150n]]));
+    expect(options.initial.size).toBe(0);
+  });
+
+  it('that lose a part of a command, or throw, refuse it', async () => {
+    const command = { encode: (x: unknown) => JSON.stringify(x), decode: (text: string) => JSON.parse(text) };
+    const a = createTestCluster({ ...list, codec: { command } }).member('a');
+    expect(await failure(a.submit({ a: [{ due: new Date(0) }] }))).toMatchObject({ path: 'command.a[0].due', mayHaveApplied: false });
+    expect((await failure(a.submit(1n))).message).toContain('the codec threw for the command');
+    await a.submit({ optional: undefined });
+  });
+
+  it('that lose a part of the state are found by settle', async () => {
+    const cluster = createTestCluster({ ...options, codec: { ...options.codec, state: { ...entries, decode: () => new Map() } } });
+    await cluster.member('a').submit(1n);
+    await expect(cluster.settle()).rejects.toThrow('state is different after encode and decode');
+  });
+});
+
+describe('an application that throws', () => {
+  it('a RejectedError, or in a query, fails that call alone', async () => {
+    const apply = (sum: number, n: number) => {
+      if (n < 0) throw new RejectedError('negative');
+      return { state: sum + n, result: sum + n };
+    };
+    const b = createTestCluster({ initial: 0, apply }).member('b');
+    expect(await Promise.all([b.submit(1), failure(b.submit(-1)), b.submit(2)])).toEqual([1, new RejectedError('negative'), 3]);
+    const [error, sum] = await Promise.all([failure(b.read(() => JSON.parse('{'))), b.read()]);
+    expect([error instanceof QueryError, error.cause.name, sum]).toEqual([true, 'SyntaxError', 3]);
+  });
+
+  it('anything else stops its member, answers every call, and goes on from that command once it is corrected', async () => {
+    let isFixed = false;
+    const apply = (sum: number, text: string | null) => ({ state: sum + (isFixed ? (text?.length ?? 10) : (text as string).length) });
+    const cluster = createTestCluster({ initial: 0, apply });
+    const leader = await cluster.leader();
+    await leader.submit('x');
+    const errors: Error[] = [];
+    leader.on('error', (error) => errors.push(error));
+    const error = await failure(leader.submit(null));
+    expect(error).toBeInstanceOf(StoppedError);
+    expect(error).toMatchObject({
+      mayHaveApplied: true,
+      message: expect.stringMatching(/committed entry \d+: Cannot read properties of null/),
+    });
+    expect(await failure(leader.read())).toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
+    await cluster.advance(5000);
+    expect(errors).toEqual([error.cause]);
+    await expect(cluster.settle()).rejects.toThrow('change the application so that it handles this command');
+    isFixed = true;
+    for (const name of ['a', 'b', 'c']) cluster.start(name);
+    expect(await cluster.settle()).toBe(11);
+  });
+
+  it.each([
+    [(items: number[]) => ({ state: items, result: items.push(1) }), 'the state is frozen: return a changed copy'],
+    [(items: number[]) => [...items, 1], 'apply must return { state }'],
+  ])('because it is misused says how: case %#', async (apply, words) => {
+    const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
+    expect((await failure(cluster.member('a').submit(1))).message).toContain(words);
+  });
+});
+
+it('settle finds an apply that depends on more than its arguments', async () => {
+  let calls = 0;
+  const cluster = createTestCluster({ initial: { id: 0 }, apply: (_, __: null) => ({ state: { id: ++calls } }) });
+  await cluster.member('a').submit(null);
+  await expect(cluster.settle()).rejects.toThrow('differ at state.id');
+});
+
+describe('a call that is given up', () => {
+  it('before it has left is never applied, and the others of its batch are', async () => {
+    const cluster = createTestCluster(list);
+    const a = cluster.member('a');
+    const controller = new AbortController();
+    const calls = [a.submit(1), failure(a.submit(2, { timeout: 50 })), failure(a.submit(3, { signal: controller.signal })), a.submit(4)];
+    await cluster.advance(100);
+    controller.abort('enough');
+    const [, late, aborted] = await Promise.all(calls);
+    expect([late instanceof TimeoutError, late.mayHaveApplied, late.message]).toEqual([
+      true,
+      false,
+      expect.stringContaining('knows no leader'),
+    ]);
+    expect([aborted instanceof AbortError, aborted.mayHaveApplied, aborted.cause]).toEqual([true, false, 'enough']);
+    expect(await failure(a.submit(5, { signal: controller.signal }))).toBeInstanceOf(AbortError);
+    expect(await cluster.settle()).toEqual([1, 4]);
+  });
+
+  it('after it has left may be applied, once', async () => {
+    const cluster = createTestCluster(list);
+    const leader = await cluster.leader();
+    await leader.submit(1);
+    cluster.partition(leader.name);
+    const errors = await Promise.all([failure(leader.submit(2)), failure(leader.read())]);
+    expect(errors.map(({ name, mayHaveApplied }) => [name, mayHaveApplied])).toEqual([
+      ['TimeoutError', true],
+      ['TimeoutError', false],
+    ]);
+    cluster.heal();
+    await leader.submit(3);
+    expect(await cluster.settle()).toEqual([1, 2, 3]);
+  });
+
+  it('waits longer than the default if it is told to', async () => {
+    const cluster = createTestCluster(list);
+    cluster.partition('a');
+    const calls = Promise.all([
+      cluster.member('a').submit(1, { timeout: Number.POSITIVE_INFINITY }),
+      cluster.member('a').read({ timeout: 60_000 }),
+    ]);
+    await cluster.advance(30_000);
+    cluster.heal();
+    await calls;
+    expect(await cluster.settle()).toEqual([1]);
+  });
+});
+
+it('events tell of the leader and the state, until the listener is removed', async () => {
+  const cluster = createTestCluster(list);
+  await cluster.member('b').transferLeadership('b');
+  await cluster.settle();
+  const a = cluster.member('a');
+  const [roles, states]: [string[], unknown[]] = [[], []];
+  a.on('role', ({ role, leader }) => roles.push(`${role} ${leader}`));
+  const off = a.on('state', (state) => states.push(state));
+  await a.transferLeadership('a');
+  await a.submit(1);
+  await cluster.settle();
+  off();
+  await a.submit(2);
+  await cluster.settle();
+  expect([roles.at(-1), states]).toEqual(['leader a', [[1]]]);
+});
+
+it('20,000 calls at once keep their order', async () => {
+  const cluster = createTestCluster({ initial: 0, apply: (last, n: number) => ({ state: n, result: n - last }) });
+  const steps = await Promise.all(Array.from({ length: 20_000 }, (_, n) => cluster.member('a').submit(n + 1)));
+  expect(new Set(steps)).toEqual(new Set([1]));
+});
+
+it('the same seed gives the same run', async () => {
+  const run = async (seed: number) => {
+    const cluster = createTestCluster({ seed, initial: 0, apply: (_, __: null, { time }) => ({ state: time }) });
+    await cluster.member('a').submit(null);
+    return [await cluster.settle(), cluster.now];
+  };
+  expect(await run(5)).toEqual(await run(5));
+  expect(await run(5)).not.toEqual(await run(6));
+});
