@@ -34,21 +34,25 @@ const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
 
 /** The error for a place in a JSON text: a TlaError of class 'usage' whose message starts with `path:line:col`. */
 export function jsonError(path: string, text: string, at: number, message: string): TlaError {
-  const [line] = linesAt(text, [at]);
+  const line = lineAt({ text }, at);
   const col = at - text.slice(0, at).lastIndexOf('\n');
   return new TlaError('usage', `${path}:${line}:${col}: ${message}`);
 }
 
-/** The line of each offset, counted from 1. It takes one pass over the text, in whatever order the offsets are. */
-export function linesAt(text: string, offsets: readonly number[]): readonly number[] {
-  const lines = new Map<number, number>();
-  let line = 1;
-  let end = text.indexOf('\n');
-  for (const at of [...offsets].sort((a, b) => a - b)) {
-    for (; end >= 0 && end < at; end = text.indexOf('\n', end + 1)) line++;
-    lines.set(at, line);
+/** The offsets of the line ends of each file. They are kept, because one file may contain thousands of traces. */
+const lineEnds = new WeakMap<object, readonly number[]>();
+
+/** The line of an offset, counted from 1. */
+export function lineAt(source: { readonly text: string }, at: number): number {
+  const ends = lineEnds.get(source) ?? Array.from(source.text.matchAll(/\n/g), ({ index }) => index);
+  lineEnds.set(source, ends);
+  let [low, high] = [0, ends.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((ends[middle] ?? at) < at) low = middle + 1;
+    else high = middle;
   }
-  return offsets.map((at) => lines.get(at) ?? line);
+  return low + 1;
 }
 
 /** Parses a JSON document (RFC 8259). Raises a TlaError of class 'usage' at the first thing that is wrong. */

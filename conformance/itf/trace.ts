@@ -11,7 +11,7 @@ import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
 import type { Id } from '../tla-to-ts/internal.ts';
 import type { JsonNode } from './json.ts';
-import { type JsonExtent, JsonParser, jsonError, linesAt, parseExtent } from './json.ts';
+import { type JsonExtent, JsonParser, jsonError, lineAt, parseExtent } from './json.ts';
 import { type ApalacheType, readType } from './types.ts';
 import type { DecodeContext, Json } from './values.ts';
 import { decodeValue, encodeValue } from './values.ts';
@@ -118,8 +118,7 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
       throw error;
     }
   };
-  const starts = found.map(({ at }) => at);
-  return { vars, lines: linesAt(text, starts), decode };
+  return { vars, lines: found.map(({ at }) => lineAt(source, at)), decode };
 }
 
 const FORM = 'a trace is a JSON object with "vars" and "states"';

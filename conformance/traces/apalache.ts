@@ -36,7 +36,7 @@ export function openApalacheModules(source: TraceText): readonly OpenTrace[] {
 }
 
 /** Apalache writes whole specifications in its intermediate form too. The module of a trace is named `counterexample`. */
-export const APALACHE_JSON: RegExp = /"kind":\s*"TlaModule",\s*"name":\s*"counterexample"/;
+export const APALACHE_JSON: RegExp = /"name":\s*"counterexample"/;
 
 /** @throws TlaError `usage` */
 export function openApalacheJson(source: TraceText): OpenTrace {

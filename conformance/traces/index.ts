@@ -73,6 +73,7 @@ const FORMATS: readonly (readonly [RegExp, Reader | NoTrace])[] = [
   [SEQUENCE, openSequences],
   [APALACHE_MODULE, openApalacheModules],
   [/^\s*-{4,} MODULE \w+_TTrace/, unreadable('this _TTrace module of TLC contains no states; it may be truncated')],
+  [/^.*\r?\n\s*\{\s*"(#meta|vars|counterexample)"/, unreadable('this JSON trace has other text before it; remove that text')],
   [/^_next\(_idx\) ==/m, unreadable(`this is a file of -dumpTrace tlcaction, which lists actions but no states; ${USE_DUMP}`)],
   [/^\s*digraph MyGraph \{/, unreadable(`this is a file of -dumpTrace dot, which does not name the variables; ${USE_DUMP}`)],
   [
@@ -97,7 +98,12 @@ function formatOf(text: string): Reader | NoTrace {
   const json = jsonReader(text);
   if (json !== undefined) return json;
   const log = plainLog(text);
-  if (isOutput(log)) return showsNoBehaviour(log) ? NO_BEHAVIOUR : ({ path }) => openOutput({ path, text: log });
+  const format = textFormat(log);
+  return typeof format === 'function' ? ({ path }) => format({ path, text: log }) : format;
+}
+
+function textFormat(text: string): Reader | NoTrace {
+  if (isOutput(text)) return showsNoBehaviour(text) ? NO_BEHAVIOUR : openOutput;
   return FORMATS.find(([pattern]) => text.search(pattern) >= 0)?.[1] ?? UNKNOWN;
 }
 

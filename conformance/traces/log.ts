@@ -1,16 +1,16 @@
-/** Removes what terminals and CI services add to TLC's output: colour codes, and a prefix on every line, such as a timestamp. */
+/** Removes what terminals, web pages and CI services add to a trace: colour codes, no-break spaces, and a prefix on every line, such as a timestamp. */
 
 /** Escape sequences, and the byte order marks of files that were joined. */
 const INVISIBLE = new RegExp(`${String.fromCharCode(27)}\\[[\\d;?]*[A-Za-z]|\\ufeff`, 'g');
 
 /** Lines that only TLC prints. Whatever precedes one on its line is a prefix. */
-const ANCHOR = /TLC2 Version \d|@!@!@STARTMSG \d+:\d+ @!@!@[ \t]*$|State 1: <Init.*>[ \t]*$/gm;
+const ANCHOR = /TLC2 Version \d|@!@!@STARTMSG \d+:\d+ @!@!@[ \t]*$|State 1: <Init.{0,200}>[ \t]*$/gm;
 
 const LONGEST_PREFIX = 300;
 
 /** The log with blanks in place of its prefixes, so that errors still name the right line and column. */
 export function plainLog(log: string): string {
-  const text = log.replace(INVISIBLE, '');
+  const text = withPlainSpaces(log.replace(INVISIBLE, ''));
   const prefixes = new Set<string>();
   for (const { index } of text.matchAll(ANCHOR)) {
     const before = text.slice(Math.max(0, index - LONGEST_PREFIX), index);
@@ -20,6 +20,12 @@ export function plainLog(log: string): string {
   if (prefixes.size === 0) return text;
   const longestFirst = [...prefixes].sort((a, b) => b.length - a.length);
   return text.replace(new RegExp(`^[ \\t]*(?:${longestFirst.join('|')})`, 'gm'), (prefix) => ' '.repeat(prefix.length));
+}
+
+/** A no-break space in a string is part of the value. */
+function withPlainSpaces(text: string): string {
+  if (!text.includes('\u00a0')) return text;
+  return text.replace(/"(?:[^"\\\n]|\\.)*"|\u00a0/g, (found) => (found === '\u00a0' ? ' ' : found));
 }
 
 /** Matches the same prefix with other numbers in it, however they are padded. */

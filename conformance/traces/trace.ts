@@ -1,6 +1,6 @@
 /** Traces of any tool, before and after it is known which model they are of. */
 
-import { jsonError, linesAt } from '../itf/json.ts';
+import { jsonError, lineAt } from '../itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from '../itf/trace.ts';
 import type { Heap } from '../tla-to-ts/index.ts';
 import type { Id } from '../tla-to-ts/internal.ts';
@@ -105,10 +105,7 @@ export function openStates<N>(
     sameVariables(source, state, vars);
   });
   const states = loop === undefined ? written : [...written, closing(source, written, loop)];
-  const lines = linesAt(
-    source.text,
-    states.map(({ at }) => at),
-  );
+  const lines = states.map(({ at }) => lineAt(source, at));
   const decode = (model: TraceModel): RecordedTrace => {
     const { value, notation } = decoding(source, model);
     const kept = vars.filter((name) => model.variables.has(name) || !extras.includes(name));

@@ -248,6 +248,7 @@ describe('what is wrong is said with its place', () => {
   const header = 'State 1: <Initial predicate>\n/\\ x = 0\n/\\ y = 1\n\n';
   test.each<[string, string | RegExp]>([
     ['', 'f:1:1: the file is empty'],
+    ['```json\n{"vars":[]}', /^f:1:1: this JSON trace has other text before it/],
     ['hello', /^f:1:1: this is not a trace/],
     ['{"counterexample":{"state":[]', /^f:1:30: the file ends where/],
     ['{"counterexample":{"state":[]}}', 'f:1:19: a counterexample of TLC is a record with the field action'],

@@ -11,6 +11,7 @@ const DECORATIONS: Readonly<Record<string, (line: string, i: number) => string>>
   'padded seconds': (line, i) => `[${(i * 3.7).toFixed(1).padStart(6)}s] ${line}`,
   'a container name, without trailing blanks': (line) => `tlc-1  | ${line}`.trimEnd(),
   'line numbers': (line, i) => `${String(i + 1).padStart(6)}\t${line}`,
+  'no-break spaces': (line) => line.replaceAll(' ', '\u00a0'),
   indentation: (line) => `    ${line}`,
   colours: (line) => `${ESC}[1;31m${line.replace('=', `${ESC}[0m=`)}${ESC}[0m${ESC}[K`,
 };
@@ -28,6 +29,10 @@ describe.each(['output.txt', 'lasso.txt', 'lasso-tool.txt', 'difftrace.txt'])('%
 test('two runs with different prefixes are both read', () => {
   const run = (prefix: string, name: string): string => recorded(name).replace(/^/gm, prefix);
   expect(read(`${run('first | ', 'lasso.txt')}\n${run('', 'lasso-tool.txt')}\n${run('[java] ', 'output.txt')}`)).toHaveLength(3);
+});
+
+test('a no-break space in a string is kept', () => {
+  expect(statesOf('State 1: <Initial predicate>\nx =\u00a0"a\u00a0b"\n')).toEqual(['x = "a\u00a0b"']);
 });
 
 test('an error names the column in the file', () => {
