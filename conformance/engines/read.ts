@@ -47,12 +47,6 @@ export function orUsageError<T>(what: string, path: string, read: () => T): T {
   }
 }
 
-/** The first piece of a file, to tell its format. */
-export function readHead(path: string): string {
-  const [piece] = readPieces(path);
-  return piece === undefined ? '' : decodeText(piece);
-}
-
 export function readBytes(path: string): Uint8Array {
   return isPipe(path) ? Buffer.concat([...readPieces(path)]) : readFileSync(path);
 }

@@ -45,11 +45,6 @@ export function whyNoTrace(text: string): NoTrace | undefined {
   return typeof format === 'function' ? undefined : format;
 }
 
-/** Does a file hold a trace? @param head its first few thousand characters @param whole reads all of it */
-export function looksLikeTrace(head: string, whole: () => string = () => head): boolean {
-  return whyNoTrace(whole()) === undefined;
-}
-
 type Reader = (source: TraceText) => OpenTrace | readonly OpenTrace[];
 
 const USE_DUMP = 'use -dumpTrace json or tla';

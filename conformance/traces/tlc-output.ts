@@ -1,9 +1,10 @@
 /** The counterexamples in TLC's console output, with and without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
 import { jsonError } from '../itf/json.ts';
 import { openApalacheStates } from './apalache.ts';
+import { completed, type PrintedState } from './difftrace.ts';
 import { printedAction, printedState, tlaText } from './tlc-text.ts';
-import { type OpenTrace, openStates, type TraceText, type WrittenAction, type WrittenLoop, type WrittenState } from './trace.ts';
-import { type TlaNode, textOfNode, ValueReader } from './value.ts';
+import { type OpenTrace, openStates, type TraceText, type WrittenAction, type WrittenLoop } from './trace.ts';
+import { type TlaNode, ValueReader } from './value.ts';
 
 /** With `-tool`, a heading has no word before its number, and follows the line that starts its message. */
 const TOOL = String.raw`(?<tool>@!@!@STARTMSG (?:221[678]|2122):\d+ @!@!@\s+)`;
@@ -36,7 +37,7 @@ function unfinishedRun(text: string): number | undefined {
 }
 
 interface Behaviour {
-  readonly states: WrittenState<TlaNode>[];
+  readonly states: PrintedState[];
   loop?: WrittenLoop<TlaNode>;
 }
 
@@ -48,7 +49,7 @@ export function openOutput(source: TraceText): readonly OpenTrace[] {
   const behaviours = behavioursOf(source);
   if (behaviours.length === 0) throw jsonError(path, text, 0, 'the output lacks the states of its behaviour; it may be truncated');
   if (/^[ \t]*Created by Apalache /m.test(text)) return behaviours.map(({ states }) => openApalacheStates(source, states));
-  return behaviours.map(({ states, loop }) => openStates(source, states, loop, tlaText));
+  return behaviours.map(({ states, loop }) => openStates(source, completed(source, states), loop, tlaText));
 }
 
 function behavioursOf(source: TraceText): readonly Behaviour[] {
@@ -70,31 +71,19 @@ function behavioursOf(source: TraceText): readonly Behaviour[] {
     // A behaviour that stutters from here on takes no further step.
     else if (how.trim() !== 'Stuttering') {
       const reader = new ValueReader(source, end);
-      const values = stateAt(source, reader, last.states.at(-1)?.values);
-      last.states.push({ at, index, action: index === 0 ? undefined : action(), values });
+      last.states.push({ at, index, action: index === 0 ? undefined : action(), ...stateAt(source, reader) });
       if (tool !== undefined) reader.need('@!@!@ENDMSG');
     }
   }
   return behaviours;
 }
 
-type Values = ReadonlyMap<string, TlaNode>;
-
-/**
- * Reads a state. With `-difftrace`, TLC prints only the variables that changed, and the others keep their values. A state that merely lost
- * some lines is not completed, so that it is reported: it lacks the empty line at its end, or it repeats an unchanged value.
- */
-function stateAt(source: TraceText, reader: ValueReader, before: Values | undefined): Values {
+function stateAt(source: TraceText, reader: ValueReader): Pick<PrintedState, 'values' | 'hasEnd'> {
   const values = printedState(reader);
   const hasMore = reader.space();
   const lineEnds = lineEndsBefore(source.text, reader.at);
   if (hasMore && lineEnds === 0) reader.expected('the end of the line');
-  if (before === undefined || values.size >= before.size || lineEnds < 2) return values;
-  const repeats = [...values].some(([name, node]) => {
-    const old = before.get(name);
-    return old !== undefined && textOfNode(old) === textOfNode(node);
-  });
-  return repeats ? values : new Map([...before, ...values]);
+  return { values, hasEnd: lineEnds > 1 };
 }
 
 /** Counts the line ends in the white space before an offset. */

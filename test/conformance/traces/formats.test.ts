@@ -70,6 +70,23 @@ describe('TLC, as TLA+ text', () => {
     expect(text('difftrace.txt')).toEqual(LASSO.slice(0, 3));
   });
 
+  /** An output whose states set these variables. */
+  const changes = (banner: string, ...states: readonly string[]): string => {
+    const printed = states.map((state, i) => `State ${i + 1}: <Step>\n${state.replace(/(\w)=(\d) ?/g, '/\\ $1 = $2\n')}\n`);
+    return `TLC2 Version ${banner}\n${printed.join('')}Finished in 1s\n`;
+  };
+
+  test('with -difftrace, newer versions compare the last but one state with the state two steps before it', () => {
+    const states = statesOf(changes('2026.04', 'x=0 y=0 z=0', 'x=1 z=1', 'x=1 y=1', 'x=2 y=1 z=0'));
+    expect(states[2]).toBe('Step() x = 1 y = 1 z = 0');
+  });
+
+  test('with -difftrace, a value that depends on the version is not guessed', () => {
+    const states = ['x=0 y=0', 'x=1', 'y=1', 'x=2 y=1'];
+    expect(statesOf(changes('2.19 of 08 August 2024', ...states))[2]).toBe('Step() x = 1 y = 1');
+    expect(() => read(changes('2026.04', ...states))).toThrow(/^f:9:1: .* the value of x in state 3; run it without that option/);
+  });
+
   test('a state that lost a line is not mistaken for one of -difftrace', () => {
     expect(() => read(recorded('lasso.txt').replace('/\\ x = 2\n', ''))).toThrow(/state 3 lacks x/);
   });

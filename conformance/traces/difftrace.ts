@@ -1,0 +1,49 @@
+/**
+ * With `-difftrace`, TLC prints only the variables that changed. This fills in the others.
+ *
+ * Versions after 1.7.4 compare the last but one state of a breadth-first counterexample with the state two steps before it, and print the
+ * last state in full.
+ */
+import { jsonError } from '../itf/json.ts';
+import type { TraceText, WrittenState } from './trace.ts';
+import { type TlaNode, textOfNode } from './value.ts';
+
+export interface PrintedState extends WrittenState<TlaNode> {
+  /** An empty line follows the state, so its end was not cut off. */
+  readonly hasEnd: boolean;
+}
+
+type Values = ReadonlyMap<string, TlaNode>;
+
+/** Signs that each state was compared with its predecessor: a release up to 1.7.4, `lockstep tlc`, a simulation, or a deadlock. */
+const COMPARES_WITH_PREDECESSOR = /TLC2 Version 2\.\d+ of \d|as lockstep has it|Simulation using seed|Deadlock reached/;
+
+/**
+ * Completes the states. A state that merely lost some lines stays as it is, to be reported: it has no end, or it repeats an unchanged value.
+ * @throws TlaError `usage` if a value depends on which state TLC compared with
+ */
+export function completed(source: TraceText, printed: readonly PrintedState[]): readonly WrittenState<TlaNode>[] {
+  const states: WrittenState<TlaNode>[] = [];
+  const size = printed[0]?.values.size ?? 0;
+  for (const [i, state] of printed.entries()) {
+    const mayLag = i === printed.length - 2 && printed[i + 1]?.values.size === size;
+    const bases = state.values.size < size && state.hasEnd ? states.slice(mayLag ? -2 : -1).reverse() : [];
+    const [values = state.values, other] = bases.flatMap((base) => changed(base.values, state.values) ?? []);
+    const unclear = other && [...values.keys()].find((name) => !isSame(values.get(name), other.get(name)));
+    if (unclear !== undefined && !COMPARES_WITH_PREDECESSOR.test(source.text)) {
+      const message = `with -difftrace, this version of TLC does not tell the value of ${unclear} in state ${i + 1}; run it without that option`;
+      throw jsonError(source.path, source.text, state.at, message);
+    }
+    states.push({ ...state, values });
+  }
+  return states;
+}
+
+/** The state after the changes. Undefined if one of them changes nothing, because TLC would not have printed it. */
+function changed(base: Values, changes: Values): Values | undefined {
+  return [...changes].some(([name, node]) => isSame(base.get(name), node)) ? undefined : new Map([...base, ...changes]);
+}
+
+function isSame(a: TlaNode | undefined, b: TlaNode | undefined): boolean {
+  return a !== undefined && b !== undefined && textOfNode(a) === textOfNode(b);
+}
