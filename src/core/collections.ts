@@ -155,3 +155,6 @@ export function kept<K extends object, V extends object>(f: (x: K) => V): (x: K)
     return answer;
   };
 }
+
+/** Sorts names and removes duplicates. Decoders accept sets only in this form, and a configuration may list its servers in any order. */
+export const sortedSet: (names: readonly string[]) => readonly string[] = kept((names) => names.reduce<readonly string[]>(insert, none()));

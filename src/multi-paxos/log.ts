@@ -1,3 +1,4 @@
+import { sortedSet } from '../core/collections.ts';
 import { compare, countIn, finder, insert, type List, none, replaced, spliced } from '../core/index.ts';
 import type {
   Msg2b as Accepted,
@@ -119,7 +120,7 @@ export function LastChange(s: MultiPaxosDurable, n: Slot = s.commit): Members | 
 
 /** MultiPaxosMembers!Newest: who takes part after the last change up to slot n, or after all that the replica knows to be decided. */
 export function Newest(c: MultiPaxosConfig, s: MultiPaxosDurable, n: Slot = s.commit): Members {
-  return LastChange(s, n) ?? { voters: c.voters ?? c.replicas, learners: none() };
+  return LastChange(s, n) ?? { voters: sortedSet(c.voters ?? c.replicas), learners: none() };
 }
 
 /** MultiPaxosMembers!VotersAt: who votes in a slot. It is known once all slots up to `alpha` before it are decided. */

@@ -117,7 +117,7 @@ export interface MultiPaxosConfig {
   readonly prepareSize?: number;
   /** `Alpha`: what a slot decides about members governs the slots from so many later on. Absent: members never change. */
   readonly alpha?: number;
-  /** `FirstVoters`: who votes at first, sorted, where members change. */
+  /** `FirstVoters`: who votes at first, where members change. */
   readonly voters?: readonly string[];
   readonly bounds?: MultiPaxosBounds;
 }

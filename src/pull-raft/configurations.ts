@@ -1,3 +1,4 @@
+import { sortedSet } from '../core/collections.ts';
 import { countIn, kept, none } from '../core/index.ts';
 import type { ConfigId, MemberConfig, PullRaftConfig, PullRaftState } from './types.ts';
 
@@ -32,7 +33,7 @@ export function Id(c: ConfigId | undefined): ConfigId {
 
 /** `config[i]`, also where it is the first one. */
 export function ConfigOf(c: PullRaftConfig, s: PullRaftState): MemberConfig {
-  return s.config ?? { voters: c.voters, learners: none(), ...FIRST };
+  return s.config ?? { voters: sortedSet(c.voters), learners: none(), ...FIRST };
 }
 
 const amongThese = kept((c: PullRaftConfig) =>

@@ -160,7 +160,7 @@ export const LogsAreWritten: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     if (state.log.length === 0) return true;
     const written = s.history.written[LastTerm(state) - 1] ?? none();
-    return compare(state.log, written.slice(0, LastIndex(state))) === 0;
+    return compare(items(state.log), written.slice(0, LastIndex(state))) === 0;
   });
 
 /** Does the member hold the entry that was committed at index k? */

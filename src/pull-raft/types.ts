@@ -71,7 +71,7 @@ export interface ConfigId {
   readonly term: Term;
 }
 
-/** Those of whom a configuration speaks. */
+/** The members of a configuration. Both lists are sorted. */
 export interface Members {
   readonly voters: readonly string[];
   /** They get the log, and have no vote. */

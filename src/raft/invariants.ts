@@ -185,7 +185,7 @@ export const StateMachineSafety: Invariant = (c, s) =>
     if (!range(Base(state) + 1, state.commitIndex).every((k) => Holds(s, state, k))) return false;
     if (state.lastApplied > state.commitIndex) return false;
     const applied = within(c.bounds.applying, i) ? state.lastApplied : Base(state);
-    return compare(state.machine, CommandsUpTo(s, applied)) === 0;
+    return compare(items(state.machine), CommandsUpTo(s, applied)) === 0;
   });
 
 /** The configuration that the first n committed entries end with. */

@@ -86,6 +86,11 @@ describe('a list', () => {
     for (const list of [short, long]) expect(spliced(list, list.length, [])).toBe(list);
   });
 
+  it('is deeply equal to another list with parts that has the same items', () => {
+    const all = some(100);
+    expect(all.reduce<List<Item>>(append, [])).toStrictEqual(spliced([], 0, all));
+  });
+
   it('shares what it was made from: all but the last part', () => {
     const list = append(some(100_000), { n: 0 });
     const next = append(list, { n: 1 });

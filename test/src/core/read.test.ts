@@ -1,8 +1,9 @@
 /** Readers of data of unknown origin. What decoders make of them has its own tests, with 100,000 messages each. */
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { read } from '../../../src/core/index.ts';
 
-const { either, index, is, maybe, name, object, tagged, text, where } = read;
+const { either, index, is, maybe, name, object, omittable, tagged, text, where } = read;
 
 describe('an object', () => {
   const vote = object({ term: index, votedFor: maybe(name) });
@@ -28,6 +29,20 @@ describe('an object', () => {
       throw new Error('code of the data was run');
     };
     expect(vote(Object.defineProperty({ term: 1 }, 'votedFor', { get: run, enumerable: true }))).toBeUndefined();
+    expect(omittable('votedFor', vote)(Object.defineProperty({}, 'term', { get: run, enumerable: true }))).toBeUndefined();
+  });
+
+  it('may lack the field that `omittable` names, and no other', () => {
+    const stored = omittable('votedFor', vote);
+    expect(stored({ term: 1 })).toStrictEqual({ term: 1, votedFor: undefined });
+    expect(stored({ term: 1, votedFor: 's1' })).toStrictEqual({ term: 1, votedFor: 's1' });
+    for (const x of [{}, { votedFor: 's1' }, { term: 1, voted: 's1' }, { term: 1, votedFor: null }, null])
+      expect(stored(x)).toBeUndefined();
+  });
+
+  it('may come from another realm, but not from a class', () => {
+    expect(vote(runInNewContext('({ term: 1, votedFor: "s1" })'))).toStrictEqual({ term: 1, votedFor: 's1' });
+    expect(vote(Object.assign(new Date(0), { term: 1, votedFor: 's1' }))).toBeUndefined();
   });
 });
 

@@ -242,3 +242,14 @@ describe('the paper, and Raft Figures 2 and 3: the properties of steps', () => {
     expect(holds({ network: [answer(1)] })).toBe(true);
   });
 });
+
+it('all invariants hold when the log is too long to be an array (the paper, commit)', () => {
+  const base = cast(['s1']);
+  const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
+  p.lead('s1');
+  for (let n = 0; n < 66; n++) p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
+  p.act({ type: 'AdvanceCommitPoint', i: 's1' });
+  expect(p.state.processes.s1?.commitPoint.index).toBe(67);
+  expect(Object.entries(invariants).filter(([, holds]) => !holds(p.c, p.state))).toEqual([]);
+  p.act({ type: 'Restart', i: 's1' });
+});

@@ -257,3 +257,15 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     expect(Object.keys(wrongSteps)).toEqual(Object.keys(stepProperties));
   });
 });
+
+it('all invariants hold when the log and the state machine are too long to be arrays (Figure 3)', () => {
+  const base = cast(['s1']);
+  const p = new Play({ ...base, bounds: { ...base.bounds, maxIndex: 100 } });
+  p.elect('s1');
+  for (let n = 0; n < 66; n++) p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
+  p.act({ type: 'AdvanceCommitIndex', i: 's1' });
+  for (let n = 0; n < 67; n++) p.act({ type: 'Apply', i: 's1' });
+  expect(p.state.processes.s1?.machine.length).toBe(66);
+  expect(Object.entries(invariants).filter(([, holds]) => !holds(p.c, p.state))).toEqual([]);
+  p.act({ type: 'Restart', i: 's1' });
+});
