@@ -16,7 +16,7 @@ import {
 
 const { either, index, is, maybe, name, object, omittable, tagged, text, where } = read;
 
-const ballotOrNone = either<Ballot>(index, is(NO_BALLOT));
+const ballotOrNone: Reader<Ballot> = (x) => (x === NO_BALLOT ? NO_BALLOT : index(x));
 const lastVote = { maxVBal: ballotOrNone, maxVal: maybe(text) };
 
 /** An acceptor has a value exactly if it has voted. Without this check, a lost `maxVal` would look like one that JSON omitted. */
