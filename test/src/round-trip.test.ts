@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as multiPaxos from '../../src/multi-paxos/index.ts';
-import { PROTOCOLS, withProtocol } from '../../src/node/protocols/index.ts';
 import * as pullRaft from '../../src/pull-raft/index.ts';
 import * as raft from '../../src/raft/index.ts';
+import { PROTOCOLS, withProtocol } from '../../src/replica/protocols/index.ts';
 import { EncodedCluster, type Event, type Message, type Subject } from './round-trip.ts';
 
 /** A list is an array up to 64 items; after that it has parts of 32. */
