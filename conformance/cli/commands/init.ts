@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { EXIT, type Host } from '../host.ts';
-import { EXAMPLES, type Example, filesOf, type ProjectFile, projectFrom, writeProject } from '../init/project.ts';
+import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, projectFrom, writeProject } from '../init/project.ts';
 
 interface InitFlags {
   readonly example: Example;
@@ -17,6 +17,7 @@ export function registerInit(program: Command, host: Host): void {
     .description(
       [
         'Writes a small project that passes: a specification, its code, a binding that joins them, and a test with vitest.',
+        'The example replicated-list is an application that uses the library instead.',
         'With --from, it writes a project for your own specification and leaves the code to you.',
       ].join(' '),
     )
@@ -34,7 +35,8 @@ async function init({ io }: Host, dir: string, { example, from }: InitFlags): Pr
   if (from === undefined) {
     const files = filesOf(example, folder);
     writeProject(folder, shown, files);
-    io.out(written(EXAMPLES[example], files, [], [...enter, 'npm install', 'npm test']));
+    const start = example === APPLICATION ? ['npm start a   # and b and c, each in its own terminal; then type: add milk'] : [];
+    io.out(written(EXAMPLES[example], files, [], [...enter, 'npm install', 'npm test', ...start]));
     return EXIT.ok;
   }
   const { title, files, kept, notes, install } = await projectFrom(io.cwd, from, folder);

@@ -31,9 +31,13 @@ export const EXAMPLES = {
   'two-phase-commit': 'two-phase commit: several processes and a network',
   'bounded-queue': 'a bounded queue: code structured unlike its specification',
   replay: "an election whose tests replay TLC's traces and a counterexample",
+  'replicated-list': 'a replicated to-do list that uses the library, with tests on a cluster in memory',
 } as const;
 
 export type Example = keyof typeof EXAMPLES;
+
+/** The example that is a program to run. The others only have tests. */
+export const APPLICATION: Example = 'replicated-list';
 
 /** The templates are read where they stand in the package, in the sources and in what is installed. */
 const TEMPLATES = 'conformance/cli/init/templates';
@@ -54,23 +58,22 @@ function commonFiles(project: string): readonly ProjectFile[] {
   return partsOf(['common'], project);
 }
 
-/** No template, as a package cannot hold a file of this name. */
-const IGNORED: ProjectFile = { path: '.gitignore', text: 'node_modules\n' };
-
 function partsOf(parts: readonly string[], project: string): readonly ProjectFile[] {
+  const isApplication = parts.includes(APPLICATION);
   const files = parts.flatMap((part) => {
     const folder = join(packageRoot(), TEMPLATES, part);
     const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     return entries.map((entry) => {
       const path = relative(folder, join(entry.parentPath, entry.name));
       const text = readTextFile(join(folder, path));
-      return { path, text: path === 'package.json' ? manifestText(text, project) : text };
+      return { path, text: path === 'package.json' ? manifestText(text, project, isApplication) : text };
     });
   });
   const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {
     return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from its address only with this setting.\n${setting}\n` };
   });
-  return [IGNORED, ...allowed, ...files];
+  // No template, as a package cannot hold a file of this name.
+  return [{ path: '.gitignore', text: isApplication ? 'node_modules\ndata\n' : 'node_modules\n' }, ...allowed, ...files];
 }
 
 const OWN = 'lockstep-consensus';
@@ -86,11 +89,21 @@ export function npmSettings(origin: string): readonly string[] {
   return /^https?:/.test(origin) ? ['allow-remote=root'] : [];
 }
 
-/** The manifest with the name of the project, and with this package, from where it was installed: the templates are tested with no other. */
-function manifestText(text: string, project: string): string {
-  const manifest: { readonly devDependencies: Readonly<Record<string, string>> } = JSON.parse(text);
-  const devDependencies = { ...manifest.devDependencies, [OWN]: ownOrigin(project) };
-  return `${JSON.stringify({ ...manifest, name: packageName(project), devDependencies }, undefined, 2)}\n`;
+/**
+ * The manifest with the name of the project, and with this package, from where it was installed: the templates are tested with no other.
+ * @param isApplication the project is a program that needs this package when it runs, and tsx because Node 20 cannot run TypeScript
+ */
+function manifestText(text: string, project: string, isApplication: boolean): string {
+  const manifest: Manifest = JSON.parse(text);
+  const own = { [OWN]: ownOrigin(project) };
+  const changes = isApplication
+    ? {
+        scripts: { start: 'node --import tsx src/main.ts', ...manifest.scripts },
+        dependencies: { ...own, tsx: '4.23.15' },
+        devDependencies: { ...manifest.devDependencies, [OWN]: undefined },
+      }
+    : { devDependencies: { ...manifest.devDependencies, ...own } };
+  return `${JSON.stringify({ ...manifest, name: packageName(project), ...changes }, undefined, 2)}\n`;
 }
 
 /** A name that npm accepts, from that of a folder. */

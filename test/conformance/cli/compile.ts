@@ -17,6 +17,8 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
       noUnusedParameters: true,
       typeRoots: [own('node_modules/@types')],
       paths: {
+        'lockstep-consensus': [own('src/node/library/index.ts')],
+        'lockstep-consensus/replica': [own('src/replica/index.ts')],
         'lockstep-consensus/conformance': [own('conformance/index.ts')],
         'lockstep-consensus/vitest': [own('conformance/cli/vitest.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],

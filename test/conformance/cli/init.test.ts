@@ -47,8 +47,8 @@ async function compare(project: string, options: ExpectOptions): ReturnType<type
   return expectLockstep(binding, { root, ...options });
 }
 
-test('every example is tested here, or in replay-project.test.ts', () => {
-  expect(Object.keys(EXAMPLES).sort()).toEqual([...examples, 'replay'].sort());
+test('every example is tested here, in replay-project.test.ts or in test/docs/library.test.ts', () => {
+  expect(Object.keys(EXAMPLES).sort()).toEqual([...examples, 'replay', 'replicated-list'].sort());
 });
 
 describe.each(examples)('%s', (example) => {
