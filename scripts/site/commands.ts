@@ -3,6 +3,7 @@
  *
  *     <!-- not run: needs Java -->                        the whole block
  *     <!-- not run "mutate raft": takes two minutes -->   the lines with this text
+ *     <!-- run by test/docs/a.test.ts -->                 that test runs the block, because it needs several processes
  *
  * A command ends with 0, or with what its comment says (`# exit 12: ...`). A block below `<!-- file: NAME -->` is a file that the commands of its
  * page find.
@@ -12,8 +13,10 @@ export interface Command {
   /** The line without its comment. */
   readonly line: string;
   readonly exit: number;
-  /** Why it is not run. */
+  /** Why scripts/doc-commands.ts does not run it. */
   readonly why: string | undefined;
+  /** The test that runs it instead. */
+  readonly test?: string;
   /** The line of the document. */
   readonly at: number;
 }
@@ -61,7 +64,8 @@ export function pageCommands(document: string): Page {
       why,
     }));
     const first = document.slice(0, index + whole.indexOf('```')).split('\n').length + 1;
-    const found = commandsOf(block, first, marks);
+    const [, test] = /^<!-- run by (.*?) -->$/m.exec(above) ?? [];
+    const found = commandsOf(block, first, marks).map((one) => (test === undefined ? one : { ...one, why: `${test} runs them`, test }));
     for (const text of marks.flatMap(({ texts }) => texts))
       if (!found.some(({ line }) => line.includes(text))) wrong.push(`${first}: no command has "${text}"`);
     for (const { line, why, at } of found)

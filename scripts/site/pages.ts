@@ -122,6 +122,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
   Start: [
     ['README.md', 'Overview'],
     ['docs/getting-started.md'],
+    ['docs/library.md'],
     ['docs/four-checks.md'],
     ['docs/cli.md', 'The command'],
     ['docs/your-own.md'],

@@ -24,7 +24,7 @@ describe('the commands of the documents', () => {
   it('are found, and most are run', () => {
     const all = pages.flatMap(([, { commands }]) => commands);
     expect(all.length).toBeGreaterThan(50);
-    expect(all.filter(({ why }) => why === undefined).length).toBeGreaterThan(all.length / 2);
+    expect(all.filter(({ why, test }) => why === undefined || test !== undefined).length).toBeGreaterThan(all.length / 2);
   });
 
   it('are read with their files, marks and exit codes', () => {

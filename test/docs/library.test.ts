@@ -1,0 +1,129 @@
+/**
+ * The examples of docs/library.md and the README, and the project of `lockstep init --example replicated-list`, run as a reader runs them. To save
+ * time, each runs with one protocol.
+ */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { pageCommands } from '../../scripts/site/commands.ts';
+import { compiled } from '../conformance/cli/compile.ts';
+import { Project, type Terminal } from './project.ts';
+
+const pageOf = (path: string) => pageCommands(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
+const page = pageOf('docs/library.md');
+const files = { ...page.files, ...pageOf('README.md').files };
+const example = (name: string): string => files[name] ?? expect.fail(`No page has the file ${name}`);
+const NAMES = ['a', 'b', 'c'];
+
+const project = new Project();
+beforeAll(async () => {
+  await project.install();
+  project.write(files);
+  await project.run(['init', 'my-list', '--example', 'replicated-list']);
+});
+afterEach(() => project.killAll());
+afterAll(() => project.remove());
+
+async function leaderOf(terminals: readonly Terminal[]): Promise<Terminal> {
+  const find = () => terminals.find(({ role }) => role === 'leader');
+  let leader = find();
+  await expect.poll(() => (leader = find()), { timeout: 60_000 }).toBeDefined();
+  return leader ?? expect.fail();
+}
+
+test('the TypeScript examples pass a strict type check', () => {
+  const { files: checked, complaints } = compiled(project.path);
+  expect(complaints).toEqual([]);
+  expect(checked).toEqual(expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'stock.test.ts', 'my-list/src/main.ts']));
+});
+
+test('every block of code on the page is a file, and the examples are short', () => {
+  const text = readFileSync(new URL('../../docs/library.md', import.meta.url), 'utf8');
+  expect(text.match(/^```[jt]s$/gm)).toHaveLength(Object.keys(page.files).length);
+  const lines = (name: string): number => example(name).trimEnd().split('\n').length;
+  expect(lines('readme.mjs')).toBeLessThanOrEqual(15);
+  expect(lines('todo.ts')).toBeLessThan(30);
+  expect(lines('raw-todo.ts')).toBeLessThan(100);
+});
+
+test('the commands of the page are the ones that the tests below run', () => {
+  expect(page.commands.filter((command) => command.test === 'test/docs/library.test.ts').map(({ line }) => line)).toEqual([
+    'node --import tsx todo.ts a',
+    'node --import tsx todo.ts d 127.0.0.1:7004',
+    'node --import tsx raw-todo.ts a',
+    'npx lockstep validate a.ndjson b.ndjson c.ndjson',
+  ]);
+});
+
+test("the page's test and the tests of the new project pass", () => {
+  const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
+  const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'stock', 'my-list'], {
+    cwd: project.path,
+    encoding: 'utf8',
+  });
+  expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 10 });
+});
+
+test("the README's example prints what it says, and ends", async () => {
+  const { cwd } = await project.place('readme.mjs', example('readme.mjs'), 'pull-raft');
+  const ran = spawnSync(process.execPath, ['readme.mjs'], { cwd, encoding: 'utf8', timeout: 60_000 });
+  expect(ran).toMatchObject({ status: 0, stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n` });
+});
+
+test('the easy level survives kill -9 of the leader, and takes a fourth member', async () => {
+  const { start, spare } = await project.place('todo.ts', example('todo.ts'), 'raft');
+  const first = NAMES.map((name) => start(name));
+  const fourth = start('d', spare);
+  const leader = await leaderOf(first);
+  const [one = leader, two = leader] = first.filter((terminal) => terminal !== leader);
+  expect(await one.ask('add milk')).toBe("[ 'milk' ]");
+  expect(await two.ask('done tea')).toBe('RejectedError: tea is not on the list');
+
+  await leader.kill();
+  expect(await two.ask('add rye bread')).toBe("[ 'milk', 'rye bread' ]");
+  expect(await one.ask(`join d ${spare}`)).toBe("[ 'milk', 'rye bread' ]");
+  // One of the four is down, so this needs the vote of the new member.
+  expect(await fourth.ask('done milk')).toBe("[ 'rye bread' ]");
+  expect(await start(leader.name).ask('list')).toBe("[ 'rye bread' ]");
+});
+
+test('the low level survives kill -9 and a torn write, and its trace logs pass validate', async () => {
+  const { start, cwd } = await project.place('raw-todo.ts', example('raw-todo.ts'), 'raft');
+  const first = NAMES.map((name) => start(name));
+  const leader = await leaderOf(first);
+  expect(await leader.ask('add milk')).toBe("[ 'milk' ]");
+
+  await leader.kill();
+  appendFileSync(join(cwd, `${leader.name}.store`), '[{"key":"log/9","val');
+  const others = first.filter((terminal) => terminal !== leader);
+  const next = await leaderOf(others);
+  // Enough commands for a snapshot, which the old leader then needs.
+  const answers = await Promise.all(Array.from({ length: 110 }, () => next.ask('done tea')));
+  expect(new Set(answers)).toEqual(new Set(['tea is not on the list']));
+  expect(await next.ask('add bread')).toBe("[ 'milk', 'bread' ]");
+  start(leader.name);
+  await expect.poll(() => readFileSync(join(cwd, `${leader.name}.store`), 'utf8'), { timeout: 60_000 }).toMatch(/"snapshot\/.*bread/s);
+
+  await project.killAll();
+  const last = await leaderOf(NAMES.map((name) => start(name)));
+  expect(await last.ask('list')).toBe("[ 'milk', 'bread' ]");
+  await project.killAll();
+  const { code, out, err } = await project.run(['validate', ...NAMES.map((name) => join(cwd, `${name}.ndjson`))]);
+  expect(code, out + err).toBe(0);
+});
+
+test('the new project depends on the library when it runs, and starts as init says', async () => {
+  const { out } = await project.run(['init', 'other', '--example', 'replicated-list']);
+  expect(out).toContain('  npm test\n  npm start a ');
+  const { scripts, dependencies, devDependencies } = JSON.parse(project.read('other/package.json'));
+  const own = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
+  expect(dependencies).toEqual({ 'lockstep-consensus': expect.stringMatching(/^file:/), tsx: own.devDependencies.tsx });
+  expect(devDependencies).not.toHaveProperty('lockstep-consensus');
+  expect(scripts.start).toBe('node --import tsx src/main.ts');
+
+  const main = project.read('other/src/main.ts').replace('./list.ts', '../other/src/list.ts');
+  const { start } = await project.place('main.ts', main, 'multi-paxos');
+  const leader = await leaderOf(NAMES.map((name) => start(name)));
+  expect(await leader.ask('add milk')).toBe("[ 'milk' ]");
+});
