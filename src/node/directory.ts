@@ -52,6 +52,9 @@ export class Directory {
   /** From now on the connections and the server hear of all members that were added. */
   serve(peers: Users['peers'], server: Users['server']): void {
     this.users = { peers, server };
+    // The options of a later start may no longer list a first member.
+    for (const [name, address] of Object.entries(this.isOpen ? this.given : {}))
+      if (name !== this.store.identity.name && this.listed(name) === undefined) this.store.list(name, { address, version: 0 });
     for (const [name, { address }] of Object.entries(this.store.identity.addresses ?? {})) this.use(name, address);
     if (this.fatal !== undefined) server.fail(this.fatal);
   }

@@ -41,8 +41,21 @@ function headOf<V, R>({ machine: { time, sessions }, count }: Counted<V, R>, pie
 
 /** The value of the application, a piece at a time: each is made when it is asked for. */
 function* piecesOf<V, O, R>(app: Application<V, O, R>, value: V): Generator<string, undefined> {
-  for (const piece of app.save(value)) yield JSON.stringify(piece);
+  for (const piece of app.save(value)) yield textOf(piece);
   return undefined;
+}
+
+/** @throws Error if the piece has a Map or a Set, which JSON would write as `{}`. The server then stops before it shortens its log. */
+function textOf(piece: unknown): string {
+  const text = JSON.stringify(piece);
+  if (!text.includes('{}')) return text;
+  return JSON.stringify(piece, (key, x: unknown) => {
+    if ((x instanceof Map || x instanceof Set) && x.size > 0)
+      throw new Error(
+        `save gave a ${x.constructor.name}${key && ` at ${JSON.stringify(key)}`}, which JSON cannot hold: give a list instead`,
+      );
+    return x;
+  });
 }
 
 /** How many of the texts are the head and its pieces; the others are batches. */

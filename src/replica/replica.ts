@@ -174,6 +174,8 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (!this.isNew(server)) return;
     this.config = this.configWith(server);
     this.servers = [...this.servers, server].toSorted();
+    // Who leads in MultiPaxos follows from the ballot and the known names.
+    this.viewed = { state: this.state, view: this.p.runnable.view(this.config, this.p.self, this.state) };
     this.p.tracer?.unlisted?.(this.p.group, server);
   }
 

@@ -26,7 +26,7 @@ export interface Identity {
   readonly agreed: Readonly<Record<string, string>>;
   /** The stores of the other servers, by name, as they have taken part. */
   readonly peers: Readonly<Record<string, string>>;
-  /** Where the members listen that were added while the cluster ran. Absent until there is one. */
+  /** Where the other members listen, in a cluster that takes members at run time (../directory.ts). */
   readonly addresses?: Readonly<Record<string, Listed>>;
 }
 

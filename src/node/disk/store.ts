@@ -115,7 +115,7 @@ export class Store {
     return before === undefined || before === store;
   }
 
-  /** Keeps the address of a member that was added while the cluster ran. */
+  /** Keeps the address of a member. */
   list(name: string, listed: Listed): void {
     this.change((known) => {
       known.addresses = { ...known.addresses, [name]: listed };

@@ -42,6 +42,10 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     // It has never heard of d or e.
     await cluster.start('c').submit(2);
     expect(await cluster.settle()).toEqual([1, 2]);
+    await cluster.member('d').transferLeadership('d');
+    await cluster.member('d').submit(3);
+    cluster.crash('c');
+    expect(await cluster.start('c').read()).toEqual([1, 2, 3]);
   });
 
   it('a learner gets the state and no vote, and impossible changes fail at once', async () => {

@@ -1,0 +1,118 @@
+/** Members with real folders and connections. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { Ports } from '../../../../conformance/cli/cluster/nodes.ts';
+import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
+
+type Options = ReplicateOptions<string[], string, number>;
+
+let scratch = '';
+let at: Record<string, string> = {};
+let running: Member<string[], string, number>[] = [];
+
+beforeEach(async () => {
+  scratch = mkdtempSync(join(tmpdir(), 'lockstep-library-'));
+  const ports = await new Ports().any(6);
+  at = Object.fromEntries([...'abcdef'].map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+});
+afterEach(async () => {
+  await Promise.all(running.map((member) => member.stop()));
+  running = [];
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+const first = (names: string) => Object.fromEntries([...names].map((name) => [name, at[name] ?? '']));
+
+async function start(name: string, more: Partial<Options> = {}): Promise<Member<string[], string, number>> {
+  const member = await replicate({
+    name,
+    members: first('abc'),
+    address: at[name],
+    data: join(scratch, name),
+    heartbeat: 30,
+    election: 300,
+    timeout: 30_000,
+    log: () => {},
+    initial: [],
+    apply: (list, item) => ({ state: [...list, item], result: list.length }),
+    ...more,
+  });
+  running.push(member);
+  return member;
+}
+
+it.each(PROTOCOLS)('members of %s learn the addresses of new ones, even if they were away, and keep them', async (protocol) => {
+  const [a, b, c] = await Promise.all([start('a', { protocol }), start('b', { protocol }), start('c', { protocol })]);
+  expect(await c.submit('x')).toBe(0);
+  await c.stop();
+  const [d, e] = await Promise.all([start('d', { protocol }), start('e', { protocol })]);
+  await a.addMember('d', at.d ?? '');
+  await d.addMember('e', at.e ?? '');
+  for (const old of [a, b]) {
+    await e.removeMember(old.name);
+    await old.stop();
+  }
+  await e.stop();
+  // Now d needs c, which knows only a and b.
+  expect(await (await start('c')).submit('y')).toBe(1);
+  await Promise.all(running.map((member) => member.stop()));
+  const again = await Promise.all([start('c'), start('e', { members: first('e') })]);
+  expect(await Promise.all(again.map((member) => member.read()))).toEqual([
+    ['x', 'y'],
+    ['x', 'y'],
+  ]);
+});
+
+it('a wrong address can be corrected until the member votes', async () => {
+  const members = first('a');
+  const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
+  await a.submit('x');
+  await expect(a.addMember('d', 'nowhere')).rejects.toThrow('not HOST:PORT');
+  await a.addMember('d', at.f ?? '', { learner: true });
+  await a.addMember('d', at.d ?? '');
+  expect(await d.read()).toEqual(['x']);
+  await expect(a.addMember('d', at.f ?? '')).rejects.toThrow(`d is a member already, at ${at.d}`);
+});
+
+it.each(['a', 'd'])('%s stops if it comes back without its folder', async (name) => {
+  const members = first('a');
+  const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
+  await a.addMember('d', at.d ?? '');
+  await (name === 'a' ? a : d).stop();
+  rmSync(join(scratch, name), { recursive: true });
+  const empty = await start(name, { members });
+  const error = await new Promise<Error>((resolve) => empty.on('error', resolve));
+  expect([error.name, error.message]).toEqual(['StoreError', expect.stringContaining(`${name} has taken part before`)]);
+});
+
+it('a member whose apply throws frees its folder and port, and goes on after a correction', async () => {
+  const members = first('a');
+  const broken = await start('a', { members, apply: (_, item) => JSON.parse(item) });
+  const failed = new Promise<Error>((resolve) => broken.on('error', resolve));
+  await expect(broken.submit('x')).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: true });
+  expect((await failed).message).toMatch(/committed entry \d+/);
+  expect(await (await start('a', { members })).read()).toEqual(['x']);
+});
+
+it('calls that wait when a member is stopped fail, and say that they were not sent', async () => {
+  const a = await start('a', { isNew: true });
+  const calls = Promise.allSettled([a.submit('x'), a.read()]);
+  await a.stop();
+  const reason = { name: 'StoppedError', mayHaveApplied: false };
+  expect([...(await calls), ...(await Promise.allSettled([a.submit('y')]))]).toMatchObject([{ reason }, { reason }, { reason }]);
+});
+
+it.each<[Record<string, unknown>, string]>([
+  [{ protocol: 'Raft' }, 'there is no protocol Raft'],
+  [{ protocl: 'raft' }, 'there is no option protocl'],
+  [{ members: ['a'] }, 'members must be an object'],
+  [{ name: 'z', address: undefined }, 'members does not list z'],
+  [{ name: undefined }, 'undefined cannot be the name of a member'],
+  [{ data: undefined }, 'data must be the path'],
+  [{ timeout: 0 }, 'timeout must be'],
+  [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
+])('the options %j are refused', async (options, message) => {
+  await expect(start('a', options)).rejects.toMatchObject({ name: 'OptionError', message: expect.stringContaining(message) });
+});
