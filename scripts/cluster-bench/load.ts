@@ -29,6 +29,12 @@ export interface Load {
   readonly warmUpSeconds: number;
   readonly keys: number;
   readonly valueLength: number;
+  /** The number of the first client, where several processes share a load. Default: 0. */
+  readonly firstClient?: number;
+}
+
+export function keyOf(n: number): string {
+  return `key:${String(n).padStart(12, '0')}`;
 }
 
 function quantile(sorted: Float64Array, q: number): number {
@@ -61,10 +67,10 @@ async function timesOf(load: Load, connect: (n: number) => Promise<Client>): Pro
   const times: number[] = [];
   const one = async (client: Client, n: number): Promise<void> => {
     // A linear congruence with a period of 2^32: every client walks through the keys in an order of its own.
-    let seed = (n * 2654435761) >>> 0;
+    let seed = ((n + (load.firstClient ?? 0)) * 2654435761) >>> 0;
     for (;;) {
       seed = (Math.imul(seed, 1664525) + 1013904223) >>> 0;
-      const key = `key:${String(Math.floor((seed / 2 ** 32) * load.keys)).padStart(12, '0')}`;
+      const key = keyOf(Math.floor((seed / 2 ** 32) * load.keys));
       const from = performance.now();
       if (from >= end) return;
       await (load.operation === 'put' ? client.put(key, value) : client.get(key));

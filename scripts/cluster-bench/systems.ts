@@ -73,7 +73,7 @@ export interface System {
 }
 
 /** So many ports that nobody has at the moment, one after another. */
-async function freePorts(count: number): Promise<number> {
+export async function freePorts(count: number): Promise<number> {
   for (let first = 20_000; first < 60_000; first += 97) {
     const taken = await Promise.all(Array.from({ length: count }, (_, n) => isFree(first + n)));
     if (taken.every((free) => free)) return first;
@@ -91,7 +91,7 @@ async function isFree(port: number): Promise<boolean> {
   return free;
 }
 
-async function stopped(child: ChildProcess): Promise<void> {
+export async function stopped(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   child.kill('SIGTERM');
   await once(child, 'exit');
