@@ -35,9 +35,12 @@ const STATES = ['reached', 'waiting', 'impossible'] as const;
 /** Stands where a request has an operation of the application. */
 const GOAL = 'lockstep:goal';
 
+/** Commands pause for a learner that lacks at most so many entries. */
+const NEARLY = 128;
+
 interface Parts {
   readonly settings: Settings;
-  readonly group: Pick<Group<unknown, unknown, unknown>, 'survey' | 'replica'> & {
+  readonly group: Pick<Group<unknown, unknown, unknown>, 'survey' | 'hold' | 'replica'> & {
     readonly loop: Pick<Group<unknown, unknown, unknown>['loop'], 'view' | 'change' | 'hears'>;
   };
   readonly world: Pick<World, 'after' | 'introduce'>;
@@ -128,8 +131,15 @@ export class Membership {
     });
   }
 
+  /** Raft gives a vote only to a learner that has all committed entries. One that is slower than the voters has them only if commands pause. */
+  private isNearlyUpToDate(name: string): boolean {
+    const { loop, replica } = this.p.group;
+    const { match = 0 } = replica.followers()?.find(({ server }) => server === name) ?? {};
+    return match > 0 && loop.view.commit - match <= NEARLY && loop.hears(name);
+  }
+
   private step(goal: Goal): Progress {
-    const { group, world, wake } = this.p;
+    const { settings, group, world, wake } = this.p;
     const { loop, replica } = group;
     const { name, address } = goal;
     const next = nextStep(goal, loop.view);
@@ -139,6 +149,7 @@ export class Membership {
     // A wrong address can be corrected as long as the member has no vote.
     if (address !== undefined && loop.view.learners.includes(name)) world.introduce?.(name, address);
     if (outcome?.accepted === true) wake();
+    else if ('type' in next && next.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
     if ('type' in next) return waiting(outcome?.accepted === false ? outcome.reason : 'the change is not committed yet');
     const unsettled = next === REACHED && goal.be !== 'leader' ? replica.whyUnsettled() : undefined;
     return unsettled === undefined ? next : waiting(unsettled);
