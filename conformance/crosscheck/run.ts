@@ -17,6 +17,8 @@ export interface Subject {
   readonly expected?: Expected;
   /** Experimental features of Apalache that the module needs. */
   readonly features?: readonly string[];
+  /** Apalache would take many minutes for a few steps of this model, so it is not asked. */
+  readonly tooSlowForApalache?: boolean;
   /** Instead of a configuration, which need not be there then. */
   readonly run?: Run;
 }
@@ -104,11 +106,12 @@ function comparison({ expected, run }: Subject, outcomes: Outcomes, options: Cro
 
 async function ask(
   engine: Engine,
-  { spec, config, libraries, features, run }: Subject,
+  { spec, config, libraries, features, run, tooSlowForApalache }: Subject,
   options: CrosscheckOptions,
   graph: boolean,
 ): Promise<Outcome> {
   const { workers, bound, timeLimit, onProgress, interrupted } = options;
+  if (engine.name === 'apalache' && tooSlowForApalache === true) return { kind: 'not run', why: 'it is too slow for this model' };
   try {
     const answer = await engine.check({
       spec,

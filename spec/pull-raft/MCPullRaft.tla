@@ -4,27 +4,56 @@
 (***************************************************************************)
 EXTENDS PullRaft, TLC
 
-CONSTANTS s1, s2, s3, s4, s5    \* the members of the models, by name
-CONSTANT MaxPulls               \* how many different PullEntries requests may be sent
-CONSTANT MaxResponses           \* how many different responses to them may be sent
-CONSTANT MaxReports             \* how many different UpdatePosition requests may be sent
-CONSTANT MaxHeartbeats          \* how many different heartbeats may be sent, and how many different answers
-CONSTANT MaxRollbacks           \* how many entries each member may roll back
-CONSTANT MaxRefusals            \* how many different refusals of a vote may be sent
+\* The members of the models, by name.
+CONSTANTS
+    \* @type: NAME;
+    s1,
+    \* @type: NAME;
+    s2,
+    \* @type: NAME;
+    s3,
+    \* @type: NAME;
+    s4,
+    \* @type: NAME;
+    s5
+
+CONSTANTS
+    \* @type: Int;
+    MaxPulls,       \* how many different PullEntries requests may be sent
+    \* @type: Int;
+    MaxResponses,   \* how many different responses to them may be sent
+    \* @type: Int;
+    MaxReports,     \* how many different UpdatePosition requests may be sent
+    \* @type: Int;
+    MaxHeartbeats,  \* how many different heartbeats may be sent, and how many different answers
+    \* @type: Int;
+    MaxRollbacks,   \* how many entries each member may roll back
+    \* @type: Int;
+    MaxRefusals     \* how many different refusals of a vote may be sent
 
 \* Who may stand in which term. In reality any voter may; a model says who to keep the number of states within reach.
+\* @type: Seq(Set(NAME));
 OneStands == <<{s1}>>
+\* @type: Seq(Set(NAME));
 OneThenOther == <<{s1}, {s2}>>
+\* @type: Seq(Set(NAME));
 TwoStand == <<{s1, s2}>>
+\* @type: Seq(Set(NAME));
 TwoStandTwice == <<{s1, s2}, {s1, s2}>>
+\* @type: Seq(Set(NAME));
 ThreeTerms == <<{s1}, {s2}, {s1}>>
+\* @type: Seq(Set(NAME));
 OneThenThird == <<{s1}, {s3}>>
+\* @type: Seq(Set(NAME));
 FirstTwice == <<{s1}, {s1}>>
+\* @type: Seq(Set(NAME));
 FirstAgain == <<{s1}, {s1}, {s2}>>
+\* @type: Seq(Set(NAME));
 OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
 
 \* Who may pull from whom.
 FromAnyone == [i \in Server |-> Server]
+\* @type: NAME -> Set(NAME);
 FromNobody == [i \in Server |-> {}]
 FirstFromSecond == [i \in Server |-> IF i = s1 THEN {s2} ELSE {}]
 EachFromOther == [i \in Server |-> IF i = s1 THEN {s2} ELSE IF i = s2 THEN {s1} ELSE {}]

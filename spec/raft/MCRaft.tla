@@ -4,20 +4,45 @@
 (***************************************************************************)
 EXTENDS Raft, TLC
 
-CONSTANTS s1, s2, s3, s4, s5    \* the servers of the models, by name
-CONSTANT MaxAppends             \* how many different AppendEntries requests may be sent
-CONSTANT MaxRefusals            \* how many different refusals of a vote may be sent
+\* The servers of the models, by name.
+CONSTANTS
+    \* @type: SERVER;
+    s1,
+    \* @type: SERVER;
+    s2,
+    \* @type: SERVER;
+    s3,
+    \* @type: SERVER;
+    s4,
+    \* @type: SERVER;
+    s5
+
+CONSTANTS
+    \* @type: Int;
+    MaxAppends,     \* how many different AppendEntries requests may be sent
+    \* @type: Int;
+    MaxRefusals     \* how many different refusals of a vote may be sent
 
 \* Who may stand in which term. In reality anybody may; a model says who to keep the number of states within reach.
+\* @type: Seq(Set(SERVER));
 OneStands == <<{s1}>>
+\* @type: Seq(Set(SERVER));
 OneThenOther == <<{s1}, {s2}>>
+\* @type: Seq(Set(SERVER));
 OneThenBoth == <<{s1}, {s1, s2}>>
+\* @type: Seq(Set(SERVER));
 TwoStand == <<{s1, s2}>>
+\* @type: Seq(Set(SERVER));
 RivalThenOther == <<{s1, s2}, {s2}>>
+\* @type: Seq(Set(SERVER));
 TwoStandTwice == <<{s1, s2}, {s1, s2}>>
+\* @type: Seq(Set(SERVER));
 ThreeTerms == <<{s1}, {s2}, {s1}>>
+\* @type: Seq(Set(SERVER));
 OneStays == <<{s1}, {s1, s2}, {s1}>>
+\* @type: Seq(Set(SERVER));
 OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
+\* @type: Seq(Set(SERVER));
 FourTerms == <<{s1}, {s2}, {s1}, {s2}>>
 
 \* Who votes after a change of several at once.
@@ -40,5 +65,5 @@ RefusalsBound ==
 OthersVote == \A m \in msgs : m.type = "RequestVoteResponse" => m.from \notin {s1, s2}
 
 \* And each of the two sends its log to one other: the first to the second, the second to the third.
-FromOneToNext == \A m \in msgs : m.type = "AppendEntriesRequest" => <<m.leaderId, m.to>> \in {<<s1, s2>>, <<s2, s3>>}
+FromOneToNext == \A m \in msgs : m.type = "AppendEntriesRequest" => (m.leaderId = s1 /\ m.to = s2) \/ (m.leaderId = s2 /\ m.to = s3)
 =============================================================================

@@ -63,6 +63,7 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
       spec: join(folder, `${module}.tla`),
       config: join(folder, config),
       libraries,
+      tooSlowForApalache: isTrue(manifest, 'tooSlowForApalache'),
       ...(expected === undefined ? {} : { expected }),
       ...(features.length === 0 ? {} : { features }),
     }));

@@ -224,6 +224,8 @@ describe('lockstep crosscheck', () => {
     expect(namesOf(honest)).toEqual(
       ['core', 'core_first', 'core_implies', 'core_step_bug'].map((name) => [`raft/apalache/${name}`, 'agree']),
     );
+    // The manifest says that its models are too slow for Apalache.
+    expect(asked.filter(({ byName }) => byName?.inv === undefined)).toEqual([]);
     expect(asked.find(({ byName }) => byName?.init === 'IndInit')).toMatchObject({
       spec: expect.stringMatching(/APRaftCore\.tla$/),
       maxDepth: 1,
