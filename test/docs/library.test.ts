@@ -32,6 +32,14 @@ async function leaderOf(terminals: readonly Terminal[]): Promise<Terminal> {
   return leader ?? expect.fail();
 }
 
+/** Types a line into the leader, again if it refuses: a replica that was just elected may lose to a second candidate. */
+async function askLeader(terminals: readonly Terminal[], line: string): Promise<string> {
+  let answer = '';
+  const ask = async () => (answer = await (await leaderOf(terminals)).ask(line));
+  await expect.poll(ask, { timeout: 60_000 }).not.toMatch(/^refused/);
+  return answer;
+}
+
 test('the TypeScript examples pass a strict type check', () => {
   const { files: checked, complaints } = compiled(project.path);
   expect(complaints).toEqual([]);
@@ -91,12 +99,14 @@ test('the easy level survives kill -9 of the leader, and takes a fourth member',
 test('the low level survives kill -9 and a torn write, and its trace logs pass validate', async () => {
   const { start, cwd } = await project.place('raw-todo.ts', example('raw-todo.ts'), 'raft');
   const first = NAMES.map((name) => start(name));
-  const leader = await leaderOf(first);
-  expect(await leader.ask('add milk')).toBe("[ 'milk' ]");
+  expect(await askLeader(first, 'list')).toBe('[]');
+  expect(await askLeader(first, 'add milk')).toBe("[ 'milk' ]");
 
+  const leader = await leaderOf(first);
   await leader.kill();
   appendFileSync(join(cwd, `${leader.name}.store`), '[{"key":"log/9","val');
   const others = first.filter((terminal) => terminal !== leader);
+  expect(await askLeader(others, 'list')).toBe("[ 'milk' ]");
   const next = await leaderOf(others);
   // Enough commands for a snapshot, which the old leader then needs.
   const answers = await Promise.all(Array.from({ length: 110 }, () => next.ask('done tea')));
@@ -106,8 +116,8 @@ test('the low level survives kill -9 and a torn write, and its trace logs pass v
   await expect.poll(() => readFileSync(join(cwd, `${leader.name}.store`), 'utf8'), { timeout: 60_000 }).toMatch(/"snapshot\/.*bread/s);
 
   await project.killAll();
-  const last = await leaderOf(NAMES.map((name) => start(name)));
-  expect(await last.ask('list')).toBe("[ 'milk', 'bread' ]");
+  const again = NAMES.map((name) => start(name));
+  expect(await askLeader(again, 'list')).toBe("[ 'milk', 'bread' ]");
   await project.killAll();
   const { code, out, err } = await project.run(['validate', ...NAMES.map((name) => join(cwd, `${name}.ndjson`))]);
   expect(code, out + err).toBe(0);
