@@ -98,6 +98,13 @@ interface Named {
   readonly action: members.Action;
 }
 
+/** The code's functions keep the names that the actions have without changes of members. */
+function sourceOf(type: Name): { readonly file: string; readonly name: string } {
+  const [name = 'step'] = Object.entries(NAMES).find(([, renamed]) => renamed === type) ?? [];
+  const file = name === type || type === 'AsBefore' ? 'members' : name === 'TakeSnapshot' ? 'snapshots' : 'actions';
+  return { file: `src/multi-paxos/${file}.ts`, name };
+}
+
 /** A binding of MultiPaxos with changes of members; `own` is the module with the code to check, which the mutation runner replaces by a mutant. */
 export function membersBinding(own: typeof code = code): Binding<ObservedMembers, Named, MembersVariable> {
   return {
@@ -129,7 +136,7 @@ export function membersBinding(own: typeof code = code): Binding<ObservedMembers
         },
       };
     },
-    source: (name) => ({ file: 'src/multi-paxos/members.ts', name }),
+    source: sourceOf,
   };
 }
 

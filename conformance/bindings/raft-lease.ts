@@ -4,6 +4,7 @@
  */
 import { at, type Model, mapOf } from '../../src/core/index.ts';
 import {
+  joint,
   type Lease,
   type ObservedRaft,
   type RaftLeaseAction,
@@ -12,7 +13,7 @@ import {
   raftLease,
   raftLeaseObserver,
 } from '../../src/raft/index.ts';
-import { observed } from '../../src/system/index.ts';
+import { observed, systemModel } from '../../src/system/index.ts';
 import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, type Tla } from '../lockstep/tla.ts';
 import { rememberingModel } from '../system/model.ts';
@@ -46,8 +47,10 @@ type Name =
   | 'TimedHandleTimeoutNowRequest'
   | 'TimedRestart';
 
+type ServerAction = RaftLeaseAction | joint.Action;
+
 /** What each action of the code is there. */
-const NAMES: Readonly<Record<RaftLeaseAction['type'], Name>> = {
+const NAMES: Readonly<Record<ServerAction['type'], Name>> = {
   Timeout: 'TimedTimeout',
   ForgetLeader: 'Untimed',
   BecomeCandidate: 'Untimed',
@@ -74,6 +77,8 @@ const NAMES: Readonly<Record<RaftLeaseAction['type'], Name>> = {
   AddLearner: 'Untimed',
   AddServer: 'Untimed',
   RemoveServer: 'Untimed',
+  ChangeVoters: 'Untimed',
+  LeaveJoint: 'Untimed',
   Retire: 'TimedRetire',
   TransferLeadership: 'Untimed',
   SendTimeoutNow: 'TimedSendTimeoutNow',
@@ -85,7 +90,7 @@ const NAMES: Readonly<Record<RaftLeaseAction['type'], Name>> = {
 /** A step of one server. */
 interface Step {
   readonly type: Name;
-  readonly action: RaftLeaseAction;
+  readonly action: ServerAction;
 }
 
 type Action = Step | Elapse;
@@ -106,16 +111,46 @@ function functions(servers: readonly string[], rates: readonly number[]): readon
   return servers.reduce<readonly Elapse['d'][]>((all, i) => all.flatMap((d) => rates.map((rate) => ({ ...d, [i]: rate }))), [{}]);
 }
 
-/** The servers as a whole system, for which time passes. */
-function timed(assembly: typeof raftLease, config: RaftModelConfig, rates: readonly number[]): Model<ObservedRaft, Action> {
-  const servers = observed(rememberingModel(assembly, config), raftLeaseObserver(config));
-  const named = kept((action: RaftLeaseAction): Step => ({ type: NAMES[action.type], action }));
-  const elapses = functions(config.servers, rates).map((d): Elapse => ({ type: 'Elapse', d }));
+function isJoint(action: ServerAction): action is Exclude<ServerAction, RaftLeaseAction> {
+  return action.type === 'ChangeVoters' || action.type === 'LeaveJoint';
+}
+
+/** MCRaftLease!Led: s1 leads, its first entry is committed and on all disks, and every message is lost. */
+function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
+  const entry = { term: 1, type: 'noop' } as const;
+  const leading = {
+    state: 'Leader',
+    commitIndex: 1,
+    lastApplied: 1,
+    nextIndex: mapOf(servers, () => 2),
+    matchIndex: mapOf(servers, (j) => (j === 's1' ? 0 : 1)),
+  } as const;
+  const all = { currentTerm: 1, votedFor: 's1', leaderId: 's1', log: [entry] };
   return {
-    init: () => servers.init(),
-    actions: (s) => [...[...servers.actions(s)].map(named), ...elapses],
+    ...s,
+    processes: mapOf(servers, (i) => ({ ...at(s.processes, i), ...all, ...(i === 's1' ? leading : {}) })),
+    history: { ...s.history, elections: [{ term: 1, leader: 's1' }], committed: [{ entry, term: 1 }] },
+  };
+}
+
+/** The servers as a whole system, for which time passes. */
+function timed(
+  assembly: typeof raftLease,
+  config: RaftModelConfig,
+  rates: readonly number[],
+  startsLed: boolean,
+): Model<ObservedRaft, Action> {
+  const servers = observed(rememberingModel(assembly, config), raftLeaseObserver(config));
+  const named = kept((action: ServerAction): Step => ({ type: NAMES[action.type], action }));
+  const elapses = functions(config.servers, rates).map((d): Elapse => ({ type: 'Elapse', d }));
+  // Changes of several voters at once have nothing to do with time, so the code without leases takes them.
+  const changing = observed(systemModel(joint.raft, config), joint.raftObserver(config));
+  const changes = config.bounds.newVoters?.length === 0 ? [] : joint.raft.actions(config).filter(isJoint).map(named);
+  return {
+    init: () => servers.init().map((s) => (startsLed ? led(config, s) : s)),
+    actions: (s) => [...[...servers.actions(s)].map(named), ...changes, ...elapses],
     next: (s, action) => {
-      if (action.type !== 'Elapse') return servers.next(s, action.action);
+      if (action.type !== 'Elapse') return isJoint(action.action) ? changing.next(s, action.action) : servers.next(s, action.action);
       const { type, d } = action;
       const after = (i: string, p: RaftState): RaftState => assembly.protocol.step(config, i, p, { type, d: at(d, i) })?.state ?? p;
       return { ...s, processes: mapOf(config.servers, (i) => after(i, at(s.processes, i))) };
@@ -169,6 +204,10 @@ export const raftLeaseModels: readonly BoundModel[] = [
   { name: 'lease', config: 'MCRaftLease.cfg', size: 'default' },
   { name: 'leaves', config: 'MCRaftLease_leaves.cfg', size: 'default' },
   { name: 'handover', config: 'MCRaftLease_handover.cfg', size: 'default' },
+  { name: 'restart', config: 'MCRaftLease_restart.cfg', size: 'large' },
+  { name: 'transfer', config: 'MCRaftLease_transfer.cfg', size: 'large' },
+  { name: 'removal', config: 'MCRaftLease_removal.cfg', size: 'large' },
+  { name: 'joint', config: 'MCRaftLease_joint.cfg', size: 'large' },
 ];
 
 /** A binding of Raft with leases; `assembly` is the code to check, which the mutation runner replaces by a mutant. */
@@ -178,7 +217,7 @@ export function raftLeaseBinding(assembly: typeof raftLease = raftLease): Bindin
     part: 'lease',
     spec: 'spec/raft/MCRaftLease.tla',
     models: raftLeaseModels,
-    code: (constant) => timed(assembly, raftLeaseConfig(constant), asNumbers(constant('Rates'))),
+    code: (constant) => timed(assembly, raftLeaseConfig(constant), asNumbers(constant('Rates')), constant('StartsLed') === true),
     refinement: (t, constant): Table => {
       const config = raftLeaseConfig(constant);
       return { variables: variables(t, config), actions: steps(t, config) };

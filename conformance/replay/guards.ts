@@ -9,10 +9,12 @@ export interface Guard {
   readonly line: number;
   /** The source text, on one line. */
   readonly text: string;
+  /** If the condition is inside a definition that the action uses: the action's own conjunct, as `file:line`. */
+  readonly usedAt?: string;
 }
 
-export function guardText({ file, line, text }: Guard): string {
-  return `${file}:${line}: ${text}`;
+export function guardText({ file, line, text, usedAt }: Guard): string {
+  return `${file}:${line}: ${text}${usedAt === undefined ? '' : ` (used at ${usedAt})`}`;
 }
 
 /** The guards of a step that were reached in a state and never held, in the order of the text. `at` is `file:line:column`. */
@@ -27,9 +29,9 @@ export function falseGuards(model: Model, values: readonly number[], step: Actio
   const failed = guards.filter((guard) => guard.true === 0 && guard.false > 0);
   // A false condition of IF only chooses the other branch, unless there is no other reason.
   const refusing = failed.some(({ kind }) => kind === 'guard') ? failed.filter(({ kind }) => kind === 'guard') : failed;
-  return refusing.map(({ at, text }) => {
+  return refusing.map(({ at, text, via: [call] = [] }) => {
     const [, file = at, line] = /^(.*):(\d+):\d+$/.exec(at) ?? [];
-    return { file, line: Number(line), text, at };
+    return { file, line: Number(line), text, at, ...(call === undefined ? {} : { usedAt: call.replace(/:\d+$/, '') }) };
   });
 }
 

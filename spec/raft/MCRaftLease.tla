@@ -64,6 +64,9 @@ Led ==
 
 LedSpec == Led /\ [][TimedNext]_timedVars
 
+\* A model of LedSpec sets this to TRUE, which tells the code's binding to start in that state too.
+StartsLed == FALSE
+
 \* From there on: s1 asks s3 whether it still leads, and s2 sends s3 its entry.
 ThirdHears == \A m \in Appends : m.to = s3 /\ IF m.leaderId = s1 THEN m.round = 1 ELSE m.entries # <<>>
 

@@ -213,7 +213,7 @@ export function explain(context: Context, { divergence }: LockstepResult, codeGu
 /** The guards of the specification that are false where the code takes a step, and it does not. */
 function refusing(model: Model, { kind, path, step, spec }: Divergence): readonly string[] {
   const last = path.at(-1);
-  if (kind !== 'code-only' || spec.length > 0 || last === undefined || step?.action === undefined) return [];
+  if ((kind !== 'code-only' && kind !== 'code-failed') || spec.length > 0 || last === undefined || step?.action === undefined) return [];
   return falseGuards(model, last.values, step.action).map(guardText);
 }
 

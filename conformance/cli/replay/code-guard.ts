@@ -3,14 +3,14 @@
  * instrumentation. The running code may be compiled or bundled, so the statement is identified by its number among the function's `return`s.
  */
 
-import { type Debugger, Session } from 'node:inspector';
+import { type Debugger, type Runtime, Session } from 'node:inspector';
 import type { Guard } from '../../replay/guards.ts';
 import { functionStart } from '../../report/text.ts';
 
 /** The search for the function ends after this many statements. */
 const MAX_PAUSES = 20_000;
 
-/** Runs `attempt`. @returns the number, from 1, of the `return` that ended the last call of the function; undefined if it was not called */
+/** Runs `attempt`. @returns the number, from 1, of the `return` by which the function refused; undefined if it was not called, or did not refuse */
 export function returnTaken(name: string, attempt: () => unknown): number | undefined {
   const session = new Session();
   // A bundler renames a function to `name$1` if two modules use the name.
@@ -24,7 +24,7 @@ export function returnTaken(name: string, attempt: () => unknown): number | unde
     pauses += 1;
     if (top === undefined || pauses > MAX_PAUSES) return session.post('Debugger.resume');
     if (!isWanted(top)) return session.post(builtIn.has(top.location.scriptId) ? 'Debugger.stepOut' : 'Debugger.stepInto');
-    if (top.returnValue !== undefined) last = top;
+    if (top.returnValue !== undefined && isRefusal(top.returnValue)) last = top;
     session.post(top.returnValue === undefined ? 'Debugger.stepOver' : 'Debugger.resume');
   });
   session.connect();
@@ -37,6 +37,11 @@ export function returnTaken(name: string, attempt: () => unknown): number | unde
   } finally {
     session.disconnect();
   }
+}
+
+/** Bindings turn `undefined`, `null` or `false` into a refusal. After any other result, something else has refused the step. */
+function isRefusal({ type, value }: Runtime.RemoteObject): boolean {
+  return type === 'undefined' || value === null || value === false;
 }
 
 function returnsBefore(session: Session, { functionLocation, location }: Debugger.CallFrame): number {

@@ -116,7 +116,7 @@ export class Session {
       results.find(({ result }) => result.verdict === 'identical') ??
       results[0];
     if (worst !== undefined) return worst;
-    const broken = bugs.find(({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole);
+    const broken = rest.find(({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole);
     if (broken !== undefined) return run(broken);
     const tried = [...own, ...good];
     const [nearest] = tried.toSorted((a, b) => b.match().steps.length - a.match().steps.length);

@@ -125,6 +125,17 @@ describe('a counterexample', () => {
     expect(codeGuard).toMatchObject({ line: 11, text: 'if ( e.votedFor[server] !== undefined && word ) { return undefined; }' });
   });
 
+  test('a function that does not refuse has no guard to blame', async () => {
+    change('src/election.ts', GUARD, '');
+    change('binding.ts', 'Vote(e, a.s, a.c)', '[Vote(e, a.s, a.c)].find(() => e.votedFor[a.s] === undefined)');
+    expect(await expectRefusal(await binding(), TWICE)).toMatchObject({ ...REFUSAL, codeGuard: undefined });
+  });
+
+  test('a guard inside a definition comes with the conjunct that uses it', async () => {
+    change('spec/Election.tla', /Vote\(s, c\) ==\n.*/, 'Free(s) == s \\in Server /\\ votedFor[s] = Nobody\nVote(s, c) ==\n    /\\ Free(s)');
+    expect((await expectRefusal(await binding(), TWICE)).specGuard).toMatchObject({ line: 22, usedAt: 'spec/Election.tla:24' });
+  });
+
   test('code with the same bug does not refuse it, and neither is a good trace refused', async () => {
     const right = await binding();
     await expect(expectRefusal(right, 'traces/good/walk_0_0')).rejects.toThrow('was not refused: the code takes all its 4 steps');
