@@ -23,7 +23,7 @@ export function asRead<T>(value: object): T {
   return value as T;
 }
 
-/** An application gave a value of type `T`, and this is what JSON has made of it. Only the application could check that. */
+/** An application gave this value as a `T`, before JSON or the library lost that type. Only the application could check it. */
 export function asGiven<T>(value: unknown): T {
   return value as T;
 }

@@ -93,12 +93,17 @@ export class Directory {
   }
 
   /** Takes the directory of another server. @throws FrameError */
-  merge(data: unknown): void {
+  merge(from: string, data: unknown): void {
     const [addresses, folders] = [readAddresses(read.peek(data, 'addresses')), readStores(read.peek(data, 'folders'))];
     const isSound = Object.entries(addresses ?? {}).every(([name, { address }]) => whyNoName(name) === undefined && isAddress(address));
     if (addresses === undefined || folders === undefined || !isSound) throw new FrameError('what is no directory');
-    const { name: self, store: own } = this.store.identity;
-    if ((folders[self] ?? own) !== own) return this.fail(new StoreError(lostFolder(self)));
+    const { name: self, store: own, peers } = this.store.identity;
+    if ((folders[self] ?? own) !== own) {
+      // A server that is wrong about the other members, too, is left over from an earlier cluster.
+      if (Object.entries(peers).some(([name, folder]) => name !== from && folders[name] !== folder))
+        throw new FrameError('the members of another cluster: its folder is not of this one');
+      return this.fail(new StoreError(lostFolder(self)));
+    }
     try {
       for (const [name, folder] of Object.entries(folders)) if (name !== self) this.remember(name, folder);
       for (const [name, theirs] of Object.entries(addresses)) {

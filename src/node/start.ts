@@ -5,7 +5,7 @@ import { createTracer } from '../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
 import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './create-server.ts';
 import { Directory } from './directory.ts';
-import { StoreError } from './disk/identity.ts';
+import { type Identity, StoreError } from './disk/identity.ts';
 import { openStore, type Store } from './disk/store.ts';
 import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
 import type { Server, Settings } from './server.ts';
@@ -179,6 +179,15 @@ function checkProtocol({ leaseReads }: ServerOptions, agreed: Readonly<Record<st
     throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
 }
 
+/** A name that is added to the options of a running cluster makes no member. @throws OptionError */
+function checkMembers({ data }: ServerOptions, names: readonly string[], { agreed, addresses = {} }: Identity): void {
+  const unknown = names.find((name) => !agreed.members?.split(',').includes(name) && !Object.hasOwn(addresses, name));
+  if (unknown !== undefined)
+    throw new OptionError(
+      `members lists ${unknown}, but the cluster of ${data} began with ${agreed.members}: leave ${unknown} out, and add it with addMember. If this member has never been added, delete its folder instead`,
+    );
+}
+
 /** As `startServer`. @param firstMembers for a cluster that takes members that nobody has listed; only a new folder uses the names */
 export async function startEmbedded<V, O, R>(
   options: ServerOptions,
@@ -191,10 +200,15 @@ export async function startEmbedded<V, O, R>(
   try {
     const { asked, defaults } = agreement(options);
     const first = firstMembers && { members: firstMembers.toSorted().join(',') };
-    const store = await openStore(options.data, { name: self, asked, defaults: { ...defaults, ...first } }, log);
+    const store = await openStore(
+      options.data,
+      { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
+      log,
+    );
     closing.add(() => store.close());
     const { store: id, agreed } = store.identity;
     checkProtocol(options, agreed);
+    checkMembers(options, firstMembers ?? [], store.identity);
     const party: Party = { self, store: id, joined: true, agreed, ...(key === undefined ? {} : { key: keyFrom(key) }) };
     const directory = new Directory(store, addresses, first !== undefined);
     let running: Embedded<V, O, R> | undefined;

@@ -81,6 +81,7 @@ export interface RawNode {
   status(): View & { readonly applied: number };
 }
 
+const CHANGES: readonly ClusterChange['type'][] = ['AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters', 'TransferLeadership'];
 const PARTS: readonly Key['part'][] = ['meta', 'snapshot', 'machine', 'log'];
 
 function recordsIn(stored: Iterable<readonly [key: string, value: string]>): Records {
@@ -167,6 +168,7 @@ class LoopNode implements RawNode {
   }
 
   change(change: ClusterChange): Acceptance | Refusal {
+    if (!CHANGES.includes(change.type)) throw new TypeError(`there is no change ${change.type}: choose one of ${CHANGES.join(', ')}`);
     for (const server of change.type === 'ChangeVoters' ? change.voters : [change.j]) checkName(server);
     return this.loop.change(change);
   }

@@ -71,6 +71,8 @@ interface Owner {
   readonly asked: Agreed;
   /** What a new cluster begins with, beyond that. */
   readonly defaults: Agreed;
+  /** The options say everything at each start, so they can be corrected until the server has taken part. */
+  readonly isComplete?: boolean;
 }
 
 export class Store {
@@ -136,10 +138,15 @@ export class Store {
 }
 
 /** Reads whose folder it is. @throws StoreError where it is somebody else's */
-function recognize(folder: string, { name, asked, defaults }: Owner): Identity {
+function recognize(folder: string, { name, asked, defaults, isComplete }: Owner): Identity {
   const found = readIdentity(folder);
   if (found === undefined) return newIdentity(folder, name, { ...defaults, ...asked });
   if (found.name !== name) throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
+  if (isComplete === true && !found.joined) {
+    const corrected = { ...found, agreed: { ...defaults, ...asked } };
+    writeIdentity(folder, corrected);
+    return corrected;
+  }
   const other = Object.keys(asked).find((what) => asked[what] !== found.agreed[what]);
   if (other !== undefined)
     throw new StoreError(`${folder} belongs to a cluster with ${other} ${found.agreed[other]}, which cannot change to ${asked[other]}`);

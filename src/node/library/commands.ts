@@ -1,6 +1,6 @@
 import type { Withdraw } from '../gateway.ts';
 import type { Result } from '../server.ts';
-import type { Batch, Outcome } from './machine.ts';
+import type { Outcome } from './machine.ts';
 
 /** The commands of one member on their way to the leader. One batch is under way at a time, so they are applied in the order of the calls. */
 
@@ -15,7 +15,7 @@ export interface Queued {
 const MAX_COMMANDS = 1000;
 const MAX_LENGTH = 2 ** 20;
 
-type Send = (batch: Batch, done: (result: Result<readonly Outcome[]>) => void) => Withdraw;
+type Send = (commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void) => Withdraw;
 
 interface Flight {
   readonly commands: ReadonlySet<Queued>;
@@ -82,9 +82,12 @@ export class CommandQueue {
     flight.withdraw = this.send(batch, (result) => {
       if (this.flight !== flight) return;
       this.flight = undefined;
-      for (const [n, command] of commands.entries())
-        if (this.waiting.delete(command))
-          command.done(result.type === 'done' ? { type: 'done', response: result.response[n] ?? {} } : result);
+      // A batch with long results ends early. Its other commands go on waiting.
+      const results = result.type === 'done' ? result.response.map((response) => ({ ...result, response })) : commands.map(() => result);
+      for (const [n, answer] of results.entries()) {
+        const command = commands[n];
+        if (command !== undefined && this.waiting.delete(command)) command.done(answer);
+      }
       this.schedule();
     });
   }

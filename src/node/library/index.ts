@@ -3,7 +3,7 @@ export { PROTOCOLS, type ProtocolName } from '../../replica/protocols/index.ts';
 export { StoreError } from '../disk/identity.ts';
 export { OptionError } from '../options.ts';
 export { AbortError, InvalidValueError, QueryError, RejectedError, ReplicationError, StoppedError, TimeoutError } from './errors.ts';
-export type { Codec, StateMachine } from './machine.ts';
+export type { Codec, Next, ResultOf, StateMachine } from './machine.ts';
 export type { CallOptions, Member, MemberEvents, MemberStatus } from './member.ts';
 export { type ReplicateOptions, replicate } from './replicate.ts';
 export { createTestCluster, type TestCluster, type TestClusterOptions } from './test-cluster.ts';

@@ -1,5 +1,5 @@
 import { asGiven } from '../../core/assert.ts';
-import { read } from '../../core/index.ts';
+import { assert, read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 import type { Application } from '../application.ts';
 import { type Copied, type Fault, firstDifference, frozenCopy, jsonCopy } from '../json.ts';
@@ -12,12 +12,18 @@ import { InvalidValueError, messageOf, RejectedError } from './errors.ts';
 export interface Codec<T> {
   encode(value: T): unknown;
   /** Gets what `encode` returned, after a trip through JSON. It may throw, to refuse a command. */
-  decode(data: never): T;
+  decode(data: unknown): T;
 }
 
-/** What an application replicates. `S` is the type of its state, `C` of its commands, and `R` of their results. */
-export interface StateMachine<S, C, R = undefined> {
-  /** The state before the first command. It must be the same on every member, and at every start. */
+/** What `apply` returns. */
+export type Next<S, R> = undefined extends R ? { readonly state: S; readonly result?: R } : { readonly state: S; readonly result: R };
+
+/** The results of an `apply` that returns `N`. Its branches may give results of different types, or none. */
+export type ResultOf<N> = N extends { readonly result: infer R } ? R : 'result' extends keyof N ? N['result' & keyof N] : undefined;
+
+/** What an application replicates. `S` is the type of its state, `C` of its commands, and `R` of their results. Leave `N` to the compiler. */
+export interface StateMachine<S, C, R = undefined, N = Next<S, R>> {
+  /** The state before the first command. That command takes its member's value to all others, and from then on this option has no effect. */
   readonly initial: S;
   /**
    * Gives the next state, and a result for the caller of `submit`. Every member runs it for every command, so it must depend on its arguments alone.
@@ -26,14 +32,23 @@ export interface StateMachine<S, C, R = undefined> {
    * Throw `RejectedError` to refuse a command. Any other exception stops the member, because another member might not throw. To recover, correct `apply`
    * and start the member again.
    */
-  readonly apply: (state: S, command: C, context: { readonly time: number }) => { readonly state: S; readonly result?: R };
+  readonly apply: (state: S, command: C, context: { readonly time: number }) => N & { readonly state: S };
   /** Without a codec, a value must be JSON data. A state without a codec is also frozen, and is checked after every command. */
-  readonly codec?: { readonly state?: Codec<NoInfer<S>>; readonly command?: Codec<NoInfer<C>>; readonly result?: Codec<NoInfer<R>> };
+  readonly codec?: {
+    readonly state?: Codec<NoInfer<S>>;
+    readonly command?: Codec<NoInfer<C>>;
+    readonly result?: Codec<NoInfer<ResultOf<N>>>;
+  };
 }
+
+/** Any machine, as the library sees it. */
+export type Machine<S, C> = StateMachine<S, C, unknown, { readonly result?: unknown }>;
 
 /** The state as the server holds it. Each command makes a new box, even if it changes the state in place. */
 export interface Box<S> {
   readonly state: S;
+  /** No command was applied yet, so this is the member's own initial state, which the log will replace. */
+  readonly isLocal?: true;
 }
 
 /** What became of one command. */
@@ -45,14 +60,29 @@ export interface Outcome {
   readonly isApplied?: boolean;
 }
 
-/** One operation of the server is a batch of encoded commands. */
-export type Batch = readonly unknown[];
+/** One operation of the server. The initial state is JSON text; a member leaves it out once it knows that the log has one. */
+export type Batch = readonly [initial: string | null, ...commands: readonly unknown[]];
+
+/**
+ * The most characters of JSON in one command or result. A batch ends once its results together have as many, and the member sends the rest again.
+ * Logs depend on this number, so it must not change.
+ */
+export const MAX_VALUE: number = 2 ** 22;
+const MAX_INITIAL = 2 ** 24;
+
+/** So many times `apply` is run again on a state that is not frozen: see `checkIgnoredWrites`. */
+const MAX_RECHECKS = 10;
 
 /** A snapshot is written in pieces of so many characters. */
 const PIECE = 2 ** 20;
 
+/** For data that goes to the application, which may keep or change it. */
+function jsonCopyOf(data: unknown): unknown {
+  return typeof data === 'object' ? JSON.parse(JSON.stringify(data)) : data;
+}
+
 function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
-  return codec === undefined ? asGiven(data) : codec.decode(asGiven(data));
+  return codec === undefined ? asGiven(data) : codec.decode(data);
 }
 
 /** The JSON data for a value, if the value comes back from it. @param root what to call the value in a path */
@@ -61,8 +91,7 @@ export function encoded<T>(value: T, codec: Codec<T> | undefined, root: string):
   try {
     const data = jsonCopy(codec.encode(value), `encode(${root})`);
     if (data.fault !== undefined) return data;
-    // `decode` gets a copy of its own, as it may keep or change its argument.
-    const path = firstDifference(value, decoded(structuredClone(data.copy), codec), root);
+    const path = firstDifference(value, decoded(jsonCopyOf(data.copy), codec), root);
     return path === undefined ? data : { fault: { path, message: `${path} is different after encode and decode` } };
   } catch (error) {
     return { fault: { path: root, message: `the codec threw for the ${root}: ${messageOf(error)}` } };
@@ -74,22 +103,37 @@ export function resultOf<R>({ result, rejected, invalid, isApplied }: Outcome, c
   if (rejected !== undefined) throw new RejectedError(rejected);
   if (invalid !== undefined) throw new InvalidValueError(invalid, isApplied);
   try {
-    return result === undefined ? asGiven(result) : decoded(result, codec);
+    return result === undefined ? asGiven(result) : decoded(jsonCopyOf(result), codec);
   } catch (error) {
     throw new InvalidValueError({ path: 'result', message: `the codec threw for the result: ${messageOf(error)}` }, true);
   }
 }
 
+/** Why a value is too long, if it is. */
+export function tooLong(path: string, length: number, limit: number = MAX_VALUE): Fault | undefined {
+  return length > limit ? { path, message: `${path} has ${length} characters as JSON, but the limit is ${limit}` } : undefined;
+}
+
+/** Outside of strict mode, JavaScript ignores a write to a frozen object, and the command would seem to succeed. @throws TypeError */
+function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data: unknown, time: number): void {
+  const copy = asGiven<S>(jsonCopyOf(state));
+  machine.apply(copy, decoded(jsonCopyOf(data), machine.codec?.command), { time });
+  if (JSON.stringify(copy) !== JSON.stringify(state)) throw new TypeError(`apply changes its argument (${FROZEN})`);
+}
+
+const FROZEN = 'the state is frozen: return a changed copy';
+
 /** @throws Error if `apply` throws anything but a RejectedError, or returns no state */
-function execute<S, C, R>({ apply, codec }: StateMachine<S, C, R>, box: Box<S>, data: unknown, time: number): readonly [Box<S>, Outcome] {
+function execute<S, C>(machine: Machine<S, C>, box: Box<S>, data: unknown, time: number): readonly [Box<S>, Outcome] {
+  const { codec } = machine;
   const command = decoded(data, codec?.command);
-  let next: ReturnType<typeof apply>;
+  let next: ReturnType<typeof machine.apply>;
   try {
-    next = apply(box.state, command, { time });
+    next = machine.apply(box.state, command, { time });
   } catch (error) {
-    if (error instanceof RejectedError) return [box, { rejected: error.message }];
+    if (error instanceof RejectedError) return [box, { rejected: error.message.slice(0, MAX_VALUE) }];
     const isFrozen = error instanceof TypeError && /not extensible|read only|Cannot delete/.test(error.message);
-    throw isFrozen ? new TypeError(`${error.message} (the state is frozen: return a changed copy)`, { cause: error }) : error;
+    throw isFrozen ? new TypeError(`${error.message} (${FROZEN})`, { cause: error }) : error;
   }
   if (typeof next !== 'object' || next === null || !('state' in next))
     throw new TypeError('apply must return { state } or { state, result }');
@@ -99,6 +143,29 @@ function execute<S, C, R>({ apply, codec }: StateMachine<S, C, R>, box: Box<S>, 
   if (next.result === undefined) return [after, {}];
   const result = encoded(next.result, codec?.result, 'result');
   return [after, result.fault === undefined ? { result: result.copy } : { invalid: result.fault, isApplied: true }];
+}
+
+/** Applies commands until their results are too long for one answer. @param recheck is told of each command that left the state as it was */
+function executeBatch<S, C>(
+  machine: Machine<S, C>,
+  before: Box<S>,
+  commands: readonly unknown[],
+  time: number,
+  recheck: (state: S, data: unknown) => void,
+): { readonly value: Box<S>; readonly response: readonly Outcome[] } {
+  let [value, total] = [before, 0];
+  const response: Outcome[] = [];
+  for (const data of commands) {
+    if (total >= MAX_VALUE) break;
+    const [after, outcome] = execute(machine, value, data, time);
+    if (after !== value && after.state === value.state) recheck(after.state, data);
+    const length = JSON.stringify(outcome.result)?.length ?? 0;
+    const invalid = tooLong('result', length);
+    response.push(invalid === undefined ? outcome : { invalid, isApplied: true });
+    total += length + (outcome.rejected?.length ?? 0);
+    value = after;
+  }
+  return { value, response };
 }
 
 /** A state of its own, from JSON text. */
@@ -120,36 +187,55 @@ function saved<S>(state: S, codec: Codec<S> | undefined): readonly string[] {
   return Array.from({ length: Math.ceil(text.length / PIECE) }, (_, n) => text.slice(n * PIECE, (n + 1) * PIECE));
 }
 
-/** The machine as an application of the server. @throws OptionError, InvalidValueError */
-export function applicationOf<S, C, R>(machine: StateMachine<S, C, R>): Application<Box<S>, Batch, readonly Outcome[]> {
-  const { apply, codec } = machine;
+/** @throws OptionError */
+function checkMachine<S, C>({ apply, codec = {} }: Machine<S, C>): void {
   if (typeof apply !== 'function') throw new OptionError('apply must be a function');
   if (apply.constructor.name === 'AsyncFunction') throw new OptionError('apply must not be async: it gives the next state at once');
-  const initial = encoded(machine.initial, codec?.state, 'initial');
-  if (initial.fault !== undefined) throw new InvalidValueError(initial.fault);
-  const initialText = JSON.stringify(initial.copy);
-  return {
+  for (const [name, part] of Object.entries<Codec<unknown> | undefined>(codec)) {
+    const isWhole = part === undefined || (typeof part.encode === 'function' && typeof part.decode === 'function');
+    if (!['state', 'command', 'result'].includes(name) || !isWhole)
+      throw new OptionError(`codec.${name} is wrong: codec takes state, command and result, each as { encode, decode }`);
+  }
+}
+
+/** A user's machine, ready to run. */
+export interface Prepared<S, C> {
+  readonly app: Application<Box<S>, Batch, readonly Outcome[]>;
+  readonly codec: Machine<S, C>['codec'];
+  /** The initial state as JSON. */
+  readonly initial: string;
+}
+
+/** @throws OptionError, InvalidValueError */
+export function prepare<S, C>(machine: Machine<S, C>): Prepared<S, C> {
+  checkMachine(machine);
+  const { codec } = machine;
+  const data = encoded(machine.initial, codec?.state, 'initial');
+  const initial = data.fault === undefined ? JSON.stringify(data.copy) : '';
+  const fault = data.fault ?? tooLong('initial', initial.length, MAX_INITIAL);
+  if (fault !== undefined) throw new InvalidValueError(fault);
+  const begun = (text: string | null): Box<S> => {
+    const box = loaded(text ?? '', codec?.state);
+    assert(box !== undefined, 'the first command in the log has no initial state');
+    return box;
+  };
+  const init: Box<S> = { ...begun(initial), isLocal: true };
+  let rechecks = codec?.state === undefined ? MAX_RECHECKS : 0;
+  const app: Prepared<S, C>['app'] = {
     machine: {
-      // Each machine begins with a state of its own.
-      get init(): Box<S> {
-        return asGiven(loaded(initialText, codec?.state));
-      },
-      execute: (before, batch, time = 0) => {
-        let value = before;
-        const response = batch.map((data) => {
-          const [after, outcome] = execute(machine, value, data, time);
-          value = after;
-          return outcome;
-        });
-        return { value, response };
-      },
+      init,
+      execute: (box, [first, ...commands], time = 0) =>
+        executeBatch(machine, box.isLocal ? begun(first) : box, commands, time, (state, command) => {
+          if (rechecks-- > 0) checkIgnoredWrites(machine, state, command, time);
+        }),
       query: () => [],
     },
     isRead: () => false,
     key: () => '',
-    decode: (x) => (Array.isArray(x) ? x : undefined),
+    decode: (x) => (Array.isArray(x) && (x[0] === null || typeof x[0] === 'string') ? [x[0], ...x.slice(1)] : undefined),
     decodeResponse: (x) => (Array.isArray(x) ? x : undefined),
-    save: ({ state }) => saved(state, codec?.state),
-    load: (pieces) => loaded(read.list(read.text)(pieces)?.join('') ?? '', codec?.state),
+    save: ({ state, isLocal }) => (isLocal ? [] : saved(state, codec?.state)),
+    load: (pieces) => (pieces.length === 0 ? init : loaded(read.list(read.text)(pieces)?.join('') ?? '', codec?.state)),
   };
+  return { app, codec, initial };
 }

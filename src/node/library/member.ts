@@ -1,6 +1,5 @@
 import { EventEmitter } from 'node:events';
 import { asGiven } from '../../core/assert.ts';
-import { lengthOf } from '../../replica/length.ts';
 import { whyNoName } from '../../replica/names.ts';
 import type { Role, View } from '../../replica/runnable.ts';
 import type { Embedded } from '../create-server.ts';
@@ -9,15 +8,15 @@ import { OptionError } from '../options.ts';
 import type { Cancel } from '../world.ts';
 import { CommandQueue, type Queued } from './commands.ts';
 import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
-import { type Batch, type Box, encoded, type Outcome, resultOf, type StateMachine } from './machine.ts';
+import { type Batch, type Box, encoded, type Outcome, type Prepared, resultOf, tooLong } from './machine.ts';
 
 /** The handle of one member of a cluster: promises and events, over a server that calls back. */
 
 export interface CallOptions {
   /** Milliseconds until the call fails with `TimeoutError`; `Infinity` waits for ever. Default: the member's `timeout`. */
-  readonly timeout?: number;
+  readonly timeout?: number | undefined;
   /** Makes the call fail with `AbortError`. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The cluster, as one member knows it. It may be out of date. */
@@ -57,7 +56,7 @@ export interface Member<S, C, R = undefined> {
    * timeout it may be left as a learner: call this again, or remove it.
    */
   addMember(name: string, address: string, options?: CallOptions & { readonly learner?: boolean }): Promise<void>;
-  /** Removes a member, which may be the leader or this one. Stop it afterwards. */
+  /** Removes a member, which may be the leader or this one. Stop it afterwards. It also succeeds for a name that is no member. */
   removeMember(name: string, options?: CallOptions): Promise<void>;
   /** Makes a member the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
@@ -94,8 +93,6 @@ type Settle<T> = (outcome: () => T) => void;
 const DEFAULT_TIMEOUT = 10_000;
 /** Timers overflow above this. */
 const MAX_TIMEOUT = 2 ** 31 - 1;
-/** Characters of one command. Messages between members are limited to 256 MiB, and may hold 16 entries. */
-const MAX_COMMAND = 2 ** 22;
 
 /** @throws OptionError */
 export function checkTimeout(timeout: number | undefined): void {
@@ -112,7 +109,7 @@ function fails(error: Error): () => never {
 export class MemberHandle<S, C, R> implements Member<S, C, R> {
   readonly name: string;
   private readonly host: Host<S>;
-  private readonly codec: StateMachine<S, C, R>['codec'];
+  private readonly codec: Prepared<S, C>['codec'];
   private readonly timeout: number;
   private readonly commands: CommandQueue;
   private readonly events = new EventEmitter();
@@ -125,9 +122,16 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private ended: { readonly message: string; readonly cause?: Error } | undefined;
   private stopping: Promise<void> | undefined;
 
-  constructor(name: string, { codec }: StateMachine<S, C, R>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
+  constructor(name: string, { codec, initial }: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
     [this.name, this.codec, this.host, this.timeout] = [name, codec, host, timeout];
-    this.commands = new CommandQueue((batch, done) => host.server.enqueue(batch, done), host.soon);
+    let isAnswered = false;
+    this.commands = new CommandQueue((commands, done) => {
+      const first = this.seen?.box.isLocal === true && !isAnswered ? initial : null;
+      return host.server.enqueue([first, ...commands], (result) => {
+        isAnswered ||= result.type === 'done';
+        done(result);
+      });
+    }, host.soon);
     this.events.setMaxListeners(0);
     host.server.observe((view, box) => this.see(view, box));
     host.server.onFailure((error) => this.failed(error));
@@ -150,15 +154,15 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   async submit(command: C, options: CallOptions = {}): Promise<R> {
     const data = encoded(command, this.codec?.command, 'command');
     if (data.fault !== undefined) throw new InvalidValueError(data.fault);
-    const length = lengthOf(data.copy);
-    if (length > MAX_COMMAND)
-      throw new InvalidValueError({ path: 'command', message: `command has about ${length} characters, but the limit is ${MAX_COMMAND}` });
+    const { length } = JSON.stringify(data.copy);
+    const fault = tooLong('command', length);
+    if (fault !== undefined) throw new InvalidValueError(fault);
     return this.call(options, (settle) => {
       const queued: Queued = {
         data: data.copy,
         length,
         done: (result) => {
-          if (result.type === 'done') settle(() => resultOf(result.response, this.codec?.result));
+          if (result.type === 'done') settle(() => asGiven<R>(resultOf(result.response, this.codec?.result)));
           else if (result.type === 'unknown') settle(fails(new TimeoutError(result.message, true)));
           else settle(fails(new StoppedError(result.message, result.type === 'stopped')));
         },

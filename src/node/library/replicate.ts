@@ -1,15 +1,17 @@
+import { asGiven } from '../../core/assert.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
+import { StoreError } from '../disk/identity.ts';
 import { addressOf, OptionError, type ServerOptions } from '../options.ts';
 import { startEmbedded } from '../start.ts';
 import type { Certificates } from '../tcp/peers.ts';
 import { messageOf } from './errors.ts';
-import { applicationOf, type StateMachine } from './machine.ts';
+import { type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 
 /** Starts a member with a folder and TCP connections. */
 
-export interface ReplicateOptions<S, C, R = undefined> extends StateMachine<S, C, R> {
+export interface ReplicateOptions<S, C, R = undefined, N = Next<S, R>> extends StateMachine<S, C, R, N> {
   /** The name of this member. One that has lost its folder must come back under a new name. */
   readonly name: string;
   /** The members that the cluster begins with, each with its `host:port`. A member that joins later passes the same names. */
@@ -19,28 +21,28 @@ export interface ReplicateOptions<S, C, R = undefined> extends StateMachine<S, C
   /** This member's own folder. It is created if it is missing. */
   readonly data: string;
   /** The same on every member. The folder keeps it. Default: `raft`. */
-  readonly protocol?: ProtocolName;
+  readonly protocol?: ProtocolName | undefined;
   /** The default time limit of calls, in milliseconds. Default: 10,000. */
-  readonly timeout?: number;
+  readonly timeout?: number | undefined;
   /** Milliseconds between a leader's heartbeats. Default: 100. */
-  readonly heartbeat?: number;
+  readonly heartbeat?: number | undefined;
   /** Milliseconds without a leader before a member stands for election; it waits up to half as long again. Default: 1000. */
-  readonly election?: number;
+  readonly election?: number | undefined;
   /** Members of clusters with different names refuse each other. The folder keeps it. */
-  readonly cluster?: string;
+  readonly cluster?: string | undefined;
   /** A secret of 16 characters or more that all members share. To listen on another address than localhost, give a key or `tls`, or set `insecure`. */
-  readonly key?: string;
+  readonly key?: string | undefined;
   /** Encrypts the connections between members. */
-  readonly tls?: Certificates;
-  readonly insecure?: boolean;
+  readonly tls?: Certificates | undefined;
+  readonly insecure?: boolean | undefined;
   /** Skips the wait for the other members at the very first start. Never set it for a member that has lost its folder. */
-  readonly isNew?: boolean;
+  readonly isNew?: boolean | undefined;
   /** The path of a trace log for `lockstep validate`. The log ends when a member is added that `members` does not list. */
-  readonly trace?: string;
+  readonly trace?: string | undefined;
   /** Gets warnings for operators. Default: `console.warn`. */
   readonly log?: (message: string) => void;
   /** Ends the wait for the other members at the very first start. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 type Plain = Omit<ReplicateOptions<unknown, unknown>, keyof StateMachine<unknown, unknown>>;
@@ -49,6 +51,13 @@ const KNOWN: readonly string[] =
   'initial apply codec name members address data protocol timeout heartbeat election cluster key tls insecure isNew trace log signal'.split(
     ' ',
   );
+
+/** Finds misspelt options. An instance of a class may have fields of its own. @throws OptionError */
+export function checkKeys(options: object, known: readonly string[]): void {
+  const unknown = Object.keys(options).find((key) => !known.includes(key));
+  if (unknown !== undefined && Object.hasOwn(options, 'apply'))
+    throw new OptionError(`there is no option ${unknown}; the options are ${known.join(', ')}`);
+}
 
 /** Checks what a member and a test cluster have in common. @throws OptionError */
 export function checkCommon(names: readonly string[], { protocol = 'raft', timeout }: Pick<Plain, 'protocol' | 'timeout'>): void {
@@ -62,29 +71,55 @@ export function checkCommon(names: readonly string[], { protocol = 'raft', timeo
 
 /** @throws OptionError */
 function serverOptions(options: Plain): ServerOptions {
-  const { name, members, address, data, timeout: _, heartbeat = 100, election = 1000, ...rest } = options;
-  const unknown = Object.keys(options).find((key) => !KNOWN.includes(key));
-  if (unknown !== undefined) throw new OptionError(`there is no option ${unknown}; the options are ${KNOWN.join(', ')}`);
+  const {
+    name,
+    members,
+    address,
+    data,
+    heartbeat = 100,
+    election = 1000,
+    protocol,
+    cluster = 'library',
+    key,
+    tls,
+    insecure,
+    trace,
+    signal,
+  } = options;
+  checkKeys(options, KNOWN);
   if (typeof members !== 'object' || members === null || Array.isArray(members))
     throw new OptionError("members must be an object of names and addresses, such as { a: '127.0.0.1:7001' }");
   checkCommon(Object.keys(members), options);
   checkCommon([name], options);
   if (typeof data !== 'string' || data === '') throw new OptionError('data must be the path of a folder');
   if (!(heartbeat > 0 && election > heartbeat)) throw new OptionError('heartbeat must be above 0, and election above heartbeat');
+  if (tls !== undefined && ![tls.cert, tls.key, tls.ca].every((pem) => String(pem).includes('-----BEGIN')))
+    throw new OptionError('tls takes cert, key and ca as the contents of PEM files, not their paths');
   const own = members[name] ?? address;
   if (own === undefined) throw new OptionError(`members does not list ${name}. To join a running cluster, give it an address`);
   return {
-    cluster: 'library',
-    log: (message) => console.warn(`${name}: ${message}`),
-    ...rest,
+    ...(protocol && { protocol }),
+    ...(key !== undefined && { key }),
+    ...(tls && { tls }),
+    ...(trace !== undefined && { trace }),
+    ...(signal && { signal }),
+    cluster,
+    insecure: insecure === true,
+    log: options.log ?? ((message) => console.warn(`${name}: ${message}`)),
     self: name,
     data,
     peers: { ...members, [name]: own },
     listen: address ?? own,
     tuning: { heartbeat, election },
     // One that joins takes no part until it is added. The members tell it if it has lost a folder.
-    ...(members[name] === undefined && { isNew: true }),
+    isNew: options.isNew === true || members[name] === undefined,
   };
+}
+
+/** The usual cause of different first members is one that joins, and lists itself. */
+function explained(error: unknown): never {
+  if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message))) throw error;
+  throw new StoreError(`${error.message}. To join a running cluster, leave members as they were, set address, and call addMember`);
 }
 
 /**
@@ -95,8 +130,12 @@ function serverOptions(options: Plain): ServerOptions {
  * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
  * @throws Error if the port is taken
  */
-export async function replicate<S, C, R = undefined>(options: ReplicateOptions<S, C, R>): Promise<Member<S, C, R>> {
-  const { server, directory, stop } = await startEmbedded(serverOptions(options), applicationOf(options), Object.keys(options.members));
+export async function replicate<S, C, R = unknown, N = Next<S, R>>(
+  options: ReplicateOptions<S, C, R, N>,
+): Promise<Member<S, C, ResultOf<N>>> {
+  const given = serverOptions(options);
+  const prepared = prepare(asGiven<Machine<S, C>>(options));
+  const { server, directory, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch(explained);
   const host: Host<S> = {
     server,
     after: (milliseconds, f) => {
@@ -111,9 +150,11 @@ export async function replicate<S, C, R = undefined>(options: ReplicateOptions<S
         return messageOf(error);
       }
       const known = directory.addressOf(name) ?? address;
+      if (known !== address && Object.hasOwn(options.members, name))
+        return `members lists ${name} at ${known}: use that address, or a new name`;
       return hasVote && known !== address ? `${name} is a member already, at ${known}` : undefined;
     },
     stop,
   };
-  return new MemberHandle(options.name, options, host, options.timeout);
+  return new MemberHandle(options.name, prepared, host, options.timeout);
 }

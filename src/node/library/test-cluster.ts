@@ -1,4 +1,5 @@
 import { setImmediate as yieldToCallers } from 'node:timers/promises';
+import { asGiven } from '../../core/assert.ts';
 import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createEmbedded } from '../create-server.ts';
 import { firstDifference } from '../json.ts';
@@ -6,13 +7,13 @@ import { OptionError, settingsFor } from '../options.ts';
 import { Machines } from '../simulation/machines.ts';
 import type { World } from '../world.ts';
 import { InvalidValueError } from './errors.ts';
-import { applicationOf, encoded, type StateMachine } from './machine.ts';
+import { encoded, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
-import { checkCommon } from './replicate.ts';
+import { checkCommon, checkKeys } from './replicate.ts';
 
 /** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
 
-export interface TestClusterOptions<S, C, R = undefined> extends StateMachine<S, C, R> {
+export interface TestClusterOptions<S, C, R = undefined, N = Next<S, R>> extends StateMachine<S, C, R, N> {
   /** The names of the first members. Default: a, b and c. */
   readonly members?: readonly string[];
   /** Default: `raft`. */
@@ -51,6 +52,8 @@ export interface TestCluster<S, C, R = undefined> {
   settle(): Promise<S>;
 }
 
+type Options<S, C> = TestClusterOptions<S, C, unknown, { readonly result?: unknown }>;
+
 const SNAPSHOT_SIZE = 2000;
 /** Simulated milliseconds: how long `leader` and `settle` wait, and how often they look. */
 const PATIENCE = 60_000;
@@ -59,7 +62,7 @@ const POLL = 10;
 const SLICE = 10_000;
 
 class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
-  private readonly options: TestClusterOptions<S, C, R>;
+  private readonly options: Options<S, C>;
   private readonly members: readonly string[];
   private readonly machines: Machines<Host<S>['server']>;
   private readonly handles: Map<string, MemberHandle<S, C, R>> = new Map();
@@ -70,9 +73,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   private settled = 0;
   private isRunning = false;
 
-  constructor(options: TestClusterOptions<S, C, R>) {
+  constructor(options: Options<S, C>) {
     const { members = ['a', 'b', 'c'], seed = 1 } = options;
     if (!Array.isArray(members)) throw new OptionError("members must be a list of names, such as ['a', 'b', 'c']");
+    checkKeys(options, ['initial', 'apply', 'codec', 'members', 'protocol', 'seed', 'timeout']);
     checkCommon(members, options);
     [this.options, this.members] = [options, [...new Set(members)].toSorted()];
     this.machines = new Machines(seed, [], (name, world) => this.boot(name, world), {
@@ -158,7 +162,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const peers = Object.fromEntries([...this.members, name].map((server) => [server, '']));
     const given = { self: name, peers, protocol, tuning: { snapshotSize: SNAPSHOT_SIZE } };
     const settings = { ...settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`), acceptsUnlisted: true };
-    const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, applicationOf(options), world));
+    const prepared = prepare(options);
+    const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, prepared.app, world));
     const host: Host<S> = {
       server,
       after: world.after,
@@ -170,7 +175,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
         if (machines.process(name) === server) machines.crash(name);
       },
     };
-    const handle = new MemberHandle(name, options, host, options.timeout);
+    const handle = new MemberHandle<S, C, R>(name, prepared, host, options.timeout);
     // `settle` reports failures, so they need not end the process.
     handle.on('error', () => {});
     server.onFailure((error) => this.failures.set(name, error));
@@ -240,6 +245,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 }
 
 /** Starts a cluster in memory. @throws OptionError, InvalidValueError */
-export function createTestCluster<S, C, R = undefined>(options: TestClusterOptions<S, C, R>): TestCluster<S, C, R> {
-  return new SimulatedCluster(options);
+export function createTestCluster<S, C, R = unknown, N = Next<S, R>>(
+  options: TestClusterOptions<S, C, R, N>,
+): TestCluster<S, C, ResultOf<N>> {
+  return new SimulatedCluster(asGiven<Options<S, C>>(options));
 }

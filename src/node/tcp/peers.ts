@@ -23,7 +23,7 @@ interface PeersOptions {
   meet(visitor: Visitor): string | undefined;
   receive(from: string, envelopes: readonly Envelope[]): void;
   /** What servers tell each other before any message: see ../directory.ts. `text` gives a JSON object. */
-  readonly directory?: { text(): string; merge(data: unknown): void };
+  readonly directory?: { text(): string; merge(from: string, data: unknown): void };
   /** Something is wrong with the connection with a server, or with whoever has that address. */
   broken(who: string, why: string): void;
 }
@@ -137,7 +137,7 @@ export class Peers {
     const { directory, receive } = this.options;
     const envelopes = decodeEnvelopes(data);
     if (envelopes !== undefined) receive(from, envelopes);
-    else if (directory !== undefined && typeof data === 'object' && !Array.isArray(data)) directory.merge(data);
+    else if (directory !== undefined && typeof data === 'object' && !Array.isArray(data)) directory.merge(from, data);
     else throw new FrameError('what no server sends');
   }
 

@@ -183,6 +183,7 @@ it('a replica that is misused says how', () => {
   expect(() => node.receive('{}' as never)).toThrow('as an object');
   expect(() => node.receive({ from: 'b', to: 'c', body: { kind: 'deaf' } })).toThrow('a received a message for c');
   expect(() => node.tick(undefined as never)).toThrow('milliseconds');
+  expect(() => node.change({ type: 'AddMember' as never, j: 'b' })).toThrow('there is no change AddMember');
   node.tick(1000);
   node.ready();
   node.advance();

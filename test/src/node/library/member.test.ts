@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, expectTypeOf, it } from 'vitest';
 import {
   AbortError,
   createTestCluster,
@@ -9,6 +9,7 @@ import {
   StoppedError,
   TimeoutError,
 } from '../../../../src/node/library/index.ts';
+import { prepare } from '../../../../src/node/library/machine.ts';
 
 const list = { initial: [] as unknown[], apply: (items: unknown[], item: unknown) => ({ state: [...items, item] }) };
 const failure = (call: Promise<unknown>) =>
@@ -93,7 +94,7 @@ describe('a value that would not survive', () => {
     [{ f: () => 1 }, 'command.f', 'a function'],
     [undefined, 'command', 'undefined'],
     [circle, 'command', 'contains itself'],
-    ['x'.repeat(2 ** 22 + 1), 'command', 'the limit is 4194304'],
+    [{ ['x'.repeat(2 ** 22)]: 1 }, 'command', 'the limit is 4194304'],
   ])('is refused alone, with its path: case %#', async (bad, path, words) => {
     const cluster = createTestCluster(list);
     const a = cluster.member('a');
@@ -219,6 +220,7 @@ describe('an application that throws', () => {
 
   it.each([
     [(items: number[]) => ({ state: items, result: items.push(1) }), 'the state is frozen: return a changed copy'],
+    [new Function('items', 'items[0] = 1; return { state: items }'), 'the state is frozen: return a changed copy'],
     [(items: number[]) => [...items, 1], 'apply must return { state }'],
   ])('because it is misused says how: case %#', async (apply, words) => {
     const cluster = createTestCluster({ members: ['a'], initial: [] as number[], apply: apply as never });
@@ -312,4 +314,67 @@ it('the same seed gives the same run', async () => {
   };
   expect(await run(5)).toEqual(await run(5));
   expect(await run(5)).not.toEqual(await run(6));
+});
+
+it('long results come back in several answers, and one past the limit is reported', async () => {
+  const cluster = createTestCluster({ initial: 0, apply: (n, length: number) => ({ state: n + 1, result: `${n}`.padEnd(length) }) });
+  const a = cluster.member('a');
+  const results = await Promise.all(Array.from({ length: 12 }, () => a.submit(1_500_000)));
+  expect(results.map(Number)).toEqual([...results.keys()]);
+  expect(await failure(a.submit(2 ** 22))).toMatchObject({ path: 'result', mayHaveApplied: true });
+  expect(await cluster.settle()).toBe(13);
+  const { app, initial } = prepare({ initial: 0, apply: (state: number) => ({ state, result: 'x'.repeat(1_500_000) }) });
+  expect(app.machine.execute(app.machine.init, [initial, 1, 2, 3, 4, 5]).response).toHaveLength(3);
+});
+
+it('a caller may change its result', async () => {
+  const cluster = createTestCluster({ members: ['a'], initial: 0, apply: (state, _: string) => ({ state, result: { self: {} } }) });
+  for (let n = 0; n < 5; n++) {
+    const result = await cluster.member('a').submit('x'.repeat(3000));
+    result.self = result;
+  }
+  expect(await cluster.settle()).toBe(0);
+});
+
+it('members with different initial states agree on one, also after restarts', async () => {
+  let starts = 0;
+  const cluster = createTestCluster({
+    get initial() {
+      return [++starts];
+    },
+    apply: (items: number[], item: number) => ({ state: [...items, item] }),
+  });
+  await cluster.member('b').submit(0);
+  for (const name of ['a', 'b', 'c']) cluster.crash(name);
+  for (const name of ['a', 'b', 'c']) cluster.start(name);
+  await cluster.member('c').submit(0);
+  expect(await cluster.settle()).toEqual([2, 0, 0]);
+});
+
+it('a machine may be an instance of a class, and misspelt options are refused', async () => {
+  class Steps {
+    readonly initial = 0;
+    readonly step = 2;
+    apply(state: number, n: number) {
+      return { state: state + n * this.step, result: state };
+    }
+  }
+  const cluster = createTestCluster<number, number, number>(new Steps());
+  await cluster.member('a').submit(2);
+  expect(await cluster.settle()).toBe(4);
+  expect(() => createTestCluster({ ...list, protcol: 'raft' } as never)).toThrow('there is no option protcol');
+  expect(() => createTestCluster({ ...list, codec: { encode: String, decode: String } as never })).toThrow('codec.encode is wrong');
+});
+
+it('results have the types of all branches of apply', async () => {
+  const a = createTestCluster({
+    initial: [],
+    apply(items: readonly string[], verb: 'add' | 'has' | 'clear') {
+      if (verb === 'add') return { state: [...items, 'x'], result: items.length };
+      return verb === 'has' ? { state: items, result: items.length > 0 } : { state: [] };
+    },
+  }).member('a');
+  const results = [await a.submit('add'), await a.submit('has'), await a.submit('clear')];
+  expectTypeOf(results).toEqualTypeOf<(number | boolean | undefined)[]>();
+  expect(results).toEqual([0, true, undefined]);
 });

@@ -87,6 +87,34 @@ it.each(['a', 'd'])('%s stops if it comes back without its folder', async (name)
   expect([error.name, error.message]).toEqual(['StoreError', expect.stringContaining(`${name} has taken part before`)]);
 });
 
+it('a member that is left over from an earlier cluster stops nobody', async () => {
+  const members = first('ab');
+  const [a] = await Promise.all([start('a', { members }), start('b', { members }), start('d', { members })]);
+  await a.addMember('d', at.d ?? '');
+  await Promise.all(running.map((member) => member.stop()));
+  for (const name of 'ab') rmSync(join(scratch, name), { recursive: true });
+  const warnings: string[] = [];
+  const log = (message: string) => void warnings.push(message);
+  const [fresh] = await Promise.all([start('a', { members, log }), start('b', { members, log })]);
+  await fresh.submit('x');
+  await start('d', { members });
+  await expect.poll(() => warnings.filter((text) => text.includes('another cluster')).length, { timeout: 20_000 }).toBe(2);
+  expect(await fresh.submit('y')).toBe(1);
+});
+
+it('a wrong list of members is explained, and can be corrected', async () => {
+  const members = first('a');
+  const a = await start('a', { members });
+  await expect(start('d', { members: first('ad') })).rejects.toThrow('set address, and call addMember');
+  await start('d', { members });
+  await a.addMember('d', at.d ?? '');
+  await a.stop();
+  await expect(start('a', { members: first('ab') })).rejects.toThrow('leave b out, and add it with addMember');
+  const again = await start('a', { members: first('ad') });
+  await expect(again.addMember('a', at.f ?? '')).rejects.toThrow('use that address, or a new name');
+  expect(await again.submit('x')).toBe(0);
+});
+
 it('a member whose apply throws frees its folder and port, and goes on after a correction', async () => {
   const members = first('a');
   const broken = await start('a', { members, apply: (_, item) => JSON.parse(item) });
@@ -111,6 +139,7 @@ it.each<[Record<string, unknown>, string]>([
   [{ name: 'z', address: undefined }, 'members does not list z'],
   [{ name: undefined }, 'undefined cannot be the name of a member'],
   [{ data: undefined }, 'data must be the path'],
+  [{ tls: { cert: 'a.crt', key: 'a.key', ca: 'ca.crt' } }, 'not their paths'],
   [{ timeout: 0 }, 'timeout must be'],
   [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
 ])('the options %j are refused', async (options, message) => {
