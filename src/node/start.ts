@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isMember } from '../replica/outsiders.ts';
 import { protocolName, withProtocol } from '../replica/protocols/index.ts';
 import { createTracer } from '../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
@@ -66,18 +67,30 @@ class Closing {
 }
 
 /** The connections with the other servers. What they send before there is a server to take it is lost. */
-function connect(options: ServerOptions, directory: Directory, party: Party, receive: Server<never, unknown>['receive']): Peers {
+function connect(
+  options: ServerOptions,
+  directory: Directory,
+  party: Party,
+  server: () => Pick<Server<never, unknown>, 'receive' | 'status'> | undefined,
+): Peers {
   const { self, peers, tls, log = () => {} } = options;
   const quiet = quietLog(log, QUIET_MS);
   const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
+  // A removed member is still dialled, so that it can be told. Its successor may have its address, which is worth no warning.
+  const wasRemoved = (name: string): boolean =>
+    directory.isOpen &&
+    directory.addressOf(name) !== undefined &&
+    server()
+      ?.status()
+      .groups.some((view) => isMember(view, name)) === false;
   return new Peers({
     party,
     others: Object.fromEntries(others),
     ...(tls === undefined ? {} : { tls }),
     ...(directory.isOpen && { directory }),
     meet: (visitor) => directory.meet(visitor),
-    receive: (from, envelopes) => (directory.admits(from) ? receive(from, envelopes) : undefined),
-    broken: (who, why) => quiet(`${who}: ${why}`),
+    receive: (from, envelopes) => (directory.admits(from) ? server()?.receive(from, envelopes) : undefined),
+    broken: (who, why) => (wasRemoved(who) ? undefined : quiet(`${who}: ${why}`)),
   });
 }
 
@@ -212,7 +225,7 @@ export async function startEmbedded<V, O, R>(
     const party: Party = { self, store: id, joined: true, agreed, ...(key === undefined ? {} : { key: keyFrom(key) }) };
     const directory = new Directory(store, addresses, first !== undefined);
     let running: Embedded<V, O, R> | undefined;
-    const peers = connect(options, directory, party, (from, envelopes) => running?.receive(from, envelopes));
+    const peers = connect(options, directory, party, () => running);
     closing.add(() => peers.close());
     await peers.listen(addressOf(options.listen ?? addresses[self] ?? ''));
     await join(options, store, party, peers);

@@ -5,7 +5,7 @@ import { StoreError } from '../disk/identity.ts';
 import { addressOf, OptionError, type ServerOptions } from '../options.ts';
 import { startEmbedded } from '../start.ts';
 import type { Certificates } from '../tcp/peers.ts';
-import { messageOf } from './errors.ts';
+import { AbortError, messageOf } from './errors.ts';
 import { type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 
@@ -116,8 +116,11 @@ function serverOptions(options: Plain): ServerOptions {
   };
 }
 
-/** The usual cause of different first members is one that joins, and lists itself. */
-function explained(error: unknown): never {
+/** Says why a start has failed, in the terms of the library. */
+function explained(error: unknown, signal: AbortSignal | undefined): never {
+  if (signal?.aborted === true && error instanceof Error && error.name === 'Error' && !('code' in error))
+    throw new AbortError(false, signal.reason);
+  // The usual cause of different first members is one that joins, and lists itself.
   if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message))) throw error;
   throw new StoreError(`${error.message}. To join a running cluster, leave members as they were, set address, and call addMember`);
 }
@@ -128,6 +131,7 @@ function explained(error: unknown): never {
  * @throws OptionError if an option is wrong
  * @throws InvalidValueError if the initial state would not survive its codec
  * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
+ * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
  */
 export async function replicate<S, C, R = unknown, N = Next<S, R>>(
@@ -135,7 +139,9 @@ export async function replicate<S, C, R = unknown, N = Next<S, R>>(
 ): Promise<Member<S, C, ResultOf<N>>> {
   const given = serverOptions(options);
   const prepared = prepare(asGiven<Machine<S, C>>(options));
-  const { server, directory, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch(explained);
+  const { server, directory, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch((error) =>
+    explained(error, options.signal),
+  );
   const host: Host<S> = {
     server,
     after: (milliseconds, f) => {

@@ -115,6 +115,13 @@ it('a wrong list of members is explained, and can be corrected', async () => {
   expect(await again.submit('x')).toBe(0);
 });
 
+it('the wait for the others at the first start can be aborted', async () => {
+  await expect(start('a', { signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
+    name: 'AbortError',
+    cause: { name: 'TimeoutError' },
+  });
+});
+
 it('a member whose apply throws frees its folder and port, and goes on after a correction', async () => {
   const members = first('a');
   const broken = await start('a', { members, apply: (_, item) => JSON.parse(item) });
