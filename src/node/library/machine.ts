@@ -18,11 +18,16 @@ export interface Codec<T> {
 /** What `apply` returns. */
 export type Next<S, R> = undefined extends R ? { readonly state: S; readonly result?: R } : { readonly state: S; readonly result: R };
 
-/** The results of an `apply` that returns `N`. Its branches may give results of different types, or none. */
-export type ResultOf<N> = N extends { readonly result: infer R } ? R : 'result' extends keyof N ? N['result' & keyof N] : undefined;
+/** An `apply` that returns `N`. */
+export type Apply<S, C, N = { readonly state: S }> = (state: S, command: C, context: { readonly time: number }) => N;
 
-/** What an application replicates. `S` is the type of its state, `C` of its commands, and `R` of their results. Leave `N` to the compiler. */
-export interface StateMachine<S, C, R = undefined, N = Next<S, R>> {
+/** The results of the `apply` function `F`. Its branches may give results of different types, or none. */
+export type ResultOf<F> = F extends (...args: never) => infer N ? ResultIn<N> : never;
+
+type ResultIn<N> = N extends { readonly result: infer R } ? R : 'result' extends keyof N ? N['result' & keyof N] : undefined;
+
+/** What an application replicates. `S` is the type of its state, `C` of its commands, and `R` of their results. */
+export interface StateMachine<S, C, R = undefined> {
   /** The state before the first command. That command takes its member's value to all others, and from then on this option has no effect. */
   readonly initial: S;
   /**
@@ -32,17 +37,25 @@ export interface StateMachine<S, C, R = undefined, N = Next<S, R>> {
    * Throw `RejectedError` to refuse a command. Any other exception stops the member, because another member might not throw. To recover, correct `apply`
    * and start the member again.
    */
-  readonly apply: (state: S, command: C, context: { readonly time: number }) => N & { readonly state: S };
+  readonly apply: Apply<S, C, Next<S, R>>;
   /** Without a codec, a value must be JSON data. A state without a codec is also frozen, and is checked after every command. */
   readonly codec?: {
-    readonly state?: Codec<NoInfer<S>>;
-    readonly command?: Codec<NoInfer<C>>;
-    readonly result?: Codec<NoInfer<ResultOf<N>>>;
+    readonly state?: Codec<S>;
+    readonly command?: Codec<C>;
+    readonly result?: Codec<R>;
   };
 }
 
+/** A `StateMachine` as an argument. The compiler finds the types of the results from `F`, the type of `apply`. */
+export interface Inferred<S, C, F> {
+  readonly initial: S;
+  /** See `StateMachine.apply`. */
+  readonly apply: F & Apply<S, C>;
+  readonly codec?: NoInfer<StateMachine<S, C, ResultOf<F>>['codec']>;
+}
+
 /** Any machine, as the library sees it. */
-export type Machine<S, C> = StateMachine<S, C, unknown, { readonly result?: unknown }>;
+export type Machine<S, C> = StateMachine<S, C, unknown>;
 
 /** The state as the server holds it. Each command makes a new box, even if it changes the state in place. */
 export interface Box<S> {
@@ -127,7 +140,7 @@ const FROZEN = 'the state is frozen: return a changed copy';
 function execute<S, C>(machine: Machine<S, C>, box: Box<S>, data: unknown, time: number): readonly [Box<S>, Outcome] {
   const { codec } = machine;
   const command = decoded(data, codec?.command);
-  let next: ReturnType<typeof machine.apply>;
+  let next: Next<S, unknown>;
   try {
     next = machine.apply(box.state, command, { time });
   } catch (error) {

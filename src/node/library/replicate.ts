@@ -6,12 +6,16 @@ import { addressOf, OptionError, type ServerOptions } from '../options.ts';
 import { startEmbedded } from '../start.ts';
 import type { Certificates } from '../tcp/peers.ts';
 import { AbortError, messageOf } from './errors.ts';
-import { type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
+import { type Apply, type Inferred, type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 
 /** Starts a member with a folder and TCP connections. */
 
-export interface ReplicateOptions<S, C, R = undefined, N = Next<S, R>> extends StateMachine<S, C, R, N> {
+/** The options of `replicate`. */
+export type ReplicateOptions<S, C, R = undefined> = StateMachine<S, C, R> & MemberOptions;
+
+/** Where and how a member runs. */
+export interface MemberOptions {
   /** The name of this member. One that has lost its folder must come back under a new name. */
   readonly name: string;
   /** The members that the cluster begins with, each with its `host:port`. A member that joins later passes the same names. */
@@ -45,8 +49,6 @@ export interface ReplicateOptions<S, C, R = undefined, N = Next<S, R>> extends S
   readonly signal?: AbortSignal | undefined;
 }
 
-type Plain = Omit<ReplicateOptions<unknown, unknown>, keyof StateMachine<unknown, unknown>>;
-
 const KNOWN: readonly string[] =
   'initial apply codec name members address data protocol timeout heartbeat election cluster key tls insecure isNew trace log signal'.split(
     ' ',
@@ -60,7 +62,7 @@ export function checkKeys(options: object, known: readonly string[]): void {
 }
 
 /** Checks what a member and a test cluster have in common. @throws OptionError */
-export function checkCommon(names: readonly string[], { protocol = 'raft', timeout }: Pick<Plain, 'protocol' | 'timeout'>): void {
+export function checkCommon(names: readonly string[], { protocol = 'raft', timeout }: Pick<MemberOptions, 'protocol' | 'timeout'>): void {
   if (names.length === 0) throw new OptionError('members must name at least one member');
   const refusal = names.map(whyNoName).find((why) => why !== undefined);
   if (refusal !== undefined) throw new OptionError(refusal);
@@ -70,7 +72,7 @@ export function checkCommon(names: readonly string[], { protocol = 'raft', timeo
 }
 
 /** @throws OptionError */
-function serverOptions(options: Plain): ServerOptions {
+function serverOptions(options: MemberOptions): ServerOptions {
   const {
     name,
     members,
@@ -134,9 +136,9 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
  */
-export async function replicate<S, C, R = unknown, N = Next<S, R>>(
-  options: ReplicateOptions<S, C, R, N>,
-): Promise<Member<S, C, ResultOf<N>>> {
+export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply<S, C, Next<S, R>>>(
+  options: Inferred<S, C, F> & MemberOptions,
+): Promise<Member<S, C, ResultOf<F>>> {
   const given = serverOptions(options);
   const prepared = prepare(asGiven<Machine<S, C>>(options));
   const { server, directory, stop } = await startEmbedded(given, prepared.app, Object.keys(options.members)).catch((error) =>

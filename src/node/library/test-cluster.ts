@@ -7,13 +7,13 @@ import { OptionError, settingsFor } from '../options.ts';
 import { Machines } from '../simulation/machines.ts';
 import type { World } from '../world.ts';
 import { InvalidValueError } from './errors.ts';
-import { encoded, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
+import { type Apply, encoded, type Inferred, type Machine, type Next, prepare, type ResultOf } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
 import { checkCommon, checkKeys } from './replicate.ts';
 
 /** Real members on a simulated clock, network and disks, for tests of a user's state machine. */
 
-export interface TestClusterOptions<S, C, R = undefined, N = Next<S, R>> extends StateMachine<S, C, R, N> {
+export interface TestClusterOptions {
   /** The names of the first members. Default: a, b and c. */
   readonly members?: readonly string[];
   /** Default: `raft`. */
@@ -52,7 +52,7 @@ export interface TestCluster<S, C, R = undefined> {
   settle(): Promise<S>;
 }
 
-type Options<S, C> = TestClusterOptions<S, C, unknown, { readonly result?: unknown }>;
+type Options<S, C> = Machine<S, C> & TestClusterOptions;
 
 const SNAPSHOT_SIZE = 2000;
 /** Simulated milliseconds: how long `leader` and `settle` wait, and how often they look. */
@@ -245,8 +245,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 }
 
 /** Starts a cluster in memory. @throws OptionError, InvalidValueError */
-export function createTestCluster<S, C, R = unknown, N = Next<S, R>>(
-  options: TestClusterOptions<S, C, R, N>,
-): TestCluster<S, C, ResultOf<N>> {
+export function createTestCluster<S, C, R = unknown, F extends Apply<S, C> = Apply<S, C, Next<S, R>>>(
+  options: Inferred<S, C, F> & TestClusterOptions,
+): TestCluster<S, C, ResultOf<F>> {
   return new SimulatedCluster(asGiven<Options<S, C>>(options));
 }

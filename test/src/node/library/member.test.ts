@@ -378,3 +378,12 @@ it('results have the types of all branches of apply', async () => {
   expectTypeOf(results).toEqualTypeOf<(number | boolean | undefined)[]>();
   expect(results).toEqual([0, true, undefined]);
 });
+
+it('a state keeps its literal types', async () => {
+  const initial = { light: 'red' } as { light: 'red' | 'green' };
+  const cluster = createTestCluster({ initial, apply: (state, _: null) => ({ state: { ...state, light: 'green' } }) });
+  await cluster.member('a').submit(null);
+  const state = await cluster.settle();
+  expectTypeOf(state).toEqualTypeOf(initial);
+  expect(state).toEqual({ light: 'green' });
+});
