@@ -3,7 +3,7 @@
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
 import { oneLine } from '../text/escape.ts';
 import { type ActionLabel, TlaError } from '../tla-to-ts/index.ts';
-import { Analysis, constantValue, decisiveVariables, type Predicate, type Program } from '../tla-to-ts/internal.ts';
+import { Analysis, constantValue, decisiveVariables, type Predicate, type Program, successorsOf } from '../tla-to-ts/internal.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';
@@ -425,6 +425,11 @@ export class Sides<S, A extends Tagged> {
     return out;
   }
 
+  private refuses(from: Pair<S>, action: A): boolean {
+    const { label } = this.labelFor(action, from.state);
+    return label >= 0 && successorsOf(this.program, from.values).every(({ instance }) => this.labelOfInstance[instance] !== label);
+  }
+
   /** All successors of a pair in the code, and the actions that it refuses. The program's next state may be overwritten. */
   codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[]): void {
     const { code } = this;
@@ -436,8 +441,8 @@ export class Sides<S, A extends Tagged> {
         // A step that returns its argument changed nothing.
         if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
       } catch (error) {
-        // What the user has to mend in the binding or in the spec is no divergence of the code.
-        if (error instanceof TlaError) throw error;
+        // What the user has to mend in the binding or in the spec is no divergence of the code, unless the step should not have been taken.
+        if (error instanceof TlaError && (state === undefined || !this.refuses(from, action))) throw error;
         if (isNotWritten(error)) {
           this.unwritten.add(action.type);
           continue;

@@ -7,7 +7,7 @@ import { generateBehaviours } from '../../engines/behaviours.ts';
 import type { EngineName } from '../../engines/engine.ts';
 import { checkFolder, isFolder } from '../../engines/files.ts';
 import { orUndefined } from '../../tla-to-ts/errors.ts';
-import { type Catalogue, catalogueFor, pathsOf, type Replaying, type Selected, selectModels } from '../conform/catalogue.ts';
+import { type Catalogue, catalogueFor, modelsOf, pathsOf, type Replaying, type Selected, selectModels } from '../conform/catalogue.ts';
 import { findModule } from '../files.ts';
 import { EXIT, Interrupted, type Io, usageError } from '../host.ts';
 import { counted, duration } from '../print/numbers.ts';
@@ -26,8 +26,8 @@ export interface Generating {
 }
 
 /** The defaults. Apalache asks a solver for every step, so it gets fewer and shorter behaviours. */
-export const RUNS: Readonly<Record<EngineName, number>> = { embedded: 20, tlc: 20, apalache: 3 };
-export const STEPS: Readonly<Record<EngineName, number>> = { embedded: 50, tlc: 50, apalache: 8 };
+export const RUNS: Readonly<Record<EngineName, number>> = { embedded: 20, tlc: 20, apalache: 2 };
+export const STEPS: Readonly<Record<EngineName, number>> = { embedded: 50, tlc: 50, apalache: 6 };
 
 /** What the replay needs to know. */
 interface Generated {
@@ -112,9 +112,12 @@ async function showing<T>(io: Io, text: string, work: () => Promise<T>): Promise
   }
 }
 
-/** One model for each protocol: the one that is named, else the model for random walks, else the first default model. */
-async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config }: Generating): Promise<readonly Source[]> {
-  const all = selectModels(catalogue, model, true);
+/** One model for each protocol: the one that is named, else the model for random walks (for Apalache, a small one), else the first default model. */
+async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config, engine }: Generating): Promise<readonly Source[]> {
+  const small = engine === 'apalache' && model === undefined ? modelsOf(catalogue).filter((one) => one.model.size === 'small') : [];
+  const all = [...small, ...selectModels(catalogue, model, engine !== 'apalache')].sort(
+    (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
+  );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
   const firstOf = (key: (one: Selected) => unknown): readonly Selected[] =>
     replayed.filter((one, i) => replayed.findIndex((other) => key(other) === key(one)) === i);

@@ -72,6 +72,12 @@ describe('replayTests', () => {
     expect(message).toContain('code: src/election.ts:8\n');
   });
 
+  test('does so too if the step leads to a state that the binding cannot read', async () => {
+    change('src/election.ts', GUARD, "if (e.votedFor[server] !== undefined) return { ...e, leaders: ['x'] };");
+    change('binding.ts', 'e.leaders.map(t.model)', "e.leaders.map((s) => (s === 'x' ? t.int(Number(s)) : t.model(s)))");
+    expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toMatch(/Election\.tla:23: votedFor[\s\S]*code: src\/election\.ts:8\n/);
+  });
+
   test('names a guard of the code that is too strict', async () => {
     change('src/election.ts', '2 * votes.length <= e.servers.length', 'votes.length < e.servers.length');
     expect((await outcomes('traces/good'))['traces/good/walk_0_0']).toContain(
