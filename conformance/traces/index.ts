@@ -82,14 +82,13 @@ const FORMATS: readonly (readonly [RegExp, Reader | NoTrace])[] = [
   ],
 ];
 
-/** A gzip file begins with 1F 8B; `decodeText` turns invalid bytes into surrogates. Unlike `gzip`, Java writes no name, time or system. */
+/** A gzip file begins with 1F 8B, and `decodeText` turns invalid bytes into surrogates. */
 const GZIP = '\u001f\udc8b';
-const JAVA_GZIP = ['\0', '\udcff'].map((system) => `${GZIP}\b\0\0\0\0\0\0${system}`);
+const BINARY = `this is a gzip file, like the binary format of -dumpTrace tlc and of _TTrace .bin files; ${USE_DUMP}, or unpack a compressed log`;
 
 function formatOf(text: string): Reader | NoTrace {
-  if (JAVA_GZIP.some((header) => text.startsWith(header)))
-    return unreadable(`this is the binary format of -dumpTrace tlc and of _TTrace .bin files; ${USE_DUMP}`);
-  if (text.startsWith(GZIP) || text.startsWith('PK\u0003\u0004')) return unreadable('this file is compressed; unpack it');
+  if (text.startsWith(GZIP)) return unreadable(BINARY);
+  if (text.startsWith('PK\u0003\u0004')) return unreadable('this is a zip file; unpack it');
   const json = jsonReader(text);
   if (json !== undefined) return json;
   const log = plainLog(text);
