@@ -87,6 +87,7 @@ function library(name: string, state: Setup['state'], clients: readonly number[]
 const CONTENDERS: readonly Contender[] = [
   STORE,
   library('library, `Map` with a codec', 'map'),
+  library('library, JSON, a tree with 10 branches at each level', 'tree'),
   library('library, JSON, 100 objects of 100 keys', 'nested'),
   // With more clients, one command takes about as long as a round.
   library('library, JSON, one object of 10,000 keys', 'flat', CLIENTS.slice(0, 1)),

@@ -9,7 +9,7 @@ const { replicate }: typeof import('../../src/node/library/index.ts') = await im
 
 /** What the parent passes as the only argument, in JSON. The state begins with all keys, so that it is as large as it gets. */
 export interface Setup extends Pick<Load, 'keys' | 'valueLength'> {
-  readonly state: 'map' | 'nested' | 'flat';
+  readonly state: 'map' | 'tree' | 'nested' | 'flat';
   readonly name: string;
   readonly members: Readonly<Record<string, string>>;
   readonly data: string;
@@ -27,6 +27,19 @@ function mapMachine(): StateMachine<Map<string, string>, Put> {
     apply: (values, [key, value]) => ({ state: values.set(key, value) }),
     codec: { state: { encode: (values) => [...values], decode: (all: readonly Put[]) => new Map(all) } },
   };
+}
+
+interface Tree {
+  readonly [digit: string]: Tree | string;
+}
+
+/** Each of the last four digits of a key chooses one of ten branches. */
+function treeMachine(): StateMachine<Tree, Put> {
+  const put = (tree: Tree | string | undefined, [key, value]: Put, level = 4): Tree => {
+    const [branches, digit] = [typeof tree === 'object' ? tree : {}, `d${key.at(-level)}`];
+    return { ...branches, [digit]: level === 1 ? value : put(branches[digit], [key, value], level - 1) };
+  };
+  return { initial: pairs.reduce<Tree>((tree, pair) => put(tree, pair), {}), apply: (tree, command) => ({ state: put(tree, command) }) };
 }
 
 /** The last two digits of a key choose one of 100 objects. */
@@ -55,4 +68,9 @@ async function serve<S>(machine: StateMachine<S, Put>): Promise<void> {
   process.send?.('ready');
 }
 
-await { map: () => serve(mapMachine()), nested: () => serve(nestedMachine()), flat: () => serve(flatMachine()) }[state]();
+await {
+  map: () => serve(mapMachine()),
+  tree: () => serve(treeMachine()),
+  nested: () => serve(nestedMachine()),
+  flat: () => serve(flatMachine()),
+}[state]();
