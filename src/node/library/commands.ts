@@ -17,6 +17,14 @@ const MAX_LENGTH = 2 ** 20;
 
 type Send = (commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void) => Withdraw;
 
+/** When to send a batch. */
+export interface Scheduler {
+  /** After the I/O that is ready now, which may bring more commands. */
+  soon(f: () => void): void;
+  /** After the callers that were just answered have run, and before the server's next turn. */
+  afterCallers(f: () => void): void;
+}
+
 interface Flight {
   readonly commands: ReadonlySet<Queued>;
   /** `undefined`: it has left this member. */
@@ -25,14 +33,14 @@ interface Flight {
 
 export class CommandQueue {
   private readonly send: Send;
-  private readonly soon: (f: () => void) => void;
+  private readonly scheduler: Scheduler;
   /** All commands without an answer, in their order. */
   private readonly waiting: Set<Queued> = new Set();
   private flight: Flight | undefined;
   private isScheduled = false;
 
-  constructor(send: Send, soon: (f: () => void) => void) {
-    [this.send, this.soon] = [send, soon];
+  constructor(send: Send, scheduler: Scheduler) {
+    [this.send, this.scheduler] = [send, scheduler];
   }
 
   get isEmpty(): boolean {
@@ -59,10 +67,10 @@ export class CommandQueue {
     return false;
   }
 
-  private schedule(): void {
+  private schedule(when: keyof Scheduler = 'soon'): void {
     if (this.isScheduled || this.flight !== undefined) return;
     this.isScheduled = true;
-    this.soon(() => {
+    this.scheduler[when](() => {
       this.isScheduled = false;
       if (this.waiting.size > 0) this.sendBatch();
     });
@@ -88,7 +96,8 @@ export class CommandQueue {
         const command = commands[n];
         if (command !== undefined && this.waiting.delete(command)) command.done(answer);
       }
-      this.schedule();
+      // A leader's own next commands would otherwise just miss the entry that it appends for the other members.
+      this.schedule('afterCallers');
     });
   }
 }

@@ -6,7 +6,7 @@ import type { Embedded } from '../create-server.ts';
 import type { Goal } from '../membership.ts';
 import { OptionError } from '../options.ts';
 import type { Cancel } from '../world.ts';
-import { CommandQueue, type Queued } from './commands.ts';
+import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
 import { type Batch, type Box, encoded, type Outcome, type Prepared, resultOf, tooLong } from './machine.ts';
 
@@ -67,10 +67,9 @@ export interface Member<S, C, R = undefined> {
 }
 
 /** What a handle runs on: a process, or a test cluster. */
-export interface Host<S> {
+export interface Host<S> extends Scheduler {
   readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
   after(milliseconds: number, f: () => void): Cancel;
-  soon(f: () => void): void;
   /** A call begins. @returns what to call when it has settled */
   track?(): () => void;
   /** Why this member cannot be added at this address, if there is a reason. */
@@ -131,7 +130,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
         isAnswered ||= result.type === 'done';
         done(result);
       });
-    }, host.soon);
+    }, host);
     this.events.setMaxListeners(0);
     host.server.observe((view, box) => this.see(view, box));
     host.server.onFailure((error) => this.failed(error));

@@ -151,6 +151,8 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
       return () => clearTimeout(timer);
     },
     soon: (f) => void setImmediate(f),
+    // A tick that a microtask asks for runs once there are no more microtasks.
+    afterCallers: (f) => queueMicrotask(() => process.nextTick(f)),
     whyNotAt: (name, address, hasVote) => {
       try {
         addressOf(address);

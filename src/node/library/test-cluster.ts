@@ -168,6 +168,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       server,
       after: world.after,
       soon: world.soon,
+      afterCallers: world.soon,
       track: () => this.track(),
       whyNotAt: () => undefined,
       stop: async (halt) => {
