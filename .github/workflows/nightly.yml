@@ -114,7 +114,7 @@ jobs:
           MODELS: >-
             paxos/default
             multi-paxos/catchup multi-paxos/reads multi-paxos/ballots multi-paxos/slots multi-paxos/step/slots
-            raft/election raft/replication raft/figure8 raft/prevote raft/transfer raft/reads raft/snapshots raft/promotion raft/membership_terms
+            raft/election raft/replication raft/figure8 raft/lease/joint raft/lease/removal raft/lease/restart raft/lease/transfer raft/prevote raft/transfer raft/reads raft/snapshots raft/promotion raft/membership_terms
             pull-raft/election pull-raft/catchup pull-raft/handover pull-raft/reads pull-raft/rounds pull-raft/report pull-raft/deposed pull-raft/rollback pull-raft/arbiters/many
             client/filters client/refuses client/expiry client/reads
             storage/log-file/large storage/page-store/large storage/raft-on-disk/rivals
