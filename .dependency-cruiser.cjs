@@ -4,9 +4,9 @@
  */
 const protocols = '(paxos|multi-paxos|raft|pull-raft|client|storage)';
 const generic = '(lockstep|replay|validate|mutation|review|report|crosscheck)';
-const phases = '^conformance/tla-to-ts';
+const phases = '^conformance/checker';
 
-/** The phases of the engine: each may import the earlier phases that are listed for it, itself, errors.ts and cast.ts, nothing else of the engine. */
+/** The phases of the engine: each may import the earlier phases that are listed for it, itself and common/, nothing else of the engine. */
 const mayImport = {
   values: [],
   syntax: [],
@@ -18,10 +18,10 @@ const mayImport = {
 
 const phaseRules = Object.entries(mayImport).map(([phase, earlier]) => ({
   name: `phase-${phase}`,
-  comment: `conformance/tla-to-ts/${phase} imports only ${['errors.ts', 'cast.ts', ...earlier].join(', ')}.`,
+  comment: `conformance/checker/${phase} imports only ${['common', ...earlier].join(', ')}.`,
   severity: 'error',
   from: { path: `${phases}/${phase}/` },
-  to: { path: `${phases}/`, pathNot: [`${phases}/(errors|cast)\\.ts$`, `${phases}/(${[phase, ...earlier].join('|')})/`] },
+  to: { path: `${phases}/`, pathNot: [`${phases}/(${['common', phase, ...earlier].join('|')})/`] },
 }));
 
 module.exports = {
@@ -63,11 +63,25 @@ module.exports = {
       to: { path: '^src/node/' },
     },
     {
+      name: 'server-knows-no-application',
+      comment: 'The server runs any state machine, so it imports neither the key-value store nor the library.',
+      severity: 'error',
+      from: { path: '^src/node/server/' },
+      to: { path: '^src/node/', pathNot: '^src/node/server/' },
+    },
+    {
+      name: 'applications-stay-apart',
+      comment: 'The key-value store and the library both run on the server, and do not import each other.',
+      severity: 'error',
+      from: { path: '^src/node/(store|library)/' },
+      to: { path: '^src/node/', pathNot: '^src/node/(server|$1)/' },
+    },
+    {
       name: 'parts-of-the-world',
       comment: 'The connections and the disk of a server know neither each other nor the server.',
       severity: 'error',
-      from: { path: '^src/node/(tcp|disk)/' },
-      to: { path: '^src/node/', pathNot: ['^src/node/$1/', '^src/node/(world|envelope)\\.ts$'] },
+      from: { path: '^src/node/server/(tcp|disk)/' },
+      to: { path: '^src/node/', pathNot: ['^src/node/server/$1/', '^src/node/server/(world|envelope)\\.ts$'] },
     },
     {
       name: 'src-imports-few-packages',
@@ -89,7 +103,7 @@ module.exports = {
     },
     {
       name: 'engine-stands-alone',
-      comment: 'conformance/tla-to-ts imports nothing of src/ and nothing of the rest of conformance/.',
+      comment: 'conformance/checker imports nothing of src/ and nothing of the rest of conformance/.',
       severity: 'error',
       from: { path: `${phases}/` },
       to: { path: '^(src|test|scripts|conformance)/', pathNot: `${phases}/` },
@@ -97,17 +111,17 @@ module.exports = {
     {
       name: 'engine-by-its-doors',
       comment:
-        'Others import index.ts, internal.ts and errors.ts of conformance/tla-to-ts; what is behind them may change. Only the tests of the engine itself look there.',
+        'Others import index.ts, internal.ts and errors.ts of conformance/checker; what is behind them may change. Only the tests of the engine itself look there.',
       severity: 'error',
-      from: { pathNot: [`${phases}/`, '^test/conformance/(compile|explore|modules|oracle|syntax|values)/'] },
-      to: { path: `${phases}/`, pathNot: `${phases}/(index|internal|errors)\\.ts$` },
+      from: { pathNot: [`${phases}/`, '^test/conformance/checker/'] },
+      to: { path: `${phases}/`, pathNot: `${phases}/(index|internal|common/errors)\\.ts$` },
     },
     ...phaseRules,
     {
       name: 'errors-first',
       comment: 'The error type of the engine imports nothing.',
       severity: 'error',
-      from: { path: `${phases}/errors\\.ts$` },
+      from: { path: `${phases}/common/errors\\.ts$` },
       to: { path: '.' },
     },
     {

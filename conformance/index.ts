@@ -3,9 +3,9 @@
  * `lockstep-consensus/tla`, run a check in `withProgram`, and print what it finds. Nothing here needs Node.
  */
 export * from './bindings/index.ts';
+export { withProgram } from './checker/internal.ts';
 export * from './lockstep/index.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
 export * from './report/index.ts';
 export { rememberingModel } from './system/model.ts';
-export { withProgram } from './tla-to-ts/internal.ts';
 export { decodeTrace, type OpenTrace, openTraces, type RecordedTrace } from './traces/index.ts';

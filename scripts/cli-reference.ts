@@ -5,9 +5,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command, Help } from 'commander';
+import { type ErrorClass, exitCodeOf } from '../conformance/checker/common/errors.ts';
 import { EXIT, type Host } from '../conformance/cli/host.ts';
 import { addAllCommands } from '../conformance/cli/run.ts';
-import { type ErrorClass, exitCodeOf } from '../conformance/tla-to-ts/errors.ts';
 
 const PAGE = fileURLToPath(new URL('../docs/cli.md', import.meta.url));
 

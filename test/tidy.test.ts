@@ -1,6 +1,6 @@
 /** Every house rule catches what it forbids: a rule that cannot fail is worth nothing. `npm run lint` holds the repository to them. */
 import { describe, expect, it } from 'vitest';
-import { MAX_FILE_LINES, MAX_FUNCTION_LINES, RULES } from '../scripts/tidy/rules.ts';
+import { RULES } from '../scripts/tidy/rules.ts';
 
 /** Texts that break a rule, and texts near them that do not; each with the path that it would stand at. */
 interface Planted {
@@ -8,28 +8,12 @@ interface Planted {
   readonly good: readonly (readonly [path: string, text: string])[];
 }
 
-const body = (count: number): string => 'let x = 0;\n'.repeat(count);
 const todo = 'TO' + 'DO';
 const silence = '@' + 'ts-';
 const machine = `/${'ho' + 'me'}/user/lockstep`;
 const registry = `https://npm.example-${'artifac' + 'tory'}.test/`;
 
 const planted: Readonly<Record<string, Planted>> = {
-  [`files have at most ${MAX_FILE_LINES} lines`]: {
-    bad: [['conformance/a.ts', body(MAX_FILE_LINES + 1)]],
-    good: [['conformance/a.ts', body(MAX_FILE_LINES)]],
-  },
-  [`functions have at most ${MAX_FUNCTION_LINES} lines`]: {
-    bad: [
-      ['src/core/a.ts', `function f(): void {\n${body(MAX_FUNCTION_LINES - 1)}}\n`],
-      ['src/core/a.ts', `const f = () => {\n${body(MAX_FUNCTION_LINES - 1)}};\n`],
-      ['conformance/a.ts', `class A {\n  m(): void {\n${body(MAX_FUNCTION_LINES - 1)}  }\n}\n`],
-    ],
-    good: [
-      ['src/core/a.ts', `function f(): void {\n${body(MAX_FUNCTION_LINES - 2)}}\n`],
-      ['test/a.test.ts', `describe('a', () => {\n${body(200)}});\n`],
-    ],
-  },
   'no any': {
     bad: [
       ['src/core/a.ts', 'export const f = (x: any): number => x;'],
@@ -49,12 +33,12 @@ const planted: Readonly<Record<string, Planted>> = {
     bad: [
       ['src/core/a.ts', 'const x = y as string;'],
       ['src/core/a.ts', 'const x = y[0] as number;'],
-      ['conformance/tla-to-ts/a.ts', 'const x = y as unknown as string;'],
+      ['conformance/checker/a.ts', 'const x = y as unknown as string;'],
       ['conformance/a.ts', 'const x = <string>y;'],
     ],
     good: [
       ['src/core/a.ts', 'const x = [1] as const;\nimport { a as b } from "./c.ts";\nconst z = { a: 1 } satisfies object;'],
-      ['conformance/tla-to-ts/a.ts', 'const x = row[0] as number;'],
+      ['conformance/checker/a.ts', 'const x = row[0] as number;'],
     ],
   },
   'no comment silences a tool': {

@@ -1,23 +1,23 @@
 /** All bindings of this package: one for each protocol, or part of it, in the order in which they are checked. */
 import { type AnyBinding, anyBinding } from '../lockstep/binding.ts';
-import { clientBinding } from './client.ts';
-import { multiPaxosBinding, snapshotsBinding } from './multi-paxos.ts';
-import { membersBinding, membersStepBinding } from './multi-paxos-members.ts';
-import { multiPaxosStepBinding, snapshotsStepBinding } from './multi-paxos-step.ts';
-import { paxosBinding } from './paxos.ts';
-import { pullRaftBinding } from './pull-raft.ts';
-import { pullRaftArbitersBinding } from './pull-raft-arbiters.ts';
-import { pullRaftMembersBinding } from './pull-raft-members.ts';
-import { pullRaftMembersStepBinding } from './pull-raft-members-step.ts';
-import { pullRaftReconfigBinding, pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft-parts.ts';
-import { pullRaftStepBinding } from './pull-raft-step.ts';
-import { jointRaftBinding } from './raft.ts';
-import { raftLeaseBinding } from './raft-lease.ts';
-import { jointRaftStepBinding } from './raft-step.ts';
-import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage.ts';
+import { clientBinding } from './client/binding.ts';
+import { multiPaxosBinding, snapshotsBinding } from './multi-paxos/binding.ts';
+import { membersBinding, membersStepBinding } from './multi-paxos/members.ts';
+import { multiPaxosStepBinding, snapshotsStepBinding } from './multi-paxos/step.ts';
+import { paxosBinding } from './paxos/binding.ts';
+import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
+import { pullRaftBinding } from './pull-raft/binding.ts';
+import { pullRaftMembersBinding } from './pull-raft/members.ts';
+import { pullRaftMembersStepBinding } from './pull-raft/members-step.ts';
+import { pullRaftReconfigBinding, pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/parts.ts';
+import { pullRaftStepBinding } from './pull-raft/step.ts';
+import { jointRaftBinding } from './raft/binding.ts';
+import { raftLeaseBinding } from './raft/leases.ts';
+import { jointRaftStepBinding } from './raft/step.ts';
+import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
 
-export { raftBinding } from './raft.ts';
-export { raftStepBinding } from './raft-step.ts';
+export { raftBinding } from './raft/binding.ts';
+export { raftStepBinding } from './raft/step.ts';
 export {
   clientBinding,
   jointRaftBinding,

@@ -1,16 +1,16 @@
 /** The mutants of all protocols, and what is known of those that were generated: which are no bugs, and which no model shows. */
 import type { Catalogue } from '../mutation/catalogue.ts';
-import { alike, BOUNDS, type Equivalent, NOBODY } from './known.ts';
-import { pullRaftEquivalents, pullRaftSurvivors } from './known-pull-raft.ts';
-import { clientMutants } from './mutants-client.ts';
-import { multiPaxosMutants, multiPaxosSnapshotsMutants } from './mutants-multi-paxos.ts';
-import { multiPaxosMembersMutants } from './mutants-multi-paxos-members.ts';
-import { paxosMutants } from './mutants-paxos.ts';
-import { pullRaftMutants, pullRaftReconfigMutants, pullRaftSyncMutants } from './mutants-pull-raft.ts';
-import { pullRaftArbitersMutants } from './mutants-pull-raft-arbiters.ts';
-import { pullRaftMembersMutants } from './mutants-pull-raft-members.ts';
-import { raftLeaseMutants, raftMutants } from './mutants-raft.ts';
-import { storageMutants } from './mutants-storage.ts';
+import { clientMutants } from './client/mutants.ts';
+import { alike, BOUNDS, type Equivalent, NOBODY } from './common/known.ts';
+import { multiPaxosMutants, multiPaxosSnapshotsMutants } from './multi-paxos/mutants.ts';
+import { multiPaxosMembersMutants } from './multi-paxos/mutants-members.ts';
+import { paxosMutants } from './paxos/mutants.ts';
+import { pullRaftEquivalents, pullRaftSurvivors } from './pull-raft/known.ts';
+import { pullRaftMutants, pullRaftReconfigMutants, pullRaftSyncMutants } from './pull-raft/mutants.ts';
+import { pullRaftArbitersMutants } from './pull-raft/mutants-arbiters.ts';
+import { pullRaftMembersMutants } from './pull-raft/mutants-members.ts';
+import { raftLeaseMutants, raftMutants } from './raft/mutants.ts';
+import { storageMutants } from './storage/mutants.ts';
 
 /** One for each protocol that has any, or for each part of it. */
 export const catalogues: readonly Catalogue[] = [

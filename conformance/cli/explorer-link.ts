@@ -4,6 +4,8 @@
  */
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../src/core/index.ts';
+import { Heap, loadModule } from '../checker/index.ts';
+import { buildModel, compileProgram, type Program, parseConfig, plainLayout } from '../checker/internal.ts';
 import { Variant } from '../explorer/code/variant.ts';
 import { formatLink, specText } from '../explorer/session/link.ts';
 import { type Machine, SpecMachine, type State } from '../explorer/session/machine.ts';
@@ -12,8 +14,6 @@ import { recordedWay, type Way, waysThrough } from '../explorer/session/search.t
 import type { Subject, TextFile } from '../explorer/session/types.ts';
 import { type ItfTrace, writeItfTrace } from '../itf/index.ts';
 import type { Binding } from '../lockstep/binding.ts';
-import { Heap, loadModule } from '../tla-to-ts/index.ts';
-import { buildModel, compileProgram, type Program, parseConfig, plainLayout } from '../tla-to-ts/internal.ts';
 import type { Parts, SpecFiles, SpecOptions } from './files.ts';
 import { shellLine } from './host.ts';
 

@@ -3,12 +3,8 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type ModelSources, makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
-import { isFile, isFolder } from '../engines/files.ts';
-import { isPipe, readText } from '../engines/read.ts';
-import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
-import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
-import { loadModule, type Model, type ModuleReader, type Source } from '../tla-to-ts/index.ts';
+import { orUndefined, TlaError } from '../checker/common/errors.ts';
+import { loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
 import {
   type Config,
   cfgTokens,
@@ -17,7 +13,11 @@ import {
   type OpSym,
   parseConfig,
   type ResolvedModule,
-} from '../tla-to-ts/internal.ts';
+} from '../checker/internal.ts';
+import { type ModelSources, makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
+import { isFile, isFolder } from '../engines/files.ts';
+import { isPipe, readText } from '../engines/read.ts';
+import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
 import { refuseUnknownConstant } from './check/constants.ts';
 import { type Host, shellLine, usageError } from './host.ts';
 

@@ -5,7 +5,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Script } from 'node:vm';
-import type { InParts } from '../tla-to-ts/internal.ts';
+import type { InParts } from '../checker/internal.ts';
 import { CLEAR, EXIT, type Io, type LastWords } from './host.ts';
 
 /** With no other option does `check` stay with reading, and with one thread. */

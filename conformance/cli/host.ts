@@ -1,9 +1,9 @@
 /** What a command gets from the program around it, what it may do with the world, and how its options are read. Tests put their own world in its place. */
 
 import { availableParallelism } from 'node:os';
+import { allOf, TlaError } from '../checker/common/errors.ts';
+import type { InParts } from '../checker/internal.ts';
 import { oneLine, terminalText } from '../text/escape.ts';
-import { allOf, TlaError } from '../tla-to-ts/errors.ts';
-import type { InParts } from '../tla-to-ts/internal.ts';
 import type { Report } from './reporters/finding.ts';
 
 export interface Host {

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bindings } from '../bindings/index.ts';
 import { catalogues } from '../bindings/mutants.ts';
+import { KeptProgram, withoutProperties } from '../checker/internal.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import type { AnySubject, Bound } from '../mutation/catalogue.ts';
@@ -10,7 +11,6 @@ import { SWITCH } from '../mutation/generate.ts';
 import { type Finding, judge } from '../mutation/judge.ts';
 import type { ChildMessage, Job } from '../mutation/run-node.ts';
 import { Shadows, walkWithAll } from '../mutation/shadows.ts';
-import { KeptProgram, withoutProperties } from '../tla-to-ts/internal.ts';
 import { endOf, linkInProtocol, linkText, machineFor } from './explorer-link.ts';
 import { loadSpec } from './files.ts';
 

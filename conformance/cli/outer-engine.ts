@@ -1,12 +1,12 @@
 /** What commands have to do with an engine that is a program of its own: how `check` asks it, and what is said when it fails or refuses a specification. */
 
 import { basename, dirname, relative, resolve } from 'node:path';
+import { orUndefined } from '../checker/common/errors.ts';
+import { type Loc, TlaError } from '../checker/index.ts';
+import { parseConfig } from '../checker/internal.ts';
 import { amended } from '../engines/apalache/engine.ts';
 import type { Answer, ByName, Engine, EngineFailure, Question } from '../engines/engine.ts';
 import { openEngine } from '../engines/open.ts';
-import { orUndefined } from '../tla-to-ts/errors.ts';
-import { type Loc, TlaError } from '../tla-to-ts/index.ts';
-import { parseConfig } from '../tla-to-ts/internal.ts';
 import { namedSubject } from './check/subject.ts';
 import type { CheckFlags, Task } from './check/task.ts';
 import { configurationFile, findModel, manifestLibraries, type Parts, type SpecFiles } from './files.ts';

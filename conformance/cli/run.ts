@@ -4,9 +4,9 @@
  */
 
 import { Command, CommanderError } from 'commander';
+import { exitCodeOf, TlaError } from '../checker/common/errors.ts';
 import { packageOf } from '../engines/package.ts';
 import { outOfMemory } from '../engines/threads.ts';
-import { exitCodeOf, TlaError } from '../tla-to-ts/errors.ts';
 import { EXIT, errorDocument, type Host, Interrupted, type Io, type LastWords } from './host.ts';
 import { colorsFor } from './print/numbers.ts';
 import { escaping } from './print/terminal.ts';

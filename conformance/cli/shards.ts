@@ -7,10 +7,10 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Option } from 'commander';
+import { MAX_SEED } from '../checker/index.ts';
 import { makeFolder, reason, writeWhole } from '../engines/files.ts';
 import { packageOf } from '../engines/package.ts';
 import { readData } from '../engines/read.ts';
-import { MAX_SEED } from '../tla-to-ts/index.ts';
 import { EXIT, type Host, shellLine, usageError } from './host.ts';
 import { anySeed } from './simulate.ts';
 

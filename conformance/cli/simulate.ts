@@ -1,6 +1,6 @@
 /** Random behaviours on the command line: how long they are, and where their seed is from. Apart from host.ts, as it brings the engine with it. */
 import { randomInt } from 'node:crypto';
-import { MAX_SEED } from '../tla-to-ts/index.ts';
+import { MAX_SEED } from '../checker/index.ts';
 import { usageError } from './host.ts';
 
 /** Steps of a behaviour, unless something else is said. */

@@ -4,8 +4,8 @@
  */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { TlaError } from '../checker/common/errors.ts';
 import type { AnyBinding, Binding } from '../lockstep/binding.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
 import { type Search, selectModels } from './conform/catalogue.ts';
 import { compare } from './conform/job.ts';
 import { type ConformReport, claim, type ModelReport, neverTaken, overallVerdict } from './print/conform.ts';

@@ -1,9 +1,10 @@
 /** Asks every engine about every model, one after the other, and compares the answers. */
+
+import type { Model } from '../checker/index.ts';
+import { initialStatesOf, type Program, successorsOf, withoutProperties, withProgram } from '../checker/internal.ts';
 import { type Engine, EngineFailure, type EngineName, type Question } from '../engines/engine.ts';
 import { ownModel } from '../engines/tlc/answer.ts';
 import { readState, type StateGraph } from '../engines/tlc/trace.ts';
-import type { Model } from '../tla-to-ts/index.ts';
-import { initialStatesOf, type Program, successorsOf, withoutProperties, withProgram } from '../tla-to-ts/internal.ts';
 import { type Comparison, compare, compareRun, type Expected, type Outcome, outcomeOf, type Run } from './compare.ts';
 
 /** One model. */

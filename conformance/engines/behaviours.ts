@@ -1,8 +1,8 @@
 /** Has a model checker generate random behaviours of a model, as files that can be replayed. */
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
+import { TlaError } from '../checker/common/errors.ts';
 import { writeItfTrace } from '../itf/index.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
 import type { Answer, Engine, EngineName, Question } from './engine.ts';
 import { makeFolder, writeWhole } from './files.ts';
 import { openEngine } from './open.ts';

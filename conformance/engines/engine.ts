@@ -2,9 +2,10 @@
  * One interface to all model checkers: the embedded one, TLC, and Apalache. All take the same question and give the same answer, so that one printer
  * tells it and answers can be compared. The capabilities of an engine say beforehand what it cannot do.
  */
+
+import type { CheckResult, Heap, Model, Progress, TlaError } from '../checker/index.ts';
+import type { Counted, InParts, Reason } from '../checker/internal.ts';
 import type { ItfAction, ItfTrace } from '../itf/index.ts';
-import type { CheckResult, Heap, Model, Progress, TlaError } from '../tla-to-ts/index.ts';
-import type { Counted, InParts, Reason } from '../tla-to-ts/internal.ts';
 import type { ModelSources } from './embedded/load.ts';
 import type { StateGraph } from './tlc/trace.ts';
 

@@ -1,7 +1,7 @@
 /** Files and folders that the user names: files are written whole, and errors of the system are put into words. */
 import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 
 /** Writes a file so that it appears whole or not at all: under another name first, then renamed. @throws TlaError `usage` */
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {

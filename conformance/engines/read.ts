@@ -7,8 +7,8 @@ import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, statS
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { TlaError } from '../checker/common/errors.ts';
 import { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../text/decode.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
 import { reason } from './files.ts';
 
 /** Reads text that may have comments in any encoding, such as a specification. Its parser refuses invalid bytes elsewhere. */

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 
 /** Megabytes: recursive operators of a specification become recursive JavaScript; the usual stack of one is soon used up. */
 export const STACK_MB = 64;

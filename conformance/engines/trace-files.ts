@@ -3,7 +3,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 import { type NoTrace, type OpenTrace, openTraces, whyNoTrace } from '../traces/index.ts';
 import { keepPipe, orUsageError, readText } from './read.ts';
 

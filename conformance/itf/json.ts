@@ -3,8 +3,8 @@
  * all their digits.
  */
 
+import { TlaError } from '../checker/common/errors.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
 
 /** A JSON value; `at` is the offset of its first character in the text. */
 export type JsonNode =

@@ -7,9 +7,9 @@
  * that is, is told by variables of Apalache's own.
  */
 
-import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
-import type { Id } from '../tla-to-ts/internal.ts';
+import { orUndefined, TlaError } from '../checker/common/errors.ts';
+import type { Heap } from '../checker/index.ts';
+import type { Id } from '../checker/internal.ts';
 import type { JsonNode } from './json.ts';
 import { type JsonExtent, JsonParser, jsonError, lineAt, parseExtent } from './json.ts';
 import { type ApalacheType, readType } from './types.ts';

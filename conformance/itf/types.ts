@@ -1,5 +1,5 @@
 /** The types in the head of a trace, in Apalache's notation (its Type System 1.2): `Set(Int)`, `Some(Int) | None(UNIT)`. */
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 
 /** A type, as Apalache's type checker writes it. */
 export type ApalacheType =

@@ -12,8 +12,8 @@
  * | model value | its name as a string, or `name_OF_TYPE`; decoding needs to be told which names are model values |
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
-import type { Heap } from '../tla-to-ts/index.ts';
-import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../tla-to-ts/internal.ts';
+import type { Heap } from '../checker/index.ts';
+import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
 import { type JsonNode, jsonError } from './json.ts';
 import type { ApalacheType } from './types.ts';
 

@@ -1,5 +1,5 @@
 /** The key-value store as its clients may expect it to be, one key at a time. It shares no code with the store that it judges. */
-import type { KeyOp, KeyResponse } from '../../src/node/kv/operations.ts';
+import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import type { SequentialModel } from './index.ts';
 
 /** The value of one key; `null` where it has none. */

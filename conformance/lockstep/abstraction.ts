@@ -2,7 +2,7 @@
  * The abstraction function at work: what the variables of the spec are in a state of the code. Variables that are functions of one
  * part of the state are computed once for each object that this part is; so a step costs what it changes.
  */
-import type { Program } from '../tla-to-ts/internal.ts';
+import type { Program } from '../checker/internal.ts';
 import type { Abstraction } from './binding.ts';
 import type { TlaValue } from './cast.ts';
 import { type Misfit, misread, rawProperty } from './misfit.ts';

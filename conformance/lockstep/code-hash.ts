@@ -4,7 +4,7 @@
  * made in the same way, and is known by it when the same object comes again. Plain data only, as `Encoder`.
  */
 import { asRecord } from '../../src/core/assert.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 import { Recent } from './recent.ts';
 
 /** A place in a value, with two hashes of its own: the value itself, one of its fields or one of its items. */

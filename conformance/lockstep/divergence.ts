@@ -1,8 +1,8 @@
 /** How a difference is put into a form that can be read: where it is, what each side does there, and in which definition it arises. */
 import { match, P } from 'ts-pattern';
 import type { Tagged } from '../../src/core/index.ts';
-import { formatLoc, type Heap } from '../tla-to-ts/index.ts';
-import { compileProgram, loadValues, type OpSym, type Program, successorsOf } from '../tla-to-ts/internal.ts';
+import { formatLoc, type Heap } from '../checker/index.ts';
+import { compileProgram, loadValues, type OpSym, type Program, successorsOf } from '../checker/internal.ts';
 import type { HelperCall } from './binding.ts';
 import { mentions, miscalled } from './fit.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';

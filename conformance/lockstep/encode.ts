@@ -4,8 +4,8 @@
  */
 
 import { asRecord } from '../../src/core/assert.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
+import { TlaError } from '../checker/common/errors.ts';
+import type { Heap } from '../checker/index.ts';
 import { Recent } from './recent.ts';
 
 /** Objects with the same fields, in the same order. */

@@ -1,6 +1,6 @@
 /** The exhaustive check: breadth-first over all reachable pairs of code state and spec state. */
 import type { Tagged } from '../../src/core/index.ts';
-import { type Program, Visited } from '../tla-to-ts/internal.ts';
+import { type Program, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
 import { divergenceOf, pathStep } from './divergence.ts';
 import { Growth } from './growth.ts';

@@ -1,8 +1,8 @@
 /** Does a binding fit its specification? What it says of variables and of steps, held against the names and parameters that there are. */
 import { asRecord } from '../../src/core/assert.ts';
 import type { Tagged } from '../../src/core/index.ts';
-import { formatLoc } from '../tla-to-ts/index.ts';
-import { forEachChild, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../tla-to-ts/internal.ts';
+import { formatLoc } from '../checker/index.ts';
+import { forEachChild, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../checker/internal.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { entryOf } from './cast.ts';
 import { BindingError, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';

@@ -1,6 +1,6 @@
 /** The initial states: the same set on both sides, or one way, each of the code's one of the spec's. */
 import type { Tagged } from '../../src/core/index.ts';
-import { initUpTo, type Program, type Sink } from '../tla-to-ts/internal.ts';
+import { initUpTo, type Program, type Sink } from '../checker/internal.ts';
 import { isNotWritten } from './binding.ts';
 import type { Divergence } from './result.ts';
 import type { Pair, Sides } from './sides.ts';

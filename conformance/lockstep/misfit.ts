@@ -1,5 +1,5 @@
 /** What is wrong with a binding, as opposed to the code: told before anything is compared, and all of it together. */
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 
 /** One thing in a binding that does not fit its specification. */
 export interface Misfit {

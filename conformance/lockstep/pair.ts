@@ -3,8 +3,8 @@
  * lockstep check; the exhaustive search, random walks and replay are different ways to choose the pairs.
  */
 import { compare, none, type Tagged } from '../../src/core/index.ts';
-import { TlaError, withPlace } from '../tla-to-ts/errors.ts';
-import type { Sink } from '../tla-to-ts/internal.ts';
+import { TlaError, withPlace } from '../checker/common/errors.ts';
+import type { Sink } from '../checker/internal.ts';
 import type { OwedStep } from './binding.ts';
 import { Recent } from './recent.ts';
 import {

@@ -1,6 +1,6 @@
 /** What the lockstep check reports, and how a divergence is put into a form that can be read. */
 import type { Tagged } from '../../src/core/index.ts';
-import type { ActionCoverage, ActionLabel } from '../tla-to-ts/index.ts';
+import type { ActionCoverage, ActionLabel } from '../checker/index.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
 
 /** One state of a path; values are ids of the model's heap. */

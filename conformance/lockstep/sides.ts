@@ -1,9 +1,9 @@
 /** The two sides of a model, the specification and the code, ready to be stepped from a common state. */
 
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
+import { type ActionLabel, TlaError } from '../checker/index.ts';
+import { Analysis, constantValue, decisiveVariables, type Predicate, type Program, successorsOf } from '../checker/internal.ts';
 import { oneLine } from '../text/escape.ts';
-import { type ActionLabel, TlaError } from '../tla-to-ts/index.ts';
-import { Analysis, constantValue, decisiveVariables, type Predicate, type Program, successorsOf } from '../tla-to-ts/internal.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';

@@ -1,6 +1,6 @@
 /** Builds TLA+ values from data of the code, remembering what it built by the identity of immutable objects. */
-import { type Heap, TlaError } from '../tla-to-ts/index.ts';
-import { K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../tla-to-ts/internal.ts';
+import { type Heap, TlaError } from '../checker/index.ts';
+import { K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';
 

@@ -1,6 +1,6 @@
 /** Random walks over pairs, for models too large to exhaust: the same two-way comparison, at each pair of the walk. */
 import type { Tagged } from '../../src/core/index.ts';
-import { type Program, Random, Visited } from '../tla-to-ts/internal.ts';
+import { type Program, Random, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
 import { divergenceOf, pathStep } from './divergence.ts';
 import { initialPairs } from './initial.ts';

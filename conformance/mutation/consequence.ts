@@ -1,8 +1,8 @@
 /** What a bug leads to: a property of the code that a mutant violates, once it has left its specification. */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
+import { Heap } from '../checker/index.ts';
+import { Random } from '../checker/internal.ts';
 import { Encoder } from '../lockstep/encode.ts';
-import { Heap } from '../tla-to-ts/index.ts';
-import { Random } from '../tla-to-ts/internal.ts';
 import type { ConsequenceLimits, Properties } from './catalogue.ts';
 
 /** A property that does not hold, and after how many steps from an initial state. Fewer may do. */

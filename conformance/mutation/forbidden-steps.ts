@@ -3,7 +3,7 @@
  * action with the guard negated, and what follows them. The states of the original are explored once for all guards. One program has the
  * original next-state relation and the forbidden steps of all guards, so that it is compiled, and optimized by V8, only once.
  */
-import { checkModel, formatLoc, type Model } from '../tla-to-ts/index.ts';
+import { checkModel, formatLoc, type Model } from '../checker/index.ts';
 import {
   Analysis,
   compileProgram,
@@ -21,7 +21,7 @@ import {
   Visited,
   withoutSearch,
   type X,
-} from '../tla-to-ts/internal.ts';
+} from '../checker/internal.ts';
 
 /**
  * What one model shows of a specification without a guard. `absent`: the model's next-state relation does not have the guard. `idle`: the guard

@@ -1,14 +1,14 @@
 /** Whether the lockstep check catches a mutant in one model, and what the bug leads to. */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
+import { TlaError } from '../checker/common/errors.ts';
+import { Heap, type Model } from '../checker/index.ts';
+import { constantValue, KeptProgram, type Program } from '../checker/internal.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { Encoder } from '../lockstep/encode.ts';
 import { type LockstepOptions, lockstep } from '../lockstep/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../lockstep/result.ts';
 import { Sides } from '../lockstep/sides.ts';
 import { toPlain } from '../lockstep/tla.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
-import { Heap, type Model } from '../tla-to-ts/index.ts';
-import { constantValue, KeptProgram, type Program } from '../tla-to-ts/internal.ts';
 import type { AnySubject, Subject } from './catalogue.ts';
 import { consequence, type Start, type Violation } from './consequence.ts';
 

@@ -3,6 +3,7 @@
  * Steps are pure and a checker remembers them, so this happens once for each step of one process, and not for each of the whole system.
  */
 import { compare, type Tagged } from '../../src/core/index.ts';
+import { type KeptProgram, LayoutMismatch, type Program } from '../checker/internal.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { divergenceOf } from '../lockstep/divergence.ts';
 import { type LockstepOptions, lockstep, type PairPath } from '../lockstep/exhaustive.ts';
@@ -10,7 +11,6 @@ import { initialPairs, NOTHING } from '../lockstep/initial.ts';
 import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import type { Divergence } from '../lockstep/result.ts';
 import { type Pair, Sides } from '../lockstep/sides.ts';
-import { type KeptProgram, LayoutMismatch, type Program } from '../tla-to-ts/internal.ts';
 import type { AnySubject } from './catalogue.ts';
 import { differenceText, type Finding, isProof } from './judge.ts';
 

@@ -1,6 +1,6 @@
 /** Mutants of a specification: each guard of its actions is deleted, one at a time, and a property of its own has to notice. */
-import type { Loc, Model } from '../tla-to-ts/index.ts';
-import { compileProgram, plainLayout, type X } from '../tla-to-ts/internal.ts';
+import type { Loc, Model } from '../checker/index.ts';
+import { compileProgram, plainLayout, type X } from '../checker/internal.ts';
 import { GuardEditor, type Limits, NO_VALUE, OriginalStates, type WithoutGuard } from './forbidden-steps.ts';
 import { fingerprint } from './generate.ts';
 import type { MutantReport } from './verdict.ts';

@@ -1,8 +1,8 @@
 /** Follows a trace in the specification alone, to find out which model wrote it. The code has no say in that, so a bug in it cannot be hidden. */
 
-import { orUndefined } from '../tla-to-ts/errors.ts';
-import type { ActionLabel } from '../tla-to-ts/index.ts';
-import { initialStatesOf, loadValues, type Program, successorsOf } from '../tla-to-ts/internal.ts';
+import { orUndefined } from '../checker/common/errors.ts';
+import type { ActionLabel } from '../checker/index.ts';
+import { initialStatesOf, loadValues, type Program, successorsOf } from '../checker/internal.ts';
 import type { RecordedTrace } from '../traces/trace.ts';
 
 /** How well a trace fits a model. */

@@ -1,7 +1,7 @@
 /** Why the specification does not take a step: the guards that are false, and the constants that the step depends on. */
 
-import { type ActionLabel, formatLoc, type Model } from '../tla-to-ts/index.ts';
-import { type Callee, compileProgram, forEachChild, loadValues, plainLayout, withoutProperties, type X } from '../tla-to-ts/internal.ts';
+import { type ActionLabel, formatLoc, type Model } from '../checker/index.ts';
+import { type Callee, compileProgram, forEachChild, loadValues, plainLayout, withoutProperties, type X } from '../checker/internal.ts';
 
 /** A condition in the specification or in the code. */
 export interface Guard {

@@ -1,6 +1,8 @@
 /** Replay of recorded behaviours on the specification and on the code. */
 
 import type { Tagged } from '../../src/core/index.ts';
+import type { ActionLabel, Heap } from '../checker/index.ts';
+import type { Program } from '../checker/internal.ts';
 import type { ItfAction } from '../itf/trace.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { divergenceOf, pathStep } from '../lockstep/divergence.ts';
@@ -9,8 +11,6 @@ import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import type { Divergence, LockstepResult, PathStep } from '../lockstep/result.ts';
 import { type CodeSuccessor, callText, type Pair, pairA, pairB, Sides, STUTTER } from '../lockstep/sides.ts';
 import { stateDifferences } from '../report/diff.ts';
-import type { ActionLabel, Heap } from '../tla-to-ts/index.ts';
-import type { Program } from '../tla-to-ts/internal.ts';
 import type { Notation, RecordedTrace } from '../traces/trace.ts';
 
 // What the replay of traces reports.

@@ -1,7 +1,7 @@
 /** Where two values differ: paths into them, as deep as both have the same shape. */
 
-import type { Heap } from '../tla-to-ts/index.ts';
-import { isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../tla-to-ts/internal.ts';
+import type { Heap } from '../checker/index.ts';
+import { isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../checker/internal.ts';
 
 /** One difference. A side is undefined where it has nothing at this path. Values are ids of the heap. */
 export interface Difference {

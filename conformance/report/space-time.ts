@@ -1,6 +1,6 @@
 /** A behaviour as a space-time diagram: who took each step, and which message led from one step to another. */
-import type { ActionLabel, Heap } from '../tla-to-ts/index.ts';
-import { K_FN, K_MODEL, K_SET, K_STR } from '../tla-to-ts/internal.ts';
+import type { ActionLabel, Heap } from '../checker/index.ts';
+import { K_FN, K_MODEL, K_SET, K_STR } from '../checker/internal.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
 import { differenceLines } from './text.ts';
 

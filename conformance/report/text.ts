@@ -1,9 +1,10 @@
 /** Reports of what went wrong: how one gets there, what differs, where to look, and how to see it again; as text, and as a trace for other tools. */
+
+import type { ActionLabel, Heap } from '../checker/index.ts';
+import { K_SET } from '../checker/internal.ts';
 import type { ItfState, ItfTrace } from '../itf/trace.ts';
 import type { Divergence, OmittedStep, PathStep } from '../lockstep/result.ts';
 import type { TraceResult } from '../replay/index.ts';
-import type { ActionLabel, Heap } from '../tla-to-ts/index.ts';
-import { K_SET } from '../tla-to-ts/internal.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 
 /** How parts of a report are set off; by default they are not. */

@@ -4,14 +4,14 @@
  */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { withPlace } from '../checker/common/errors.ts';
+import type { Heap } from '../checker/index.ts';
+import { initUpTo, type Program, type Sink, Visited } from '../checker/internal.ts';
 import { isNotWritten } from '../lockstep/binding.ts';
 import { type TlaValue, tlaValue } from '../lockstep/cast.ts';
 import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, type Sides } from '../lockstep/sides.ts';
 import { createTla } from '../lockstep/tla.ts';
-import { withPlace } from '../tla-to-ts/errors.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
-import { initUpTo, type Program, type Sink, Visited } from '../tla-to-ts/internal.ts';
 
 /** The names of steps, the same numbers for all versions. */
 export class Labels {

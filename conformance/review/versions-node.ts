@@ -7,11 +7,11 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { TlaError } from '../checker/common/errors.ts';
 import { packageOf } from '../engines/package.ts';
 import { moduleAddress } from '../engines/threads.ts';
 import { linkPackage, loadCompiler, packageName, transpile } from '../mutation/sources-node.ts';
 import { decodeText } from '../text/decode.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
 
 /** What is compared with what. */
 export interface Range {

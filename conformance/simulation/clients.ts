@@ -1,7 +1,7 @@
 import type { Reply } from '../../src/client/index.ts';
-import type { KeyOp, KvOp, KvResponse } from '../../src/node/kv/operations.ts';
-import type { Result, Server, SessionRequest } from '../../src/node/server.ts';
-import type { Machines } from '../../src/node/simulation/machines.ts';
+import type { Result, Server, SessionRequest } from '../../src/node/server/server.ts';
+import type { Machines } from '../../src/node/server/simulation/machines.ts';
+import type { KeyOp, KvOp, KvResponse } from '../../src/node/store/kv/operations.ts';
 import type { Random } from '../../src/replica/random.ts';
 import type { Operation } from '../linearizability/index.ts';
 

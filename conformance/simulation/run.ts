@@ -1,6 +1,6 @@
-import type { GroupStatus, Settings } from '../../src/node/server.ts';
-import { EPISODES, type FaultKind, Faults, NOISES, planOf } from '../../src/node/simulation/faults.ts';
-import { DiskFault, Machines } from '../../src/node/simulation/machines.ts';
+import type { GroupStatus, Settings } from '../../src/node/server/server.ts';
+import { EPISODES, type FaultKind, Faults, NOISES, planOf } from '../../src/node/server/simulation/faults.ts';
+import { DiskFault, Machines } from '../../src/node/server/simulation/machines.ts';
 import { type ProtocolName, withProtocol } from '../../src/replica/protocols/index.ts';
 import { randomOf } from '../../src/replica/random.ts';
 import { judgeHistory, violationText } from '../linearizability/index.ts';
@@ -48,7 +48,7 @@ export interface RunReport {
 const FAULTS = 120_000;
 /** Simulated milliseconds after the end of the faults within which everything has to be well. */
 const RECOVERY = 60_000;
-/** So many percent the clocks are wrong by at most (src/node/simulation/faults.ts). */
+/** So many percent the clocks are wrong by at most (src/node/server/simulation/faults.ts). */
 const CLOCK_DRIFT = 15;
 /** Simulated milliseconds between two looks at whether it is. */
 const LOOK = 10;

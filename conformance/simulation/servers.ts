@@ -1,9 +1,9 @@
 import type { Tagged, Taken } from '../../src/core/index.ts';
-import type { Application } from '../../src/node/application.ts';
-import { createServer, leaseTimesFor } from '../../src/node/create-server.ts';
-import { keyStore } from '../../src/node/kv/key-store.ts';
-import type { Settings } from '../../src/node/server.ts';
-import type { World } from '../../src/node/world.ts';
+import type { Application } from '../../src/node/server/application.ts';
+import { createServer, leaseTimesFor } from '../../src/node/server/create-server.ts';
+import type { Settings } from '../../src/node/server/server.ts';
+import type { World } from '../../src/node/server/world.ts';
+import { keyStore } from '../../src/node/store/kv/key-store.ts';
 import type { ReplicaEvent, Runnable } from '../../src/replica/runnable.ts';
 import { createTracer, type Traced, type Tracer } from '../../src/replica/trace/tracer.ts';
 import type { KvServer } from './clients.ts';

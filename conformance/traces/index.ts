@@ -1,8 +1,9 @@
 /** Tells the format of a trace by its content, and opens it with the reader of that format. */
+
+import { orUndefined } from '../checker/common/errors.ts';
+import type { Model } from '../checker/index.ts';
 import { JsonParser, jsonError } from '../itf/json.ts';
 import { isAuxiliary, KnownTexts, openItfTrace } from '../itf/trace.ts';
-import { orUndefined } from '../tla-to-ts/errors.ts';
-import type { Model } from '../tla-to-ts/index.ts';
 import { APALACHE_JSON, APALACHE_MODULE, openApalacheJson, openApalacheModules } from './apalache.ts';
 import { plainLog } from './log.ts';
 import { openJsonDump, openJsonLines, openJsonSequence } from './tlc-json.ts';

@@ -3,10 +3,11 @@
  * keys of other functions are text. So a value is not read but recognised: a state of the specification fits if TLC could have
  * written it so. That takes no types, and leaves open only what TLC left open.
  */
+
+import type { Heap } from '../checker/index.ts';
+import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
 import { canonicalJson, type JsonNode, jsonError, parseJson, parseJsonLines } from '../itf/json.ts';
 import { functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
-import { type Id, K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../tla-to-ts/internal.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,

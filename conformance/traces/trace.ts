@@ -1,9 +1,9 @@
 /** Traces of any tool, before and after it is known which model they are of. */
 
+import type { Heap } from '../checker/index.ts';
+import type { Id } from '../checker/internal.ts';
 import { jsonError, lineAt } from '../itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from '../itf/trace.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
-import type { Id } from '../tla-to-ts/internal.ts';
 
 /** What the values of a trace are read with. */
 export interface TraceModel {

@@ -4,12 +4,12 @@
  * with thousands of keys would be nested as deeply there.
  */
 
+import { TlaError } from '../checker/common/errors.ts';
+import type { Heap } from '../checker/index.ts';
+import type { Id } from '../checker/internal.ts';
 import { jsonError } from '../itf/json.ts';
 import { decodeName, functionOf, recordOf, sequenceOf, setOf } from '../itf/values.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
-import type { Id } from '../tla-to-ts/internal.ts';
 import type { TraceText } from './trace.ts';
 
 /** A value as it was written; `at` is the offset of its first character in the text. */

@@ -1,5 +1,5 @@
 /** Is a line of a log a step of the specification? And if not, which step would be the nearest? */
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 import { type Json, matches } from './json.ts';
 import type { Event } from './log.ts';
 import type { Network } from './network.ts';

@@ -7,7 +7,7 @@
  * - `TraceEventName(x)`, optional: the name of the event, for a message about a line that the module does not understand.
  */
 
-import { orUndefined, TlaError } from '../tla-to-ts/errors.ts';
+import { orUndefined, TlaError } from '../checker/common/errors.ts';
 import { isObject, type Json } from './json.ts';
 import { objectLines } from './lines.ts';
 import type { Event, Fields, LogSource } from './log.ts';

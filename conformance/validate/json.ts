@@ -1,7 +1,8 @@
 /** Values of JSON, as a log has them, beside values of TLA+. JSON has lists only: one of them may stand for a sequence, or for a set in any order. */
+
+import type { Heap } from '../checker/index.ts';
+import { K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
 import { recordOf, sequenceOf } from '../itf/values.ts';
-import type { Heap } from '../tla-to-ts/index.ts';
-import { K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../tla-to-ts/internal.ts';
 
 /** Data of a log. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };

@@ -1,6 +1,7 @@
 /** The lines of a log as JSON objects. Only a line that a crash cut off is skipped, and never without a note. */
+
+import { TlaError } from '../checker/common/errors.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
 import { isObject, type Json } from './json.ts';
 
 export type Fields = { readonly [name: string]: Json };

@@ -1,6 +1,6 @@
 /** Trace logs, read turn by turn. docs/trace-log.md says what they are. */
 
-import { TlaError } from '../tla-to-ts/errors.ts';
+import { TlaError } from '../checker/common/errors.ts';
 import { isObject, sortedJson } from './json.ts';
 import { type Fields, type LogSource, objectLines } from './lines.ts';
 

@@ -1,6 +1,6 @@
 /** What was sent, to be found again by what a receiver's log says of a message. */
-import type { Heap } from '../tla-to-ts/index.ts';
-import { spread } from '../tla-to-ts/internal.ts';
+import type { Heap } from '../checker/index.ts';
+import { spread } from '../checker/internal.ts';
 import { fromJson, type Json, keyOfJson, keyOfValue, matches } from './json.ts';
 
 /** What a log says of a message: some of its fields. */

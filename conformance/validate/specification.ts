@@ -15,9 +15,10 @@
  * - `TraceKept(S)`: variables without what the steps of the processes in S have no use for any more;
  * - `TraceProperties(i)`: what must be true of a step of process i, by name.
  */
+
+import { Heap, loadModel, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../checker/index.ts';
+import { compileProgram, initialStatesOf, type Program, plainLayout } from '../checker/internal.ts';
 import { recordOf } from '../itf/values.ts';
-import { Heap, loadModel, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../tla-to-ts/index.ts';
-import { compileProgram, initialStatesOf, type Program, plainLayout } from '../tla-to-ts/internal.ts';
 import { elementsOf, fromJson, isObject, type Json, toJson } from './json.ts';
 import type { Event, Fields } from './log.ts';
 import type { FalseGuard } from './result.ts';

@@ -3,9 +3,10 @@
  * only one: what is received was sent before. An action reads and changes variables of its process alone, and takes a message that was sent,
  * so whatever order is chosen within these bounds, the same steps are allowed. docs/adr/0017 has the argument.
  */
+
+import { TlaError } from '../checker/common/errors.ts';
+import { unpackValues, ValuePacker } from '../checker/internal.ts';
 import { oneLine } from '../text/escape.ts';
-import { TlaError } from '../tla-to-ts/errors.ts';
-import { unpackValues, ValuePacker } from '../tla-to-ts/internal.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, type ForeignLine, foreignTurn } from './foreign.ts';
 import type { Event, Log, Turn } from './log.ts';

@@ -27,7 +27,7 @@ const STARTED: readonly string[] = ['conformance/cli/main.ts', 'conformance/cli/
 
 /** What stands beside a module in the package, and comes from another one: who installs the package does not need the rest of that. */
 const BORROWED: Readonly<Record<string, string>> = {
-  'src/node/resp/script/lua.wasm': 'node_modules/wasmoon-lua5.1/dist/liblua5.1.wasm',
+  'src/node/store/resp/script/lua.wasm': 'node_modules/wasmoon-lua5.1/dist/liblua5.1.wasm',
 };
 
 interface Manifest {
@@ -78,7 +78,7 @@ export function loadedWith(modules: ReadonlyMap<string, string>, path: string): 
 
 /**
  * The module that a name of another one is from. The bundler passes over a module that only hands it on, so a door of many modules (such as
- * conformance/tla-to-ts/internal.ts) does not load them all.
+ * conformance/checker/internal.ts) does not load them all.
  */
 function originOf(modules: ReadonlyMap<string, string>, module: string, name: string): string {
   for (const { isExport, names, from } of takenBy(modules, module)) {
@@ -187,7 +187,7 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
     first: (path) => start?.has(path) === true,
     basics: (path) => command?.has(path) === true && !ofCommandLine(path),
     // Before all that takes a name from a door of the engine: a group brings with it whatever its modules import, and that is all behind the door.
-    engine: (path) => path.startsWith('conformance/tla-to-ts/'),
+    engine: (path) => path.startsWith('conformance/checker/'),
     command: (path) => command?.has(path) === true,
     search: (path) => check?.has(path) === true && !ofCommandLine(path),
     check: (path) => check?.has(path) === true,

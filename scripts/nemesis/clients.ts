@@ -1,7 +1,7 @@
 /** Clients that keep a record of what they asked and what they were told. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Operation } from '../../conformance/linearizability/index.ts';
-import type { KeyOp, KeyResponse } from '../../src/node/kv/operations.ts';
+import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import { randomOf } from '../../src/replica/random.ts';
 import { Problem } from './faults/fault.ts';
 import { RedisClient, type Reply } from './redis-client.ts';

@@ -1,5 +1,5 @@
 /** What clients ask for: on a few keys, so that they are in one another's way, with values that are written once, so that it is known where they are from. */
-import type { KeyOp, KeyResponse } from '../../src/node/kv/operations.ts';
+import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import type { Random } from '../../src/replica/random.ts';
 
 /** So many keys are used at the same time by all clients, beside those of their own. */

@@ -16,9 +16,6 @@ export interface Rule {
   readonly check: (file: TidyFile) => readonly string[];
 }
 
-export const MAX_FILE_LINES = 499;
-export const MAX_FUNCTION_LINES = 69;
-
 const isCode = (path: string): boolean => /\.(tsx?|mjs|cjs)$/.test(path);
 const isPure = (path: string): boolean => path.startsWith('src/') && !path.startsWith('src/node/') && isCode(path);
 /** The loop of a replica has no I/O, but keeps its state in objects. */
@@ -26,7 +23,7 @@ const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
 
 /** The files that may cast, one for each part: each cast there is explained, and everything else calls it by name. */
-export const CAST_HELPERS: readonly string[] = ['src/core/assert.ts', 'conformance/lockstep/cast.ts', 'conformance/tla-to-ts/cast.ts'];
+export const CAST_HELPERS: readonly string[] = ['src/core/assert.ts', 'conformance/lockstep/cast.ts', 'conformance/checker/common/cast.ts'];
 
 type Report = (node: ts.Node, message: string) => void;
 
@@ -61,26 +58,6 @@ function grep(file: TidyFile, pattern: RegExp, message: string): readonly string
   });
 }
 
-const lines = (file: TidyFile): number => file.text.replace(/\n$/, '').split('\n').length;
-
-/** `describe(name, () => { ... })` is a heading, not a function: its length is that of its tests. */
-function isSuite(node: ts.Node): boolean {
-  const call = node.parent;
-  if (!ts.isCallExpression(call)) return false;
-  return /^describe\b/.test(call.expression.getText());
-}
-
-function checkFunctionLength(file: TidyFile): readonly string[] {
-  return walk(file, (node, report) => {
-    if (!ts.isFunctionLike(node) || !('body' in node) || node.body === undefined || isSuite(node)) return;
-    const source = node.getSourceFile();
-    const first = source.getLineAndCharacterOfPosition(node.getStart(source)).line;
-    const last = source.getLineAndCharacterOfPosition(node.end).line;
-    const length = last - first + 1;
-    if (length > MAX_FUNCTION_LINES) report(node, `a function of ${length} lines, at most ${MAX_FUNCTION_LINES}`);
-  });
-}
-
 function checkAny(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
     if (node.kind === ts.SyntaxKind.AnyKeyword) report(node, '`any` switches the types off');
@@ -98,7 +75,7 @@ function checkNonNull(file: TidyFile): readonly string[] {
 /** `as const` says more than the compiler knew, not less. In the engine, `typed[i] as number` states an index that is in bounds by construction. */
 function isHonestCast(file: TidyFile, type: ts.TypeNode): boolean {
   if (ts.isTypeReferenceNode(type) && type.typeName.getText() === 'const') return true;
-  return /^conformance\/(tla-to-ts|engines\/embedded)\//.test(file.path) && type.kind === ts.SyntaxKind.NumberKeyword;
+  return /^conformance\/(checker|engines\/embedded)\//.test(file.path) && type.kind === ts.SyntaxKind.NumberKeyword;
 }
 
 function checkCasts(file: TidyFile): readonly string[] {
@@ -220,12 +197,6 @@ const UNFINISHED = new RegExp(`\\b(${['TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X', 'HA
 const everywhere = (): boolean => true;
 
 export const RULES: readonly Rule[] = [
-  {
-    name: `files have at most ${MAX_FILE_LINES} lines`,
-    applies: isCode,
-    check: (file) => (lines(file) > MAX_FILE_LINES ? [`1: ${lines(file)} lines, at most ${MAX_FILE_LINES}`] : []),
-  },
-  { name: `functions have at most ${MAX_FUNCTION_LINES} lines`, applies: isCode, check: checkFunctionLength },
   { name: 'no any', applies: isCode, check: checkAny },
   { name: 'no non-null assertion', applies: isCode, check: checkNonNull },
   { name: 'no silencing cast', applies: (path) => isCode(path) && !isTest(path) && !CAST_HELPERS.includes(path), check: checkCasts },

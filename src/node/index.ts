@@ -2,15 +2,15 @@
 
 export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols/index.ts';
 export type { NewVoters, Runnable } from '../replica/runnable.ts';
-export type { Application, LogFormats } from './application.ts';
-export { createServer } from './create-server.ts';
-export { StoreError } from './disk/identity.ts';
-export type { Envelope } from './envelope.ts';
-export { keyValue } from './kv/key-value.ts';
-export type { KvOp, KvResponse } from './kv/operations.ts';
-export { OptionError, type ServerOptions } from './options.ts';
-export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server.ts';
-export { type RunningServer, startServer } from './start.ts';
-export { type NodeOptions, type RunningNode, startNode } from './start-node.ts';
-export type { Certificates } from './tcp/peers.ts';
-export type { Disk, World } from './world.ts';
+export type { Application, LogFormats } from './server/application.ts';
+export { createServer } from './server/create-server.ts';
+export { StoreError } from './server/disk/identity.ts';
+export type { Envelope } from './server/envelope.ts';
+export { OptionError, type ServerOptions } from './server/options.ts';
+export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server/server.ts';
+export { type RunningServer, startServer } from './server/start.ts';
+export type { Certificates } from './server/tcp/peers.ts';
+export type { Disk, World } from './server/world.ts';
+export { keyValue } from './store/kv/key-value.ts';
+export type { KvOp, KvResponse } from './store/kv/operations.ts';
+export { type NodeOptions, type RunningNode, startNode } from './store/start-node.ts';

@@ -32,6 +32,22 @@ const changes: readonly (readonly [old: string, now: string, problem?: string])[
   ['function f(): readonly { x: 1 }[];', 'function f(): readonly { z: 1 }[];', 'm.f()[].x is gone'],
   ['function f(): "a" | "b";', 'function f(): "a";'],
   ['function f(): "a";', 'function f(): "a" | "b";', 'm.f(): "b" was never given before'],
+  ['function f(): { type: "Vote" } | { type: "Ack" };', 'function f(): { type: "Vote" } | { type: "Ack" } | { type: "Join" | "Leave" };'],
+  [
+    'function f(): { type: "Vote"; n: 1 } | { type: "Ack" };',
+    'function f(): { type: "Vote" } | { type: "Ack" };',
+    'was never given before',
+  ],
+  [
+    'function f(): { type: "ok" } | { type: "no" };',
+    'function f(): { type: "ok" } | { type: "no" } | { type: "odd" };',
+    'was never given before',
+  ],
+  [
+    'function f(i: { type: "Vote" } | { type: "Ack" }): void;',
+    'function f(i: { type: "Vote" } | { type: "Join" }): void;',
+    'is taken no more',
+  ],
   ['function f(g: (x: 1, y: 2) => void): void;', 'function f(g: (x: 1) => void): void;', 'm.f(g)(y) is gone'],
   ['function f(g: (x: 1) => void): void;', 'function f(g: (x: 1, y: 2) => void): void;'],
   ['function f(g: (x: 1) => void): void;', 'function f(g: (x: 1) => string): void;', 'm.f(g)() was void and is string'],
@@ -68,7 +84,8 @@ it.each(RELEASES)('every program that was written against %s has what it imports
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
   /** Declarations are written from the sources, which are always there. */
   const sourceOf = (types: string): string => types.replace('./dist/', root).replace(/\.d\.ts$/, '.ts');
-  const recordOf = (types: string): string => types.replace('./dist/', released);
+  /** In both releases the model checker was in the folder tla-to-ts. */
+  const recordOf = (types: string): string => types.replace('./dist/', released).replace('/checker/', '/tla-to-ts/');
   const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path)));
   const program = programOf(
     [...parts.values()].flatMap((types) => [sourceOf(types), recordOf(types)]),

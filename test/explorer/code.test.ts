@@ -2,14 +2,14 @@
 import { describe, expect, it } from 'vitest';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { catalogues } from '../../conformance/bindings/mutants.ts';
+import { loadModel } from '../../conformance/checker/index.ts';
+import { constantValue } from '../../conformance/checker/internal.ts';
 import { Variant } from '../../conformance/explorer/code/variant.ts';
 import { librariesOf } from '../../conformance/explorer/session/catalogue.ts';
 import { readerOf, sourceOf } from '../../conformance/explorer/session/host.ts';
 import type { Binding } from '../../conformance/lockstep/binding.ts';
 import { titleOf } from '../../conformance/lockstep/binding.ts';
 import { toPlain } from '../../conformance/lockstep/tla.ts';
-import { loadModel } from '../../conformance/tla-to-ts/index.ts';
-import { constantValue } from '../../conformance/tla-to-ts/internal.ts';
 import type { Tagged } from '../../src/core/index.ts';
 import { nodeHost } from './host.ts';
 

@@ -26,7 +26,7 @@ const APART: readonly string[] = [join('explorer', 'page'), join('cli', 'init', 
 
 it.each([
   ['src', ['src', 'src/node']],
-  ['conformance', ['conformance', 'conformance/tla-to-ts']],
+  ['conformance', ['conformance', 'conformance/checker']],
 ] as const)('the compiler knows every module of %s', (part, projects) => {
   const folder = join(root, part);
   const read = projects.flatMap((project) => readFor(join(root, project)));

@@ -1,8 +1,8 @@
 /** The engine says of every small model what its manifest says, which is what TLC says: the verdict, the counts, the shortest trace. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { checkModel } from '../../conformance/checker/index.ts';
 import { loadSpec } from '../../conformance/cli/files.ts';
-import { checkModel } from '../../conformance/tla-to-ts/index.ts';
 import { folders, modelsOf, root } from './manifest.ts';
 
 /** Of fewer states the layout is not worth learning: without it they take a fifth less time. */

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { loadModule, type ModuleReader } from '../../conformance/checker/index.ts';
 import { findModule } from '../../conformance/cli/files.ts';
-import { loadModule, type ModuleReader } from '../../conformance/tla-to-ts/index.ts';
 import { folders, root } from './manifest.ts';
 
 /**

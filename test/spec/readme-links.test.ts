@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { checkModel } from '../../conformance/checker/index.ts';
 import { loadSpec } from '../../conformance/cli/files.ts';
 import { actionText } from '../../conformance/cli/print/trace.ts';
-import { checkModel } from '../../conformance/tla-to-ts/index.ts';
 import { documents, lineOf, readFrom, relink } from '../../scripts/readme-links.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -1,7 +1,8 @@
 /** Refuses values for constants that do not exist, because the run would otherwise check another model than the one that was meant. */
+
+import { type Model, type Source, TlaError } from '../../checker/index.ts';
+import { levelOfOperator, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
 import { nearest, suggestion } from '../../lockstep/misfit.ts';
-import { type Model, type Source, TlaError } from '../../tla-to-ts/index.ts';
-import { levelOfOperator, parseConfig, type ResolvedModule } from '../../tla-to-ts/internal.ts';
 import { usageError } from '../host.ts';
 
 /** The definitions that a configuration can give a value. */

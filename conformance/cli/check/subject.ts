@@ -2,9 +2,9 @@
  * What a check is about, for everything that is said of its answer. Our own engine has read the whole model; of another one's only the configuration is
  * known.
  */
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import { type Loc, loadModule, type Model } from '../../tla-to-ts/index.ts';
-import { type Config, hasBehaviour, type ResolvedModule } from '../../tla-to-ts/internal.ts';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { type Loc, loadModule, type Model } from '../../checker/index.ts';
+import { type Config, hasBehaviour, type ResolvedModule } from '../../checker/internal.ts';
 import type { SpecFiles } from '../files.ts';
 
 /** What is to hold, and where behaviours come from, by names. */

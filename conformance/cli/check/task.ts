@@ -1,13 +1,13 @@
 /** A check as it was asked for: which engine, which question, and what is said of it. Here the embedded engine is asked; outer-engine.ts asks the others. */
 
 import { resolve } from 'node:path';
+import { type Model, usesChance } from '../../checker/index.ts';
+import { countedFor, joinsStates } from '../../checker/internal.ts';
 import { whyAlone, whyInOrder } from '../../engines/embedded/check.ts';
 import { allowEffects } from '../../engines/embedded/effects.ts';
 import { embeddedEngine } from '../../engines/embedded/engine.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import type { ByName, Engine, EngineName, Question } from '../../engines/engine.ts';
-import { type Model, usesChance } from '../../tla-to-ts/index.ts';
-import { countedFor, joinsStates } from '../../tla-to-ts/internal.ts';
 import { findModel, type Parts, type SpecFiles, type SpecOptions } from '../files.ts';
 import { type Host, shellLine, usageError } from '../host.ts';
 import { recordedStates } from '../print/progress.ts';

@@ -2,13 +2,13 @@
 
 import { basename } from 'node:path';
 import { type Command, Option } from 'commander';
+import { exitCodeOf, type Progress, TlaError } from '../../checker/index.ts';
+import { demandOf, meetsDemand, wantsCoverage } from '../../checker/internal.ts';
 import { stoppedAnswer } from '../../engines/embedded/engine.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
 import { checkFolder, checkOutput, isFolder, writeWhole } from '../../engines/files.ts';
 import { stackOverflow } from '../../engines/threads.ts';
 import { writeItfTrace } from '../../itf/index.ts';
-import { exitCodeOf, type Progress, TlaError } from '../../tla-to-ts/index.ts';
-import { demandOf, meetsDemand, wantsCoverage } from '../../tla-to-ts/internal.ts';
 import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task } from '../check/task.ts';
 import { appended, repeated } from '../files.ts';
 import { byteCount, EXIT, type Host, nameList, naturalNumber, operatorName, positiveInteger, shellLine, threadCount } from '../host.ts';

@@ -109,7 +109,7 @@ async function run(host: Host, flags: Flags): Promise<number> {
 
 /** Milliseconds between two looks at the nodes. */
 const EVERY = 500;
-/** In what a node says that has no folder any more (src/node/start.ts). */
+/** In what a node says that has no folder any more (src/node/server/start.ts). */
 const LOST = 'has lost what it knew';
 const CTRL_C = '\u0003';
 

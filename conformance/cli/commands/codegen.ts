@@ -3,14 +3,14 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { generateTypes, typesFromApalache } from '../../codegen/emit.ts';
+import { loadModule } from '../../checker/index.ts';
 import { refusalError } from '../../engines/apalache/engine.ts';
 import { declaredTypes } from '../../engines/apalache/types.ts';
 import { EngineFailure } from '../../engines/engine.ts';
 import { checkOutput, writeWhole } from '../../engines/files.ts';
 import { openApalache } from '../../engines/open.ts';
 import { readTextFile } from '../../engines/read.ts';
-import { loadModule } from '../../tla-to-ts/index.ts';
+import { generateTypes, typesFromApalache } from '../../tla-to-ts/emit.ts';
 import { appended, findModule, loadSpec, type SpecOptions } from '../files.ts';
 import { EXIT, type Host, Interrupted, nameList, operatorName, positiveInteger, shellLine, usageError } from '../host.ts';
 import { engineFailed, withShownPlace } from '../outer-engine.ts';

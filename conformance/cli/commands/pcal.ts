@@ -2,9 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { moduleReader } from '../../engines/embedded/load.ts';
-import { isFile, reason, writeWhole } from '../../engines/files.ts';
-import { TlaError } from '../../tla-to-ts/errors.ts';
+import { TlaError } from '../../checker/common/errors.ts';
 import {
   type AlgorithmWarning,
   algorithmWarnings,
@@ -12,7 +10,9 @@ import {
   type Translation,
   translatePlusCal,
   warningText,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import { moduleReader } from '../../engines/embedded/load.ts';
+import { isFile, reason, writeWhole } from '../../engines/files.ts';
 import { EXIT, type Host, shellLine, usageError } from '../host.ts';
 
 interface PcalFlags {

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { EPISODES, type FaultKind, NOISES } from '../../../src/node/simulation/faults.ts';
+import { EPISODES, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
 import { workInThreads } from '../../engines/threads.ts';
 import { added, emptyTally, type Failure, minimized, type RunOptions, type Tally } from '../../simulation/index.ts';

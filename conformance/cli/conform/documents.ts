@@ -1,9 +1,10 @@
 /** A divergence, and a trace that cannot be replayed, as `--json` prints them: with everything that the text report shows. */
+
+import { formatLoc, type Model } from '../../checker/index.ts';
 import type { Divergence } from '../../lockstep/result.ts';
 import type { Guard } from '../../replay/guards.ts';
 import type { ReplayFailure } from '../../replay/index.ts';
 import { stateDifferences } from '../../report/index.ts';
-import { formatLoc, type Model } from '../../tla-to-ts/index.ts';
 
 /** The variables of a state, with values in TLA+ notation. */
 type StateDocument = Readonly<Record<string, string>>;

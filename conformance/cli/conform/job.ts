@@ -4,10 +4,10 @@
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
+import type { Counted } from '../../checker/internal.ts';
 import type { Binding } from '../../lockstep/binding.ts';
 import { unreadParts } from '../../lockstep/fit.ts';
 import type { LockstepProgress, LockstepResult } from '../../lockstep/result.ts';
-import type { Counted } from '../../tla-to-ts/internal.ts';
 import { refuseMisspelledOverrides } from '../check/constants.ts';
 import { loadSpec } from '../files.ts';
 import type { ModelReport } from '../print/conform.ts';

@@ -1,5 +1,7 @@
 /** Runs one model in the way that was asked for, ends with what it has when it is stopped, and explains what went wrong. */
 import type { Tagged } from '../../../src/core/index.ts';
+import { type Model, TlaError } from '../../checker/index.ts';
+import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../../checker/internal.ts';
 import { outOfMemory, stackOverflow } from '../../engines/threads.ts';
 import { writeItfTrace } from '../../itf/index.ts';
 import { type Binding, titleOf } from '../../lockstep/binding.ts';
@@ -16,8 +18,6 @@ import {
   type SpaceTime,
   spaceTime,
 } from '../../report/index.ts';
-import { type Model, TlaError } from '../../tla-to-ts/index.ts';
-import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../../tla-to-ts/internal.ts';
 import { boundsText } from '../check/subject.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer-link.ts';
 import { findSpec } from '../files.ts';

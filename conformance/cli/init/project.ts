@@ -2,14 +2,7 @@
 
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { emit } from '../../codegen/emit.ts';
-import { type Learned, learn } from '../../codegen/learn.ts';
-import { bindingText, codeText, type SkeletonInput, testText } from '../../codegen/skeleton.ts';
-import { makeModel } from '../../engines/embedded/load.ts';
-import { reason } from '../../engines/files.ts';
-import { packageOf } from '../../engines/package.ts';
-import { readText, readTextFile } from '../../engines/read.ts';
-import { loadModule, type Model, type Source, TlaError } from '../../tla-to-ts/index.ts';
+import { loadModule, type Model, type Source, TlaError } from '../../checker/index.ts';
 import {
   constantValue,
   forEachChild,
@@ -20,7 +13,14 @@ import {
   withoutProperties,
   withProgram,
   type X,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import { makeModel } from '../../engines/embedded/load.ts';
+import { reason } from '../../engines/files.ts';
+import { packageOf } from '../../engines/package.ts';
+import { readText, readTextFile } from '../../engines/read.ts';
+import { emit } from '../../tla-to-ts/emit.ts';
+import { type Learned, learn } from '../../tla-to-ts/learn.ts';
+import { bindingText, codeText, type SkeletonInput, testText } from '../../tla-to-ts/skeleton.ts';
 import { packageRoot } from '../conform/catalogue.ts';
 import { findModule } from '../files.ts';
 import { shellLine, usageError } from '../host.ts';

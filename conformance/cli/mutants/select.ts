@@ -1,7 +1,8 @@
 /** Which mutants `lockstep mutate` is asked about: known bugs, generated ones, or guards that are deleted from specifications. */
 import { basename, relative } from 'node:path';
-import type { Equivalent } from '../../bindings/known.ts';
+import type { Equivalent } from '../../bindings/common/known.ts';
 import { catalogues, equivalents, implied, survivors, unnoticed } from '../../bindings/mutants.ts';
+import type { Model } from '../../checker/index.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import { type Bound, type Catalogue, type Mutant, modelsFor } from '../../mutation/catalogue.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
@@ -9,7 +10,6 @@ import { changedLines } from '../../mutation/sources-node.ts';
 import { type DeletedGuard, deletedGuards, type GuardedModel } from '../../mutation/specification.ts';
 import { type Asked, type Generated, generateAll, reportOf, survey } from '../../mutation/survey-node.ts';
 import type { MutantReport } from '../../mutation/verdict.ts';
-import type { Model } from '../../tla-to-ts/index.ts';
 import { packageRoot } from '../conform/catalogue.ts';
 import { modelsNamed } from '../crosscheck/models.ts';
 import { findSpec } from '../files.ts';

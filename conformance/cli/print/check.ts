@@ -1,8 +1,9 @@
 /** The answer to a check, whichever engine gave it: for people, and as the JSON document. What an engine does not tell is left out. */
+
+import { type ActionCoverage, type ActionLabel, formatLoc, type Loc, type Trace } from '../../checker/index.ts';
+import type { CoverageDemand, Reason } from '../../checker/internal.ts';
 import type { Answer } from '../../engines/engine.ts';
 import { type ItfAction, writeItfTrace } from '../../itf/index.ts';
-import { type ActionCoverage, type ActionLabel, formatLoc, type Loc, type Trace } from '../../tla-to-ts/index.ts';
-import type { CoverageDemand, Reason } from '../../tla-to-ts/internal.ts';
 import type { Subject, Wanted } from '../check/subject.ts';
 import { type ErrorDocument, errorDocument } from '../host.ts';
 import { seeText } from '../reporters/finding.ts';

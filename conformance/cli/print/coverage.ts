@@ -1,6 +1,6 @@
 /** Which actions were taken and how their guards were seen, for people and for programs. */
-import type { ActionCoverage, CoverageSummary, GuardCoverage } from '../../tla-to-ts/index.ts';
-import { mergeCoverage, summarizeCoverage } from '../../tla-to-ts/index.ts';
+import type { ActionCoverage, CoverageSummary, GuardCoverage } from '../../checker/index.ts';
+import { mergeCoverage, summarizeCoverage } from '../../checker/index.ts';
 import type { Colors } from './numbers.ts';
 import { counted, grouped } from './numbers.ts';
 

@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import type { Progress } from '../../checker/index.ts';
 import { readTextFile } from '../../engines/read.ts';
 import type { LockstepProgress } from '../../lockstep/result.ts';
-import type { Progress } from '../../tla-to-ts/index.ts';
 import { CLEAR, type Io } from '../host.ts';
 import { counted, duration, grouped } from './numbers.ts';
 

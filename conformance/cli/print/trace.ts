@@ -1,9 +1,9 @@
 /** A behaviour for the reader of a terminal: the action of each step, and what it changed. Values are broken where a line would be too long. */
 
+import type { ActionLabel, Heap, Trace } from '../../checker/index.ts';
+import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
 import { type Difference, differences, messageText } from '../../report/index.ts';
 import { oneLine } from '../../text/escape.ts';
-import type { ActionLabel, Heap, Trace } from '../../tla-to-ts/index.ts';
-import { K_FN, K_REC, K_SEQ, K_SET } from '../../tla-to-ts/internal.ts';
 import type { Colors } from './numbers.ts';
 
 interface TraceStyle {

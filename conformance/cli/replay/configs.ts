@@ -5,13 +5,13 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { Heap, loadModule, type Model } from '../../checker/index.ts';
+import { buildModel, type Config, constantValue, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
 import { moduleReader } from '../../engines/embedded/load.ts';
 import { readText } from '../../engines/read.ts';
 import { titleOf } from '../../lockstep/binding.ts';
 import { toPlain } from '../../lockstep/tla.ts';
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import { Heap, loadModule, type Model } from '../../tla-to-ts/index.ts';
-import { buildModel, type Config, constantValue, parseConfig, type ResolvedModule } from '../../tla-to-ts/internal.ts';
 import { refuseMisspelledOverrides } from '../check/constants.ts';
 import { type Catalogue, pathsOf, type Selected } from '../conform/catalogue.ts';
 import { findSpec, loadSpec, type SpecFiles } from '../files.ts';

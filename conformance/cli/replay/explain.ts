@@ -1,13 +1,13 @@
 /** The report of one trace: which step is refused, by which guards, and which constants may be the reason. */
 
 import type { Tagged } from '../../../src/core/index.ts';
+import { formatLoc, type Model } from '../../checker/index.ts';
 import type { Binding } from '../../lockstep/binding.ts';
 import { stateOf } from '../../lockstep/cast.ts';
 import { Sides } from '../../lockstep/sides.ts';
 import { constantsIn, falseGuards, type Guard, guardText, settingOf } from '../../replay/guards.ts';
 import type { ReplayFailure, TraceResult } from '../../replay/index.ts';
 import { codePlace, failureText } from '../../report/index.ts';
-import { formatLoc, type Model } from '../../tla-to-ts/index.ts';
 import { shownPath, sourceReader } from '../conform/catalogue.ts';
 import { failureDocument, type TraceFailureDocument } from '../conform/documents.ts';
 import { type Context, explain, explorerOf, reportModel, reportOf, styleFor } from '../conform/run.ts';

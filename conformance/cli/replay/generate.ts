@@ -3,10 +3,10 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
+import { orUndefined } from '../../checker/common/errors.ts';
 import { generateBehaviours } from '../../engines/behaviours.ts';
 import type { EngineName } from '../../engines/engine.ts';
 import { checkFolder, isFolder } from '../../engines/files.ts';
-import { orUndefined } from '../../tla-to-ts/errors.ts';
 import { type Catalogue, catalogueFor, modelsOf, pathsOf, type Replaying, type Selected, selectModels } from '../conform/catalogue.ts';
 import { findModule } from '../files.ts';
 import { EXIT, Interrupted, type Io, usageError } from '../host.ts';

@@ -1,8 +1,8 @@
 /** Replays some files, in the thread of the command or in another one. */
 
+import type { Counted } from '../../checker/internal.ts';
 import { readTraceFile } from '../../engines/trace-files.ts';
 import type { LockstepProgress } from '../../lockstep/result.ts';
-import type { Counted } from '../../tla-to-ts/internal.ts';
 import { type Catalogue, catalogueFor, type Replaying } from '../conform/catalogue.ts';
 import { emptyReport, INTERRUPTED, type Watcher, withinLimits } from '../conform/run.ts';
 import { EXPLAINED, type ModelReport } from '../print/conform.ts';

@@ -1,6 +1,6 @@
 /** Puts together the reports of single traces, of threads or of machines. */
 
-import { mergeCoverage } from '../../tla-to-ts/index.ts';
+import { mergeCoverage } from '../../checker/index.ts';
 import type { ModelReport } from '../print/conform.ts';
 
 /** One report for each model, in the order in which the models first appear. */

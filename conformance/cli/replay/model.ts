@@ -1,12 +1,12 @@
 /** One model that traces are replayed on. Its programs are compiled when they are first needed, and serve all traces. */
 
 import type { Tagged } from '../../../src/core/index.ts';
+import type { ActionCoverage, Model } from '../../checker/index.ts';
+import { type Counted, KeptProgram, type Program, withoutProperties } from '../../checker/internal.ts';
 import { KnownTexts } from '../../itf/index.ts';
 import type { Binding } from '../../lockstep/binding.ts';
 import { type Fit, follow } from '../../replay/follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from '../../replay/index.ts';
-import type { ActionCoverage, Model } from '../../tla-to-ts/index.ts';
-import { type Counted, KeptProgram, type Program, withoutProperties } from '../../tla-to-ts/internal.ts';
 import type { OpenTrace, RecordedTrace, TraceModel } from '../../traces/index.ts';
 import type { Selected } from '../conform/catalogue.ts';
 

@@ -1,14 +1,14 @@
 /** Chooses the models for each trace, and replays it on them. Models stay loaded from one trace to the next. */
 
 import { basename } from 'node:path';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { type ActionLabel, type Model, TlaError } from '../../checker/index.ts';
+import type { Counted } from '../../checker/internal.ts';
 import type { TraceInFile } from '../../engines/trace-files.ts';
 import { type AnyBinding, titleOf } from '../../lockstep/binding.ts';
 import type { Fit } from '../../replay/follow.ts';
 import { settingOf } from '../../replay/guards.ts';
 import type { NamedTrace, ReplayResult } from '../../replay/index.ts';
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import { type ActionLabel, type Model, TlaError } from '../../tla-to-ts/index.ts';
-import type { Counted } from '../../tla-to-ts/internal.ts';
 import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
 import { withPlaces } from '../conform/binding-errors.ts';
 import { type Catalogue, modelsOf, type Selected, selectModels } from '../conform/catalogue.ts';

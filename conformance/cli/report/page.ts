@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
+import { type ActionCoverage, summarizeCoverage } from '../../checker/index.ts';
 import type { MutantReport } from '../../mutation/verdict.ts';
 import type { SpaceTime, SpaceTimeStep } from '../../report/index.ts';
 import { htmlText, markdownText } from '../../text/escape.ts';
-import { type ActionCoverage, summarizeCoverage } from '../../tla-to-ts/index.ts';
 import { coverageLine, type ProtocolCoverage } from '../print/coverage.ts';
 import { colorsFor, counted, duration, grouped } from '../print/numbers.ts';
 import {

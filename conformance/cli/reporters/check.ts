@@ -1,9 +1,9 @@
 /** The answer to a check, whichever engine gave it, for the reporters: a finding for each thing that was looked for, and one for the search. */
 import { basename } from 'node:path';
+import { summarizeCoverage } from '../../checker/index.ts';
+import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/engine.ts';
 import { type SpaceTime, spaceTime } from '../../report/index.ts';
-import { summarizeCoverage } from '../../tla-to-ts/index.ts';
-import { type CoverageDemand, meetsDemand } from '../../tla-to-ts/internal.ts';
 import type { Subject, Wanted } from '../check/subject.ts';
 import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, unevaluated, withoutTemporal } from '../print/check.ts';
 import { coverageTable } from '../print/coverage.ts';

@@ -1,6 +1,6 @@
 /** What `lockstep conform` found, for the reporters: a check for each model, and for what all models of a binding have to show together. */
 import { stripVTControlCharacters } from 'node:util';
-import { type CoverageDemand, meetsDemand } from '../../tla-to-ts/internal.ts';
+import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
 import { type ConformReport, claim, type DivergenceDocument, detailsOf, type ModelReport } from '../print/conform.ts';
 import { coverageTable } from '../print/coverage.ts';
 import { colorsFor } from '../print/numbers.ts';

@@ -1,7 +1,8 @@
 /** What a run found, in the one form that every reporter prints: JUnit, GitHub's workflow commands, SARIF, and the page of `--report`. */
+
+import type { Loc } from '../../checker/index.ts';
 import type { MutantReport } from '../../mutation/verdict.ts';
 import type { SpaceTime } from '../../report/index.ts';
-import type { Loc } from '../../tla-to-ts/index.ts';
 import type { ProtocolCoverage } from '../print/coverage.ts';
 
 /** A place in a file. Lines and columns count from 1. */

@@ -1,10 +1,11 @@
 /** Examples of steps that changed, for people: a shortest way there, what the step does in each version, and the way to it in the explorer. */
+
+import type { ActionLabel, Heap } from '../../checker/index.ts';
 import type { Machine, State } from '../../explorer/session/machine.ts';
 import { waysThrough } from '../../explorer/session/search.ts';
 import { type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../report/index.ts';
 import { differenceLines } from '../../report/text.ts';
 import { type Example, type Graph, type Labels, partsOfStep, REFUSED } from '../../review/graph.ts';
-import type { ActionLabel, Heap } from '../../tla-to-ts/index.ts';
 import { type At, atOf } from '../explorer-link.ts';
 
 /** A step of a path, with what it changes. */

@@ -1,6 +1,8 @@
 /** One model of `lockstep review`: what both versions can do in it, and where they differ. What it is given and what comes of it are plain data. */
 import { dirname, join, posix } from 'node:path';
 import type { Tagged } from '../../../src/core/index.ts';
+import { checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../../checker/index.ts';
+import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../../checker/internal.ts';
 import { isFile } from '../../engines/files.ts';
 import type { Workplace } from '../../engines/threads.ts';
 import { type AnyBinding, type Binding, titleOf } from '../../lockstep/binding.ts';
@@ -20,8 +22,6 @@ import {
   partsOfStep,
   SpecSide,
 } from '../../review/graph.ts';
-import { checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../../tla-to-ts/index.ts';
-import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../../tla-to-ts/internal.ts';
 import { type DivergenceDocument, divergenceDocument } from '../conform/documents.ts';
 import { linkInFiles, linkInProtocol, machineFor, type StateLink, wordsFor } from '../explorer-link.ts';
 import { findModule, findSpec, loadSpec } from '../files.ts';

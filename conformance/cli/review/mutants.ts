@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import type { Tagged } from '../../../src/core/index.ts';
 import { equivalents, survivors } from '../../bindings/mutants.ts';
+import { KeptProgram, withoutProperties } from '../../checker/internal.ts';
 import { type Workplace, workInThreads } from '../../engines/threads.ts';
 import type { Binding } from '../../lockstep/binding.ts';
 import { lockstep } from '../../lockstep/exhaustive.ts';
@@ -11,7 +12,6 @@ import { differenceText } from '../../mutation/judge.ts';
 import { Shadows } from '../../mutation/shadows.ts';
 import { type Changed, loadCompiler } from '../../mutation/sources-node.ts';
 import { type Version, writeModules } from '../../review/versions-node.ts';
-import { KeptProgram, withoutProperties } from '../../tla-to-ts/internal.ts';
 import { loadSpec } from '../files.ts';
 import { bindingOf, type LoadedVersion } from './model.ts';
 

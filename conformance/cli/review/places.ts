@@ -2,21 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { loadModule } from '../../checker/index.ts';
+import { type CfgValue, type Config, forEachChild, type OpSym, parseConfig, type ResolvedModule, type X } from '../../checker/internal.ts';
 import { readTextFile } from '../../engines/read.ts';
 import { definitionPlace } from '../../explorer/session/host.ts';
 import { type AnyBinding, titleOf } from '../../lockstep/binding.ts';
 import type { Changed } from '../../mutation/sources-node.ts';
 import type { Declaration } from '../../review/declarations-node.ts';
-import { loadModule } from '../../tla-to-ts/index.ts';
-import {
-  type CfgValue,
-  type Config,
-  forEachChild,
-  type OpSym,
-  parseConfig,
-  type ResolvedModule,
-  type X,
-} from '../../tla-to-ts/internal.ts';
 import { findSpec } from '../files.ts';
 import type { ModelReview } from './model.ts';
 

@@ -1,8 +1,8 @@
 /** What a search found, in TLC's words, with TLC's exit code. */
 
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import type { CheckResult, Model, TlaError, Trace } from '../../tla-to-ts/index.ts';
-import { aliased, isViolatedByCycles, type Repeated, type X } from '../../tla-to-ts/internal.ts';
+import { orUndefined } from '../../checker/common/errors.ts';
+import type { CheckResult, Model, TlaError, Trace } from '../../checker/index.ts';
+import { aliased, isViolatedByCycles, type Repeated, type X } from '../../checker/internal.ts';
 import { EXIT } from '../host.ts';
 import type { Behaviours } from './behaviour.ts';
 import { exitOf, type Messages, moment, SAYS } from './messages.ts';

@@ -1,7 +1,7 @@
 /** States and steps, as TLC writes them. */
-import type { ModelSources } from '../../engines/embedded/load.ts';
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import type { Loc, Model, Source, Trace } from '../../tla-to-ts/index.ts';
+
+import { orUndefined } from '../../checker/common/errors.ts';
+import type { Loc, Model, Source, Trace } from '../../checker/index.ts';
 import {
   type ActionInstance,
   aliased,
@@ -14,7 +14,8 @@ import {
   STANDARD_SOURCES,
   Steps,
   type X,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import type { ModelSources } from '../../engines/embedded/load.ts';
 import { Evaluator, type State } from './evaluate.ts';
 import type { Messages } from './messages.ts';
 import { asValue, hasForm, idOf } from './operators.ts';

@@ -1,5 +1,5 @@
 /** `-dfid`: a search that is repeated with one more level each time. */
-import { type CheckResult, checkModel } from '../../tla-to-ts/index.ts';
+import { type CheckResult, checkModel } from '../../checker/index.ts';
 import { tellVerdict } from './answer.ts';
 import { exitOf, SAYS } from './messages.ts';
 import { type Asked, attempt, tellingOf, withPostconditions } from './search.ts';

@@ -1,9 +1,9 @@
 /** `-dump`: all states in a file, as text, or with the steps between them as a graph for GraphViz. */
 import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import type { CheckOptions } from '../../checker/index.ts';
+import type { ActionInstance } from '../../checker/internal.ts';
 import { reason } from '../../engines/files.ts';
-import type { CheckOptions } from '../../tla-to-ts/index.ts';
-import type { ActionInstance } from '../../tla-to-ts/internal.ts';
 import type { Behaviours } from './behaviour.ts';
 import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';
 

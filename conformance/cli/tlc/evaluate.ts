@@ -2,8 +2,8 @@
  * Evaluates as TLC does, expression by expression, to see what fails and where, and what a value looks like that a state has. Compiled code knows none of that: it
  * is slow, and there only for what has to be said.
  */
-import { type Loc, type Model, TlaError } from '../../tla-to-ts/index.ts';
-import { type Callee, levelOf, type OpSym, type ParamSym, ValueIn, type X, type XOf } from '../../tla-to-ts/internal.ts';
+import { type Loc, type Model, TlaError } from '../../checker/index.ts';
+import { type Callee, levelOf, type OpSym, type ParamSym, ValueIn, type X, type XOf } from '../../checker/internal.ts';
 import { Applicable, Fields, functionsOf, products, recordsOf, replaced, Sequence, selected, selectedIn, Written } from './functions.ts';
 import { SAYS } from './messages.ts';
 import { asValue, cap, computed, cup, diff, idOf, type Operator, truth, truthOf, union } from './operators.ts';

@@ -1,5 +1,5 @@
 /** Functions, sequences and records as TLC has them, the sets of them, and what the engine's values are in TLC. */
-import type { Model } from '../../tla-to-ts/index.ts';
+import type { Model } from '../../checker/index.ts';
 import { Atom, Elements, fail, firstOrder, Interval, isModel, Kept, Listed, placeIn, sizeOf, Value } from './values.ts';
 
 type Heap = Model['heap'];

@@ -1,9 +1,8 @@
 /** The modules of a specification, in the order in which SANY, TLC's parser, reads them. */
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import type { ModelSources } from '../../engines/embedded/load.ts';
-import { orUndefined, TlaError } from '../../tla-to-ts/errors.ts';
-import type { Loc, Source } from '../../tla-to-ts/index.ts';
+import { orUndefined, TlaError } from '../../checker/common/errors.ts';
+import type { Loc, Source } from '../../checker/index.ts';
 import {
   NATIVE_MODULES,
   nextModule,
@@ -13,7 +12,8 @@ import {
   type Token,
   tokensOf,
   translationState,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import type { ModelSources } from '../../engines/embedded/load.ts';
 import { placeInStandard, placeOf } from './wording.ts';
 
 /** Thrown where SANY reads no further. */

@@ -1,6 +1,6 @@
 /** What TLC computes of values: set operators, and the operators of the standard modules, with what it says where they fail. */
-import type { Model } from '../../tla-to-ts/index.ts';
-import { K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, TRUE } from '../../tla-to-ts/internal.ts';
+import type { Model } from '../../checker/index.ts';
+import { K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, TRUE } from '../../checker/internal.ts';
 import { Fields, Mapping, Sequence, Written } from './functions.ts';
 import { SAYS } from './messages.ts';
 import { Atom, Elements, fail, Interval, isModel, Kept, Listed, sizeOf, Thrown, Value } from './values.ts';

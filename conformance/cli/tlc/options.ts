@@ -1,5 +1,5 @@
 /** TLC's command line. */
-import type { CheckOptions } from '../../tla-to-ts/index.ts';
+import type { CheckOptions } from '../../checker/index.ts';
 import { wordsOf } from '../commands/tlc-options.ts';
 import { type JavaSettings, OVERRIDES, readJava } from './java.ts';
 import { SAYS } from './messages.ts';

@@ -1,8 +1,8 @@
 /** The properties of a configuration, taken apart as TLC does it: which part has which name in a report, and which is none that can be checked. */
 
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import type { Loc, Model } from '../../tla-to-ts/index.ts';
-import { Analysis, type Config, evaluated, impliedBy, judged, levelOf, type OpSym, type X } from '../../tla-to-ts/internal.ts';
+import { orUndefined } from '../../checker/common/errors.ts';
+import type { Loc, Model } from '../../checker/index.ts';
+import { Analysis, type Config, evaluated, impliedBy, judged, levelOf, type OpSym, type X } from '../../checker/internal.ts';
 import { type Messages, Refused, SAYS } from './messages.ts';
 import type { TlcCommand } from './options.ts';
 import { placeOf, TOO_DEEP, type Worded } from './wording.ts';

@@ -1,13 +1,13 @@
 /** Reads a specification and its configuration, and says so as TLC and SANY, its parser, do. */
 
 import { basename, dirname, join, resolve } from 'node:path';
+import { type Loc, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
+import { type Config, cfgTokens, drawConstants, parseConfig } from '../../checker/internal.ts';
 import { allowEffects } from '../../engines/embedded/effects.ts';
 import { type ModelSources, makeModel, remembering, translationFaults } from '../../engines/embedded/load.ts';
 import type { ReadModel } from '../../engines/engine.ts';
 import { isFile, isFolder } from '../../engines/files.ts';
 import { isPipe, readText } from '../../engines/read.ts';
-import { type Loc, type ModuleReader, type Source, TlaError } from '../../tla-to-ts/index.ts';
-import { type Config, cfgTokens, drawConstants, parseConfig } from '../../tla-to-ts/internal.ts';
 import { configWithin, findModule } from '../files.ts';
 import type { Host } from '../host.ts';
 import { type Messages, moment, Refused, SAYS } from './messages.ts';

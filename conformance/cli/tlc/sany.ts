@@ -1,9 +1,9 @@
 /** What SANY, TLC's parser, does in an order of its own: it reads modules, says which, and keeps their names in tables. */
 import { basename } from 'node:path';
+import { allOf, orUndefined, TlaError } from '../../checker/common/errors.ts';
+import type { Loc, Source } from '../../checker/index.ts';
+import { LevelError, operatorOfSymbol, type parseModule, parseModules, Redefinition, type Token } from '../../checker/internal.ts';
 import type { ModelSources } from '../../engines/embedded/load.ts';
-import { allOf, orUndefined, TlaError } from '../../tla-to-ts/errors.ts';
-import type { Loc, Source } from '../../tla-to-ts/index.ts';
-import { LevelError, operatorOfSymbol, type parseModule, parseModules, Redefinition, type Token } from '../../tla-to-ts/internal.ts';
 import { Duplicates, extendedOf, Reader, tokensIn, translatorLines, type Unit, Unreadable, warnings } from './modules.ts';
 import { addedModules, type TlcCommand } from './options.ts';
 import { placeInStandard, placeOf } from './wording.ts';

@@ -1,10 +1,7 @@
 /** The search that `lockstep tlc` makes, and what is said of it while it goes on and when it is over. */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/embedded/check.ts';
-import type { ReadModel } from '../../engines/engine.ts';
-import { outOfMemory, stackOverflow } from '../../engines/threads.ts';
-import { formatLoc } from '../../tla-to-ts/errors.ts';
+import { formatLoc } from '../../checker/common/errors.ts';
 import {
   type CheckOptions,
   type CheckResult,
@@ -15,7 +12,7 @@ import {
   type Progress,
   TlaError,
   type Trace,
-} from '../../tla-to-ts/index.ts';
+} from '../../checker/index.ts';
 import {
   branchesOf,
   emptyResult,
@@ -27,7 +24,10 @@ import {
   Repeated,
   type X,
   type XOf,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/embedded/check.ts';
+import type { ReadModel } from '../../engines/engine.ts';
+import { outOfMemory, stackOverflow } from '../../engines/threads.ts';
 import { EXIT, type Host, Interrupted } from '../host.ts';
 import { progressText, type Telling, tellFormula, tellNoPlaces, tellSummary, tellTooDeep, tellVerdict, tellViolation } from './answer.ts';
 import { Behaviours, inTlcOrder, type Mode } from './behaviour.ts';

@@ -1,8 +1,8 @@
 /** `-simulate`: random behaviours, until one violates something or there are as many as were asked for. */
 
+import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/embedded/simulate.ts';
 import { writeWhole } from '../../engines/files.ts';
-import type { Progress, SimulateResult, Trace } from '../../tla-to-ts/index.ts';
 import { Interrupted } from '../host.ts';
 import { type Ending, type Telling, tellVerdict } from './answer.ts';
 import { type Messages, moment, SAYS } from './messages.ts';

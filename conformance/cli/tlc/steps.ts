@@ -1,6 +1,6 @@
 /** Takes a step as TLC does, to see what fails in it and where, and which form the values of its states have. */
-import { type Loc, type Model, TlaError } from '../../tla-to-ts/index.ts';
-import { type ActionInstance, aroundStep, forEachChild, levelOf, Steps, type X, type XOf } from '../../tla-to-ts/internal.ts';
+import { type Loc, type Model, TlaError } from '../../checker/index.ts';
+import { type ActionInstance, aroundStep, forEachChild, levelOf, Steps, type X, type XOf } from '../../checker/internal.ts';
 import { type Env, Evaluator, type Part, type State, type Step } from './evaluate.ts';
 import { Applicable } from './functions.ts';
 import { asValue, fingerprint, truthOf } from './operators.ts';

@@ -2,8 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { makeFolder, reason, writeWhole } from '../../engines/files.ts';
-import type { Heap, Model, Trace } from '../../tla-to-ts/index.ts';
+import type { Heap, Model, Trace } from '../../checker/index.ts';
 import {
   type ActionInstance,
   type CfgValue,
@@ -19,7 +18,8 @@ import {
   K_SET,
   K_STR,
   placeOfAction,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import { makeFolder, reason, writeWhole } from '../../engines/files.ts';
 import type { Behaviours } from './behaviour.ts';
 import type { Messages } from './messages.ts';
 import { SAYS } from './messages.ts';

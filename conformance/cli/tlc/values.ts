@@ -2,7 +2,7 @@
  * Values as TLC has them, with what it says where one of them cannot do what is asked. TLC keeps sets such as `0..2` and `SUBSET S` as they are written, and its
  * words depend on that. A search needs none of this: it is there for what is said of an error, and of a state.
  */
-import type { Loc, Model } from '../../tla-to-ts/index.ts';
+import type { Loc, Model } from '../../checker/index.ts';
 import { codeOf, layout } from './wording.ts';
 
 type Heap = Model['heap'];

@@ -1,8 +1,8 @@
 /** Errors in TLC's words. An error of evaluation has a number of its own where an operator of a module throws it; all others are the general one. */
 import { basename } from 'node:path';
-import { TlaError, withTabs } from '../../tla-to-ts/errors.ts';
-import type { Loc } from '../../tla-to-ts/index.ts';
-import type { OpSym, X } from '../../tla-to-ts/internal.ts';
+import { TlaError, withTabs } from '../../checker/common/errors.ts';
+import type { Loc } from '../../checker/index.ts';
+import type { OpSym, X } from '../../checker/internal.ts';
 import { SAYS } from './messages.ts';
 
 export interface Worded {

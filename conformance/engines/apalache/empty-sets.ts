@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import type { Config } from '../../tla-to-ts/internal.ts';
+import type { Config } from '../../checker/internal.ts';
 import type { DeclaredTypes } from './types.ts';
 
 interface Input {

@@ -2,9 +2,9 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { type ErrorClass, Heap, TlaError } from '../../checker/index.ts';
+import { type CfgName, type CfgValue, type Config, parseConfig } from '../../checker/internal.ts';
 import { type ItfTrace, type Json, readItfTrace, writeItfTrace } from '../../itf/index.ts';
-import { type ErrorClass, Heap, TlaError } from '../../tla-to-ts/index.ts';
-import { type CfgName, type CfgValue, type Config, parseConfig } from '../../tla-to-ts/internal.ts';
 import { type Answer, type ByName, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { reason } from '../files.ts';
 import { readTextFile } from '../read.ts';

@@ -1,7 +1,7 @@
 /** Starting Apalache: one process, in a scratch folder of its own, with nothing of the user's settings but what is named. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../../tla-to-ts/errors.ts';
+import { TlaError } from '../../checker/common/errors.ts';
 import { EngineFailure } from '../engine.ts';
 import { CannotStart, type Ended, type Limits, type Scratch, withScratch } from '../process/guarded.ts';
 import type { Evidence } from './outcome.ts';

@@ -6,7 +6,7 @@
  */
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reserve } from '../../tla-to-ts/internal.ts';
+import { reserve } from '../../checker/internal.ts';
 import { readAll, writeAll } from './bytes.ts';
 
 /** The buffers. They can be sent to other threads. */

@@ -19,7 +19,7 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { type Heap, TlaError } from '../../tla-to-ts/index.ts';
+import { type Heap, TlaError } from '../../checker/index.ts';
 import {
   coversDomains,
   imageOf,
@@ -28,7 +28,7 @@ import {
   type SharedValues,
   type Tally,
   type ValuesImage,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
 import { readAll, writeAll } from './bytes.ts';
 import type { ModelSources } from './load.ts';
 import type { WorkQueue } from './queue.ts';

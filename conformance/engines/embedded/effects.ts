@@ -4,7 +4,7 @@ import { closeSync, constants, mkdirSync, openSync, writeFileSync } from 'node:f
 import { constants as system } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { type Model, TlaError } from '../../tla-to-ts/index.ts';
+import { type Model, TlaError } from '../../checker/index.ts';
 import { reason } from '../files.ts';
 
 type Effects = NonNullable<NonNullable<Model['run']['outside']>['effects']>;

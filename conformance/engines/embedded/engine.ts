@@ -2,7 +2,6 @@
 
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type ItfAction, type ItfTrace, writeItfTrace } from '../../itf/index.ts';
 import {
   type ActionLabel,
   type CheckResult,
@@ -12,8 +11,9 @@ import {
   type SimulateResult,
   TlaError,
   type Trace,
-} from '../../tla-to-ts/index.ts';
-import { aliased, checkInParts, hasBehaviour, type InParts, reasonsOf, whole } from '../../tla-to-ts/internal.ts';
+} from '../../checker/index.ts';
+import { aliased, checkInParts, hasBehaviour, type InParts, reasonsOf, whole } from '../../checker/internal.ts';
+import { type ItfAction, type ItfTrace, writeItfTrace } from '../../itf/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question, type ReadModel } from '../engine.ts';
 import { writeWhole } from '../files.ts';
 import { packageOf } from '../package.ts';

@@ -3,9 +3,9 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { allOf, withOthers } from '../../tla-to-ts/errors.ts';
-import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../tla-to-ts/index.ts';
-import { algorithmWarnings, translationState, warningText } from '../../tla-to-ts/internal.ts';
+import { allOf, withOthers } from '../../checker/common/errors.ts';
+import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
+import { algorithmWarnings, translationState, warningText } from '../../checker/internal.ts';
 import { isFile, reason } from '../files.ts';
 import { isPipe, readBytes, readDataFile, readText } from '../read.ts';
 

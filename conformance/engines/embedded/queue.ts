@@ -4,7 +4,7 @@
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, locked, type Program, reserve, type Waiting } from '../../tla-to-ts/internal.ts';
+import { type Gate, locked, type Program, reserve, type Waiting } from '../../checker/internal.ts';
 import { readAll, writeAll } from './bytes.ts';
 
 /** The buffers. They can be sent to other threads. */

@@ -1,5 +1,5 @@
 /** Random behaviours that several threads share out among themselves, and what they tell of them. */
-import { type ActionLabel, type Heap, TlaError, type Trace } from '../../tla-to-ts/index.ts';
+import { type ActionLabel, type Heap, TlaError, type Trace } from '../../checker/index.ts';
 import {
   type Counted,
   type End,
@@ -15,7 +15,7 @@ import {
   ValuePacker,
   type Walker,
   type WalkOptions,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
 import { type PackedError, packError, unpackError } from '../threads.ts';
 import type { ModelSources } from './load.ts';
 

@@ -2,7 +2,7 @@
  * Breadth-first search by several threads over shared memory. This thread begins alone; when the search turns out to be a long one others join it. All
  * threads expand states of the same level, so a violation is found at the same depth as by one; counts of a complete search are the same, too.
  */
-import { type ActionCoverage, Heap, mergeCoverage, type Trace } from '../../tla-to-ts/index.ts';
+import { type ActionCoverage, Heap, mergeCoverage, type Trace } from '../../checker/index.ts';
 import {
   type Counted,
   type Explored,
@@ -14,7 +14,7 @@ import {
   type SearchOptions,
   type Stop,
   traceOf,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
 import { dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../threads.ts';
 import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';
 import type { ModelSources } from './load.ts';

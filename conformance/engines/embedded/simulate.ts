@@ -3,8 +3,8 @@
  * so the result is that of one thread.
  */
 import { availableParallelism } from 'node:os';
-import { Heap, type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../tla-to-ts/index.ts';
-import { type Counted, type Crew, type Duty, every, type Run, walkAlone } from '../../tla-to-ts/internal.ts';
+import { Heap, type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../checker/index.ts';
+import { type Counted, type Crew, type Duty, every, type Run, walkAlone } from '../../checker/internal.ts';
 import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../threads.ts';
 import type { ModelSources } from './load.ts';
 import {

@@ -5,7 +5,7 @@
  */
 import { closeSync, openSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, type Known, type Reached, reserve } from '../../tla-to-ts/internal.ts';
+import { type Gate, type Known, type Reached, reserve } from '../../checker/internal.ts';
 import { Archive, type SharedArchive } from './archive.ts';
 import { readAll, writeAll } from './bytes.ts';
 

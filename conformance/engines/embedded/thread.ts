@@ -1,7 +1,7 @@
 /** A thread that helps with a search: it makes the model once more, over the values that all threads share, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import { Heap } from '../../tla-to-ts/index.ts';
-import { compileProgram, LayoutMismatch, type Program, permutationsOf } from '../../tla-to-ts/internal.ts';
+import { Heap } from '../../checker/index.ts';
+import { compileProgram, LayoutMismatch, type Program, permutationsOf } from '../../checker/internal.ts';
 import { packError } from '../threads.ts';
 import { modelAgain } from './load.ts';
 import { JOINED, LEFT, packStop, READY, SearchWorker, STOPPED, type WorkerMessage, type WorkerReport, type WorkerStart } from './worker.ts';

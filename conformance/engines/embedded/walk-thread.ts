@@ -1,7 +1,7 @@
 /** A thread that helps with a simulation: it makes the model once more, with values of its own, and goes through behaviours when it is told to. */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import { Heap } from '../../tla-to-ts/index.ts';
-import { compileProgram, Transcript, Visited, Walker } from '../../tla-to-ts/internal.ts';
+import { Heap } from '../../checker/index.ts';
+import { compileProgram, Transcript, Visited, Walker } from '../../checker/internal.ts';
 import { packError } from '../threads.ts';
 import { modelAgain } from './load.ts';
 import { ANSWERS, packRuns, type RoundMessage, unpackLayout, type WalkMessage, type WalkStart, workOff } from './runs.ts';

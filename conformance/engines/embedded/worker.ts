@@ -1,7 +1,7 @@
 /** What every thread of a parallel search does: take a block of states, expand them, hand over what is new. */
 
-import { TlaError } from '../../tla-to-ts/errors.ts';
-import type { ActionCoverage } from '../../tla-to-ts/index.ts';
+import { TlaError } from '../../checker/common/errors.ts';
+import type { ActionCoverage } from '../../checker/index.ts';
 import {
   type Counted,
   Expander,
@@ -14,7 +14,7 @@ import {
   type Stop,
   type Tally,
   type Thresholds,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
 import { type PackedError, packError, unpackError } from '../threads.ts';
 import type { ModelSources } from './load.ts';
 import { type Block, type SharedQueue, WorkQueue } from './queue.ts';

@@ -2,9 +2,9 @@
 
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import { Heap, type Loc, loadModel, type Model, type ModuleReader, type Source, TlaError, type Verdict } from '../../tla-to-ts/index.ts';
-import { parseConfig, type Reason, reasonsOf } from '../../tla-to-ts/internal.ts';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { Heap, type Loc, loadModel, type Model, type ModuleReader, type Source, TlaError, type Verdict } from '../../checker/index.ts';
+import { parseConfig, type Reason, reasonsOf } from '../../checker/internal.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
 import type { Ended } from '../process/guarded.ts';
 import { readTextFile } from '../read.ts';

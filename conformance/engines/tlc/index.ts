@@ -1,7 +1,7 @@
 /** TLC, run as a program of its own. */
 import { mkdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
-import { TlaError } from '../../tla-to-ts/index.ts';
+import { TlaError } from '../../checker/index.ts';
 import { type Answer, type Engine, EngineFailure, type Question } from '../engine.ts';
 import { CannotStart, runProgram, type Scratch, withScratch } from '../process/guarded.ts';
 import { answerOf, ownModel, type Run } from './answer.ts';

@@ -2,10 +2,10 @@
 
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { orUndefined } from '../../checker/common/errors.ts';
+import { type Heap, TlaError } from '../../checker/index.ts';
+import type { Id } from '../../checker/internal.ts';
 import type { ItfAction, ItfState, ItfTrace } from '../../itf/index.ts';
-import { orUndefined } from '../../tla-to-ts/errors.ts';
-import { type Heap, TlaError } from '../../tla-to-ts/index.ts';
-import type { Id } from '../../tla-to-ts/internal.ts';
 import { printedAction, printedState } from '../../traces/tlc-text.ts';
 import { decodeTla, type TlaNode, type ValueContext, ValueReader } from '../../traces/value.ts';
 import type { Ending, PrintedState } from './transcript.ts';

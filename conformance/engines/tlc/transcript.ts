@@ -1,5 +1,5 @@
 /** What TLC said in a run, gathered from its messages as they come. Nothing is concluded here; see verdict.ts. */
-import type { Progress } from '../../tla-to-ts/index.ts';
+import type { Progress } from '../../checker/index.ts';
 
 /** A state of a counterexample: `<Step(p1,2) line 11, col 3 to ...>` and TLA+ text. */
 export interface PrintedState {

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { checkModel, loadModel, TlaError } from '../../tla-to-ts/index.ts';
+import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
 import { unsoundness } from '../apalache/version.ts';
 import type { EngineName } from '../engine.ts';
 import { reason } from '../files.ts';

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { TlaError } from '../../tla-to-ts/index.ts';
+import { TlaError } from '../../checker/index.ts';
 import { runProgram } from '../process/guarded.ts';
 import lock from './tools.lock.json' with { type: 'json' };
 

@@ -1,7 +1,8 @@
 /** Checks a specification as `lockstep check` does, with one thread and nothing on a disk: for a page in which somebody types one. */
+
+import { type CheckResult, checkModel, Heap, loadModel, TlaError, type Trace } from '../../checker/index.ts';
+import { parseConfig } from '../../checker/internal.ts';
 import { writeItfTrace } from '../../itf/index.ts';
-import { type CheckResult, checkModel, Heap, loadModel, TlaError, type Trace } from '../../tla-to-ts/index.ts';
-import { parseConfig } from '../../tla-to-ts/internal.ts';
 import { folderOf, readerOf, sourceOf, type Texts } from './host.ts';
 import type { Checked, Subject } from './types.ts';
 

@@ -1,5 +1,5 @@
 /** What the explorer needs from where it runs: a browser fetches it, a test reads it from the disk. */
-import type { Loc, ModuleReader, Source } from '../../tla-to-ts/index.ts';
+import type { Loc, ModuleReader, Source } from '../../checker/index.ts';
 import type { Place } from './types.ts';
 
 /** Texts by their path from the root of the package. */

@@ -1,8 +1,7 @@
 /** What the explorer can open, and how it is opened. Runs in a browser, in a worker and in Node: files come from the host. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { traceSpecifications } from '../../bindings/traces.ts';
-import type { Subject as Mutated } from '../../mutation/catalogue.ts';
-import { Heap, loadModule } from '../../tla-to-ts/index.ts';
+import { Heap, loadModule } from '../../checker/index.ts';
 import {
   buildModel,
   type Config,
@@ -11,7 +10,8 @@ import {
   parseConfig,
   plainLayout,
   type ResolvedModule,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
+import type { Subject as Mutated } from '../../mutation/catalogue.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
 import { running, stories } from '../stories/index.ts';

@@ -1,6 +1,6 @@
 /** The logs of a cluster, open: one way through the specification, which has one next step in each state. */
-import type { Model } from '../../tla-to-ts/index.ts';
-import { constantValue, parseConfig } from '../../tla-to-ts/internal.ts';
+import type { Model } from '../../checker/index.ts';
+import { constantValue, parseConfig } from '../../checker/internal.ts';
 import type { Json } from '../../validate/json.ts';
 import { commonHeader, type Event, ProcessLog } from '../../validate/log.ts';
 import type { Unexplained, ValidationResult } from '../../validate/result.ts';

@@ -3,12 +3,12 @@
  * code's state: so a mutant can be watched as it breaks an invariant. Where the two part, the steps say so.
  */
 import type { Tagged } from '../../../src/core/index.ts';
+import type { Program } from '../../checker/internal.ts';
 import type { Binding } from '../../lockstep/binding.ts';
 import { initialPairs } from '../../lockstep/initial.ts';
 import { type PairCheck, pairCheck } from '../../lockstep/pair.ts';
 import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, Sides, STUTTER } from '../../lockstep/sides.ts';
 import { stateDifferences } from '../../report/diff.ts';
-import type { Program } from '../../tla-to-ts/internal.ts';
 import type { Variant } from '../code/variant.ts';
 import { functionPlace } from './host.ts';
 import { type Machine, type Move, resultOf } from './machine.ts';

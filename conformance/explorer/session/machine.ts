@@ -1,6 +1,6 @@
 /** What takes the steps: the specification alone, or the specification and the code side by side. */
-import { withPlace } from '../../tla-to-ts/errors.ts';
-import type { Heap, Model } from '../../tla-to-ts/index.ts';
+import { withPlace } from '../../checker/common/errors.ts';
+import type { Heap, Model } from '../../checker/index.ts';
 import {
   compileProgram,
   K_BOOL,
@@ -17,7 +17,7 @@ import {
   plainLayout,
   type Sink,
   withoutProperties,
-} from '../../tla-to-ts/internal.ts';
+} from '../../checker/internal.ts';
 import type { Guard, Place, Step, Value } from './types.ts';
 
 /** A state of the specification; a machine with code knows that of the code, too. */

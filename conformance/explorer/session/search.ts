@@ -1,9 +1,9 @@
 /** The nearest state, from a path on, in which an expression is true. */
 
+import { withPlace } from '../../checker/common/errors.ts';
+import { loadModule, type Model, type ModuleReader, TlaError } from '../../checker/index.ts';
+import { buildModel, type Config, compileProgram, plainLayout } from '../../checker/internal.ts';
 import { KnownTexts } from '../../itf/trace.ts';
-import { withPlace } from '../../tla-to-ts/errors.ts';
-import { loadModule, type Model, type ModuleReader, TlaError } from '../../tla-to-ts/index.ts';
-import { buildModel, type Config, compileProgram, plainLayout } from '../../tla-to-ts/internal.ts';
 import { openTraces } from '../../traces/index.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
 import type { Path, TextFile } from './types.ts';

@@ -1,6 +1,6 @@
 /** One subject, open: answers what the page asks, from a machine that takes the steps. */
-import type { Model } from '../../tla-to-ts/index.ts';
-import { constantValue, type Predicate, Random } from '../../tla-to-ts/internal.ts';
+import type { Model } from '../../checker/index.ts';
+import { constantValue, type Predicate, Random } from '../../checker/internal.ts';
 import { genericScene } from '../scenes/index.ts';
 import { arrowsOf, type Picture } from '../scenes/table.ts';
 import { handledMessages, isWithin, loadState, type Machine, type Move, SpecGuards, type State, treeOf } from './machine.ts';

@@ -5,13 +5,13 @@
 
 import type { Operation } from '../../../conformance/linearizability/index.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { createServer } from '../../../src/node/create-server.ts';
-import { keyStore } from '../../../src/node/kv/key-store.ts';
-import type { KeyOp, KeyResponse, KvOp, KvResponse } from '../../../src/node/kv/operations.ts';
-import type { Change, Result, Server, Settings } from '../../../src/node/server.ts';
-import { Faults, type Plan, planOf } from '../../../src/node/simulation/faults.ts';
-import { CALM, Machines } from '../../../src/node/simulation/machines.ts';
-import type { World } from '../../../src/node/world.ts';
+import { createServer } from '../../../src/node/server/create-server.ts';
+import type { Change, Result, Server, Settings } from '../../../src/node/server/server.ts';
+import { Faults, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
+import { CALM, Machines } from '../../../src/node/server/simulation/machines.ts';
+import type { World } from '../../../src/node/server/world.ts';
+import { keyStore } from '../../../src/node/store/kv/key-store.ts';
+import type { KeyOp, KeyResponse, KvOp, KvResponse } from '../../../src/node/store/kv/operations.ts';
 import { type ProtocolName, withProtocol } from '../../../src/replica/protocols/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
 import type { Runnable } from '../../../src/replica/runnable.ts';

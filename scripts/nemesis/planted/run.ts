@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { raftMutants } from '../../../conformance/bindings/mutants-raft.ts';
+import { raftMutants } from '../../../conformance/bindings/raft/mutants.ts';
 import type { Mutant } from '../../../conformance/mutation/catalogue.ts';
 import { readSources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { corrupt } from '../faults/disks.ts';
@@ -25,7 +25,7 @@ export const planted: readonly Planted[] = [
     id: 'late-write',
     title: 'a write is acknowledged, and made 100 ms later',
     why: 'What is on its way within the process is gone with the process.',
-    file: 'src/node/world.ts',
+    file: 'src/node/server/world.ts',
     find: '    disk,\n',
     // What is late is written together, as a disk makes one write at a time.
     replace: `    disk: ((late: Parameters<Disk['write']>[0][number][]) => ({
@@ -64,7 +64,7 @@ export const planted: readonly Planted[] = [
     id: 'twice',
     title: 'a command that is asked for again is executed again',
     why: 'Whoever asks again does so because an answer was lost, and the command may have been executed.',
-    file: 'src/node/state-machine.ts',
+    file: 'src/node/server/state-machine.ts',
     find: 'filters: true',
     replace: 'filters: false',
     faults: [kill, partition],
@@ -83,7 +83,7 @@ export const planted: readonly Planted[] = [
     id: 'short-log',
     title: 'a server does not miss the end of its log',
     why: 'Records that a disk has lost look like records that were never written.',
-    file: 'src/node/disk/log-disk.ts',
+    file: 'src/node/server/disk/log-disk.ts',
     find: 'mark?.log === number && mark.count > count',
     replace: 'mark?.log === number && mark.count < 0',
     faults: [corrupt],

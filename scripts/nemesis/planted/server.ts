@@ -1,6 +1,6 @@
 /** A server without the rest of the command, so that it can be built with a bug in it. It takes the arguments of `lockstep node`. */
 import { parseArgs } from 'node:util';
-import { startNode } from '../../../src/node/start-node.ts';
+import { startNode } from '../../../src/node/store/start-node.ts';
 import { protocolName } from '../../../src/replica/protocols/index.ts';
 
 const text = { type: 'string', default: '' } as const;

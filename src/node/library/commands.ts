@@ -1,5 +1,5 @@
-import type { Withdraw } from '../gateway.ts';
-import type { Result } from '../server.ts';
+import type { Withdraw } from '../server/gateway.ts';
+import type { Result } from '../server/server.ts';
 import type { Outcome } from './machine.ts';
 
 /** The commands of one member on their way to the leader. One batch is under way at a time, so they are applied in the order of the calls. */

@@ -1,4 +1,4 @@
-import type { Fault } from '../json.ts';
+import type { Fault } from '../server/json.ts';
 
 /** The errors with which the calls of a member fail. */
 

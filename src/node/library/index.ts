@@ -1,7 +1,7 @@
 /** A replicated state machine in one call, and a cluster in memory to test it. See docs/library.md. */
 export { PROTOCOLS, type ProtocolName } from '../../replica/protocols/index.ts';
-export { StoreError } from '../disk/identity.ts';
-export { OptionError } from '../options.ts';
+export { StoreError } from '../server/disk/identity.ts';
+export { OptionError } from '../server/options.ts';
 export { AbortError, InvalidValueError, QueryError, RejectedError, ReplicationError, StoppedError, TimeoutError } from './errors.ts';
 export type { Apply, Codec, Inferred, Next, ResultOf, StateMachine } from './machine.ts';
 export type { CallOptions, Member, MemberEvents, MemberStatus } from './member.ts';

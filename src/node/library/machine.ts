@@ -1,9 +1,9 @@
 import { asGiven } from '../../core/assert.ts';
 import { assert, read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
-import type { Application } from '../application.ts';
-import { type Copied, type Fault, firstDifference, frozenCopy, jsonCopy } from '../json.ts';
-import { OptionError } from '../options.ts';
+import type { Application } from '../server/application.ts';
+import { type Copied, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/json.ts';
+import { OptionError } from '../server/options.ts';
 import { InvalidValueError, messageOf, RejectedError } from './errors.ts';
 
 /** A user's state machine, and how a server runs it. */

@@ -1,10 +1,10 @@
 import { asGiven } from '../../core/assert.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
-import { StoreError } from '../disk/identity.ts';
-import { addressOf, OptionError, type ServerOptions } from '../options.ts';
-import { startEmbedded } from '../start.ts';
-import type { Certificates } from '../tcp/peers.ts';
+import { StoreError } from '../server/disk/identity.ts';
+import { addressOf, OptionError, type ServerOptions } from '../server/options.ts';
+import { startEmbedded } from '../server/start.ts';
+import type { Certificates } from '../server/tcp/peers.ts';
 import { AbortError, messageOf } from './errors.ts';
 import { type Apply, type Inferred, type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';

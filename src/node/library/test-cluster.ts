@@ -1,11 +1,11 @@
 import { setImmediate as yieldToCallers } from 'node:timers/promises';
 import { asGiven } from '../../core/assert.ts';
 import { type ProtocolName, withProtocol } from '../../replica/protocols/index.ts';
-import { createEmbedded } from '../create-server.ts';
-import { firstDifference } from '../json.ts';
-import { OptionError, settingsFor } from '../options.ts';
-import { Machines } from '../simulation/machines.ts';
-import type { World } from '../world.ts';
+import { createEmbedded } from '../server/create-server.ts';
+import { firstDifference } from '../server/json.ts';
+import { OptionError, settingsFor } from '../server/options.ts';
+import { Machines } from '../server/simulation/machines.ts';
+import type { World } from '../server/world.ts';
 import { InvalidValueError } from './errors.ts';
 import { type Apply, encoded, type Inferred, type Machine, type Next, prepare, type ResultOf } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';

@@ -165,11 +165,23 @@ export class Comparison {
       if (tried.some(({ problems }) => problems.length === 0)) return FINE;
       // One kind may be several of the others: an object with one of three names in its `type` is taken where each has a kind of its own.
       if (this.checker.isTypeAssignableTo(from, use === 'given' ? old : now)) return FINE;
+      if (use === 'given' && this.isNewInputOrMessage(from, expected)) return FINE;
       // What was meant is the one other thing that has parts.
       const [alike, ...others] = isObject(from) ? tried.filter(({ to }) => isObject(to)) : [];
       if (alike !== undefined && others.length === 0) return alike.problems;
       return [`${path}: ${this.text(from)} ${use === 'given' ? 'was never given before' : 'is taken no more'}`];
     });
+  }
+
+  /** A union of inputs or messages may gain members. Such members have a `type` with a capital letter, as in the specification. */
+  private isNewInputOrMessage(member: ts.Type, earlier: readonly ts.Type[]): boolean {
+    const tagsOf = (type: ts.Type): readonly string[] => {
+      const property = type.getProperty('type');
+      const tag = property && this.checker.getTypeOfSymbol(property);
+      return (tag?.isUnion() ? tag.types : [tag]).flatMap((name) => (name?.isStringLiteral() ? [name.value] : []));
+    };
+    const [tags, known] = [tagsOf(member), earlier.flatMap(tagsOf)];
+    return tags.length > 0 && known.length > 0 && tags.every((tag) => /^[A-Z]/.test(tag) && !known.includes(tag));
   }
 
   private argumentsOf(type: ts.Type): readonly ts.Type[] {

@@ -10,10 +10,10 @@ import { HEADING, moduleAt, partsOf, programOf } from './program.ts';
 
 /** The inside of the engine, which a program can hold and hand on, and not look into. */
 const INSIDE: readonly RegExp[] = [
-  /tla-to-ts\/syntax\/(?!grammar)/,
-  /tla-to-ts\/semantics\/(?!model\.|modules\.)/,
-  /tla-to-ts\/compile\/(?!guards\.)/,
-  /tla-to-ts\/explore\/(visited|walker|expand|search|bfs|liveness|graph|frontier)/,
+  /(tla-to-ts|checker)\/syntax\/(?!grammar)/,
+  /(tla-to-ts|checker)\/semantics\/(?!model\.|modules\.)/,
+  /(tla-to-ts|checker)\/compile\/(?!guards\.)/,
+  /(tla-to-ts|checker)\/explore\/(visited|walker|expand|search|bfs|liveness|graph|frontier)/,
 ];
 
 const root = resolve(process.argv[2] ?? '.');

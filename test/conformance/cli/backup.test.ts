@@ -6,11 +6,11 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { accessOf } from '../../../src/node/access/users.ts';
-import { serveHttp } from '../../../src/node/http/index.ts';
-import { Store } from '../../../src/node/kv/store.ts';
-import type { Listening } from '../../../src/node/listening.ts';
-import { StubServer } from '../../src/node/kv/stub.ts';
+import type { Listening } from '../../../src/node/server/listening.ts';
+import { accessOf } from '../../../src/node/store/access/users.ts';
+import { serveHttp } from '../../../src/node/store/http/index.ts';
+import { Store } from '../../../src/node/store/kv/store.ts';
+import { StubServer } from '../../src/node/store/kv/stub.ts';
 import { Folder } from './support.ts';
 
 let node: StubServer;

@@ -1,9 +1,9 @@
 /** `lockstep check`: each exit code, each message, the JSON document, and that nothing is half written. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Heap } from '../../../conformance/checker/index.ts';
 import { type ProgressLine, progressLine } from '../../../conformance/cli/print/progress.ts';
 import { readItfTrace } from '../../../conformance/itf/index.ts';
-import { Heap } from '../../../conformance/tla-to-ts/index.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;

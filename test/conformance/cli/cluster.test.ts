@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { run } from '../../../conformance/cli/run.ts';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
-import { command, RawClient } from '../../src/node/resp/client.ts';
+import { command, RawClient } from '../../src/node/store/resp/client.ts';
 import { realRedisTools } from '../engines/real.ts';
 import { Folder } from './support.ts';
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { TlaError } from '../../../conformance/checker/index.ts';
 import type { EngineName, Question } from '../../../conformance/engines/engine.ts';
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/open.ts';
-import { TlaError } from '../../../conformance/tla-to-ts/index.ts';
 import { fake, violation, type Words } from '../crosscheck/fakes.ts';
 import { Folder, spec } from './support.ts';
 

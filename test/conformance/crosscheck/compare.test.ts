@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { TlaError } from '../../../conformance/checker/index.ts';
 import { type Comparison, compare, type Expected, type Outcome, outcomeOf } from '../../../conformance/crosscheck/compare.ts';
 import { ENGINE_NAMES } from '../../../conformance/engines/engine.ts';
-import { TlaError } from '../../../conformance/tla-to-ts/index.ts';
 import { answer, fake, violation, type Words } from './fakes.ts';
 
 interface Said {

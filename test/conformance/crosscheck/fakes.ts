@@ -1,6 +1,7 @@
 /** Engines that say what a test wants them to say. */
+
+import { Heap } from '../../../conformance/checker/index.ts';
 import type { Answer, Engine, EngineName, Question } from '../../../conformance/engines/engine.ts';
-import { Heap } from '../../../conformance/tla-to-ts/index.ts';
 
 /** An answer to begin with: a model that is whole. */
 const WHOLE: Omit<Answer, 'engine' | 'version'> = {

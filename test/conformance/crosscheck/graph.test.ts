@@ -1,10 +1,10 @@
 /** The graph that a real TLC wrote, against the steps of our engine; and graphs that are not quite that. */
 import { describe, expect, it } from 'vitest';
+import type { Model } from '../../../conformance/checker/index.ts';
 import { compareGraph, crosscheck, graphObstacle } from '../../../conformance/crosscheck/run.ts';
 import { embeddedEngine } from '../../../conformance/engines/embedded/engine.ts';
 import { ownModel } from '../../../conformance/engines/tlc/answer.ts';
 import { type DotEdge, readDot, type StateGraph } from '../../../conformance/engines/tlc/trace.ts';
-import type { Model } from '../../../conformance/tla-to-ts/index.ts';
 import { GRAPH, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
 import { fake } from './fakes.ts';
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { checkModel } from '../../../conformance/checker/index.ts';
 import { makeModel, moduleReader } from '../../../conformance/engines/embedded/load.ts';
 import { readText } from '../../../conformance/engines/read.ts';
-import { checkModel } from '../../../conformance/tla-to-ts/index.ts';
 import { SAVED } from '../text/saved.ts';
 
 const place = mkdtempSync(join(tmpdir(), 'lockstep-text-'));

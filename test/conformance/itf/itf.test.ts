@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { Heap, TlaError } from '../../../conformance/checker/index.ts';
 import { decodeValue, encodeValue, KnownTexts, parseJson, readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
-import { Heap, TlaError } from '../../../conformance/tla-to-ts/index.ts';
-import { anyTree, build, fnOf, messageOf, recOf, seqOf, setOf } from '../values/support.ts';
+import { anyTree, build, fnOf, messageOf, recOf, seqOf, setOf } from '../checker/values/support.ts';
 
 const MODEL_VALUES = new Set(['n1', 'n2', 'n3', 'v_1', 'v_2']);
 

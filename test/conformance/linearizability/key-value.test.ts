@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeHistory, type Operation, violationText } from '../../../conformance/linearizability/index.ts';
 import { type KeyValueState, keyValueModel } from '../../../conformance/linearizability/key-value.ts';
-import { keyValue } from '../../../src/node/kv/key-value.ts';
-import type { KeyOp, KeyResponse } from '../../../src/node/kv/operations.ts';
+import { keyValue } from '../../../src/node/store/kv/key-value.ts';
+import type { KeyOp, KeyResponse } from '../../../src/node/store/kv/operations.ts';
 
 type Kv = Operation<KeyOp, KeyResponse>;
 

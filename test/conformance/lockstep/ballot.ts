@@ -1,4 +1,7 @@
 /** Code that takes several steps of its specification at once, small enough that every way to claim too much can be planted. */
+
+import { loadModel, type Model as SpecModel } from '../../../conformance/checker/index.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import {
   type Binding,
   type Divergence,
@@ -9,8 +12,6 @@ import {
   type SpecStep,
   type Tla,
 } from '../../../conformance/lockstep/index.ts';
-import { loadModel, type Model as SpecModel } from '../../../conformance/tla-to-ts/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import type { Model } from '../../../src/core/index.ts';
 
 /** Nodes raise their terms, vote once in each, and colour what they have voted for, as they like. */

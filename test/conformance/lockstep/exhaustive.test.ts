@@ -1,6 +1,6 @@
 /** The exhaustive check: it passes what is identical, and finds every kind of difference, each of which is planted here. */
 import { describe, expect, test } from 'vitest';
-import { checkModel } from '../../../conformance/tla-to-ts/index.ts';
+import { checkModel } from '../../../conformance/checker/index.ts';
 import { checkToy, divergenceIn, next, type Plant, TOY_CONFIG, type Toy, toySpec, WITH_TICK } from './toy.ts';
 
 describe('what is identical', () => {

@@ -1,8 +1,8 @@
 /** States without end are told, by what grows; what has an end is compared to it, however late that is. */
 import { describe, expect, test } from 'vitest';
+import { loadModel } from '../../../conformance/checker/index.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { type Binding, type LockstepOptions, type LockstepResult, lockstep } from '../../../conformance/lockstep/index.ts';
-import { loadModel } from '../../../conformance/tla-to-ts/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 
 interface State {
   readonly x: number;

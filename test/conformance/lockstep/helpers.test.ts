@@ -1,17 +1,17 @@
 /** A difference is told with the definition in which it arises, where the code has a function of that name. */
 import { describe, expect, test } from 'vitest';
-import { multiPaxosBinding } from '../../../conformance/bindings/multi-paxos.ts';
-import { multiPaxosMutants } from '../../../conformance/bindings/mutants-multi-paxos.ts';
-import { pullRaftMutants } from '../../../conformance/bindings/mutants-pull-raft.ts';
-import { raftMutants } from '../../../conformance/bindings/mutants-raft.ts';
-import { pullRaftBinding } from '../../../conformance/bindings/pull-raft.ts';
-import { raftBinding } from '../../../conformance/bindings/raft.ts';
-import { raftStepBinding } from '../../../conformance/bindings/raft-step.ts';
+import { multiPaxosBinding } from '../../../conformance/bindings/multi-paxos/binding.ts';
+import { multiPaxosMutants } from '../../../conformance/bindings/multi-paxos/mutants.ts';
+import { pullRaftBinding } from '../../../conformance/bindings/pull-raft/binding.ts';
+import { pullRaftMutants } from '../../../conformance/bindings/pull-raft/mutants.ts';
+import { raftBinding } from '../../../conformance/bindings/raft/binding.ts';
+import { raftMutants } from '../../../conformance/bindings/raft/mutants.ts';
+import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { helperDifference } from '../../../conformance/lockstep/divergence.ts';
 import { anyBinding, type Binding, lockstep } from '../../../conformance/lockstep/index.ts';
 import { Sides } from '../../../conformance/lockstep/sides.ts';
 import type { Catalogue, Edit } from '../../../conformance/mutation/catalogue.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { ballotBinding, ballotSpec, checkBallot, type Plant } from './ballot.ts';
 import { type Bind, Variants } from './variant.ts';

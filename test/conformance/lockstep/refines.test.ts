@@ -1,9 +1,9 @@
 /** Steps of the code that are sequences of steps of the specification: what is one is passed, and whatever is not is found. */
 import { describe, expect, test } from 'vitest';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { anyBinding, titleOf, walks } from '../../../conformance/lockstep/index.ts';
 import { replay } from '../../../conformance/replay/index.ts';
 import { divergenceText, divergenceTrace } from '../../../conformance/report/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import {
   BALLOT_CONFIG,
   type Ballot,

@@ -1,11 +1,11 @@
 /** Running servers that leave out what they owe, and say so truthfully: the check of their steps has to miss those that are not there. */
 import { describe, expect, test } from 'vitest';
-import { multiPaxosStepBinding } from '../../../conformance/bindings/multi-paxos-step.ts';
-import { multiPaxosMutants } from '../../../conformance/bindings/mutants-multi-paxos.ts';
-import { pullRaftMutants } from '../../../conformance/bindings/mutants-pull-raft.ts';
-import { raftMutants } from '../../../conformance/bindings/mutants-raft.ts';
-import { pullRaftStepBinding } from '../../../conformance/bindings/pull-raft-step.ts';
-import { raftStepBinding } from '../../../conformance/bindings/raft-step.ts';
+import { multiPaxosMutants } from '../../../conformance/bindings/multi-paxos/mutants.ts';
+import { multiPaxosStepBinding } from '../../../conformance/bindings/multi-paxos/step.ts';
+import { pullRaftMutants } from '../../../conformance/bindings/pull-raft/mutants.ts';
+import { pullRaftStepBinding } from '../../../conformance/bindings/pull-raft/step.ts';
+import { raftMutants } from '../../../conformance/bindings/raft/mutants.ts';
+import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
 import { anyBinding } from '../../../conformance/lockstep/index.ts';
 import type { Catalogue } from '../../../conformance/mutation/catalogue.ts';
 import { type Bind, Variants } from './variant.ts';

@@ -1,9 +1,9 @@
 /** States of the code as keys: equal data gives equal keys, anything else others, whichever way the key is computed. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { Heap } from '../../../conformance/checker/index.ts';
 import { CodeHash } from '../../../conformance/lockstep/code-hash.ts';
 import { Encoder } from '../../../conformance/lockstep/encode.ts';
-import { Heap } from '../../../conformance/tla-to-ts/index.ts';
 
 const leaf = fc.oneof(
   fc.constantFrom<unknown>(undefined, null, true, false, '', 'a', '1', 0, 1, -1, 2 ** 40, 0.5, Number.NaN, 1n, 2n),

@@ -1,4 +1,7 @@
 /** A protocol of four actions, as a specification and as code, small enough that every difference between the two can be planted. */
+
+import { loadModel, type Model as SpecModel } from '../../../conformance/checker/index.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import {
   type Binding,
   type Divergence,
@@ -7,8 +10,6 @@ import {
   lockstep,
   type TlaValue,
 } from '../../../conformance/lockstep/index.ts';
-import { loadModel, type Model as SpecModel } from '../../../conformance/tla-to-ts/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import type { Model } from '../../../src/core/index.ts';
 
 /** Nodes count up to Max and announce what they have counted; what is announced may be lost. */

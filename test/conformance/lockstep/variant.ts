@@ -1,10 +1,11 @@
 /** The code of a protocol with a change in it, bound and checked on a model of spec/. */
+
+import { loadModel } from '../../../conformance/checker/index.ts';
+import { KeptProgram, withoutProperties } from '../../../conformance/checker/internal.ts';
 import { findSpec } from '../../../conformance/cli/files.ts';
 import { type AnyBinding, type LockstepResult, lockstep } from '../../../conformance/lockstep/index.ts';
 import type { Catalogue, Edit } from '../../../conformance/mutation/catalogue.ts';
 import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
-import { loadModel } from '../../../conformance/tla-to-ts/index.ts';
-import { KeptProgram, withoutProperties } from '../../../conformance/tla-to-ts/internal.ts';
 import { root } from '../replay/missing-term.ts';
 
 /** Binds the code of an entry module, which is at this address. */

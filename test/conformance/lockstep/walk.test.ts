@@ -1,7 +1,7 @@
 /** Random walks: the seed decides everything, and what they meet is compared as fully as anywhere. */
 import { describe, expect, test } from 'vitest';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { type LockstepResult, type WalkOptions, walks } from '../../../conformance/lockstep/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';
 
 function walk(options: Partial<WalkOptions> = {}, plant: Plant = {}, model = toySpec()): LockstepResult {

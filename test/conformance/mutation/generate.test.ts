@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
-import { paxosMutants } from '../../../conformance/bindings/mutants-paxos.ts';
+import { paxosMutants } from '../../../conformance/bindings/paxos/mutants.ts';
 import { withReasons } from '../../../conformance/cli/mutants/select.ts';
 import { generatedText } from '../../../conformance/cli/print/mutation.ts';
 import { type GeneratedMutant, mutantsOf } from '../../../conformance/mutation/generate.ts';

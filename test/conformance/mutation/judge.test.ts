@@ -1,12 +1,12 @@
 /** What the check says of a mutant, on a specification and a program that are small enough to see through. */
 import { beforeAll, describe, expect, it } from 'vitest';
+import { loadModel } from '../../../conformance/checker/index.ts';
+import { KeptProgram } from '../../../conformance/checker/internal.ts';
 import type { Binding } from '../../../conformance/lockstep/binding.ts';
 import { anySubject, type Properties } from '../../../conformance/mutation/catalogue.ts';
 import { consequence } from '../../../conformance/mutation/consequence.ts';
 import { type Finding, judge } from '../../../conformance/mutation/judge.ts';
 import { type MutantReport, overall, reportOf } from '../../../conformance/mutation/verdict.ts';
-import { loadModel } from '../../../conformance/tla-to-ts/index.ts';
-import { KeptProgram } from '../../../conformance/tla-to-ts/internal.ts';
 
 /** One for all mutants, as in a run of them. */
 let program: KeptProgram;

@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../conformance/bindings/index.ts';
-import { pullRaftMutants, pullRaftProperties } from '../../../conformance/bindings/mutants-pull-raft.ts';
+import { pullRaftMutants, pullRaftProperties } from '../../../conformance/bindings/pull-raft/mutants.ts';
+import { Heap, type Model } from '../../../conformance/checker/index.ts';
+import { withoutProperties, withProgram } from '../../../conformance/checker/internal.ts';
 import { Encoder } from '../../../conformance/lockstep/encode.ts';
 import { toPlain } from '../../../conformance/lockstep/tla.ts';
 import { consequence } from '../../../conformance/mutation/consequence.ts';
 import { boundsOf } from '../../../conformance/mutation/judge.ts';
 import { readSources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { replay } from '../../../conformance/replay/index.ts';
-import { Heap, type Model } from '../../../conformance/tla-to-ts/index.ts';
-import { withoutProperties, withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import type { Model as CodeModel } from '../../../src/core/index.ts';
 import type { ObservedPullRaft, PullRaftAction } from '../../../src/pull-raft/index.ts';
 import {

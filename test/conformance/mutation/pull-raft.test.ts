@@ -1,12 +1,12 @@
 /** Mutants of pull-based Raft that are two bugs in one line of the catalogue. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { pullRaftMutants } from '../../../conformance/bindings/mutants-pull-raft.ts';
+import { pullRaftMutants } from '../../../conformance/bindings/pull-raft/mutants.ts';
+import { loadModel, type Model } from '../../../conformance/checker/index.ts';
+import { KeptProgram, withoutProperties } from '../../../conformance/checker/internal.ts';
 import { findSpec } from '../../../conformance/cli/files.ts';
 import type { Mutant } from '../../../conformance/mutation/catalogue.ts';
 import { type Finding, judge } from '../../../conformance/mutation/judge.ts';
 import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
-import { loadModel, type Model } from '../../../conformance/tla-to-ts/index.ts';
-import { KeptProgram, withoutProperties } from '../../../conformance/tla-to-ts/internal.ts';
 import { loadPullRaft, root } from '../replay/missing-term.ts';
 
 let sources: Sources;

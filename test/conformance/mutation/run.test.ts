@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { paxosMutants } from '../../../conformance/bindings/mutants-paxos.ts';
+import { paxosMutants } from '../../../conformance/bindings/paxos/mutants.ts';
 import type { Mutant } from '../../../conformance/mutation/catalogue.ts';
 import { type MutationOptions, runMutants } from '../../../conformance/mutation/run-node.ts';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';

@@ -1,11 +1,11 @@
 /** Guards deleted from a specification: what each verdict takes, and that it is what a check of the changed text says. */
 import { afterEach, describe, expect, it } from 'vitest';
+import { checkModel, loadModel, type Model } from '../../../conformance/checker/index.ts';
 import { selectDeletions, withReasons } from '../../../conformance/cli/mutants/select.ts';
 import { deletionsText } from '../../../conformance/cli/print/mutation.ts';
 import { NotOriginal } from '../../../conformance/mutation/forbidden-steps.ts';
 import { type DeletedGuard, deletedGuards, judgeDeletions } from '../../../conformance/mutation/specification.ts';
 import { type MutantReport, overall } from '../../../conformance/mutation/verdict.ts';
-import { checkModel, loadModel, type Model } from '../../../conformance/tla-to-ts/index.ts';
 import { Folder } from '../cli/support.ts';
 
 const folder = new Folder();

@@ -1,9 +1,9 @@
 /** The golden scenario of the missing term (SERVER-22136): the engine's counterexample, step by step in the code, up to the lost entry. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../conformance/bindings/index.ts';
+import type { Model } from '../../../conformance/checker/index.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { replay, type TraceResult } from '../../../conformance/replay/index.ts';
-import type { Model } from '../../../conformance/tla-to-ts/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import { invariants, type ObservedPullRaft } from '../../../src/pull-raft/index.ts';
 import {
   along,

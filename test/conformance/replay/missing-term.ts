@@ -1,14 +1,14 @@
 /** The story of the missing term: what the engine finds in MCPullRaft_noterm_bug.cfg, and how the code is led along it. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { pullRaftConfig } from '../../../conformance/bindings/pull-raft.ts';
+import { pullRaftConfig } from '../../../conformance/bindings/pull-raft/binding.ts';
+import { checkModel, type Model } from '../../../conformance/checker/index.ts';
+import { constantValue } from '../../../conformance/checker/internal.ts';
 import { loadSpec } from '../../../conformance/cli/files.ts';
 import { itfTraceOf } from '../../../conformance/engines/embedded/engine.ts';
 import { type ItfTrace, readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
 import type { Binding, Plain } from '../../../conformance/lockstep/binding.ts';
 import { toPlain } from '../../../conformance/lockstep/tla.ts';
-import { checkModel, type Model } from '../../../conformance/tla-to-ts/index.ts';
-import { constantValue } from '../../../conformance/tla-to-ts/internal.ts';
 import { type Model as CodeModel, compare } from '../../../src/core/index.ts';
 import type { ObservedPullRaft, PullRaftAction, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 

@@ -1,9 +1,9 @@
 /** Replay: good traces pass, and whatever is wrong with a trace, or with the code, is said. */
 import { describe, expect, test } from 'vitest';
+import { type Model, simulateModel, type Trace } from '../../../conformance/checker/index.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { type ItfTrace, readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
 import { type ReplayResult, replay, type TraceResult } from '../../../conformance/replay/index.ts';
-import { type Model, simulateModel, type Trace } from '../../../conformance/tla-to-ts/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../lockstep/toy.ts';
 
 /** Traces as the files in which they stand. */

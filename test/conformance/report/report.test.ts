@@ -1,13 +1,13 @@
 /** Reports: the path, the difference down to the values, the places, and a trace that shows it again. */
 import { describe, expect, test } from 'vitest';
+import { Heap, type Model } from '../../../conformance/checker/index.ts';
+import { withProgram } from '../../../conformance/checker/internal.ts';
 import { readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
 import type { Divergence } from '../../../conformance/lockstep/index.ts';
 import { type ReplayResult, replay } from '../../../conformance/replay/index.ts';
 import { codePlace, differences, differenceText, divergenceText, divergenceTrace, failureText } from '../../../conformance/report/index.ts';
-import { Heap, type Model } from '../../../conformance/tla-to-ts/index.ts';
-import { withProgram } from '../../../conformance/tla-to-ts/internal.ts';
+import { fnOf, recOf, seqOf, setOf } from '../checker/values/support.ts';
 import { divergenceIn, next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../lockstep/toy.ts';
-import { fnOf, recOf, seqOf, setOf } from '../values/support.ts';
 
 function lines(h: Heap, left: number, right: number): readonly string[] {
   return differences(h, 'x', left, right).map((d) => differenceText(h, d, 'spec', 'code'));

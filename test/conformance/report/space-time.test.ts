@@ -1,8 +1,8 @@
 /** Space-time diagrams: who took a step, and which message led to it. */
 import { expect, test } from 'vitest';
+import { Heap } from '../../../conformance/checker/index.ts';
 import { spaceTime } from '../../../conformance/report/index.ts';
-import { Heap } from '../../../conformance/tla-to-ts/index.ts';
-import { recOf, setOf } from '../values/support.ts';
+import { recOf, setOf } from '../checker/values/support.ts';
 
 const h = new Heap();
 const [a, b] = [h.model('a'), h.model('b')];

@@ -1,7 +1,7 @@
 /** A system that remembers takes the steps that `perform`, which does not, says it takes: no more, no fewer, no others. */
 import { describe, expect, it } from 'vitest';
+import { Random } from '../../../conformance/checker/internal.ts';
 import { rememberingModel } from '../../../conformance/system/model.ts';
-import { Random } from '../../../conformance/tla-to-ts/internal.ts';
 import { client } from '../../../src/client/index.ts';
 import type { Assembly, System, Tagged } from '../../../src/core/index.ts';
 import { paxos } from '../../../src/paxos/index.ts';

@@ -1,6 +1,6 @@
 /** Traces as TLC and Apalache write them: read without loss, or recognised; and nothing that is wrong with them passes. */
 import { describe, expect, test } from 'vitest';
-import { Heap } from '../../../conformance/tla-to-ts/index.ts';
+import { Heap } from '../../../conformance/checker/index.ts';
 import { whyNoTrace } from '../../../conformance/traces/index.ts';
 import { only, read, recorded, shown, statesOf } from './support.ts';
 

@@ -1,8 +1,8 @@
 /** Reads traces without a model, and shows them as text. */
 import { fileURLToPath } from 'node:url';
+import { Heap } from '../../../conformance/checker/index.ts';
 import { readTextFile } from '../../../conformance/engines/read.ts';
 import { KnownTexts } from '../../../conformance/itf/index.ts';
-import { Heap } from '../../../conformance/tla-to-ts/index.ts';
 import { openTraces, type RecordedTrace } from '../../../conformance/traces/index.ts';
 
 export function recorded(name: string, tool: 'tlc' | 'apalache' = 'tlc'): string {

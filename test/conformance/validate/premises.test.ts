@@ -3,9 +3,9 @@
  * for something that is not there. So what is possible with one of the messages is possible with all of them, and stays possible.
  */
 import { describe, expect, it } from 'vitest';
+import { loadModule } from '../../../conformance/checker/index.ts';
+import { forEachChild, type OpSym, type X } from '../../../conformance/checker/internal.ts';
 import { findModule } from '../../../conformance/cli/files.ts';
-import { loadModule } from '../../../conformance/tla-to-ts/index.ts';
-import { forEachChild, type OpSym, type X } from '../../../conformance/tla-to-ts/internal.ts';
 
 const isMsgs = (x: X | undefined): boolean => x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';
 const isNext = (x: X | undefined): boolean => x?.k === 'prim' && x.op === "'" && isMsgs(x.args[0]);

@@ -1,5 +1,5 @@
 /** Sessions of clients: which of their features meet in a model of `conform`. */
-import { clientBinding, clientConfig } from '../../../conformance/bindings/client.ts';
+import { clientBinding, clientConfig } from '../../../conformance/bindings/client/binding.ts';
 import { everyPairMeets } from './meeting.ts';
 
 everyPairMeets('sessions of clients', {

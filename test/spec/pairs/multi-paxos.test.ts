@@ -1,5 +1,5 @@
 /** MultiPaxos: which of its features meet in a model of `conform`. */
-import { multiPaxosBinding, multiPaxosConfig } from '../../../conformance/bindings/multi-paxos.ts';
+import { multiPaxosBinding, multiPaxosConfig } from '../../../conformance/bindings/multi-paxos/binding.ts';
 import { everyPairMeets } from './meeting.ts';
 
 /** The model rounds has two reads, asked for before and after a slot is used. */

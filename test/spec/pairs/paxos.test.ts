@@ -1,5 +1,5 @@
 /** Paxos: which of its features meet in a model of `conform`. */
-import { paxosBinding, paxosConfig } from '../../../conformance/bindings/paxos.ts';
+import { paxosBinding, paxosConfig } from '../../../conformance/bindings/paxos/binding.ts';
 import { everyPairMeets } from './meeting.ts';
 
 /** The model large has two learners, and both values asked of both proposers. */

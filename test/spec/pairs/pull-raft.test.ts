@@ -1,5 +1,5 @@
 /** Pull-based Raft: which of its features meet in a model of `conform`. */
-import { pullRaftBinding, pullRaftConfig } from '../../../conformance/bindings/pull-raft.ts';
+import { pullRaftBinding, pullRaftConfig } from '../../../conformance/bindings/pull-raft/binding.ts';
 import type { PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 import { everyPairMeets } from './meeting.ts';
 

@@ -1,5 +1,5 @@
 /** Raft: which of its features meet in a model of `conform`. */
-import { raftBinding, raftConfig } from '../../../conformance/bindings/raft.ts';
+import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
 import { everyPairMeets } from './meeting.ts';
 
 /** Of four voters three are a majority: only IsQuorum counts them, and the model `four` has it elect. */

@@ -1,5 +1,5 @@
 /** Storage: which of its features meet in a model of `conform`. The log file has a single one, whether it is mapped. */
-import { pageStoreBinding, pageStoreConfig, raftOnDiskBinding, raftOnDiskConfig } from '../../../conformance/bindings/storage.ts';
+import { pageStoreBinding, pageStoreConfig, raftOnDiskBinding, raftOnDiskConfig } from '../../../conformance/bindings/storage/binding.ts';
 import { everyPairMeets } from './meeting.ts';
 
 everyPairMeets('the page store', {

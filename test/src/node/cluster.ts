@@ -1,10 +1,10 @@
 /** A few servers in one thread, on a clock of their own: no faults, but those that a test asks for. */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { Application } from '../../../src/node/application.ts';
-import { type Cutting, createServer } from '../../../src/node/create-server.ts';
-import type { Envelope } from '../../../src/node/envelope.ts';
-import type { Result, Server, Settings } from '../../../src/node/server.ts';
-import type { Change, Key, World } from '../../../src/node/world.ts';
+import type { Application } from '../../../src/node/server/application.ts';
+import { type Cutting, createServer } from '../../../src/node/server/create-server.ts';
+import type { Envelope } from '../../../src/node/server/envelope.ts';
+import type { Result, Server, Settings } from '../../../src/node/server/server.ts';
+import type { Change, Key, World } from '../../../src/node/server/world.ts';
 import type { Runnable } from '../../../src/replica/runnable.ts';
 
 /** Adds to counters: the least that shows whether something was done twice. */

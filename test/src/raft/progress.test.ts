@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { raftProperties } from '../../../conformance/bindings/mutants-raft.ts';
-import { raftBinding } from '../../../conformance/bindings/raft.ts';
+import { raftBinding } from '../../../conformance/bindings/raft/binding.ts';
+import { raftProperties } from '../../../conformance/bindings/raft/mutants.ts';
+import { loadModel, type Model, type Source } from '../../../conformance/checker/index.ts';
+import { constantValue, KeptProgram } from '../../../conformance/checker/internal.ts';
 import { toPlain } from '../../../conformance/lockstep/tla.ts';
 import { consequence } from '../../../conformance/mutation/consequence.ts';
 import { boundsOf } from '../../../conformance/mutation/judge.ts';
-import { loadModel, type Model, type Source } from '../../../conformance/tla-to-ts/index.ts';
-import { constantValue, KeptProgram } from '../../../conformance/tla-to-ts/internal.ts';
 import { progress } from '../../../src/raft/index.ts';
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url));

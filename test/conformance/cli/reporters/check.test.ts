@@ -1,11 +1,11 @@
 /** What reporters say of other engines' answers: TLC's, as recorded, and Apalache's, which leaves out what it does not look at. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { parseConfig } from '../../../../conformance/checker/internal.ts';
 import { namedSubject, type Subject } from '../../../../conformance/cli/check/subject.ts';
 import { checkReport } from '../../../../conformance/cli/reporters/check.ts';
 import { type Report, wordOf } from '../../../../conformance/cli/reporters/finding.ts';
 import type { Answer } from '../../../../conformance/engines/engine.ts';
-import { parseConfig } from '../../../../conformance/tla-to-ts/internal.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED } from '../../engines/tlc/recorded.ts';
 
 /** What another engine was asked. @param config the text of the configuration; undefined: it cannot be read */

@@ -1,8 +1,8 @@
 /** TLC's configurations as Apalache can be given them. */
 import { describe, expect, it } from 'vitest';
+import { parseConfig } from '../../../../conformance/checker/internal.ts';
 import { amended, configText, hasModelValues, passedOver } from '../../../../conformance/engines/apalache/engine.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
-import { parseConfig } from '../../../../conformance/tla-to-ts/internal.ts';
 
 const read = (text: string) => parseConfig({ path: 'a.cfg', text });
 const types = (constants: Readonly<Record<string, string>>) => ({

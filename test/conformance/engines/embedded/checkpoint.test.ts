@@ -2,9 +2,9 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { checkModel } from '../../../../conformance/checker/index.ts';
+import { ATOM, layoutOf } from '../../../../conformance/checker/internal.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
-import { checkModel } from '../../../../conformance/tla-to-ts/index.ts';
-import { ATOM, layoutOf } from '../../../../conformance/tla-to-ts/internal.ts';
 import { counts, loaded, CFG as SMALL, VALUES } from './support.ts';
 
 /** Large enough to be interrupted. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { checkModel } from '../../../../conformance/checker/index.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
-import { checkModel } from '../../../../conformance/tla-to-ts/index.ts';
 import { CFG, counts, loaded, VALUES } from './support.ts';
 
 /** Threads, and bytes of memory. */

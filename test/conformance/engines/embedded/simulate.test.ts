@@ -1,8 +1,5 @@
 /** Random simulation by several threads: whatever their number, the result is that of one. */
 import { describe, expect, it } from 'vitest';
-import { remembering } from '../../../../conformance/engines/embedded/load.ts';
-import { packLayout, packRuns, unpackLayout, unpackRuns } from '../../../../conformance/engines/embedded/runs.ts';
-import { type ParallelSimulateOptions, simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';
 import {
   type ActionLabel,
   Heap,
@@ -11,8 +8,11 @@ import {
   type Progress,
   type SimulateResult,
   type Trace,
-} from '../../../../conformance/tla-to-ts/index.ts';
-import { ATOM, layoutOf, learnShape, type Run } from '../../../../conformance/tla-to-ts/internal.ts';
+} from '../../../../conformance/checker/index.ts';
+import { ATOM, layoutOf, learnShape, type Run } from '../../../../conformance/checker/internal.ts';
+import { remembering } from '../../../../conformance/engines/embedded/load.ts';
+import { packLayout, packRuns, unpackLayout, unpackRuns } from '../../../../conformance/engines/embedded/runs.ts';
+import { type ParallelSimulateOptions, simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';
 
 interface Told extends Record<string, unknown> {
   readonly behaviours: readonly (readonly string[])[];

@@ -1,6 +1,6 @@
+import { type CheckResult, loadModel, type Model } from '../../../../conformance/checker/index.ts';
 import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';
-import { type CheckResult, loadModel, type Model } from '../../../../conformance/tla-to-ts/index.ts';
 
 /** A model, and a search of it by threads that all begin together. */
 export interface Loaded {

@@ -1,8 +1,8 @@
 /** What TLC writes is understood, and whatever it could not have written is no verdict. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { formatLoc } from '../../../../conformance/checker/index.ts';
 import { type Answer, EngineFailure } from '../../../../conformance/engines/engine.ts';
-import { formatLoc } from '../../../../conformance/tla-to-ts/index.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED, type Recorded, SPECS } from './recorded.ts';
 
 const recorded = (name: string): Recorded => {

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Model } from '../../../../conformance/checker/index.ts';
 import type { Answer, Question } from '../../../../conformance/engines/engine.ts';
 import { answerOf, ownModel } from '../../../../conformance/engines/tlc/answer.ts';
 import { MessageReader, Transcript } from '../../../../conformance/engines/tlc/transcript.ts';
-import type { Model } from '../../../../conformance/tla-to-ts/index.ts';
 
 const root = fileURLToPath(new URL('../../../fixtures/tlc/', import.meta.url));
 

@@ -1,7 +1,7 @@
 /** What TLC prints, made into values. */
 import { describe, expect, it } from 'vitest';
+import { Heap } from '../../../../conformance/checker/index.ts';
 import { readAction, readState } from '../../../../conformance/engines/tlc/trace.ts';
-import { Heap } from '../../../../conformance/tla-to-ts/index.ts';
 
 describe('a state', () => {
   it('has values', () => {

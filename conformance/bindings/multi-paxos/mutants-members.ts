@@ -1,0 +1,156 @@
+/** Bugs that implementations of changes of members could have, as changes to src/multi-paxos. */
+import {
+  type AnySubject,
+  anySubject,
+  type Bound,
+  boundByModels,
+  type Catalogue,
+  type LoadModule,
+  type Mutant,
+  type Story,
+} from '../../mutation/catalogue.ts';
+import { membersBinding, membersModels, membersStepBinding } from './members.ts';
+
+const ACTIONS = 'src/multi-paxos/actions.ts';
+const LOG = 'src/multi-paxos/log.ts';
+const PROPOSALS = 'src/multi-paxos/proposals.ts';
+
+/** A model of MultiPaxosMembers.tla with the same mistake. */
+function story(name: string): Story {
+  return { spec: 'spec/multi-paxos/MCMultiPaxosMembersBug.tla', config: `spec/multi-paxos/MultiPaxosMembers_${name}_bug.cfg` };
+}
+
+const mutants: readonly Mutant[] = [
+  {
+    id: 'W1',
+    title: 'a leader goes on with its ballot after its voters have changed',
+    why: 'The new voters have not promised. They may have chosen something at a lower ballot, of which the leader does not know.',
+    breaks: 'VotersAgree',
+    file: ACTIONS,
+    find: 'compare(Electorates(c, s), Electorates(c, s, n)) !== 0',
+    replace: 'n < 0',
+    model: 'small',
+    story: story('VotersAgree'),
+  },
+  {
+    id: 'W2',
+    title: 'only the voters of the next slot promise',
+    why: 'Others vote in the slots after it, and the leader proposes there, too.',
+    breaks: 'VotersAgree',
+    file: ACTIONS,
+    find: 'Electorates(c, s).every((voters) => IsPrepareQuorum(c, s.promised, voters))',
+    replace: 'Electorates(c, s).some((voters) => IsPrepareQuorum(c, s.promised, voters))',
+    model: 'waits',
+    story: story('OldPromises'),
+  },
+  {
+    id: 'W3',
+    title: 'a new leader proposes again all that was reported',
+    why: 'It does not know who votes in the later slots, so nobody there may have promised.',
+    breaks: 'VotersAgree',
+    file: PROPOSALS,
+    find: 'return Math.min(s.commit + c.alpha, Math.max(reported, before ?? 0));',
+    replace: 'return Math.max(reported, before ?? 0);',
+    model: 'leaders',
+    story: story('LastReported'),
+  },
+  {
+    id: 'W4',
+    title: 'a change never comes into force',
+    why: 'The leader goes on to count those who voted at first.',
+    breaks: 'LearnedWasChosen',
+    file: LOG,
+    find: 'Newest(c, s, Math.max(slot - c.alpha, Base(s))).voters',
+    replace: 'Newest(c, s, 0).voters',
+    model: 'small',
+    story: story('LearnedWasChosen'),
+  },
+  {
+    id: 'W5',
+    title: 'a change is in force at once',
+    why: 'Its voters decide in slots that were proposed to the old ones.',
+    breaks: 'LearnedWasChosen',
+    file: LOG,
+    find: 'Newest(c, s, Math.max(slot - c.alpha, Base(s))).voters',
+    replace: 'Newest(c, s, s.commit).voters',
+    model: 'waits',
+    story: story('EarlyVoters'),
+  },
+  {
+    id: 'W6',
+    title: 'a snapshot from before a change is in force',
+    why: 'It says who votes, but not since when. Whoever restarts from it takes the new voters for those of older slots.',
+    breaks: 'LearnedWasChosen',
+    file: 'src/multi-paxos/snapshots.ts',
+    find: '  if (!IsSettled(c, s)) return undefined;\n',
+    replace: '',
+    model: 'waits',
+    story: story('Unsettled'),
+  },
+  {
+    id: 'W7',
+    title: 'a vote for a server that has learned nothing',
+    why: 'It counts as a voter while it cannot take part, so the loss of one more stops the cluster.',
+    breaks: 'VotersHaveLearned',
+    file: ACTIONS,
+    find: '  if (members !== undefined && Behind(c, i, s, members) !== undefined) return undefined;\n',
+    replace: '',
+    model: 'reads',
+    story: story('VotersHaveLearned'),
+  },
+  {
+    id: 'W8',
+    title: 'any answer says that nothing is missing',
+    why: 'A server that asks for what it lacks counts as one that lacks nothing.',
+    breaks: 'VotersHaveLearned',
+    file: ACTIONS,
+    find: 'withAnswer(confirmed, m.from, m.missing === 0)',
+    replace: 'withAnswer(confirmed, m.from, m.missing >= 0)',
+    model: 'leaders',
+    story: story('AnyReply'),
+  },
+  {
+    id: 'W9',
+    title: 'the old voters confirm a read',
+    why: 'Those who vote now may have another leader, and may have committed more.',
+    breaks: 'ReadsAreLinearizable',
+    file: ACTIONS,
+    find: 'Electorates(c, s).every((voters) => IsQuorum(c, acks, voters))',
+    replace: 'IsQuorum(c, acks, c.voters)',
+    model: 'reads',
+    story: story('ReadsAreLinearizable'),
+  },
+  {
+    id: 'W10',
+    title: 'the order of the guards',
+    why: 'A control: a snapshot waits for both, in either order.',
+    breaks: '',
+    file: 'src/multi-paxos/snapshots.ts',
+    find: '  if (!IsSettled(c, s)) return undefined;\n  if (s.best.length > 0) return undefined;\n',
+    replace: '  if (s.best.length > 0) return undefined;\n  if (!IsSettled(c, s)) return undefined;\n',
+    model: 'small',
+    control: true,
+  },
+];
+
+async function subject(load: LoadModule): Promise<AnySubject> {
+  const mutated = await load<typeof import('../../../src/multi-paxos/index.ts')>();
+  return anySubject({
+    mutant: membersBinding(mutated),
+    original: membersBinding(),
+    limits: { states: 10_000, walks: 0, steps: 0 },
+    // What these mistakes break the stories tell: the properties of MultiPaxos.tla have one set of voters.
+    properties: () => ({ states: {}, steps: {} }),
+  });
+}
+
+const members: Bound = { protocol: 'multi-paxos/members', spec: membersBinding().spec, models: membersModels, subject };
+
+/** The same as it runs. */
+const step = boundByModels('multi-paxos/members/step', membersStepBinding);
+
+/** The code of MultiPaxos where members change. */
+export const membersBounds: readonly Bound[] = [members, step];
+
+/** The mutants W1 to W10 of MultiPaxos with changes of members, of which W10 is the control. */
+export const multiPaxosMembersMutants: Catalogue = { ...members, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };

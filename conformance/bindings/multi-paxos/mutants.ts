@@ -1,0 +1,424 @@
+/** Bugs that implementations of MultiPaxos had, or could have, as changes to src/multi-paxos. */
+import { mapValues } from '../../../src/core/index.ts';
+import { snapshots as code, invariants, type ObservedMultiPaxos, stepProperties } from '../../../src/multi-paxos/index.ts';
+import {
+  type AnySubject,
+  anySubject,
+  type Bound,
+  boundByModels,
+  type Catalogue,
+  type LoadModule,
+  type Mutant,
+  type Story,
+} from '../../mutation/catalogue.ts';
+import { multiPaxosBinding, multiPaxosConfig, multiPaxosModels, snapshotsBinding, snapshotsConfig, snapshotsModels } from './binding.ts';
+import { membersBounds } from './mutants-members.ts';
+import { multiPaxosStepBinding, snapshotsStepBinding } from './step.ts';
+
+const ACTIONS = 'src/multi-paxos/actions.ts';
+const PROPOSALS = 'src/multi-paxos/proposals.ts';
+const LOG = 'src/multi-paxos/log.ts';
+const PROTOCOL = 'src/multi-paxos/protocol.ts';
+
+/** A model in which the specification, with the same mistake put in, violates the property. */
+function bugStory(name: string): Story {
+  return { spec: 'spec/multi-paxos/MCMultiPaxosBug.tla', config: `spec/multi-paxos/MultiPaxos_${name}_bug.cfg` };
+}
+
+/** The bugs of Paxos, where they can be made here, with their numbers: X1 is M1. */
+const paxos: readonly Mutant[] = [
+  {
+    id: 'M1',
+    title: 'propose a no-op despite promises',
+    why: 'The new leader fills all undecided slots with no-ops, even those in which a promise reports a vote (X1).',
+    breaks: 'Agreement',
+    file: PROPOSALS,
+    find: 'return VoteAt(s.best, slot - Base(s)).val ?? NoOp;',
+    replace: 'return slot > 0 ? NoOp : (VoteAt(s.best, slot - Base(s)).val ?? NoOp);',
+    model: 'gaps',
+    story: bugStory('ProposalIsNoOp'),
+  },
+  {
+    id: 'M2',
+    title: 'take the first vote instead of that with the highest ballot',
+    why: 'The new leader keeps the first vote reported for a slot. It may be from an older ballot, before another value was chosen (X2).',
+    breaks: 'Agreement',
+    file: LOG,
+    find: 'return y.bal > x.bal ? y : x;',
+    replace: 'return x.bal > 0 ? x : y;',
+    model: 'ballots_small',
+    story: bugStory('HighestVote'),
+  },
+  {
+    id: 'M3',
+    title: 'phase 2 accept ignores maxBal',
+    why: 'A replica accepts at any ballot, even below one that it promised, so its promise is worth nothing (X3).',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: 'm: Msg2a): Acted {\n  if (m.bal < s.maxBal) return undefined;\n',
+    replace: 'm: Msg2a): Acted {\n',
+    model: 'gaps',
+    story: bugStory('Agreement'),
+  },
+  {
+    id: 'M4',
+    title: 'promise at b = maxBal',
+    why: 'A replica promises the same ballot again. Two leaders with one number would both get a promise. Here each ballot has an owner, so only the second promise differs (X4).',
+    breaks: 'two leaders share a ballot',
+    file: ACTIONS,
+    find: 'if (m.bal <= s.maxBal) return undefined;',
+    replace: 'if (m.bal < s.maxBal) return undefined;',
+  },
+  {
+    id: 'M5',
+    title: 'maxBal not durable',
+    why: 'Only votes reach the disk. After a crash, the replica has forgotten higher promises, and accepts below them (X5).',
+    breaks: 'PromisesKept',
+    file: PROTOCOL,
+    find: 'return { maxBal: s.maxBal, votes: s.votes, commit: s.commit, ',
+    replace: 'return { maxBal: Math.max(0, ...s.votes.map(({ bal }) => bal)), votes: s.votes, commit: s.commit, ',
+    story: bugStory('PromisesKept'),
+  },
+  {
+    id: 'M6',
+    title: 'a replica reuses a ballot after a crash',
+    why: 'After a restart, the replica starts with its first ballot again, whatever its disk says (X6).',
+    breaks: 'MonotonicMaxBal',
+    file: ACTIONS,
+    find: 'return { ...d, ...StepDown };',
+    replace: 'return { ...d, maxBal: 0, ...StepDown };',
+  },
+  {
+    id: 'M7',
+    title: "accepting doesn't raise maxBal",
+    why: 'A replica that accepts at a ballot without a promise still accepts below it, and loses its vote (X7).',
+    breaks: 'VotedBelowSeen',
+    file: ACTIONS,
+    find: 'return { state: update(See(s, m.bal), { votes }), send: [msg2b(to, i, m.bal, m.slot)] };',
+    replace: 'return { state: update(s, { votes }), send: [msg2b(to, i, m.bal, m.slot)] };',
+    model: 'learn',
+  },
+  {
+    id: 'M8',
+    title: 'a promise quorum mixes ballots',
+    why: 'The proposer counts promises for any ballot, so some of its majority have not promised it anything (X8).',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: 'm: Msg1b): Acted {\n  if (m.bal !== s.maxBal) return undefined;\n',
+    replace: 'm: Msg1b): Acted {\n',
+    model: 'ballots_small',
+  },
+  {
+    id: 'M9',
+    title: 'acceptances counted by slot, not by ballot',
+    why: 'One replica accepted at one ballot, and another at a later one. Together they count as a majority that never existed. With three replicas, a leader and any other one are a majority, so it takes four to do harm (X9).',
+    breaks: 'LearnedIsChosen',
+    file: ACTIONS,
+    find: 'm: Msg2b): Acted {\n  if (m.bal !== s.maxBal) return undefined;\n',
+    replace: 'm: Msg2b): Acted {\n',
+    model: 'ballots_small',
+    story: bugStory('LearnedIsChosen'),
+  },
+  {
+    id: 'M10',
+    title: 'quorums that do not intersect',
+    why: 'Any single replica is enough, and two of them do not intersect (X10).',
+    breaks: 'Agreement',
+    file: LOG,
+    find: 'return c.acceptSize ?? Math.floor(voters.length / 2) + 1;',
+    replace: 'return 1;',
+    model: 'learn',
+    story: bugStory('AnyoneIsQuorum'),
+  },
+  {
+    id: 'M11',
+    title: '"prepare once" applied to known slots only',
+    why: 'A promise covers all slots, including those that its sender does not know yet. A replica that keeps it only in known slots, and accepts a lower ballot in later ones, lets an old leader decide there (X11).',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: 'm: Msg2a): Acted {\n  if (m.bal < s.maxBal) return undefined;\n',
+    replace: 'm: Msg2a): Acted {\n  if (m.bal < s.maxBal && m.slot <= s.votes.length) return undefined;\n',
+    model: 'gaps',
+    story: bugStory('PrepareOnce'),
+  },
+  {
+    id: 'M12',
+    title: 'of two votes at one ballot, the one that was reported later',
+    why: 'One ballot has only one value for a slot, so it is the same vote. This is no bug, and the check must not report one.',
+    breaks: 'nothing',
+    file: LOG,
+    find: 'return y.bal > x.bal ? y : x;',
+    replace: 'return y.bal >= x.bal ? y : x;',
+    model: 'gaps',
+    control: true,
+  },
+];
+
+/** The bugs that a log has and one decision has not. */
+const log: readonly Mutant[] = [
+  {
+    id: 'M13',
+    title: 'the promise leaves out slots',
+    why: 'The replica reports only its vote in the first requested slot, so the new leader believes that the later ones are free.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: 's.votes.slice(m.first - Base(s) - 1);',
+    replace: 's.votes.slice(m.first - Base(s) - 1, m.first - Base(s));',
+    model: 'gaps',
+    story: bugStory('PrepareOnce'),
+  },
+  {
+    id: 'M14',
+    title: 'a slot is committed before those before it',
+    why: 'The leader finds the last slot that a majority has accepted, and treats all earlier ones as decided.',
+    breaks: 'LearnedIsChosen',
+    file: ACTIONS,
+    find: '  const open = s.acks.findIndex((accepted, n) => !IsQuorum(c, accepted, VotersAt(c, s, s.commit + n + 1)));\n  return s.commit + (open < 0 ? s.acks.length : open);\n',
+    replace: '  return s.commit + 1 + s.acks.findLastIndex((accepted) => IsQuorum(c, accepted));\n',
+    model: 'gaps',
+  },
+  {
+    id: 'M15',
+    title: 'commit by slot, ignoring the ballot of the vote',
+    why: 'The leader says that a slot is decided, and the replica takes its own vote there for the decision, whatever the ballot.',
+    breaks: 'LogsAgree',
+    file: ACTIONS,
+    find: 'while (k < n && VoteOf(s, k + 1).bal === b) k += 1;',
+    replace: 'while (k < n && VoteOf(s, k + 1).bal > 0) k += 1;',
+    model: 'gaps',
+    story: bugStory('LogsAgree'),
+  },
+  {
+    id: 'M16',
+    title: 'an old heartbeat is believed',
+    why: "The replica adopts the heartbeat's number of decided slots, even if the heartbeat is late and says less.",
+    breaks: 'MonotonicCommit',
+    file: ACTIONS,
+    find: '  let k = s.commit;\n',
+    replace: '  let k = Math.min(s.commit, n);\n',
+    model: 'learn',
+    story: bugStory('MonotonicCommit'),
+  },
+  {
+    id: 'M17',
+    title: 'the next free slot is the one after the last committed',
+    why: 'The leader proposes a command in a slot where another proposal is already in flight.',
+    breaks: 'OneValuePerBallot',
+    file: ACTIONS,
+    find: '  const slot = LastSlot(s) + 1;\n',
+    replace: '  const slot = s.commit + 1;\n',
+    model: 'gaps',
+    story: bugStory('OneValuePerBallot'),
+  },
+  {
+    id: 'M18',
+    title: 'votes not durable',
+    why: 'Only the highest ballot reaches the disk. After a crash, the replica has lost the votes that chose a value.',
+    breaks: 'CommittedIsDurable',
+    file: PROTOCOL,
+    find: 'return { maxBal: s.maxBal, votes: s.votes, commit: s.commit, ',
+    replace: 'return { maxBal: s.maxBal, votes: [], commit: s.commit, ',
+    story: bugStory('CommittedIsDurable'),
+  },
+  {
+    id: 'M19',
+    title: 'a deposed leader goes on',
+    why: "A leader that promises a higher ballot raises its number and still leads, so it proposes at another replica's ballot.",
+    breaks: 'OneValuePerBallot',
+    file: ACTIONS,
+    find: 'return { state: { ...s, maxBal: m.bal, ...StepDown }, send: [msg1b(',
+    replace: 'return { state: { ...s, maxBal: m.bal }, send: [msg1b(',
+  },
+];
+
+/** Reads. */
+const reads: readonly Mutant[] = [
+  {
+    id: 'M20',
+    title: 'a read at what the leader knows to be committed',
+    why: 'A new leader does not know yet what its predecessor committed, so its answer to a read may lack that.',
+    breaks: 'ReadsAreLinearizable',
+    file: ACTIONS,
+    find: 'insert(s.reading.queue, { read: r, index: LastSlot(s) });',
+    replace: 'insert(s.reading.queue, { read: r, index: s.commit });',
+    story: bugStory('ReadsAreLinearizable'),
+  },
+  {
+    id: 'M21',
+    title: 'a read without confirming leadership',
+    why: 'The leader answers from its own state, although another one may have taken over and committed more (C4).',
+    breaks: 'ReadsAreLinearizable',
+    file: ACTIONS,
+    find: '  if (!Electorates(c, s).every((voters) => IsQuorum(c, acks, voters))) return undefined;\n',
+    replace: '  if (acks.length === 0) return undefined;\n',
+    story: bugStory('AnswerUnconfirmed'),
+  },
+  {
+    id: 'M22',
+    title: 'an old reply confirms the leader',
+    why: 'The reply to a heartbeat from before the read does not say who leads now.',
+    breaks: 'ReadsAreLinearizable',
+    file: ACTIONS,
+    find: 'const confirms = s.reading.batch.length > 0 && m.round === s.reading.round;',
+    replace: 'const confirms = s.reading.batch.length > 0;',
+    story: bugStory('OldReplyConfirms'),
+  },
+];
+
+/** What is loaded is a copy of src/multi-paxos/index.ts but for a change, bound as that is. */
+async function subject(load: LoadModule): Promise<AnySubject> {
+  const mutated = await load<typeof import('../../../src/multi-paxos/index.ts')>();
+  return anySubject({
+    mutant: multiPaxosBinding(mutated.multiPaxos),
+    original: multiPaxosBinding(),
+    limits: { states: 50_000, walks: 300, steps: 40 },
+    properties: (constant) => {
+      const c = multiPaxosConfig(constant);
+      return {
+        states: mapValues(invariants, (holds) => (s) => holds(c, s)),
+        steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
+      };
+    },
+  });
+}
+
+/** The code of a running server. Its steps are several of the specification, and what goes wrong in them is nothing that a property names. */
+const step = boundByModels('multi-paxos/step', (own?: typeof import('../../../src/multi-paxos/index.ts')) =>
+  multiPaxosStepBinding(own?.multiPaxosStep, own),
+);
+
+const SNAPSHOTS = 'src/multi-paxos/snapshots.ts';
+
+/** A model of MultiPaxosSnapshots.tla with the same mistake. */
+function snapshotStory(name: string): Story {
+  return { spec: 'spec/multi-paxos/MCMultiPaxosSnapshotsBug.tla', config: `spec/multi-paxos/MultiPaxosSnapshots_${name}_bug.cfg` };
+}
+
+/** Snapshots. */
+const ofSnapshots: readonly Mutant[] = [
+  {
+    id: 'N1',
+    title: 'a promise about slots that were forgotten',
+    why: 'The replica reports only the votes that it still has. To the new leader, the other slots look empty.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: '  if (m.first <= Base(s)) return undefined;\n',
+    replace: '',
+    also: [{ file: ACTIONS, find: 's.votes.slice(m.first - Base(s) - 1)', replace: 's.votes.slice(Math.max(0, m.first - Base(s) - 1))' }],
+    model: 'asks',
+    story: snapshotStory('Agreement'),
+  },
+  {
+    id: 'N2',
+    title: 'a snapshot of all that was accepted',
+    why: 'The replica treats its votes as decisions, and forgets them.',
+    breaks: 'Agreement',
+    file: SNAPSHOTS,
+    find: 'votes: Forget(s, s.commit) }',
+    replace: 'votes: none() }',
+    model: 'slots',
+    story: snapshotStory('ForgetsAll'),
+  },
+  {
+    id: 'N3',
+    title: 'the machine begins anew with each snapshot',
+    why: 'The second snapshot has only the commands since the first.',
+    breaks: 'SnapshotsAreTrue',
+    file: SNAPSHOTS,
+    find: 'const machine = [...(s.snapshot?.machine ?? [])];',
+    replace: 'const machine: Value[] = [];',
+    model: 'slots',
+    story: snapshotStory('SnapshotsAreTrue'),
+  },
+  {
+    id: 'N4',
+    title: 'an old snapshot is installed',
+    why: 'It arrives when its receiver knows more, and removes that.',
+    breaks: 'MonotonicCommit',
+    file: SNAPSHOTS,
+    find: '  if (slot <= s.commit) return undefined;\n',
+    replace: '',
+    model: 'slots',
+    story: snapshotStory('InstallOld'),
+  },
+  {
+    id: 'N5',
+    title: 'a forgotten slot is remembered again',
+    why: 'The replica is asked again to accept an old decision, and puts it at the start of its log.',
+    breaks: '',
+    file: ACTIONS,
+    find: 'm.slot <= Base(s) ? s.votes : ',
+    replace: '',
+    model: 'asks',
+  },
+  {
+    id: 'N6',
+    title: 'the snapshot is not durable',
+    why: 'After a crash, the replica has neither the forgotten slots nor the snapshot that replaces them.',
+    breaks: 'CommittedIsDurable',
+    file: PROTOCOL,
+    find: ', ...(s.snapshot && { snapshot: s.snapshot })',
+    replace: '',
+    model: 'crash',
+  },
+  {
+    id: 'N7',
+    title: 'the order of the guards',
+    why: 'A control: a leader needs no snapshot, in either order.',
+    breaks: '',
+    file: SNAPSHOTS,
+    find: "  if (s.phase === 'lead') return undefined;\n  if (slot <= s.commit) return undefined;\n",
+    replace: "  if (slot <= s.commit) return undefined;\n  if (s.phase === 'lead') return undefined;\n",
+    model: 'small',
+    control: true,
+  },
+];
+
+/** The code of a replica that takes snapshots. */
+const snapshots: Bound = {
+  protocol: 'multi-paxos/snapshots',
+  spec: snapshotsBinding().spec,
+  models: snapshotsModels,
+  async subject(load) {
+    const mutated = await load<typeof import('../../../src/multi-paxos/index.ts')>();
+    return anySubject({
+      mutant: snapshotsBinding(mutated),
+      original: snapshotsBinding(),
+      limits: { states: 10_000, walks: 0, steps: 0 },
+      properties: (constant) => {
+        const c = snapshotsConfig(constant);
+        // Of snapshots the properties of MultiPaxos.tla know nothing.
+        const without = (s: code.ObservedSnapshots): ObservedMultiPaxos => ({
+          ...s,
+          network: s.network.flatMap((m) => (m.type === 'Snapshot' ? [] : [m])),
+        });
+        return {
+          states: { ...mapValues(invariants, (holds) => (s: code.ObservedSnapshots) => holds(c, without(s))), ...code.invariants },
+          steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, without(s), without(t))),
+        };
+      },
+    });
+  },
+};
+
+/** The same as it runs. */
+const snapshotsStep = boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding);
+
+/** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */
+export const multiPaxosMutants: Catalogue = {
+  protocol: 'multi-paxos',
+  entry: 'src/multi-paxos/index.ts',
+  spec: multiPaxosBinding().spec,
+  models: multiPaxosModels,
+  mutants: [...paxos, ...log, ...reads],
+  subject,
+  others: [step, snapshots, snapshotsStep, ...membersBounds],
+};
+
+/** The mutants N1 to N7 of MultiPaxos with snapshots, of which N7 is the control. */
+export const multiPaxosSnapshotsMutants: Catalogue = {
+  ...snapshots,
+  entry: 'src/multi-paxos/index.ts',
+  mutants: ofSnapshots,
+  beside: 'multi-paxos',
+};

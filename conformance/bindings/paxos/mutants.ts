@@ -1,0 +1,149 @@
+/** Bugs that implementations of Paxos had, or could have, as changes to src/paxos. */
+import { mapValues } from '../../../src/core/index.ts';
+import { invariants, stepProperties } from '../../../src/paxos/index.ts';
+import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant } from '../../mutation/catalogue.ts';
+import { paxosBinding, paxosConfig } from './binding.ts';
+
+const ACTIONS = 'src/paxos/actions.ts';
+const PROTOCOL = 'src/paxos/protocol.ts';
+const QUORUM = 'src/paxos/types.ts';
+
+const mutants: readonly Mutant[] = [
+  {
+    id: 'X1',
+    title: 'propose own value despite promises',
+    why: "The proposer uses its client's value even if a promise reports a vote, and so overrules a value that may be chosen.",
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: '  const votes = HighestVotes(s);\n  return votes.length === 0 ? (c.input[p] ?? none()) : votes.map((m) => m.maxVal);\n',
+    replace: '  return c.input[p] ?? none();\n',
+  },
+  {
+    id: 'X2',
+    title: 'take the first vote instead of that with the highest maxVBal',
+    why: 'The proposer takes the first reported vote. It may be from an older ballot, before another value was chosen.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: 'return s.promises.filter((m) => m.maxVBal !== NO_BALLOT && s.promises.every((n) => n.maxVBal <= m.maxVBal));',
+    replace: 'return s.promises.filter((m) => m.maxVBal !== NO_BALLOT).slice(0, 1);',
+    model: 'votes',
+  },
+  {
+    id: 'X3',
+    title: 'phase 2 accept ignores maxBal',
+    why: 'The acceptor accepts at any ballot, even below one that it promised, so its promise is worth nothing.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: '  if (m.bal < s.maxBal) return undefined;\n',
+    replace: '',
+  },
+  {
+    id: 'X4',
+    title: 'promise at b = maxBal',
+    why: 'The acceptor promises the same ballot again. Two proposers with one number would both get a promise. Here each ballot has an owner, so only the second promise differs.',
+    breaks: 'two proposers share a ballot',
+    file: ACTIONS,
+    find: 'if (m.bal <= s.maxBal) return undefined;',
+    replace: 'if (m.bal < s.maxBal) return undefined;',
+  },
+  {
+    id: 'X5',
+    title: 'maxBal not durable',
+    why: 'Only accepted ballots reach the disk. After a crash, the acceptor has forgotten higher promises, and accepts below them.',
+    breaks: 'Agreement',
+    file: PROTOCOL,
+    find: "    case 'acceptor':\n      return s;\n",
+    replace: "    case 'acceptor':\n      return { ...s, maxBal: s.maxVBal };\n",
+  },
+  {
+    id: 'X6',
+    title: 'a proposer reuses a ballot after a crash',
+    why: 'The ballot number is not on disk. After a crash, the proposer starts the same ballot again, and may propose a second value in it.',
+    breaks: 'OneValuePerBallot',
+    file: PROTOCOL,
+    find: 'return { role: s.role, bal: s.bal };',
+    replace: 'return { role: s.role, bal: NO_BALLOT };',
+  },
+  {
+    id: 'X7',
+    title: "accepting doesn't raise maxBal",
+    why: 'The acceptor raises only maxVBal. If it accepted without a promise, it still accepts below that ballot, and loses its vote.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: "state: { role: 'acceptor', maxBal: m.bal, maxVBal: m.bal, maxVal: m.val }",
+    replace: "state: { role: 'acceptor', maxBal: s.maxBal, maxVBal: m.bal, maxVal: m.val }",
+  },
+  {
+    id: 'X8',
+    title: 'a promise quorum mixes ballots',
+    why: 'The proposer counts promises for any ballot, so some of its quorum have not promised it anything.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: '  if (m.bal !== s.bal) return undefined;\n',
+    replace: '',
+  },
+  {
+    id: 'X9',
+    title: 'acceptances counted by value, not by ballot',
+    why: 'One acceptor accepted the value at one ballot, and another at a later one. Together they count as a quorum that never existed.',
+    breaks: 'LearnedIsChosen',
+    file: QUORUM,
+    find: "if (m.type === '2b' && m.bal === b && m.val === v) result.push(m.acc);",
+    replace: "if (m.type === '2b' && m.val === v) result.push(m.acc);",
+  },
+  {
+    id: 'X10',
+    title: 'quorums that do not intersect',
+    why: 'One member of a quorum is enough for the test, and two such groups need not share a member.',
+    breaks: 'Agreement',
+    file: QUORUM,
+    find: 'return c.quorums.some((Q) => Q.every((a) => S.includes(a)));',
+    replace: 'return c.quorums.some((Q) => Q.some((a) => S.includes(a)));',
+  },
+  {
+    id: 'X11',
+    title: '"prepare once" applied to known slots only',
+    why: 'With several slots, a leader uses earlier promises where they do not hold. With one slot, the nearest form is a proposer that takes its promises along to its next ballot, and proposes there without phase 1.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    find: "return { state: { ...s, bal: b, phase: 'prepare', promises: none() }, send: [msg1a(b)] };",
+    replace: "return { state: { ...s, bal: b, phase: 'prepare', promises: s.promises }, send: [msg1a(b)] };",
+  },
+  {
+    id: 'X12',
+    title: 'a learner forgets a decided value',
+    why: 'Whenever the learner hears of a decision, it forgets what it knew, as after a crash, and learns the value again. A decision never changes, so this is no bug, and the check must not report one.',
+    breaks: 'nothing',
+    file: ACTIONS,
+    find: 'state: s.learned === v ? s : { ...s, learned: v }',
+    replace: 'state: { ...RestartLearner(), learned: v }',
+    model: 'small',
+    control: true,
+  },
+];
+
+/** What is loaded is a copy of src/paxos/index.ts but for one change, bound as that is. */
+async function subject(load: LoadModule): Promise<AnySubject> {
+  const mutated = await load<typeof import('../../../src/paxos/index.ts')>();
+  return anySubject({
+    mutant: paxosBinding(mutated.paxos),
+    original: paxosBinding(),
+    properties: (constant) => {
+      const c = paxosConfig(constant);
+      return {
+        states: mapValues(invariants, (holds) => (s) => holds(c, s)),
+        steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
+      };
+    },
+  });
+}
+
+/** The mutants X1 to X12 of Paxos; X12 is the control. */
+export const paxosMutants: Catalogue = {
+  protocol: 'paxos',
+  entry: 'src/paxos/index.ts',
+  spec: paxosBinding().spec,
+  models: paxosBinding().models,
+  mutants,
+  subject,
+};

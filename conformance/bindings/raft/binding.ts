@@ -1,0 +1,417 @@
+/** Raft: spec/raft/Raft.tla and src/raft, variable by variable and action by action. */
+import { at, items, type List, type Model } from '../../../src/core/index.ts';
+import * as code from '../../../src/raft/index.ts';
+import {
+  type CommittedEntry,
+  type Configuration,
+  type Election,
+  type Entry,
+  type Index,
+  type ObservedRaft,
+  type RaftAction,
+  type RaftMessage,
+  type RaftModelConfig,
+  type RaftState,
+  type Reading,
+  raft,
+  raftObserver,
+  type Snapshot,
+  type WaitingRead,
+} from '../../../src/raft/index.ts';
+import { observed } from '../../../src/system/index.ts';
+import {
+  type Abstraction,
+  type Binding,
+  type BoundModel,
+  ofPart,
+  type Plain,
+  type Refinement,
+  type SpecStep,
+} from '../../lockstep/binding.ts';
+import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
+import type { Story } from '../../mutation/catalogue.ts';
+import { rememberingModel } from '../../system/model.ts';
+import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
+import type { Action, Variable } from '../generated/raft.ts';
+
+/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+type Table = Omit<Refinement<ObservedRaft, code.joint.Action, Variable>, 'strangers'> & {
+  readonly actions: Readonly<Record<Action['type'], unknown>>;
+};
+
+/** The constants of the specification, as the code wants them. */
+export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
+  return {
+    servers: asNames(constant('Server')),
+    values: asNames(constant('Value')),
+    reads: asNames(constant('Read')),
+    initVoters: asNames(constant('InitVoters')),
+    initLearners: asNames(constant('InitLearners')),
+    preVote: constant('PreVote') === true,
+    noOp: constant('NoOp') === true,
+    pipelining: constant('Pipelining') === true,
+    maxEntries: asNumber(constant('MaxEntries')),
+    bounds: {
+      electable: asSets(constant('Electable')),
+      crashable: asNames(constant('Crashable')),
+      applying: asNames(constant('Applying')),
+      compacting: asNames(constant('Compacting')),
+      transferable: asNames(constant('Transferable')),
+      removable: asNames(constant('Removable')),
+      newVoters: asSets(constant('NewVoters')),
+      maxIndex: asNumber(constant('MaxIndex')),
+      maxConfigs: asNumber(constant('MaxConfigs')),
+    },
+  };
+}
+
+/** What the values of the code are in the specification. What is shared by identity is built once. */
+interface Values {
+  readonly name: (x: string | undefined) => TlaValue;
+  readonly names: (x: readonly string[]) => TlaValue;
+  readonly configuration: (x: Configuration) => TlaValue;
+  readonly entry: (x: Entry) => TlaValue;
+  readonly log: (x: List<Entry>) => TlaValue;
+  readonly machine: (x: List<string>) => TlaValue;
+  readonly snapshot: (x: Snapshot) => TlaValue;
+  readonly indexes: (x: Readonly<Record<string, Index>>) => TlaValue;
+  readonly reading: (x: Reading) => TlaValue;
+}
+
+function values(t: Tla, { servers }: RaftModelConfig): Values {
+  const nil = t.model('Nil');
+  const name = (x: string | undefined): TlaValue => (x === undefined ? nil : t.model(x));
+  const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
+  const configuration = t.cached(({ voters, learners, outgoing }: Configuration) => {
+    const members = { voters: names(voters), learners: names(learners) };
+    return t.record(outgoing === undefined ? members : { ...members, outgoing: names(outgoing) });
+  });
+  const entry = t.cached((x: Entry) => {
+    const head = { term: t.int(x.term), type: t.str(x.type) };
+    if (x.type === 'noop') return t.record(head);
+    return t.record(x.type === 'value' ? { ...head, value: t.model(x.value) } : { ...head, config: configuration(x.config) });
+  });
+  const machine = t.cached((x: List<string>) => t.seq(items(x).map(t.model)));
+  const reads = t.cached((x: readonly WaitingRead[]) => t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index) }))));
+  return {
+    name,
+    names,
+    configuration,
+    entry,
+    log: t.cached((x: List<Entry>) => t.seq(items(x).map(entry))),
+    machine,
+    snapshot: t.cached((x: Snapshot) =>
+      t.record({
+        lastIncludedIndex: t.int(x.lastIncludedIndex),
+        lastIncludedTerm: t.int(x.lastIncludedTerm),
+        config: configuration(x.config),
+        machine: machine(x.machine),
+      }),
+    ),
+    indexes: t.cached((x: Readonly<Record<string, Index>>) => t.fn(servers, (j) => t.int(x[j] ?? -1))),
+    reading: t.cached((x: Reading) =>
+      t.record({ queue: reads(x.queue), batch: reads(x.batch), round: t.int(x.round), acks: names(x.acks) }),
+    ),
+  };
+}
+
+/** A message as the record of the specification. */
+function message(t: Tla, v: Values): (m: RaftMessage) => TlaValue {
+  return t.cached((m: RaftMessage) => {
+    const head = { type: t.str(m.type), to: v.name(m.to), term: t.int(m.term) };
+    switch (m.type) {
+      case 'RequestPreVoteRequest':
+      case 'RequestVoteRequest': {
+        const { candidateId, lastLogIndex, lastLogTerm } = m;
+        return t.record({ ...head, candidateId: v.name(candidateId), lastLogIndex: t.int(lastLogIndex), lastLogTerm: t.int(lastLogTerm) });
+      }
+      case 'RequestPreVoteResponse':
+      case 'RequestVoteResponse':
+        return t.record({ ...head, from: v.name(m.from), voteGranted: t.bool(m.voteGranted) });
+      case 'AppendEntriesRequest':
+        return t.record({
+          ...head,
+          leaderId: v.name(m.leaderId),
+          prevLogIndex: t.int(m.prevLogIndex),
+          prevLogTerm: t.int(m.prevLogTerm),
+          entries: v.log(m.entries),
+          leaderCommit: t.int(m.leaderCommit),
+          round: t.int(m.round),
+        });
+      case 'AppendEntriesResponse': {
+        const { success, prevLogIndex, matchIndex, round } = m;
+        const answered = { prevLogIndex: t.int(prevLogIndex), matchIndex: t.int(matchIndex), round: t.int(round) };
+        return t.record({ ...head, from: v.name(m.from), success: t.bool(success), ...answered });
+      }
+      case 'InstallSnapshotRequest':
+        return t.record({
+          ...head,
+          leaderId: v.name(m.leaderId),
+          lastIncludedIndex: t.int(m.lastIncludedIndex),
+          lastIncludedTerm: t.int(m.lastIncludedTerm),
+          data: t.record({ config: v.configuration(m.data.config), machine: v.machine(m.data.machine) }),
+        });
+      case 'InstallSnapshotResponse':
+        return t.record({ ...head, from: v.name(m.from), matchIndex: t.int(m.matchIndex) });
+      case 'TimeoutNowRequest':
+        return t.record({ ...head, leaderId: v.name(m.leaderId) });
+      case 'ReadResponse':
+        return t.record({ ...head, read: t.model(m.read), index: t.int(m.index) });
+    }
+  });
+}
+
+/** The table of actions, in the order of the specification. */
+function steps(t: Tla): Table['actions'] {
+  const specStep = specStepOf(t);
+  const step = (a: code.joint.Action): readonly SpecStep[] => [specStep(a)];
+  return {
+    Timeout: step,
+    ForgetLeader: step,
+    BecomeCandidate: step,
+    UpdateTerm: step,
+    HandleRequestPreVoteRequest: step,
+    HandleRequestPreVoteResponse: step,
+    HandleRequestVoteRequest: step,
+    HandleRequestVoteResponse: step,
+    BecomeLeader: step,
+    ClientRequest: step,
+    AppendEntries: step,
+    HandleAppendEntriesRequest: step,
+    HandleAppendEntriesResponse: step,
+    AdvanceCommitIndex: step,
+    Apply: step,
+    ClientRead: step,
+    StartReadRound: step,
+    AnswerReads: step,
+    TakeSnapshot: step,
+    InstallSnapshot: step,
+    HandleInstallSnapshotRequest: step,
+    HandleInstallSnapshotResponse: step,
+    AddLearner: step,
+    AddServer: step,
+    RemoveServer: step,
+    ChangeVoters: step,
+    LeaveJoint: step,
+    Retire: step,
+    TransferLeadership: step,
+    SendTimeoutNow: step,
+    AbortTransfer: step,
+    HandleTimeoutNowRequest: step,
+    Restart: step,
+  };
+}
+
+/** The variables of the specification, as functions of a state of the code. */
+export function raftVariables(t: Tla, config: RaftModelConfig): Refinement<ObservedRaft, RaftAction, Variable>['variables'] {
+  const v = values(t, config);
+  const msg = message(t, v);
+  const { servers, reads } = config;
+  /** The function over the servers that the specification has for one of their fields. */
+  const field = <X>(of: (p: RaftState) => X, value: (x: X) => TlaValue): Abstraction<ObservedRaft> =>
+    ofPart(processesOf, (all) => t.fn(servers, (i) => value(of(at(all, i)))));
+  const elections = t.cached((x: readonly Election[]) => t.set(x.map((e) => t.record({ term: t.int(e.term), leader: t.model(e.leader) }))));
+  const committed = t.cached((x: readonly CommittedEntry[]) =>
+    t.seq(x.map((e) => t.record({ entry: v.entry(e.entry), term: t.int(e.term) }))),
+  );
+  const asked = t.cached((x: Readonly<Record<string, number>>) => t.fn(reads, (r) => t.int(x[r] ?? -1)));
+  return {
+    currentTerm: field((p) => p.currentTerm, t.int),
+    votedFor: field((p) => p.votedFor, v.name),
+    log: field((p) => p.log, v.log),
+    snapshot: field((p) => p.snapshot, v.snapshot),
+    state: field((p) => p.state, t.str),
+    leaderId: field((p) => p.leaderId, v.name),
+    votesGranted: field((p) => p.votesGranted, v.names),
+    commitIndex: field((p) => p.commitIndex, t.int),
+    lastApplied: field((p) => p.lastApplied, t.int),
+    machine: field((p) => p.machine, v.machine),
+    nextIndex: field((p) => p.nextIndex, v.indexes),
+    matchIndex: field((p) => p.matchIndex, v.indexes),
+    transferee: field((p) => p.transferee, v.name),
+    reading: field((p) => p.reading, v.reading),
+    msgs: ofPart(networkOf, (network) => t.set(network.map(msg))),
+    elections: ofPart(historyOf, (h) => elections(h.elections)),
+    committed: ofPart(historyOf, (h) => committed(h.committed)),
+    asked: ofPart(historyOf, (h) => asked(h.asked)),
+  };
+}
+
+/** What a message is in the specification. */
+export function raftMessages(t: Tla, config: RaftModelConfig): (m: RaftMessage) => TlaValue {
+  return message(t, values(t, config));
+}
+
+/** The definitions of the specification that the code has, too; `own` is the module with their functions. */
+export function raftDefinitions(t: Tla, config: RaftModelConfig, own: typeof code): ReturnType<typeof raftHelpers> {
+  const v = values(t, config);
+  return raftHelpers(t, { ...v, message: message(t, v) }, own);
+}
+
+/** The models in spec/raft. */
+export const raftModels: readonly BoundModel[] = [
+  { name: 'small', config: 'MCRaft_small.cfg', size: 'default' },
+  { name: 'pair', config: 'MCRaft_pair.cfg', size: 'small' },
+  { name: 'election', config: 'MCRaft_election.cfg', size: 'large' },
+  { name: 'terms', config: 'MCRaft_terms.cfg', size: 'default' },
+  { name: 'batches', config: 'MCRaft_batches.cfg', size: 'default' },
+  { name: 'pipelined', config: 'MCRaft_pipelined.cfg', size: 'default' },
+  { name: 'pipelined_batches', config: 'MCRaft_pipelined_batches.cfg', size: 'default' },
+  { name: 'pipelined_terms', config: 'MCRaft_pipelined_terms.cfg', size: 'default' },
+  { name: 'replication', config: 'MCRaft_replication.cfg', size: 'large' },
+  { name: 'figure8', config: 'MCRaft_figure8.cfg', size: 'large' },
+  { name: 'prevote', config: 'MCRaft_prevote.cfg', size: 'large' },
+  { name: 'transfer', config: 'MCRaft_transfer.cfg', size: 'large' },
+  { name: 'reads', config: 'MCRaft_reads.cfg', size: 'large' },
+  { name: 'snapshots', config: 'MCRaft_snapshots.cfg', size: 'large' },
+  { name: 'snapshots_terms', config: 'MCRaft_snapshots_terms.cfg', size: 'default' },
+  { name: 'rivals', config: 'MCRaft_rivals.cfg', size: 'default' },
+  { name: 'four', config: 'MCRaft_four.cfg', size: 'default' },
+  { name: 'reverted', config: 'MCRaft_reverted.cfg', size: 'default' },
+  { name: 'membership', config: 'MCRaft_membership.cfg', size: 'default' },
+  { name: 'removal', config: 'MCRaft_removal.cfg', size: 'default' },
+  { name: 'promotion', config: 'MCRaft_promotion.cfg', size: 'large' },
+  { name: 'membership_terms', config: 'MCRaft_membership_terms.cfg', size: 'large' },
+  { name: 'snapshots_membership', config: 'MCRaft_snapshots_membership.cfg', size: 'default' },
+  { name: 'reads_learners', config: 'MCRaft_reads_learners.cfg', size: 'default' },
+  { name: 'transfer_values', config: 'MCRaft_transfer_values.cfg', size: 'default' },
+  { name: 'transfer_rival', config: 'MCRaft_transfer_rival.cfg', size: 'default' },
+  { name: 'refused', config: 'MCRaft_refused.cfg', size: 'default' },
+  { name: 'stale', config: 'MCRaft_stale.cfg', size: 'default' },
+  { name: 'alone', config: 'MCRaft_alone.cfg', size: 'default' },
+  { name: 'snapshots_old', config: 'MCRaft_snapshots_old.cfg', size: 'default' },
+  { name: 'leaves', config: 'MCRaft_leaves.cfg', size: 'default' },
+  { name: 'learner', config: 'MCRaft_learner.cfg', size: 'default' },
+  { name: 'terms_snapshots', config: 'MCRaft_terms_snapshots.cfg', size: 'default' },
+  { name: 'together', config: 'MCRaft_together.cfg', size: 'default' },
+  { name: 'replication_large', config: 'MCRaft_replication_large.cfg', size: 'large' },
+  { name: 'reads_large', config: 'MCRaft_reads_large.cfg', size: 'large' },
+  { name: 'snapshots_large', config: 'MCRaft_snapshots_large.cfg', size: 'large' },
+  { name: 'membership_large', config: 'MCRaft_membership_large.cfg', size: 'large' },
+  { name: 'deep', config: 'MCRaft_deep.cfg', size: 'large' },
+  { name: 'walks', config: 'MCRaft_walks.cfg', size: 'walks' },
+];
+
+/** Those in which several voters change at once, too. */
+export const jointModels: readonly BoundModel[] = [
+  ...raftModels,
+  { name: 'joint', config: 'MCRaft_joint.cfg', size: 'default' },
+  { name: 'joint_terms', config: 'MCRaft_joint_terms.cfg', size: 'default' },
+  { name: 'joint_transfer', config: 'MCRaft_joint_transfer.cfg', size: 'default' },
+  { name: 'joint_reads', config: 'MCRaft_joint_reads.cfg', size: 'default' },
+  { name: 'joint_snapshots', config: 'MCRaft_joint_snapshots.cfg', size: 'default' },
+  { name: 'joint_together', config: 'MCRaft_joint_together.cfg', size: 'default' },
+];
+
+// Where mutants of Raft show what they lead to.
+
+/** A model in which the specification, with the same mistake put in, violates the property. */
+export function bugStory(name: string): Story {
+  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/Raft_${name}_bug.cfg` };
+}
+
+/** A model of the specification as it is. */
+export function modelStory(name: string): Story {
+  return { spec: 'spec/raft/MCRaft.tla', config: `spec/raft/MCRaft_${name}.cfg` };
+}
+
+/** A model of the specification as it is, bounded by definitions that stand beside the mistakes. */
+export function boundStory(name: string): Story {
+  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/MCRaft_${name}.cfg` };
+}
+
+/** What is the same with and without changes of several voters at once. */
+interface Common {
+  readonly protocol: string;
+  readonly spec: string;
+  readonly refinement: (t: Tla, constant: (name: string) => Plain) => Table;
+  readonly source: (name: string) => { readonly file: string; readonly name: string };
+}
+
+function common(own: typeof code): Common {
+  return {
+    protocol: 'raft',
+    spec: 'spec/raft/MCRaft.tla',
+    refinement: (t, constant) => {
+      const config = raftConfig(constant);
+      return { variables: raftVariables(t, config), actions: steps(t), helpers: raftDefinitions(t, config, own) };
+    },
+    source: (name) => ({ file: 'src/raft/actions.ts', name }),
+  };
+}
+
+/** A binding of Raft without changes of several voters at once; `assembly` is the code to check, and `own` the module that it is of. */
+export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
+  return {
+    ...common(own),
+    models: raftModels,
+    code: (constant): Model<ObservedRaft, RaftAction> => {
+      const config = raftConfig(constant);
+      return observed(rememberingModel(assembly, config), raftObserver(config));
+    },
+  };
+}
+
+/** A binding of all of Raft; `own` is the module with the code to check, which the mutation runner replaces by a mutant. */
+export function jointRaftBinding(own: typeof code = code): Binding<ObservedRaft, code.joint.Action, Variable> {
+  return {
+    ...common(own),
+    models: jointModels,
+    code: (constant): Model<ObservedRaft, code.joint.Action> => {
+      const config = raftConfig(constant);
+      return observed(rememberingModel(own.joint.raft, config), code.joint.raftObserver(config));
+    },
+  };
+}
+
+// The definitions of Raft.tla that src/raft has as functions, for reports of what differs.
+
+/** What the values of the code are in the specification. */
+interface HelperValues {
+  readonly names: (x: readonly string[]) => TlaValue;
+  readonly configuration: (x: Configuration) => TlaValue;
+  readonly log: (x: List<Entry>) => TlaValue;
+  readonly message: (m: RaftMessage) => TlaValue;
+}
+
+type RaftHelper = Helper<RaftState, RaftMessage>;
+
+/** @param own the module with the functions, which may be a mutant */
+function raftHelpers(t: Tla, v: HelperValues, own: typeof import('../../../src/raft/index.ts')): Readonly<Record<string, RaftHelper>> {
+  const { ofProcess, ofMessage, ofSets } = asked<RaftState, RaftMessage>(t, v.message);
+  const atIndex =
+    (is: (p: RaftState, k: number) => TlaValue): RaftHelper =>
+    (s, { i }) => {
+      const p = at(s.processes, i);
+      const indexes = Array.from({ length: p.log.length + 1 }, (_, n) => p.snapshot.lastIncludedIndex + n);
+      return indexes.map((k) => ({ of: [t.model(i), t.int(k)], is: is(p, k) }));
+    };
+  return {
+    Base: ofProcess((p) => t.int(own.Base(p))),
+    LastIndex: ofProcess((p) => t.int(own.LastIndex(p))),
+    TermAt: atIndex((p, k) => t.int(own.TermAt(p, k) ?? -1)),
+    LastTerm: ofProcess((p) => t.int(own.LastTerm(p))),
+    ConfigAt: atIndex((p, k) => v.configuration(own.ConfigAt(p, k))),
+    Voters: ofProcess((p) => v.names(own.Voters(p))),
+    Members: ofProcess((p) => v.names(own.Members(p))),
+    ConfigIsCommitted: ofProcess((p) => t.bool(own.ConfigIsCommitted(p))),
+    MayBeNeeded: ofProcess((p, i) => t.bool(own.MayBeNeeded(i, p))),
+    HasCommittedInTerm: ofProcess((p) => t.bool(own.HasCommittedInTerm(p))),
+    IsQuorum: (s, { i }) => {
+      const voters = own.Voters(at(s.processes, i));
+      return ofSets(voters, [v.names(voters)], (S) => own.IsQuorum(S, voters));
+    },
+    Decides: (s, { i }) => {
+      const config = own.Config(at(s.processes, i));
+      return ofSets(own.Electors(config), [v.configuration(config)], (S) => own.Decides(S, config));
+    },
+    UpToDate: (s, { i, m }) => {
+      if (m?.type !== 'RequestVoteRequest' && m?.type !== 'RequestPreVoteRequest') return [];
+      const { lastLogIndex: index, lastLogTerm: term } = m;
+      return [{ of: [t.model(i), t.int(index), t.int(term)], is: t.bool(own.UpToDate(at(s.processes, i), index, term)) }];
+    },
+    LogOk: ofMessage('AppendEntriesRequest', (p, m) => t.bool(own.LogOk(p, m))),
+    Conflict: ofMessage('AppendEntriesRequest', (p, m) => t.bool(own.Conflict(p, m))),
+    Merged: ofMessage('AppendEntriesRequest', (p, m) => v.log(own.Merged(p, m))),
+  };
+}

@@ -1,0 +1,276 @@
+/** The three parts of storage: the log file, the page store and Raft on disk, variable by variable and action by action. */
+import type { Model } from '../../../src/core/index.ts';
+import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
+import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
+import { asNames, asNumber, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
+import type { Action as LogFileSpecAction, Variable as LogFileVariable } from '../generated/log-file.ts';
+import type { Action as PageStoreSpecAction, Variable as PageStoreVariable } from '../generated/page-store.ts';
+import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } from '../generated/raft-on-disk.ts';
+
+type LogFileState = logFile.LogFileState;
+type LogFileAction = logFile.LogFileAction;
+
+/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+type LogFileTable = Refinement<LogFileState, LogFileAction, LogFileVariable> & {
+  readonly actions: Readonly<Record<LogFileSpecAction['type'], unknown>>;
+};
+
+/** The constants of the specification, as the code wants them. */
+export function logFileConfig(constant: (name: string) => Plain): logFile.LogFileConfig {
+  return {
+    blocks: asNumbers(constant('Block')),
+    values: asNames(constant('Value')),
+    mapped: constant('Mapped') === true,
+  };
+}
+
+function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): LogFileTable {
+  const content = (v: logFile.Content): TlaValue => t.model(v ?? (v === null ? 'Garbage' : 'None'));
+  const record = t.cached((r: logFile.LogRecord) => t.record({ value: content(r.value), mark: t.int(r.mark) }));
+  const places = t.cached((file: Blocks<logFile.LogRecord>) => t.seq(blocks.map((b) => record(file[b] ?? logFile.EMPTY))));
+  const values = t.cached((log: readonly logFile.Content[]) => t.seq(log.map(content)));
+  const machine = t.cached((m: logFile.Machine) => t.record({ state: values(m.state), index: t.int(m.index) }));
+  const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
+  return {
+    variables: {
+      cache: ofPart(
+        (s) => s.file,
+        (file) => places(file.cache),
+      ),
+      disk: ofPart(
+        (s) => s.file,
+        (file) => places(file.disk),
+      ),
+      dirty: ofPart(
+        (s) => s.file,
+        (file) => numbers(file.dirty),
+      ),
+      status: (s) => t.str(s.status),
+      length: (s) => t.int(s.length),
+      synced: (s) => t.int(s.synced),
+      memory: ofPart((s) => s.memory, machine),
+      page: ofPart((s) => s.page, machine),
+      wrote: ofPart(
+        (s) => s.history,
+        (h) => values(h.wrote),
+      ),
+      acked: ofPart(
+        (s) => s.history,
+        (h) => values(h.acked),
+      ),
+      rotten: ofPart(
+        (s) => s.history,
+        (h) => t.bool(h.rotten),
+      ),
+    },
+    actions: {
+      WriteRecord: (a) => [{ name: 'WriteRecord', parameters: [t.model(a.v)] }],
+      Sync: () => [{ name: 'Sync', parameters: [] }],
+      SyncFails: (a) => [{ name: 'SyncFails', parameters: [numbers(a.kept), numbers(a.torn)] }],
+      WriteBack: (a) => [{ name: 'WriteBack', parameters: [t.int(a.b)] }],
+      Ack: (a) => [{ name: 'Ack', parameters: [t.int(a.n)] }],
+      Apply: () => [{ name: 'Apply', parameters: [] }],
+      Save: () => [{ name: 'Save', parameters: [] }],
+      Crash: (a) => [{ name: 'Crash', parameters: [numbers(a.kept), numbers(a.torn)] }],
+      Rot: (a) => [{ name: 'Rot', parameters: [t.int(a.b)] }],
+      Recover: () => [{ name: 'Recover', parameters: [] }],
+      Refuse: () => [{ name: 'Refuse', parameters: [] }],
+    },
+  };
+}
+
+/** A binding of the log file; `code` is the code to check, which the mutation runner replaces by a mutant. */
+export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): Binding<LogFileState, LogFileAction, LogFileVariable> {
+  return {
+    protocol: 'storage',
+    part: 'log-file',
+    spec: 'spec/storage/MCLogFile.tla',
+    models: [
+      { name: 'small', config: 'MCLogFile_small.cfg', size: 'small' },
+      { name: 'mapped', config: 'MCLogFile.cfg', size: 'default' },
+      { name: 'unmapped', config: 'MCLogFile_unmapped.cfg', size: 'default' },
+      { name: 'large', config: 'MCLogFile_large.cfg', size: 'large' },
+    ],
+    code: (constant): Model<LogFileState, LogFileAction> => storageModel(code, logFileConfig(constant)),
+    refinement: (t, constant) => logFileRefinement(t, logFileConfig(constant)),
+    source: (name) => ({ file: 'src/storage/log-file/actions.ts', name }),
+  };
+}
+
+/** Storage, the page store: spec/storage/PageStore.tla and src/storage/page-store, variable by variable and action by action. */
+type PageStoreState = pageStore.PageStoreState;
+type PageStoreAction = pageStore.PageStoreAction;
+
+/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+type PageStoreTable = Refinement<PageStoreState, PageStoreAction, PageStoreVariable> & {
+  readonly actions: Readonly<Record<PageStoreSpecAction['type'], unknown>>;
+};
+
+/** The constants of the specification, as the code wants them. */
+export function pageStoreConfig(constant: (name: string) => Plain): pageStore.PageStoreConfig {
+  return {
+    blocks: asNumbers(constant('Block')),
+    dataPages: asNumber(constant('DataPages')),
+    maxTxn: asNumber(constant('MaxTxn')),
+    mapped: constant('Mapped') === true,
+    dataSync: constant('DataSync') === true,
+    metaSync: constant('MetaSync') === true,
+    checksummed: constant('Checksummed') === true,
+  };
+}
+
+function pageStoreRefinement(t: Tla, { blocks }: pageStore.PageStoreConfig): PageStoreTable {
+  const pages = t.cached((file: Blocks<number>) => t.map(blocks.map((b) => [t.int(b), t.int(file[b] ?? pageStore.NOTHING)] as const)));
+  const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
+  return {
+    variables: {
+      cache: ofPart(
+        (s) => s.file,
+        (file) => pages(file.cache),
+      ),
+      disk: ofPart(
+        (s) => s.file,
+        (file) => pages(file.disk),
+      ),
+      dirty: ofPart(
+        (s) => s.file,
+        (file) => numbers(file.dirty),
+      ),
+      status: (s) => t.str(s.status),
+      phase: (s) => t.str(s.phase),
+      txn: (s) => t.int(s.txn),
+      acked: (s) => t.int(s.history.acked),
+      rotten: (s) => t.bool(s.history.rotten),
+    },
+    actions: {
+      WriteData: () => [{ name: 'WriteData', parameters: [] }],
+      SyncData: () => [{ name: 'SyncData', parameters: [] }],
+      WriteMeta: () => [{ name: 'WriteMeta', parameters: [] }],
+      SyncMeta: () => [{ name: 'SyncMeta', parameters: [] }],
+      SyncFails: (a) => [{ name: 'SyncFails', parameters: [numbers(a.kept), numbers(a.torn)] }],
+      Ack: () => [{ name: 'Ack', parameters: [] }],
+      WriteBack: (a) => [{ name: 'WriteBack', parameters: [t.int(a.b)] }],
+      Crash: (a) => [{ name: 'Crash', parameters: [numbers(a.kept), numbers(a.torn)] }],
+      Rot: (a) => [{ name: 'Rot', parameters: [t.int(a.b)] }],
+      Recover: () => [{ name: 'Recover', parameters: [] }],
+      Refuse: () => [{ name: 'Refuse', parameters: [] }],
+    },
+  };
+}
+
+/** A binding of the page store; `code` is the code to check, which the mutation runner replaces by a mutant. */
+export function pageStoreBinding(
+  code: typeof pageStore.pageStore = pageStore.pageStore,
+): Binding<PageStoreState, PageStoreAction, PageStoreVariable> {
+  return {
+    protocol: 'storage',
+    part: 'page-store',
+    spec: 'spec/storage/MCPageStore.tla',
+    models: [
+      { name: 'small', config: 'MCPageStore_small.cfg', size: 'small' },
+      { name: 'two-syncs', config: 'MCPageStore.cfg', size: 'default' },
+      { name: 'checksum', config: 'MCPageStore_checksum.cfg', size: 'default' },
+      { name: 'nometasync', config: 'MCPageStore_nometasync.cfg', size: 'default' },
+      { name: 'large', config: 'MCPageStore_large.cfg', size: 'large' },
+    ],
+    code: (constant): Model<PageStoreState, PageStoreAction> => storageModel(code, pageStoreConfig(constant)),
+    refinement: (t, constant) => pageStoreRefinement(t, pageStoreConfig(constant)),
+    source: (name) => ({ file: 'src/storage/page-store/actions.ts', name }),
+  };
+}
+
+/** Storage, Raft on it: spec/storage/RaftOnDisk.tla and src/storage/raft-on-disk, variable by variable and action by action. */
+type RaftOnDiskState = raftOnDisk.RaftOnDiskState;
+type RaftOnDiskAction = raftOnDisk.RaftOnDiskAction;
+
+/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+type RaftOnDiskTable = Refinement<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> & {
+  readonly actions: Readonly<Record<RaftOnDiskSpecAction['type'], unknown>>;
+};
+
+/** The constants of the specification, as the code wants them. */
+export function raftOnDiskConfig(constant: (name: string) => Plain): raftOnDisk.RaftOnDiskConfig {
+  return {
+    servers: asNames(constant('Server')),
+    contenders: asNames(constant('Contender')),
+    quorums: asSets(constant('Quorum')),
+    maxTerm: asNumber(constant('MaxTerm')),
+    oneRecord: constant('OneRecord') === true,
+  };
+}
+
+function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig): RaftOnDiskTable {
+  const parts = t.cached((all: readonly raftOnDisk.Part[]) => t.set(all.map(t.str)));
+  const content = t.cached((c: raftOnDisk.Content) =>
+    t.record({ term: t.int(c.term), vote: t.model(c.vote ?? 'None'), entry: t.int(c.entry) }),
+  );
+  /** The function over the servers that the specification has for one of their fields. */
+  const field = (f: (p: raftOnDisk.Server) => TlaValue): Abstraction<RaftOnDiskState> =>
+    ofPart(
+      (s) => s.servers,
+      (all) =>
+        t.fn(servers, (i) => {
+          const p = all[i];
+          if (p === undefined) throw new Error(`there is no server ${i}`);
+          return f(p);
+        }),
+    );
+  const sent = t.cached((v: raftOnDisk.SentVote) => t.seq([t.model(v.voter), t.int(v.term), t.model(v.candidate)]));
+  const known = t.cached((a: raftOnDisk.SentAck) => t.seq([t.model(a.server), t.int(a.term)]));
+  return {
+    variables: {
+      memory: field((p) => content(p.memory)),
+      disk: field((p) => content(p.disk)),
+      dirty: field((p) => parts(p.dirty)),
+      role: field((p) => t.str(p.role)),
+      votes: ofPart(
+        (s) => s.votes,
+        (votes) => t.set(votes.map(sent)),
+      ),
+      acks: ofPart(
+        (s) => s.acks,
+        (acks) => t.set(acks.map(known)),
+      ),
+      committed: ofPart(
+        (s) => s.committed,
+        (terms) => t.set(terms.map(t.int)),
+      ),
+    },
+    actions: {
+      Timeout: (a) => [{ name: 'Timeout', parameters: [t.model(a.i)] }],
+      UpdateTerm: (a) => [{ name: 'UpdateTerm', parameters: [t.model(a.i), t.model(a.j)] }],
+      Vote: (a) => [{ name: 'Vote', parameters: [t.model(a.i), t.model(a.j)] }],
+      Sync: (a) => [{ name: 'Sync', parameters: [t.model(a.i)] }],
+      Reply: (a) => [{ name: 'Reply', parameters: [t.model(a.i), t.model(a.j)] }],
+      BecomeLeader: (a) => [{ name: 'BecomeLeader', parameters: [t.model(a.i)] }],
+      ClientRequest: (a) => [{ name: 'ClientRequest', parameters: [t.model(a.i)] }],
+      AppendEntries: (a) => [{ name: 'AppendEntries', parameters: [t.model(a.i), t.model(a.j)] }],
+      Acknowledge: (a) => [{ name: 'Acknowledge', parameters: [t.model(a.i)] }],
+      CountItself: (a) => [{ name: 'CountItself', parameters: [t.model(a.i)] }],
+      Commit: (a) => [{ name: 'Commit', parameters: [t.model(a.i)] }],
+      Crash: (a) => [{ name: 'Crash', parameters: [t.model(a.i), parts(a.kept)] }],
+    },
+  };
+}
+
+/** A binding of Raft on its disks; `code` is the code to check, which the mutation runner replaces by a mutant. */
+export function raftOnDiskBinding(
+  code: typeof raftOnDisk.raftOnDisk = raftOnDisk.raftOnDisk,
+): Binding<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> {
+  return {
+    protocol: 'storage',
+    part: 'raft-on-disk',
+    spec: 'spec/storage/MCRaftOnDisk.tla',
+    models: [
+      { name: 'small', config: 'MCRaftOnDisk_small.cfg', size: 'small' },
+      { name: 'one-record', config: 'MCRaftOnDisk.cfg', size: 'default' },
+      { name: 'two-records', config: 'MCRaftOnDisk_records.cfg', size: 'default' },
+      { name: 'rivals-small', config: 'MCRaftOnDisk_rivals_small.cfg', size: 'default' },
+      { name: 'rivals', config: 'MCRaftOnDisk_rivals.cfg', size: 'large' },
+      { name: 'terms', config: 'MCRaftOnDisk_terms.cfg', size: 'large' },
+    ],
+    code: (constant): Model<RaftOnDiskState, RaftOnDiskAction> => storageModel(code, raftOnDiskConfig(constant)),
+    refinement: (t, constant) => raftOnDiskRefinement(t, raftOnDiskConfig(constant)),
+    source: (name) => ({ file: 'src/storage/raft-on-disk/actions.ts', name }),
+  };
+}

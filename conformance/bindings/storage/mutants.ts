@@ -1,0 +1,247 @@
+/** Bugs that storages had, or could have, as changes to src/storage: a catalogue for each of its parts. */
+import { mapValues } from '../../../src/core/index.ts';
+import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
+import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant } from '../../mutation/catalogue.ts';
+import { logFileBinding, logFileConfig, pageStoreBinding, pageStoreConfig, raftOnDiskBinding, raftOnDiskConfig } from './binding.ts';
+
+const LOG_ACTIONS = 'src/storage/log-file/actions.ts';
+const LOG_RECORDS = 'src/storage/log-file/types.ts';
+const PAGE_ACTIONS = 'src/storage/page-store/actions.ts';
+const PAGES = 'src/storage/page-store/types.ts';
+const RAFT_ACTIONS = 'src/storage/raft-on-disk/actions.ts';
+const RAFT_SERVER = 'src/storage/raft-on-disk/types.ts';
+
+const ofLogFile: readonly Mutant[] = [
+  {
+    id: 'S1',
+    title: 'reply before fsync',
+    why: 'The client gets its answer as soon as the record is written. A crash before the sync loses the record.',
+    breaks: 'AckedSurvivesCrash',
+    file: LOG_ACTIONS,
+    find: '  return s.synced;\n',
+    replace: '  return s.length;\n',
+  },
+  {
+    id: 'S3',
+    title: 'a failed save reported as a success',
+    why: 'The server ignores the result of fsync, and continues as if everything were on the disk.',
+    breaks: 'AckedSurvivesCrash',
+    file: LOG_ACTIONS,
+    find: "return { ...s, file, status: 'failed' };",
+    replace: "return { ...s, file, status: 'up', synced: s.length };",
+  },
+  {
+    id: 'S4',
+    title: 'a retry of fsync after an error taken as durable',
+    why: 'The server retries a failed fsync. The kernel has forgotten the unwritten data, so the retry has nothing to do, and succeeds.',
+    breaks: 'AckedSurvivesCrash',
+    file: LOG_ACTIONS,
+    find: "return (s.status === 'up' || s.status === 'repair') && s.file.dirty.length > 0;",
+    replace: "return s.status === 'failed' || ((s.status === 'up' || s.status === 'repair') && s.file.dirty.length > 0);",
+  },
+  {
+    id: 'S5',
+    title: 'a torn tail accepted',
+    why: 'The server ignores the checksum, and takes a partly written record for an entry of the log.',
+    breaks: 'LogMatching',
+    file: LOG_RECORDS,
+    find: "return typeof r.value === 'string';",
+    replace: 'return r.value !== undefined;',
+  },
+  {
+    id: 'S6',
+    title: 'a corrupt middle taken for a torn tail',
+    why: 'The server ignores the marks. It cuts off an unreadable record and everything behind it, although clients were told that these are durable.',
+    breaks: 'AckedSurvivesCrash',
+    file: LOG_RECORDS,
+    find: 'return Math.max(0, ...marks);',
+    replace: 'return Math.min(0, ...marks);',
+  },
+  {
+    id: 'S7',
+    title: 'apply before the log is written',
+    why: 'The server applies a record to a mapped page before the record is durable. The kernel saves the page, a crash loses the record, and another one takes its place.',
+    breaks: 'StateMatchesLog',
+    file: LOG_ACTIONS,
+    find: 'return c.mapped ? s.synced : s.length;',
+    replace: 'return s.length;',
+  },
+  {
+    id: 'S8',
+    title: 'applied index not atomic with the state',
+    why: 'The server saves the state first, and the index of the last applied record with the next page. After a crash in between, it applies the record again.',
+    breaks: 'AppliedOnce',
+    file: LOG_ACTIONS,
+    find: '  return s.memory;\n',
+    replace: '  return compare(s.page.state, s.memory.state) === 0 ? s.memory : { state: s.memory.state, index: s.page.index };\n',
+  },
+  {
+    id: 'S9',
+    title: 'the first n records read as a log of n records',
+    why: 'The acknowledged records are read off the file in another way, with the same result. This is no bug, and the check must not report one.',
+    breaks: 'nothing',
+    file: LOG_ACTIONS,
+    find: 'acked: log(s).slice(0, n)',
+    replace: 'acked: log({ ...s, length: n })',
+    control: true,
+  },
+];
+
+const ofPageStore: readonly Mutant[] = [
+  {
+    id: 'S10',
+    title: 'the first sync left out',
+    why: 'The server writes the meta page without a sync of the data, so the disk may write the meta page first.',
+    breaks: 'MetaImpliesData',
+    file: PAGE_ACTIONS,
+    find: "file: fsync(s.file), phase: 'synced'",
+    replace: "phase: 'synced'",
+  },
+  {
+    id: 'S11',
+    title: 'the second sync left out',
+    why: 'The client is told of a transaction whose meta page may still be lost, and with it the whole transaction.',
+    breaks: 'AckedSurvivesCrash',
+    file: PAGE_ACTIONS,
+    find: "file: fsync(s.file), phase: 'durable'",
+    replace: "phase: 'durable'",
+  },
+  {
+    id: 'S12',
+    title: 'data changed in place',
+    why: 'Each transaction overwrites the page of the last one, to which the meta page still points.',
+    breaks: 'MetaImpliesData',
+    file: PAGES,
+    find: 'return 2 + (n % c.dataPages);',
+    replace: 'return 2 + Math.min(0, c.dataPages);',
+  },
+  {
+    id: 'S13',
+    title: 'the newest transaction looked for from the end',
+    why: 'The last element of a sorted list is found in another way. This is no bug, and the check must not report one.',
+    breaks: 'nothing',
+    file: PAGES,
+    find: 'return Readable(c, disk).at(-1);',
+    replace: 'return Readable(c, disk).findLast(() => true);',
+    control: true,
+  },
+];
+
+const ofRaft: readonly Mutant[] = [
+  {
+    id: 'S2',
+    title: 'the leader counts itself before fsync',
+    why: 'The leader counts itself before the entry is on its disk. After a crash, less than a quorum has an entry that a client was told of.',
+    breaks: 'AckedSurvivesCrash',
+    file: RAFT_ACTIONS,
+    find: '  if (!LogIsDurable(leader)) return undefined;\n',
+    replace: '',
+  },
+  {
+    id: 'S14',
+    title: 'the vote leaves before it is durable',
+    why: 'The voter answers while its vote is being written. It loses the vote in a crash, and votes for another candidate in the same term.',
+    breaks: 'ElectionSafety',
+    file: RAFT_ACTIONS,
+    find: '  if (!VoteIsDurable(p)) return undefined;\n',
+    replace: '',
+    story: { spec: 'spec/storage/MCRaftOnDisk.tla', config: 'spec/storage/MCRaftOnDisk_rivals.cfg' },
+  },
+  {
+    id: 'S15',
+    title: 'term and vote in two records, with one sync for both',
+    why: 'A new term resets the vote. A crash may keep the reset but lose the term, and the server can vote again in the old one.',
+    breaks: 'VoteDurableBeforeReply',
+    model: 'two-records',
+    file: RAFT_SERVER,
+    find: "return c.oneRecord ? ['term', 'vote'] : ['term'];",
+    replace: "return ['term', 'vote'];",
+  },
+  {
+    id: 'S16',
+    title: 'quorums tried from the last to the first',
+    why: 'The order of the search for a quorum does not matter. This is no bug, and the check must not report one.',
+    breaks: 'nothing',
+    file: RAFT_SERVER,
+    find: 'return c.quorums.some((Q)',
+    replace: 'return c.quorums.toReversed().some((Q)',
+    control: true,
+  },
+];
+
+/** What is loaded is a copy of src/storage/log-file/index.ts but for one change, bound as that is. */
+async function logFileSubject(load: LoadModule): Promise<AnySubject> {
+  const mutated = await load<typeof import('../../../src/storage/log-file/index.ts')>();
+  return anySubject({
+    mutant: logFileBinding(mutated.logFile),
+    original: logFileBinding(),
+    properties: (constant) => {
+      const c = logFileConfig(constant);
+      return {
+        states: mapValues(logFile.invariants, (holds) => (s) => holds(c, s)),
+        steps: mapValues(logFile.stepProperties, (holds) => (s, t) => holds(c, s, t)),
+      };
+    },
+  });
+}
+
+/** The same for src/storage/page-store/index.ts. */
+async function pageStoreSubject(load: LoadModule): Promise<AnySubject> {
+  const mutated = await load<typeof import('../../../src/storage/page-store/index.ts')>();
+  return anySubject({
+    mutant: pageStoreBinding(mutated.pageStore),
+    original: pageStoreBinding(),
+    properties: (constant) => {
+      const c = pageStoreConfig(constant);
+      return {
+        states: mapValues(pageStore.invariants, (holds) => (s) => holds(c, s)),
+        steps: mapValues(pageStore.stepProperties, (holds) => (s, t) => holds(c, s, t)),
+      };
+    },
+  });
+}
+
+/** The same for src/storage/raft-on-disk/index.ts. */
+async function raftOnDiskSubject(load: LoadModule): Promise<AnySubject> {
+  const mutated = await load<typeof import('../../../src/storage/raft-on-disk/index.ts')>();
+  return anySubject({
+    mutant: raftOnDiskBinding(mutated.raftOnDisk),
+    original: raftOnDiskBinding(),
+    limits: { states: 30_000, walks: 300, steps: 40 },
+    properties: (constant) => {
+      const c = raftOnDiskConfig(constant);
+      return {
+        states: mapValues(raftOnDisk.invariants, (holds) => (s) => holds(c, s)),
+        steps: mapValues(raftOnDisk.stepProperties, (holds) => (s, t) => holds(c, s, t)),
+      };
+    },
+  });
+}
+
+/** The mutants S1 to S8 of storage, and those beyond the catalogue of real bugs; each part has a control. */
+export const storageMutants: readonly Catalogue[] = [
+  {
+    protocol: 'storage/log-file',
+    entry: 'src/storage/log-file/index.ts',
+    spec: logFileBinding().spec,
+    models: logFileBinding().models,
+    mutants: ofLogFile,
+    subject: logFileSubject,
+  },
+  {
+    protocol: 'storage/page-store',
+    entry: 'src/storage/page-store/index.ts',
+    spec: pageStoreBinding().spec,
+    models: pageStoreBinding().models,
+    mutants: ofPageStore,
+    subject: pageStoreSubject,
+  },
+  {
+    protocol: 'storage/raft-on-disk',
+    entry: 'src/storage/raft-on-disk/index.ts',
+    spec: raftOnDiskBinding().spec,
+    models: raftOnDiskBinding().models,
+    mutants: ofRaft,
+    subject: raftOnDiskSubject,
+  },
+];

@@ -1,0 +1,343 @@
+/**
+ * Guard coverage: counters in the code of the actions, for what decides whether a step goes on. Off unless it is asked for; the code
+ * is then the same as if there were no counters.
+ *
+ * A guard is a conjunct of an action that is neither an assignment nor UNCHANGED (nor TRUE, FALSE, Assert or a print), also below LET, IF, CASE, \E and in definitions
+ * that the action calls. Conjunctions are taken apart, those of a called definition too; any other formula without primes is one
+ * guard, however it is made: a disjunction, a quantifier, a call. The condition of an IF, a CASE or an implication around actions is a guard of the kind `branch`.
+ */
+import { evaluationError, formatLoc, type Loc, TlaError } from '../common/errors.ts';
+import type { X } from '../semantics/ir.ts';
+import type { Analysis } from './analysis.ts';
+import { primed } from './arguments.ts';
+import type { Ctx, GuardPath, Out } from './code.ts';
+import type { Gen } from './gen.ts';
+
+/**
+ * What a guard prevented where it was false and everything else that the action asks was true. `alone`: at least once a step. `error`: never a step, but
+ * an error of evaluation further on. `never`: nothing, so the action would have been the same without it.
+ */
+export type Decides = 'alone' | 'error' | 'never';
+
+/** What to count: nothing; how often each guard was true and false; or also whether it ever decides alone, which takes about twice as long. */
+export type Counted = boolean | 'decisive';
+
+/** One guard of an action. Plain data: it may be sent to another thread. */
+export interface GuardCoverage {
+  /** `file:line:col`. */
+  readonly at: string;
+  /** The calls that lead from the action to the definition with the guard, outermost first. Absent for a guard of the action itself. */
+  readonly via?: readonly string[];
+  /** The source text, on one line. */
+  readonly text: string;
+  readonly kind: 'guard' | 'branch';
+  /**
+   * How often it was evaluated, everything before it having held, and was true or false: once for each state that was expanded,
+   * each instance of the action and each witness of an \E around it. Only the difference between none and some says much.
+   */
+  readonly true: number;
+  readonly false: number;
+  /** Absent where it was not asked for, of a branch, and in an action that prints, draws or stores something: it is not evaluated more often than it has to be. */
+  readonly decides?: Decides;
+}
+
+/** An action of the next-state relation, all its instances together. Plain data. */
+export interface ActionCoverage {
+  readonly name: string;
+  /** The successors that it generated, known states included. */
+  readonly fired: number;
+  /** In the order of the text. */
+  readonly guards: readonly GuardCoverage[];
+}
+
+const DIRECT: GuardPath = { calls: [], whole: false };
+
+interface Entry {
+  readonly loc: Loc;
+  readonly calls: readonly Loc[];
+  readonly kind: GuardCoverage['kind'];
+  readonly index: number;
+  /** Is it found out whether it decides? */
+  readonly tries: boolean;
+}
+
+/** The counters of a program. */
+export class GuardTable {
+  private readonly actions: Map<string, { readonly fired: number; readonly guards: Map<string, Entry> }> = new Map();
+  private readonly common: Counting;
+  private readonly analysis: Analysis;
+  private readonly decisive: boolean;
+  private readonly slot: number;
+  private size = 0;
+  /** What was counted so far; the program's code adds to it. */
+  counts: Float64Array = new Float64Array(0);
+
+  constructor(g: Gen, decisive: boolean) {
+    this.decisive = decisive;
+    this.slot = g.link.refs.length;
+    this.analysis = g.analysis;
+    this.common = counting(g, g.ref('G', undefined), () => this.counts);
+  }
+
+  /** The counters of an action; `root` is where its code starts. */
+  action(name: string, root: X): ActionCounters {
+    let known = this.actions.get(name);
+    if (known === undefined) {
+      known = { fired: this.next(), guards: new Map() };
+      this.actions.set(name, known);
+    }
+    const { guards, fired } = known;
+    const repeatable = this.decisive && !this.analysis.shows(root);
+    const step = (out: Out, write: () => void): void => countStep(this.common, fired, out, write);
+    return new ActionCounters(root, step, (loc, calls, kind) => {
+      const key = [...calls, loc].map(formatLoc).join(' ') + kind;
+      let entry = guards.get(key);
+      if (entry === undefined) {
+        entry = { loc, calls, kind, index: this.size, tries: repeatable && kind === 'guard' };
+        this.size += 4;
+        guards.set(key, entry);
+      }
+      return new Counter(this.common, entry.index, entry.tries);
+    });
+  }
+
+  private next(): number {
+    this.size += 1;
+    return this.size - 1;
+  }
+
+  /** Makes room for the counts, once all of the program's text is there. */
+  close(g: Gen): void {
+    this.counts = new Float64Array(this.size);
+    g.link.refs[this.slot] = this.counts;
+  }
+
+  /** What these counts say. */
+  read(counts: Float64Array): readonly ActionCoverage[] {
+    const count = (i: number): number => counts[i] ?? 0;
+    return [...this.actions].map(([name, { fired, guards }]) => ({
+      name,
+      fired: count(fired),
+      guards: [...guards.values()].sort(inText).map((e) => ({
+        at: formatLoc(e.loc),
+        ...(e.calls.length === 0 ? {} : { via: e.calls.map(formatLoc) }),
+        text: textAt(e.loc),
+        kind: e.kind,
+        true: count(e.index),
+        false: count(e.index + 1),
+        ...(e.tries ? { decides: count(e.index + 2) > 0 ? 'alone' : count(e.index + 3) > 0 ? 'error' : 'never' } : {}),
+      })),
+    }));
+  }
+}
+
+/** What the compiler of an action asks for. */
+export class ActionCounters {
+  /** Counts a successor, which `write` writes. */
+  readonly step: (out: Out, write: () => void) => void;
+  private readonly root: X;
+  private readonly counter: (loc: Loc, calls: readonly Loc[], kind: GuardCoverage['kind']) => Counter;
+
+  constructor(root: X, step: ActionCounters['step'], counter: ActionCounters['counter']) {
+    this.root = root;
+    this.step = step;
+    this.counter = counter;
+  }
+
+  /** The counter of an expression; undefined for what is no guard, and within one. */
+  of(x: X, ctx: Ctx, kind: GuardCoverage['kind']): Counter | undefined {
+    const path = ctx.path ?? DIRECT;
+    if (path.whole || neverDecides(x)) return undefined;
+    return this.counter(x.loc, path.calls, kind);
+  }
+
+  /** The context of the body of a definition that the action calls. */
+  called(x: X, ctx: Ctx): Ctx {
+    const path = ctx.path ?? DIRECT;
+    return x === this.root ? ctx : { ...ctx, path: { ...path, calls: [...path.calls, x.loc] } };
+  }
+
+  /** The context within one guard. */
+  within(ctx: Ctx): Ctx {
+    return { ...ctx, path: { ...(ctx.path ?? DIRECT), whole: true } };
+  }
+}
+
+/** Operators that are TRUE, or fail. */
+const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) => `TLC!${name}`));
+
+/** A conjunct that is there for what it does, or says nothing. */
+function neverDecides(x: X): boolean {
+  if (x.k === 'call') return x.op.k === 'op' && x.op.native !== undefined && ALWAYS_TRUE.has(x.op.native);
+  return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
+}
+
+/** Is it one guard, whatever the compiler of an action does with its parts? */
+export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
+  if (ctx.path?.whole === true) return false;
+  switch (x.k) {
+    case 'quant':
+    case 'if':
+    case 'case':
+    case 'fcnApply':
+      break;
+    case 'prim':
+      if (x.op !== '\\/' && x.op !== '=>') return false;
+      break;
+    case 'call':
+      if (isConjunction(analysis, x)) return false;
+      break;
+    default:
+      return false;
+  }
+  return !primed(analysis, x, ctx.env);
+}
+
+/** Is it a conjunction, through definitions? */
+function isConjunction(analysis: Analysis, x: X): boolean {
+  if (x.k === 'let') return isConjunction(analysis, x.body);
+  if (x.k !== 'call') return x.k === 'prim' && x.op === '/\\';
+  const op = analysis.target(x.op);
+  return op.k === 'op' && op.body !== undefined && !op.recursive && isConjunction(analysis, op.body);
+}
+
+function inText(a: Entry, b: Entry): number {
+  const [p, q] = [
+    [...a.calls, a.loc],
+    [...b.calls, b.loc],
+  ];
+  for (let i = 0; i < Math.min(p.length, q.length); i++) {
+    const [s, t] = [p[i], q[i]];
+    if (s === undefined || t === undefined) break;
+    if (s.source.path !== t.source.path) return s.source.path < t.source.path ? -1 : 1;
+    if (s.line !== t.line) return s.line - t.line;
+    if (s.col !== t.col) return s.col - t.col;
+  }
+  return p.length - q.length;
+}
+
+const texts = new WeakMap<Loc, string>();
+
+/** The text of a guard. It is remembered, as the explorer asks for the counts after each step. */
+function textAt(loc: Loc): string {
+  const text = texts.get(loc) ?? textOf(loc);
+  texts.set(loc, text);
+  return text;
+}
+
+/** The text of a region on one line, without comments. */
+function textOf(loc: Loc): string {
+  const lines = loc.source.text.split(/\r?\n/).slice(loc.line - 1, loc.endLine);
+  return lines
+    .map((line, i) => line.slice(i === 0 ? loc.col - 1 : 0, i === lines.length - 1 ? loc.endCol - 1 : undefined))
+    .map((line) => line.replace(/\\\*.*$/, ''))
+    .join(' ')
+    .replace(/\(\*.*?\*\)/g, ' ')
+    .replace(/\s+/g, ' ')
+    .trim();
+}
+
+// The code around one guard. It also finds out whether the guard matters: where the guard is false, the rest of the action is tried all the same. If a
+// step comes out, the guard alone prevented it, and needs no more trials.
+
+/** No trial is under way. */
+const NONE = -1;
+
+/** After so many trials of a guard that ended with an error there are no more: to raise them takes most of the time. */
+const ENOUGH_ERRORS = 1000;
+
+/** What the counters of a program share. */
+interface Counting {
+  /** JavaScript: the counts. */
+  readonly counts: string;
+  /** JavaScript: where a trial that is under way counts its steps, or NONE. */
+  readonly trial: string;
+  /** JavaScript: a function that counts an error of a trial. */
+  readonly failed: string;
+}
+
+/** Declares them; `counts` is a name, and `at` gives what it stands for. */
+function counting(g: Gen, counts: string, at: () => Float64Array): Counting {
+  const trial = g.name('W');
+  g.link.globals.line(`let ${trial} = ${NONE};`);
+  const failed = g.ref('F', (error: unknown, index: number): void => {
+    // Anything else is no answer about the guard: another layout is needed, or more memory.
+    if (evaluationError(error) === undefined) throw error;
+    const all = at();
+    all[index] = (all[index] ?? 0) + 1;
+  });
+  return { counts, trial, failed };
+}
+
+/** A statement that counts, except in a trial. */
+function bump({ counts, trial }: Counting, index: number): string {
+  return `if (${trial} === ${NONE}) ${counts}[${index}]++;`;
+}
+
+/** Writes what happens where all guards hold: a step, or the end of a trial. */
+function countStep(common: Counting, index: number, out: Out, step: () => void): void {
+  const { counts, trial } = common;
+  out.line(`if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${index}]++;`);
+  step();
+  out.line('}');
+}
+
+/** Counts one guard: at `index` how often it was true, then how often false, how often alone, and how often only an error followed. */
+export class Counter {
+  /** Statements that count it as true and as false. */
+  readonly yes: string;
+  readonly no: string;
+  private readonly common: Counting;
+  private readonly index: number;
+  private readonly tries: boolean;
+
+  constructor(common: Counting, index: number, tries: boolean) {
+    this.common = common;
+    this.index = index;
+    this.tries = tries;
+    this.yes = bump(common, index);
+    this.no = bump(common, index + 1);
+  }
+
+  /** Writes a test, and the rest of the action, which `rest` compiles. */
+  test(g: Gen, js: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
+    const { out } = ctx.block;
+    const then = g.branch(ctx);
+    try {
+      rest(then);
+    } catch (e) {
+      // What stands behind a constant that is false need not make sense.
+      if (js !== 'false' || !(e instanceof TlaError)) throw e;
+      return out.line(this.no);
+    }
+    const holds = g.name('t');
+    out.line(`const ${holds} = ${js};\nif (${holds}) { ${this.yes} } else { ${this.no} }`);
+    if (this.tries) return this.attempt(g, holds, true, out, then.block.out);
+    out.line(`if (${holds}) {`);
+    out.parts.push(then.block.out);
+    out.line('}');
+  }
+
+  /** Writes what follows a guard that led on by itself wherever it held: its count, and a trial. `rest` compiles the rest of the action. */
+  after(g: Gen, held: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
+    const { out } = ctx.block;
+    out.line(`if (!${held}) { ${this.no} }`);
+    if (!this.tries) return;
+    const then = g.branch(ctx);
+    rest(then);
+    this.attempt(g, held, false, out, then.block.out);
+  }
+
+  /** The rest of the action as a trial, and, with `also`, where the guard holds. It is there once, or the code would double at each guard. */
+  private attempt(g: Gen, holds: string, also: boolean, out: Out, rest: Out): void {
+    const { counts, trial, failed } = this.common;
+    const alone = this.index + 2;
+    const tries = g.name('t');
+    out.line(
+      `const ${tries} = !${holds} && ${trial} === ${NONE} && ${counts}[${alone}] === 0 && ${counts}[${alone + 1}] < ${ENOUGH_ERRORS};`,
+    );
+    out.line(`if (${also ? `${holds} || ` : ''}${tries}) {\nif (${tries}) ${trial} = ${alone};\ntry {`);
+    out.parts.push(rest);
+    out.line(`} catch (e) {\nif (!${tries}) throw e;\n${failed}(e, ${alone + 1});\n} finally { if (${tries}) ${trial} = ${NONE}; }\n}`);
+  }
+}

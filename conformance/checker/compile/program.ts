@@ -1,0 +1,496 @@
+/** A model compiled for one layout: JavaScript that loads states, generates successors, and evaluates predicates on them. */
+import { linked, nth } from '../common/cast.ts';
+import { type Loc, TlaError, withPlace } from '../common/errors.ts';
+import { bodyOf, levelOf, type OpSym, variableIn, withoutValue, type X } from '../semantics/ir.ts';
+import type { Model, Named } from '../semantics/model.ts';
+import { K_LAZY } from '../values/heap.ts';
+import { ActionCompiler } from './actions.ts';
+import { type Ctx, type Mode, Out } from './code.ts';
+import { orRefused } from './enabled.ts';
+import { createGen, evaluateConstant } from './evaluate.ts';
+import type { Gen } from './gen.ts';
+import { type ActionCoverage, type Counted, GuardTable } from './guards.ts';
+import { anyChanged, inductive } from './inductive.ts';
+import { type Layout, plainLayout } from './layout.ts';
+import { link } from './runtime.ts';
+import { type ActionInstance, splitActions } from './split.ts';
+import { copyCode, listed, stateCode } from './store.ts';
+import { type Atom, type AtomKind, type Formula, TemporalCompiler } from './temporal.ts';
+
+/** Receives generated states. The next state stands in the program's T buffers while these run. */
+export interface Sink {
+  /** Index of the action instance that is being evaluated; -1 for initial states. Set by the program. */
+  action: number;
+  /** Are action properties to be checked: must steps to known states be completed that could violate one? */
+  readonly steps: boolean;
+  /** A state with this fingerprint was generated; true: complete it and call `take`. */
+  offer(fpA: number, fpB: number): boolean;
+  /** The number of states between the two states of a step. They count as generated. */
+  passed?(states: number): void;
+  /** The next state is complete; `fresh`: `offer` asked for it. */
+  take(fresh: boolean): void;
+}
+
+export interface Predicate {
+  readonly name: string;
+  readonly x: X;
+  readonly holds: () => boolean;
+}
+
+/** An atom of the temporal formulas: of the current state, or of the step from it to the next one. */
+export interface TemporalAtom {
+  readonly kind: AtomKind;
+  /** Is it true of a step that changes nothing? */
+  readonly ofStutter: boolean;
+  /** Does it show how often it is evaluated? Then that is once for each state that can be next, the same one included. */
+  readonly shows?: boolean;
+  readonly holds: () => boolean;
+}
+
+/** The temporal formulas of a model. An atom of a state may overwrite the next state. */
+export interface Temporal {
+  readonly atoms: readonly TemporalAtom[];
+  /** What the specification assumes of its behaviours beyond their steps. */
+  readonly fairness: readonly Formula[];
+  /** The negations of the properties. */
+  readonly negated: readonly { readonly name: string; readonly formula: Formula }[];
+}
+
+export interface Program {
+  readonly model: Model;
+  readonly layout: Layout;
+  readonly instances: readonly ActionInstance[];
+  /** The generated source, for those who want to read it. */
+  readonly text: string;
+  setSink(sink: Sink): void;
+  /** Makes the row at `offset` the current state, with its fingerprint; returns the row's length. */
+  load(rows: Int32Array, offset: number, fpA: number, fpB: number): number;
+  /** Computes the fingerprint of the current state from its slots (where the one given to `load` is another). */
+  rehash(): void;
+  /** Length of the next state's row. */
+  rowLength(): number;
+  /** Writes the next state's row; returns its length. */
+  store(rows: Int32Array, offset: number): number;
+  /** Makes the next state the current one, with its fingerprint. */
+  advance(fpA: number, fpB: number): void;
+  /** Sets the next state from values, one id for each variable; returns nothing. @throws LayoutMismatch */
+  assign(values: readonly number[]): void;
+  /** The fingerprint of the next state, in full. */
+  hash(): void;
+  readonly hashA: () => number;
+  readonly hashB: () => number;
+  /** Generates the initial states, and the successors of the current state. */
+  init(): void;
+  next(): void;
+  /** Generates the successors of the current state by one action instance. */
+  step(instance: number): void;
+  /** Generates the successors of the current state by the definition of this name, one of `calls`. */
+  perform(name: string, ...args: readonly number[]): void;
+  /** The value of a definition in the current or the next state, one of `calls`. */
+  value(name: string, ...args: readonly number[]): number;
+  /** The values of the variables in the current (S) or the next (T) state. */
+  readS(): number[];
+  readT(): number[];
+  readonly invariants: readonly Predicate[];
+  readonly impliedInits: readonly Predicate[];
+  readonly constraints: readonly Predicate[];
+  readonly actionConstraints: readonly Predicate[];
+  readonly impliedActions: readonly Predicate[];
+  readonly view: (() => number) | undefined;
+  /** Where they were asked for. */
+  readonly temporal: Temporal | undefined;
+  /** The place of the expression that was being evaluated when an error came up. */
+  position(): Loc | undefined;
+  /** The counts of the guards so far, to be copied or set back; undefined unless they are counted. The same model gives them the same order in every thread. */
+  readonly guardCounts: Float64Array | undefined;
+  /** The coverage of the guards, from the counts so far or from these; undefined unless guards are counted. */
+  coverage(counts?: Float64Array): readonly ActionCoverage[] | undefined;
+}
+
+/** What generated code is to do besides. */
+export interface ProgramOptions {
+  /** Where TLC's Print and PrintT write. */
+  readonly onPrint?: ((text: string) => void) | undefined;
+  /** Count how often each guard of an action is true and false. */
+  readonly coverage?: Counted | undefined;
+  /** Compile the temporal formulas, too; `as TLC`: with its cases, which may be more than are needed. */
+  readonly temporal?: boolean | 'as TLC' | undefined;
+  /** Definitions that are to be called with arguments. */
+  readonly calls?: Calls | undefined;
+  /** From which weight on an alternative becomes a function of its own (`outlined`); tests ask for it where it would not be done. */
+  readonly heavy?: number | undefined;
+}
+
+/** Compiles a model for a layout. @throws TlaError for what is not supported, and for errors in constants. */
+export function compileProgram(model: Model, layout: Layout, options: ProgramOptions = {}): Program {
+  const g = createGen(model, layout);
+  g.heavy = options.heavy ?? g.heavy;
+  const parts = new Map<string, string>();
+  stateCode(g);
+  initCode(g);
+  const guards = options.coverage ? new GuardTable(g, options.coverage === 'decisive') : undefined;
+  const instances = nextCode(g, guards);
+  const predicates = (items: readonly Named[], prefix: string, mode: Mode): void =>
+    items.forEach((p, i) => parts.set(`${prefix}${i}`, predicate(g, p.x, mode)));
+  const boxed = model.impliedActions.map(
+    (a): Named => ({ name: a.name, x: { k: 'boxAction', action: a.action, sub: a.sub, loc: a.action.loc } }),
+  );
+  model.invariants.forEach((p, i) => parts.set(`inv${i}`, inductive(g, predicate(g, p.x, 'T'), p.x)));
+  predicates(model.impliedInits, 'ini', 'T');
+  const { ofStates, ofSteps } = boundsOf(model);
+  predicates(ofStates, 'con', 'T');
+  predicates(ofSteps, 'acc', 'S');
+  const moves = model.impliedActions.map((a, i) => {
+    const { holds, matters } = stepwise(g, predicate(g, nth(boxed, i).x, 'S'), a);
+    parts.set(`act${i}`, holds);
+    return matters;
+  });
+  // Is there an action property that the step could violate?
+  g.link.globals.line(`function moves() { return ${moves.join(' || ') || 'false'}; }`);
+  const temporal = options.temporal ? temporalCode(g, options.temporal === 'as TLC') : undefined;
+  temporal?.atoms.forEach((a, i) => parts.set(`atom${i}`, a.js));
+  calledFrom(g, options.calls, guards, (at) => emitNext(g, at)).forEach((js, name) => parts.set(name, js));
+  if (model.view !== undefined) parts.set('view', valueFunction(g, model.view.x, 'T'));
+  guards?.close(g);
+  const { run, text } = link(g, returned(parts), options.onPrint ?? (() => {}));
+  const api = linked<() => Api>(run)();
+  const fn = (key: string): (() => boolean) => linked(api[key]);
+  const table = (items: readonly Named[], prefix: string): Predicate[] =>
+    items.map((p, i) => ({ name: p.name, x: p.x, holds: fn(`${prefix}${i}`) }));
+  return {
+    model,
+    layout,
+    instances,
+    text,
+    setSink: api.setSink,
+    load: api.load,
+    rehash: api.rehash,
+    rowLength: api.lenT,
+    store: api.storeT,
+    advance: advancing(api),
+    assign: api.assign,
+    hash: api.fullHash,
+    hashA: api.hashA,
+    hashB: api.hashB,
+    init: api.init,
+    next: api.next,
+    step: api.step,
+    perform: (name, ...args) => linked<Call>(api[name])(...args),
+    value: (name, ...args) => linked<Call>(api[name])(...args),
+    readS: api.readS,
+    readT: api.readT,
+    invariants: table(model.invariants, 'inv'),
+    impliedInits: table(model.impliedInits, 'ini'),
+    constraints: table(ofStates, 'con'),
+    actionConstraints: table(ofSteps, 'acc'),
+    impliedActions: table(boxed, 'act'),
+    view: model.view === undefined ? undefined : linked(api.view),
+    temporal: temporal && { ...temporal, atoms: temporal.atoms.map((a, i) => ({ ...a, holds: atomOf(a, fn(`atom${i}`)) })) },
+    position: () => g.link.locs[api.position()],
+    guardCounts: guards?.counts,
+    coverage: (counts) => guards?.read(counts ?? guards.counts),
+  };
+}
+
+/** What has to hold of the states and steps that are explored. As in TLC, predicates that are counted come after the constraints. */
+function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Readonly<Record<'ofStates' | 'ofSteps', readonly Named[]>> {
+  const isOfSteps = ({ x }: Named): boolean => levelOf(x) > 1;
+  return {
+    ofStates: [...constraints, ...possible.filter((p) => !isOfSteps(p))],
+    ofSteps: [...actionConstraints, ...possible.filter(isOfSteps)],
+  };
+}
+
+/** What the generated code gives back: its own functions, and those of the parts by their keys. */
+function returned(parts: ReadonlyMap<string, string>): string {
+  const exported = [...parts].map(([key, name]) => `${key}: ${name}`);
+  return `return { load, rehash, storeT, lenT, assign, fullHash, hashA: () => HA, hashB: () => HB, init, next, step, readS, readT, setSink: (s) => { X = s; }, position: () => P, ${exported.join(', ')} };`;
+}
+
+function advancing({ lenT, storeT, load }: Api): Program['advance'] {
+  let row = new Int32Array(64);
+  return (fpA, fpB) => {
+    const length = lenT();
+    if (length > row.length) row = new Int32Array(length * 2);
+    storeT(row, 0);
+    load(row, 0, fpA, fpB);
+  };
+}
+
+/** The atoms of all temporal formulas, and the formulas. */
+function temporalCode(g: Gen, asTlc: boolean): Omit<Temporal, 'atoms'> & { readonly atoms: readonly Atom[] } {
+  const compiler = new TemporalCompiler(g, asTlc);
+  const { fairness, liveness } = g.model;
+  const assumed = fairness.map((x) => compiler.formula(x));
+  const negated = liveness.map(({ name, x }) => ({ name, formula: compiler.formula(x, true) }));
+  return { atoms: compiler.atoms, fairness: assumed, negated };
+}
+
+function atomOf({ enabled }: Atom, holds: () => boolean): () => boolean {
+  return enabled === undefined ? holds : () => orRefused(holds, enabled);
+}
+
+type Call = (...args: readonly number[]) => number;
+
+interface Api {
+  readonly [predicate: string]: unknown;
+  readonly setSink: Program['setSink'];
+  readonly load: Program['load'];
+  readonly rehash: () => void;
+  readonly storeT: Program['store'];
+  readonly lenT: () => number;
+  readonly assign: Program['assign'];
+  readonly fullHash: () => void;
+  readonly hashA: () => number;
+  readonly hashB: () => number;
+  readonly init: () => void;
+  readonly next: () => void;
+  readonly step: Program['step'];
+  readonly readS: () => number[];
+  readonly readT: () => number[];
+  readonly position: () => number;
+}
+
+/**
+ * Evaluates a constant formula. `what` it is, in one word, for messages. @throws TlaError `parse` for a formula that is about states,
+ * `evaluation` for one that has no value
+ */
+export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text: string) => void): boolean {
+  if (levelOf(x) > 0) {
+    const printed = x.k === 'call' && x.op.k === 'op' && x.op.native === 'TLC!PrintT' ? variableIn(x) : undefined;
+    if (printed === undefined) throw new TlaError('parse', `The ${what} must be a constant expression`, x.loc);
+    // PrintT(e) is TRUE, whatever e is, so SANY takes it for a constant. Only TLC evaluates e.
+    throw withoutValue(printed);
+  }
+  const g = createGen(model, plainLayout(model.module));
+  const ctx = g.root('S', true);
+  const js = g.bool(x, ctx);
+  return withPlace(linked<() => boolean>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run), () => x.loc);
+}
+
+/** Writes the call of the function that hands a complete state over; there is one for each way in which variables were assigned. */
+function emitNext(g: Gen, ctx: Ctx): void {
+  const { variables } = g.model.module;
+  const missing = variables.filter((v) => !ctx.assigned.has(v.index));
+  if (missing.length > 0) {
+    ctx.block.out.line('X.passed?.(1);');
+    g.fail(
+      ctx,
+      `The successor state is not completely specified by the next-state action: no value for ${missing.map((v) => v.name).join(', ')}`,
+      g.model.next?.x.loc ?? nth(missing, 0).loc,
+    );
+    return;
+  }
+  const key = `emit/${variables.map((v) => ctx.assigned.get(v.index)).join('')}`;
+  let name = g.functions.get(key);
+  if (name === undefined) {
+    name = g.name('emit');
+    g.functions.set(key, name);
+    const written = variables.filter((v) => ctx.assigned.get(v.index) === 'T');
+    const sum = (h: string): string => `(${[`c${h.toUpperCase()}`, ...written.map((v) => `D${v.index}${h}`)].join(' + ')}) | 0`;
+    // A variable whose part of the fingerprint did not change has the value that it had.
+    const marks = variables
+      .map((v) => `C${v.index} = ${ctx.assigned.get(v.index) === 'T' ? `(D${v.index}a | D${v.index}b) !== 0` : 'false'};`)
+      .join(' ');
+    const copies = variables.filter((v) => ctx.assigned.get(v.index) === 'S').map((v) => copyCode(g, v.index));
+    const sorts = g.layout.sets.filter((v) => ctx.assigned.get(v) === 'T').map((v) => `sort${v}();`);
+    const listing = listed(g, written);
+    // A step to a known state has to be completed only where an action property could be violated by it.
+    g.link.globals.line(
+      `function ${name}() { ${listing} const fresh = X.offer(${sum('a')}, ${sum('b')}); FREE = false; ${marks} if (fresh || (X.steps && moves())) { ET++; ${[...copies, ...sorts].join(' ')} X.take(fresh); } }`,
+    );
+  }
+  ctx.block.out.line(`${name}();`);
+}
+
+function initCode(g: Gen): void {
+  const { init, module } = g.model;
+  const ctx: Ctx = { ...g.root('T', false), initial: true };
+  if (init !== undefined) {
+    const compiler = new ActionCompiler(g, true, (at) => {
+      const missing = module.variables.filter((v) => !at.assigned.has(v.index));
+      if (missing.length > 0)
+        g.fail(at, `The initial state is not completely specified: no value for ${missing.map((v) => v.name).join(', ')}`, init.x.loc);
+      else
+        at.block.out.line(
+          `${listed(g, module.variables)} ${g.layout.sets.map((v) => `sort${v}();`).join(' ')} fullHash(); if (X.offer(HA, HB)) X.take(true);`,
+        );
+    });
+    compiler.compile(init.x, ctx);
+  }
+  g.link.globals.line('function init() {\nX.action = -1;');
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line('}');
+}
+
+function nextCode(g: Gen, guards: GuardTable | undefined): readonly ActionInstance[] {
+  const { next } = g.model;
+  if (next === undefined) {
+    g.link.globals.line('function next() {}\nfunction step() {}');
+    return [];
+  }
+  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env));
+  const groups: ActionInstance[][] = [];
+  const byText = new Map<X, ActionInstance[][]>();
+  for (const inst of instances) {
+    const alike = byText.get(inst.x) ?? [];
+    const group = alike.find(([first]) => first !== undefined && sameSyms(first, inst)) ?? [];
+    if (group.length === 0) {
+      groups.push(group);
+      byText.set(inst.x, [...alike, group]);
+    }
+    group.push(inst);
+  }
+  const callOf = new Map<ActionInstance, string>();
+  for (const group of groups) {
+    const name = actionFunction(g, group, guards);
+    group.forEach((inst, i) => callOf.set(inst, `${name}(${[i, ...inst.bindings.map((b) => b.value)].join(', ')});`));
+  }
+  const calls = instances.map((inst, i) => `X.action = ${i}; ${callOf.get(inst) ?? ''}`);
+  g.link.globals.line(`function next() {\n${calls.join('\n')}\n}`);
+  g.link.globals.line(`function step(i) { switch (i) {\n${calls.map((call, i) => `case ${i}: ${call} break;`).join('\n')}\n} }`);
+  return instances;
+}
+
+function sameSyms(a: ActionInstance, b: ActionInstance): boolean {
+  return a.bindings.length === b.bindings.length && a.bindings.every((p, i) => p.sym === b.bindings[i]?.sym);
+}
+
+/** One JavaScript function for all instances of an action; its parameters are their number and the constants that they differ in. */
+function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardTable | undefined): string {
+  const inst = nth(group, 0);
+  const name = g.name('A');
+  const number = g.name('a');
+  const params = inst.bindings.map(() => g.name('p'));
+  let ctx = g.root('S', false);
+  const head = new Out();
+  ctx.block.out.parts.push(head);
+  inst.bindings.forEach((b, i) => {
+    const values = group.map((one) => nth(one.bindings, i).value);
+    const js = nth(params, i);
+    const lazy = values.some((value) => g.heap.kind(value) >= K_LAZY);
+    ctx = g.bind(ctx, b.sym, { js, rep: 'id', lazy, instance: { js: number, values, positions: new Map(), head } });
+  });
+  const counters = guards?.action(inst.name, inst.root);
+  const emit = (at: Ctx): void => (counters === undefined ? emitNext(g, at) : counters.step(at.block.out, () => emitNext(g, at)));
+  new ActionCompiler(g, false, emit, { counters, steps: true }).compile(inst.x, ctx);
+  g.link.globals.line(`function ${name}(${[number, ...params].join(', ')}) {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line('}');
+  return name;
+}
+
+function predicate(g: Gen, x: X, mode: Mode): string {
+  const name = g.name('pred');
+  const ctx = g.root(mode, true);
+  const js = g.bool(x, ctx);
+  g.link.globals.line(`function ${name}() {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line(`return ${js};\n}`);
+  return name;
+}
+
+/**
+ * `[A]_v` holds of every step that leaves v alone. All steps from a state that change nothing that A reads have the same answer, so A is evaluated for
+ * the first of them only. (`x' >= x` reads little, and most steps change something else.)
+ * @returns JavaScript: the name of the predicate, and the condition under which it has to be evaluated.
+ */
+function stepwise(g: Gen, pred: string, { action, sub }: Model['impliedActions'][number]): { holds: string; matters: string } {
+  const name = g.name('act');
+  const changed = anyChanged(g, sub);
+  // What shows is evaluated as often as TLC does it.
+  if (g.analysis.shows(action)) return { holds: pred, matters: 'true' };
+  const read = g.analysis.variables(action);
+  const covered = g.analysis.variables(sub).every((v) => read.includes(v));
+  if (covered || g.analysis.dependsOnRun(action)) {
+    g.link.globals.line(`function ${name}() { return !(${changed}) || ${pred}(); }`);
+    return { holds: name, matters: `(${changed})` };
+  }
+  const still = g.name('still');
+  const copies = read.map((v) => copyCode(g, v)).join(' ');
+  const matters = `(${changed}) && (${anyChanged(g, action)} || !${still}())`;
+  g.link.globals.line(
+    `let ${still}e = -1, ${still}v = false;\nfunction ${still}() { if (${still}e !== ES) { ${copies} ET++; ${still}v = ${predicate(g, action, 'S')}(); ${still}e = ES; } return ${still}v; }`,
+  );
+  g.link.globals.line(`function ${name}() { return !(${matters}) || ${pred}(); }`);
+  return { holds: name, matters: `(${matters})` };
+}
+
+function valueFunction(g: Gen, x: X, mode: Mode): string {
+  const name = g.name('val');
+  const ctx = g.root(mode, true);
+  const js = g.id(x, ctx);
+  g.link.globals.line(`function ${name}() {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line(`return ${js};\n}`);
+  return name;
+}
+
+// Definitions as functions that are called from outside, with arguments that only the caller knows.
+
+/** The names of definitions that are to be called. */
+interface Calls {
+  readonly actions: readonly string[];
+  /** What they are in the current state. */
+  readonly values: readonly string[];
+  /** What they are in the next state, while a sink takes it. */
+  readonly next: readonly string[];
+}
+
+const NONE: Calls = { actions: [], values: [], next: [] };
+
+/** The definition of this name. @throws TlaError `usage` where there is none */
+function definitionOf(model: Model, g: Gen, name: string): OpSym {
+  const sym = model.module.lookup(name);
+  const op = sym === undefined || sym.k === 'var' ? undefined : g.analysis.target(sym);
+  if (op?.k === 'op' && op.body !== undefined) return op;
+  throw new TlaError('usage', `Module ${model.module.name} has no definition ${name}`);
+}
+
+/** The context in which the body of a definition stands, with JavaScript parameters for its own. */
+function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly params: readonly string[] } {
+  const params = op.params.map(() => g.name('p'));
+  const ctx = op.params.reduce((at, sym, i) => g.bind(at, sym, { js: params[i] ?? '', rep: 'id' }), root);
+  return { ctx, params };
+}
+
+/** Writes a function that generates the successors of the current state by an action. @returns its name */
+function actionCall(g: Gen, name: string, guards: GuardTable | undefined, emit: (ctx: Ctx) => void): string {
+  const op = definitionOf(g.model, g, name);
+  const { ctx, params } = within(g, op, g.root('S', false));
+  const js = g.name('call');
+  const counters = guards?.action(name, bodyOf(op));
+  const step = (at: Ctx): void => (counters === undefined ? emit(at) : counters.step(at.block.out, () => emit(at)));
+  new ActionCompiler(g, false, step, { steps: true, counters }).compile(bodyOf(op), ctx);
+  g.link.globals.line(`function ${js}(${params.join(', ')}) {\nX.action = -1;`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line('}');
+  return js;
+}
+
+/** Writes a function for the value of a definition in a state. @returns its name */
+function valueCall(g: Gen, name: string, mode: Mode): string {
+  const op = definitionOf(g.model, g, name);
+  const { ctx, params } = within(g, op, g.root(mode, true));
+  const js = g.name('call');
+  const value = g.part(bodyOf(op), ctx);
+  g.link.globals.line(`function ${js}(${params.join(', ')}) {`);
+  g.link.globals.parts.push(ctx.block.out);
+  g.link.globals.line(`return ${value};\n}`);
+  return js;
+}
+
+/** Writes the functions. @returns their names in generated code, by those of the definitions. @throws TlaError `usage` where there is none */
+function calledFrom(
+  g: Gen,
+  calls: Calls | undefined,
+  guards: GuardTable | undefined,
+  emit: (ctx: Ctx) => void,
+): ReadonlyMap<string, string> {
+  const { actions, values, next } = calls ?? NONE;
+  return new Map([
+    ...actions.map((name) => [name, actionCall(g, name, guards, emit)] as const),
+    ...values.map((name) => [name, valueCall(g, name, 'S')] as const),
+    ...next.map((name) => [name, valueCall(g, name, 'T')] as const),
+  ]);
+}

@@ -1,0 +1,472 @@
+/** Model checking: assumptions, then the search, on a layout that is learned from the first states. */
+
+import { TlaError } from '../common/errors.ts';
+import { Analysis, hasEffects } from '../compile/analysis.ts';
+import { drawConstants } from '../compile/evaluate.ts';
+import type { Counted } from '../compile/guards.ts';
+import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
+import { actionOf, specificationOf } from '../compile/natives-run.ts';
+import { recordOf, sequenceOf, setOf } from '../compile/natives-support.ts';
+import { stateRecord } from '../compile/natives-tools.ts';
+import { compileProgram, isTrue, type Program, type Temporal } from '../compile/program.ts';
+import { placeOfAction } from '../compile/split.ts';
+import type { Formula } from '../compile/temporal.ts';
+import type { X } from '../semantics/ir.ts';
+import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { Heap, type Permutation } from '../values/heap.ts';
+import { decidedEarly } from './automaton.ts';
+import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
+import { type Explored, learnLayout, Samples, Search, type SearchOptions } from './bfs.ts';
+import type { Stop, Witness } from './expand.ts';
+import { isTrueOf, type Lasso, lassoInParts, violationWithin } from './liveness.ts';
+import { type InParts, whole } from './parts.ts';
+import { LostPath, lassoTrace } from './paths.ts';
+import { TRUE } from './product.ts';
+import type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './result.ts';
+import { Steps } from './stepper.ts';
+import { permutationsOf, symmetricLayout } from './symmetry.ts';
+import { counterexampleOfTlc } from './tlc-counterexample.ts';
+import { collisionProbability } from './visited.ts';
+
+export interface CheckOptions {
+  /** Default: no limit. A limit that is reached gives the verdict `incomplete`. */
+  readonly maxStates?: number;
+  readonly maxDepth?: number;
+  /** Overrides CHECK_DEADLOCK. */
+  readonly checkDeadlock?: boolean;
+  /** `plain`: one slot a variable. The answer must be the same; the tests hold the two against each other. Default: learned. */
+  readonly layout?: 'learned' | 'plain' | Layout;
+  readonly onProgress?: (p: Progress) => void;
+  /** Where TLC's Print and PrintT write. */
+  readonly onPrint?: (text: string) => void;
+  /** Count how often each guard of an action is true and false. */
+  readonly coverage?: Counted;
+  /** For RandomElement and its like: the same seed, the same choices. Default: 0. */
+  readonly seed?: number;
+  /** Where large formulas are divided (see `ProgramOptions`). The answer must be the same; the tests ask for it everywhere. */
+  readonly heavy?: number;
+  /** Told of each step of a search by one thread. States then have one slot a variable. */
+  readonly witness?: Witness;
+  /** Go on after a violation of safety, and tell of each with its behaviour. The verdict does not speak of them. */
+  readonly onViolation?: SearchOptions['onViolation'];
+  /** Count how many new states each state leads to. */
+  readonly countDegrees?: boolean;
+  /** Default: at the end, and now and then before it. */
+  readonly cycles?: SearchOptions['cycles'];
+  /** Where a temporal property is violated, show the behaviour that TLC shows. Default: a shortest way to a cycle. */
+  readonly showAsTlc?: SearchOptions['showAsTlc'];
+  /** Told when the assumptions hold and the initial states are computed, and by a search of one thread when they are there. */
+  readonly onSearch?: () => void;
+  readonly onInitial?: SearchOptions['onInitial'];
+}
+
+/** Explores the states of a compiled model. */
+export type Explore = (program: Program, options: SearchOptions) => Explored;
+
+/**
+ * Checks a model. Errors of evaluation are part of the result; errors of the specification are thrown.
+ * @param explore how, where no temporal property needs the whole graph; default: breadth first, in this thread @throws TlaError
+ */
+export function checkModel(model: Model, options: CheckOptions = {}, explore?: Explore): CheckResult {
+  return whole(checkInParts(model, options, explore));
+}
+
+/** As `checkModel`, in parts. */
+export function* checkInParts(model: Model, options: CheckOptions = {}, explore?: Explore): InParts<CheckResult> {
+  const started = performance.now();
+  const seconds = (): number => (performance.now() - started) / 1000;
+  const checkDeadlock = options.checkDeadlock ?? model.checkDeadlock;
+  model.run.start({ mode: 'bfs', checkDeadlock, seed: options.seed ?? 0 });
+  const early = withoutSearch(model, seconds, options.onPrint);
+  if (early !== undefined) return early;
+  options.onSearch?.();
+  const search = { ...options, checkDeadlock };
+  return yield* (joinsStates(model) ? withAllStates : explored)(model, search, explore, seconds);
+}
+
+/** Are there temporal properties, and may different states count as one? Cycles of such states need not be cycles of the specification. */
+export function joinsStates(model: Model): boolean {
+  return model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined);
+}
+
+/** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
+function joiningView(model: Model): Model['view'] {
+  const { view } = model;
+  const isLevel = (x: X): boolean =>
+    x.k === 'call' && x.op.name === 'TLCGet' && x.args.some((key) => key.k === 'str' && key.value === 'level');
+  return view !== undefined && new Analysis(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
+}
+
+/** Where a VIEW stands for more states than this, and for so many times those that are counted, there may be no end of them. */
+const BEHIND_VIEW = 5000;
+const TIMES_VIEW = 100;
+
+/** Counts, and judges what is to hold of states and steps, as the configuration asks; then judges temporal properties on the graph of all states. */
+function* withAllStates(model: Model, options: CheckOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+  const { run, liveness } = model;
+  const view = joiningView(model);
+  const plain = { ...model, postconditions: [] };
+  const { coverage: _, onInitial: __, witness: ___, onViolation: ____, showAsTlc, ...others } = options;
+  // What the specification prints has been printed.
+  const again = { ...others, onPrint: () => {} };
+  const ended = (result: CheckResult): CheckResult =>
+    withPostconditions(model, { ...result, seconds: seconds() }, seconds, options.onPrint);
+  // A path of states that count as one ends this search as in TLC; whether it is one of the specification is seen below.
+  let joined = yield* explored(plain, { ...options, cycles: 'never', showAsTlc: undefined }, explore, seconds);
+  const isMet = joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
+  if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return ended(joined);
+  let { statistics } = run;
+  const { maxStates = Infinity } = options;
+  const limit = view === undefined ? maxStates : Math.min(maxStates, Math.max(BEHIND_VIEW, TIMES_VIEW * joined.distinct));
+  const asTlc = showAsTlc && view === undefined ? { showAsTlc: { ...showAsTlc, symmetry: permutationsOf(model) } } : {};
+  const apart = { ...plain, symmetry: undefined, view: view === undefined ? model.view : undefined };
+  let all = yield* explored(apart, { ...again, ...asTlc, maxStates: limit }, explore, seconds);
+  if (all.verdict === 'incomplete' && limit < maxStates) {
+    run.warn('view', `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`);
+    all = yield* amongViews(explored(plain, again, explore, seconds));
+  } else if (isMet && all.verdict === 'ok') {
+    joined = yield* explored({ ...plain, liveness: [] }, again, explore, seconds);
+    statistics = run.statistics;
+  }
+  const { verdict, property, message, error, trace, complete, vacuous, properties } = all;
+  const more = { ...(vacuous === undefined ? {} : { vacuous }), ...(properties === undefined ? {} : { properties }) };
+  run.statistics = statistics;
+  return ended({ ...joined, verdict, property, message, error, trace, complete, ...more });
+}
+
+/** A behaviour of states that count as one need not be one of the specification. */
+function* amongViews(judge: InParts<CheckResult>): InParts<CheckResult> {
+  try {
+    return yield* judge;
+  } catch (error) {
+    if (!(error instanceof LostPath)) throw error;
+    const message =
+      'the VIEW makes one of states that go on in different ways, and there is no end of them: temporal properties cannot be judged';
+    return { ...emptyResult('incomplete', 0), message };
+  }
+}
+
+/** Searches the states, on a layout that fits, and judges them. */
+function* explored(model: Model, options: CheckOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+  const permutations = permutationsOf(model);
+  const search: SearchOptions = {
+    maxStates: options.maxStates ?? Infinity,
+    maxDepth: options.maxDepth ?? Infinity,
+    checkDeadlock: options.checkDeadlock ?? model.checkDeadlock,
+    permutations,
+    onProgress: options.onProgress,
+    witness: options.witness,
+    onViolation: options.onViolation,
+    countDegrees: options.countDegrees,
+    cycles: options.cycles,
+    showAsTlc: options.showAsTlc,
+    onInitial: options.onInitial,
+  };
+  // Nobody is told of a step twice.
+  const isWitnessed = options.witness !== undefined || options.onViolation !== undefined;
+  const wanted = isWitnessed ? 'plain' : options.layout;
+  const isPlain = explore === undefined && permutations.length === 0 && (wanted ?? 'learned') === 'learned' && !hasEffects(model);
+  const first = isPlain ? yield* firstStates(model, options, search, seconds) : firstLayout(model, permutations, wanted);
+  if ('verdict' in first) return withPostconditions(model, first, seconds, options.onPrint);
+  let layout = first;
+  for (;;) {
+    model.run.restore();
+    try {
+      const program = compileProgram(model, layout, { ...options, temporal: model.liveness.length > 0 });
+      return withPostconditions(model, yield* searched(program, search, explore, seconds), seconds, options.onPrint);
+    } catch (e) {
+      if (!(e instanceof LayoutMismatch)) throw e;
+      layout = layoutOf(layout.shapes.map((s, v) => (v === e.variable ? ATOM : s)));
+    }
+  }
+}
+
+/**
+ * Searches the first states with one slot a variable. Most small models have no others: then it is the whole search, and they are compiled once.
+ * @returns the result, or the layout for the search of all states, by the values that turned up
+ */
+function* firstStates(model: Model, options: CheckOptions, search: SearchOptions, seconds: () => number): InParts<CheckResult | Layout> {
+  // What a search that begins anew has printed would be printed twice.
+  const said: (() => void)[] = [];
+  const samples = new Samples(model);
+  const onPrint = (text: string): void => void said.push(() => options.onPrint?.(text));
+  const onInitial: SearchOptions['onInitial'] = (found) => void said.push(() => options.onInitial?.(found));
+  const program = compileProgram(model, samples.plain, { ...options, onPrint, temporal: model.liveness.length > 0 });
+  const result = yield* searched(program, { ...search, ...samples.options, onInitial }, undefined, seconds);
+  if (result.verdict === 'incomplete' && result.message === undefined) return samples.layout();
+  for (const say of said) say();
+  return result;
+}
+
+/** Searches, and judges what was found. @throws LayoutMismatch */
+function* searched(program: Program, search: SearchOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+  if (program.temporal !== undefined) return yield* withLiveness(program, program.temporal, search, seconds);
+  return resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search), seconds());
+}
+
+function firstLayout(model: Model, permutations: readonly Permutation[], wanted: CheckOptions['layout']): Layout {
+  if (typeof wanted === 'object') return wanted;
+  const layout = wanted === 'plain' ? plainLayout(model.module) : learnLayout(model);
+  return permutations.length > 0 ? symmetricLayout(model, layout, permutations) : layout;
+}
+
+function* breadthFirst(program: Program, options: SearchOptions): InParts<Search> {
+  const search = new Search(program, options);
+  yield* search.parts();
+  return search;
+}
+
+/**
+ * Answers what needs no search: assumptions, models without behaviour. The caller has started the model's run, which keeps
+ * what the assumptions set. @throws TlaError
+ */
+export function withoutSearch(model: Model, seconds: () => number, onPrint: Print = () => {}): CheckResult | undefined {
+  model.run.specification = () => {
+    const { instances } = compileProgram(withoutProperties(model), plainLayout(model.module));
+    return specificationOf(
+      model,
+      instances.map((action) => ({ ...action, loc: placeOfAction(action) })),
+    );
+  };
+  drawConstants(model, onPrint);
+  const failed = judged(model, model.assumes, 'assumption', onPrint);
+  if (failed !== undefined) return { ...emptyResult('assumption', seconds()), ...failed };
+  model.run.save();
+  if (model.init !== undefined) return undefined;
+  return withPostconditions(model, { ...emptyResult('ok', seconds()), complete: true }, seconds, onPrint);
+}
+
+type Print = (text: string) => void;
+
+/** Adds what the postconditions say. Whatever they make of a violation, it is the result. */
+export function withPostconditions<R extends CheckResult>(model: Model, result: R, seconds: () => number, onPrint: Print = () => {}): R {
+  const { trace, verdict } = result;
+  if (model.postconditions.length === 0 || (verdict !== 'ok' && trace === undefined)) return result;
+  if (trace === undefined) return { ...result, ...postconditionsAfter(model, result, onPrint), seconds: seconds() };
+  try {
+    const failed = postconditionsAfter(model, result, onPrint);
+    if (failed?.message !== undefined) model.run.warn('postcondition', failed.message);
+  } catch (error) {
+    if (!(error instanceof TlaError)) throw error;
+    model.run.warn('postcondition', error.message);
+  }
+  return result;
+}
+
+/** The first postcondition that does not hold of what was found. */
+export function postconditionsAfter(model: Model, found: CheckResult, onPrint: Print): ReturnType<typeof judged> {
+  const { run } = model;
+  const { generated, distinct, initial, queue, depth, trace } = found;
+  run.level = 0;
+  run.action = undefined;
+  if (trace !== undefined) {
+    run.statistics = () => ({ generated, distinct, initial, queue, diameter: depth });
+    run.counterexample = counterexampleOf(model, trace);
+  }
+  return judged(model, model.postconditions, 'postcondition', onPrint);
+}
+
+/** The first formula that is false, or has no value, which as with TLC is the same verdict. */
+export function judged(
+  model: Model,
+  formulas: readonly Named[],
+  what: 'assumption' | 'postcondition',
+  onPrint: Print,
+): Pick<CheckResult, 'verdict' | 'property' | 'message' | 'error'> | undefined {
+  const name = (x: Named): string =>
+    what === 'postcondition' ? `Postcondition ${x.name}` : `Assumption ${x.name.replace(/^assumption /, '')}`;
+  for (const formula of formulas) {
+    try {
+      if (isTrue(model, formula, what, onPrint)) continue;
+      return { verdict: 'assumption', property: formula.name, message: `${name(formula)} is false`, error: undefined };
+    } catch (error) {
+      if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
+      const message = `${name(formula)} cannot be evaluated: ${error.message}`;
+      return { verdict: 'assumption', property: formula.name, message, error };
+    }
+  }
+  return undefined;
+}
+
+/** A result that says that nothing was explored. */
+export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
+  return {
+    verdict,
+    property: undefined,
+    message: undefined,
+    error: undefined,
+    generated: 0,
+    distinct: 0,
+    depth: 0,
+    queue: 0,
+    complete: false,
+    seconds,
+    initial: 0,
+    actions: [],
+    collisionProbability: 0,
+    memory: { visited: 0, frontier: 0, values: 0, disk: 0 },
+    trace: undefined,
+  };
+}
+
+/** A search that keeps the graph, and what the graph says of the temporal properties. */
+function* withLiveness(program: Program, temporal: Temporal, options: SearchOptions, seconds: () => number): InParts<CheckResult> {
+  const graph = new BehaviourGraph(temporal.atoms);
+  const judge = new TemporalJudge(
+    temporal,
+    graph,
+    options.cycles === undefined ? Heap.thresholdsOf(program.model.heap).firstCycleCheck : Infinity,
+  );
+  if (judge.isIdle && options.cycles === 'never') return resultOf(program, yield* breadthFirst(program, options), seconds());
+  const search: Search = new Search(program, { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) });
+  yield* search.parts();
+  const result = resultOf(program, search, seconds());
+  // A search that was ended early may already contain a cycle that violates a property.
+  if (result.verdict === 'ok' && options.cycles !== 'never') yield* judge.judge(search.roots);
+  const { found } = judge;
+  if (found !== undefined) {
+    const { name } = found;
+    const isPath = !('prefix' in found.behaviour);
+    const shown = isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph }, isPath) : undefined;
+    const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
+    if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
+      // Where states count as one, it has to be possible to go round more than once.
+      const { prefix, cycle } = behaviour;
+      const round = [...cycle, ...prefix.slice(-1)];
+      search.behaviour([...prefix, ...round, ...round, ...round]);
+    }
+    const trace = lassoTrace(program, behaviour, (numbers) => search.behaviour(numbers));
+    const whole = 'prefix' in behaviour ? behaviour : { prefix: behaviour, cycle: [] };
+    const alike = temporal.negated
+      .filter((one) => (one.name === name && shown === undefined) || isTrueOf(graph, whole, one.formula))
+      .map((one) => one.name);
+    const more = alike.length > 1 ? { properties: [...new Set(alike)] } : {};
+    const violation = { ...violationOf(alike[0] ?? name, 'prefix' in behaviour), ...more, trace };
+    return { ...result, ...(result.verdict === 'deadlock' ? { besides: violation } : violation), seconds: seconds() };
+  }
+  if (!result.complete || options.cycles === 'never') return result;
+  const { constraints, actionConstraints, liveness } = program.model;
+  const isCut = constraints.length + actionConstraints.length > 0;
+  const isVacuous = isCut && (yield* lassoInParts(graph, search.roots, temporal.fairness, TRUE)) === undefined;
+  return { ...result, ...(isVacuous ? { vacuous: liveness.map(({ name }) => name) } : {}), seconds: seconds() };
+}
+
+function violationOf(
+  property: string,
+  isOfCycles: boolean,
+): Pick<CheckResult, 'verdict'> & { readonly property: string; readonly message: string } {
+  return { verdict: isOfCycles ? 'liveness' : 'safety', property, message: `Property ${property} is violated` };
+}
+
+/** Temporal properties are judged again when the graph has grown by this factor. */
+const JUDGED_AGAIN = 4;
+
+/** Judges temporal properties while the graph grows: at once what a path of states violates, and now and then what only a cycle does. */
+class TemporalJudge {
+  /** A property that is violated, and how. */
+  found: { readonly name: string; readonly behaviour: Lasso | readonly number[] } | undefined;
+  private readonly temporal: Temporal;
+  private readonly graph: BehaviourGraph;
+  private readonly watched: readonly { readonly name: string; readonly formula: Formula; readonly runs: GrowingRuns }[];
+  private due: number;
+
+  /** @param due so many states are expanded before cycles are looked for */
+  constructor(temporal: Temporal, graph: BehaviourGraph, due: number) {
+    this.due = due;
+    this.temporal = temporal;
+    this.graph = graph;
+    this.watched = temporal.negated.flatMap(({ name, formula }) =>
+      decidedEarly([...temporal.fairness, formula]).map((automaton) => ({ name, formula, runs: new GrowingRuns(graph, automaton) })),
+    );
+  }
+
+  /** No path of states can violate anything by itself. */
+  get isIdle(): boolean {
+    return this.watched.length === 0;
+  }
+
+  /** The state `at` has been expanded. */
+  stop(roots: number, at: number): Stop | undefined {
+    const { graph, watched, temporal } = this;
+    const violated = watched.find(({ runs }) => runs.goOn(at < roots));
+    const path = violated && violationWithin(graph, roots, temporal.fairness, violated.formula);
+    if (violated !== undefined && path !== undefined) this.found = { name: violated.name, behaviour: path };
+    else if (graph.states === this.due) {
+      this.due *= JUDGED_AGAIN;
+      whole(this.judge(roots));
+    }
+    return this.found && { ...violationOf(this.found.name, 'prefix' in this.found.behaviour), at, fresh: false };
+  }
+
+  /** Looks for a cycle that violates a property. */
+  *judge(roots: number): InParts<void> {
+    for (const { name, formula } of this.temporal.negated) {
+      const lasso = yield* lassoInParts(this.graph, roots, this.temporal.fairness, formula);
+      if (lasso !== undefined) {
+        this.found = { name, behaviour: lasso };
+        return;
+      }
+    }
+  }
+}
+
+/** The result of a search that has ended. */
+function resultOf(program: Program, found: Explored, seconds: number): CheckResult {
+  const { stop, distinct } = found;
+  const { heap } = program.model;
+  // Before the trace is made, for which some steps are taken again.
+  const coverage = found.coverage();
+  return {
+    verdict: stop?.verdict ?? 'ok',
+    property: stop?.property,
+    message: stop?.message,
+    error: stop?.error,
+    generated: found.generated,
+    distinct,
+    depth: found.depth,
+    queue: found.queue,
+    complete: found.complete,
+    seconds,
+    initial: found.initial,
+    actions: actionsOf(program, found),
+    collisionProbability: collisionProbability(found.generated, distinct),
+    memory: { visited: found.tableBytes, frontier: found.frontierBytes, values: heap.bytes(), disk: found.diskBytes },
+    trace: found.trace(),
+    ...(coverage === undefined ? {} : { coverage }),
+    ...(found.levels === undefined ? {} : { levels: found.levels }),
+    ...(found.waiting === undefined ? {} : { waiting: found.waiting }),
+    ...(found.degrees === undefined ? {} : { degrees: found.degrees }),
+    ...(found.otherError === undefined ? {} : { otherError: found.otherError }),
+    ...(found.closest === undefined ? {} : { closest: found.closest }),
+  };
+}
+
+/** Sums the instances of each action. */
+function actionsOf(program: Program, search: Explored): readonly Coverage[] {
+  const byName = new Map<string, { generated: number; distinct: number }>();
+  program.instances.forEach((inst, i) => {
+    const c = byName.get(inst.name) ?? { generated: 0, distinct: 0 };
+    byName.set(inst.name, { generated: c.generated + (search.taken[i] as number), distinct: c.distinct + (search.found[i] as number) });
+  });
+  return [...byName].map(([name, c]) => ({ name, ...c }));
+}
+
+/** A violation as the value that `CounterExample` of TLCExt has in a postcondition: a graph of numbered states. */
+export function counterexampleOf(model: Model, { variables, states, loop, back }: Trace): number {
+  const { heap } = model;
+  const steps = new Steps(model);
+  const nodes = states.map(({ values }, i) => sequenceOf(heap, [heap.int(i + 1), stateRecord(heap, variables, values)]));
+  const step = (from: number, action: ActionLabel | undefined, to: number): number => {
+    const taken = action && steps.action(states[from]?.values ?? [], states[to]?.values ?? [], action.name);
+    return actionOf({ action: action && taken && { ...action, loc: placeOfAction(taken) } }, heap);
+  };
+  const last = states.length - 1;
+  const taken = states.slice(1).map(({ action }, i) => step(i, action, i + 1));
+  const edges = taken.map((one, i) => sequenceOf(heap, [nodes[i] ?? 0, one, nodes[i + 1] ?? 0]));
+  if (loop !== undefined) {
+    // Where the last state stays as it is for ever, TLC names the step that led to it.
+    const closing = back === undefined ? (taken.at(-1) ?? step(last, undefined, last)) : step(last, back, loop);
+    edges.push(sequenceOf(heap, [nodes[last] ?? 0, closing, nodes[loop] ?? 0]));
+  }
+  return recordOf(heap, { action: setOf(heap, edges), state: setOf(heap, nodes) });
+}

@@ -1,0 +1,340 @@
+/** Why a formula is false: which part of it, and for which values of its quantifiers. */
+
+import { nth } from '../common/cast.ts';
+import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
+import { plainLayout } from '../compile/layout.ts';
+import { compileProgram } from '../compile/program.ts';
+import { type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
+import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
+import { selectorText } from '../values/paths.ts';
+import type { CheckResult } from './result.ts';
+import { loadValues } from './stepper.ts';
+
+/** A part of a violated formula. */
+export interface Reason {
+  /** As the specification has it, on one line. */
+  readonly formula: string;
+  readonly loc: Loc;
+  /** A part may be true and should not be: in `~(\E p \in P : A(p))` it is `A(p)`. */
+  readonly value: boolean;
+  /** What the names stand for that are bound around it, as TLA+ text. */
+  readonly names: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** What was found, by whichever engine; the values of the variables in the states that led there. */
+interface Violation extends Pick<CheckResult, 'verdict' | 'property' | 'error'> {
+  readonly states: readonly (readonly number[])[];
+}
+
+/**
+ * The parts of a violated invariant, property or assumption that make it false, from the outermost definition to the innermost formula. Empty where that is not
+ * known, as of a property that only a behaviour without end violates.
+ */
+export function reasonsOf(model: Model, { verdict, property, error, states: path }: Violation): readonly Reason[] {
+  if (error !== undefined || (verdict !== 'safety' && verdict !== 'assumption')) return [];
+  const [last, before = last] = [...path].reverse();
+  const steps = model.impliedActions.map(({ name, action, sub }): Named => ({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }));
+  // What is to hold of an initial state may well be false later.
+  const states = [...model.invariants, ...(path.length === 1 ? model.impliedInits : []), ...model.assumes];
+  const named = (formulas: readonly Named[]): readonly Named[] => formulas.filter(({ name }) => name === property);
+  model.run.level = path.length;
+  model.run.behaviour = () => path;
+  try {
+    const ofState = new Explainer(model, last, last);
+    const ofStep = new Explainer(model, before, last);
+    // A name may have several formulas; those that are true have no reasons.
+    for (const { x } of named(states)) if (ofState.valueOf(x) === FALSE) return ofState.parts(x);
+    for (const { x } of named(steps)) if (ofStep.valueOf(x) === FALSE) return ofStep.parts(x);
+  } catch (error) {
+    // A part that was never evaluated by itself may have no value, or need more of the stack. The violation stands without a reason.
+    if (!(error instanceof TlaError) && !(error instanceof RangeError)) throw error;
+  }
+  return [];
+}
+
+/** Where a part stands: `around` makes a closed formula of it. */
+interface Place {
+  readonly around: (part: X) => X;
+  /** What is bound there, the innermost last. */
+  readonly names: readonly ParamSym[];
+}
+
+/** A part whose value is not what it should be. */
+interface Culprit {
+  readonly x: X;
+  readonly value: boolean;
+  readonly place: Place;
+}
+
+/** No name of a specification has this character. */
+const ASKED = '$asked';
+/** Longer formulas are cut: their place is told. */
+const MAX_TEXT = 160;
+/** The explanation ends at a part this deep, because each level evaluates everything below it again. */
+const MAX_DEPTH = 64;
+
+class Explainer {
+  private readonly model: Model;
+  private readonly now: readonly number[] | undefined;
+  private readonly next: readonly number[] | undefined;
+  /** The values that quantifiers were found to be false for. */
+  private readonly constants: Map<ConstSym, number> = new Map();
+
+  /** @param now the values of the variables, @param next those of the next state; none for constant formulas */
+  constructor(model: Model, now: readonly number[] | undefined, next: readonly number[] | undefined) {
+    this.model = { ...withoutProperties(model), init: undefined, next: undefined, view: undefined, constraints: [], actionConstraints: [] };
+    this.now = now;
+    this.next = next;
+  }
+
+  /** The value of a closed formula. @throws TlaError */
+  valueOf(x: X): number {
+    const op = operator(ASKED, [], x, false);
+    const { module, values } = this.model;
+    const lookup = (name: string): ReturnType<typeof module.lookup> => (name === ASKED ? op : module.lookup(name));
+    const model = { ...this.model, module: { ...module, lookup }, values: new Map([...values, ...this.constants]) };
+    const program = compileProgram(model, plainLayout(module), { calls: { actions: [], values: [ASKED], next: [] } });
+    if (this.now !== undefined) loadValues(program, this.now);
+    if (this.next !== undefined) program.assign(this.next);
+    return program.value(ASKED);
+  }
+
+  /** What makes a formula false. */
+  parts(x: X): readonly Reason[] {
+    const culprits: Culprit[] = [];
+    let at: Culprit | undefined = { x, value: false, place: { around: (part) => part, names: [] } };
+    for (let depth = 0; at !== undefined; depth++) {
+      const inner: Culprit | undefined = depth < MAX_DEPTH ? this.within(at) : undefined;
+      // Of a definition, and of what has no parts, it is worth to know that it is to blame. A call that stands for its body was made to give it arguments.
+      if (inner === undefined || (at.x.k === 'call' && at.x !== x && at.x.loc !== inner.x.loc)) culprits.push(at);
+      at = inner;
+    }
+    return culprits.map((culprit) => this.reason(culprit));
+  }
+
+  /** The part of a formula that decides its value alone; undefined where there is none. */
+  private within({ x, value, place }: Culprit): Culprit | undefined {
+    switch (x.k) {
+      case 'prim':
+        return this.withinPrimitive(x, value, place);
+      case 'quant':
+        // For which values `\A` is false, and `\E` true.
+        return (x.q === 'A') === value ? undefined : this.witness(x, value, place);
+      case 'let':
+        return { x: x.body, value, place: { ...place, around: (part) => place.around({ ...x, body: part }) } };
+      case 'if':
+        return this.first([x.cond], true, place) === undefined ? { x: x.else, value, place } : { x: x.then, value, place };
+      case 'boxAction':
+        return { x: x.action, value, place };
+      case 'call': {
+        const op = x.op.k === 'op' && !x.op.recursive && x.op.native === undefined ? x.op : undefined;
+        if (op?.body === undefined) return undefined;
+        const around = (part: X): X => place.around({ ...x, op: { ...op, body: part } });
+        return { x: op.body, value, place: { around, names: op.params.filter(({ arity }) => arity === 0) } };
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  private withinPrimitive({ op, args }: XOf<'prim'>, value: boolean, place: Place): Culprit | undefined {
+    const [left, right] = args;
+    if (op === '/\\') return value ? undefined : this.first(args, false, place);
+    if (op === '\\/') return value ? this.first(args, true, place) : undefined;
+    if (op === '~' && left !== undefined) return { x: left, value: !value, place };
+    if (op !== '=>' || value || right === undefined) return undefined;
+    // Of a simple conclusion the condition is worth to be seen, too.
+    const inner: Culprit = { x: right, value, place };
+    return right.k === 'call' || this.within(inner) !== undefined ? inner : undefined;
+  }
+
+  /** The first of some formulas that has a value. */
+  private first(formulas: readonly X[], value: boolean, place: Place): Culprit | undefined {
+    const { loc } = nth(formulas, 0);
+    const position = (i: number): X => ({ k: 'num', value: BigInt(i), loc });
+    // One expression asks for all of them, because each question is compiled with everything around it.
+    const arms = formulas.map((f, i) => ({ guard: value ? f : negated(f), value: position(i) }));
+    const x = formulas[this.model.heap.intVal(this.valueOf(place.around({ k: 'case', arms, other: position(formulas.length), loc })))];
+    return x && { x, value, place };
+  }
+
+  /** The body of a quantifier, for the first values that decide it. */
+  private witness(x: XOf<'quant'>, value: boolean, place: Place): Culprit {
+    const not = (body: X): X => (value ? body : negated(body));
+    let at = place;
+    const bounds = x.bounds.flatMap((bound) => (bound.tuple ? [bound] : bound.syms.map((sym): Binder => ({ ...bound, syms: [sym] }))));
+    for (const [i, { syms, tuple, set }] of bounds.entries()) {
+      const rest = bounds.slice(i + 1);
+      const body: X = rest.length === 0 ? not(x.body) : { k: 'quant', q: 'E', bounds: rest, body: not(x.body), loc: x.loc };
+      const found = this.valueOf(at.around({ k: 'choose', syms, tuple, set, body, loc: x.loc }));
+      at = syms.reduce((outer, sym, n) => this.bound(outer, sym, tuple ? this.model.heap.fnValue(found, n) : found, x.loc), at);
+    }
+    return { x: x.body, value, place: at };
+  }
+
+  private bound({ around, names }: Place, sym: ParamSym, value: number, loc: Loc): Place {
+    const constant = this.constant(sym.name, value, loc);
+    const entered = (part: X): X => ({
+      k: 'call',
+      op: operator(sym.name, [sym], part, true),
+      args: [constant],
+      loc,
+    });
+    return { around: (part) => around(entered(part)), names: [...names, sym] };
+  }
+
+  /** An expression that has this value. */
+  private constant(name: string, value: number, loc: Loc): X {
+    const sym: ConstSym = { k: 'const', name, arity: 0, loc };
+    this.constants.set(sym, value);
+    return { k: 'ref', sym, loc };
+  }
+
+  private reason({ x, value, place }: Culprit): Reason {
+    const text = (sym: ParamSym): string => this.model.heap.toText(this.valueOf(place.around({ k: 'ref', sym, loc: x.loc })));
+    const names = place.names.map((sym) => ({ name: sym.name, value: text(sym) }));
+    const misfit = value ? undefined : this.misfit(x, place);
+    if (misfit === undefined) return { formula: textAt(x.loc), loc: x.loc, value, names };
+    const found = this.model.heap.toText(misfit.value);
+    // An element of a set is its own name.
+    const told = found === misfit.path ? [] : [{ name: misfit.path, value: found }];
+    return { formula: `${misfit.path} \\in ${textAt(misfit.set.loc)}`, loc: x.loc, value, names: [...names, ...told] };
+  }
+
+  /** Of `x \in S` and `x \subseteq S` the part of x that makes it false, if it is not x itself. */
+  private misfit(x: X, place: Place): Misfit | undefined {
+    const [left, right] = x.k === 'prim' && (x.op === '\\in' || x.op === '\\subseteq') ? x.args : [];
+    if (x.k !== 'prim' || left === undefined || right === undefined) return undefined;
+    const set: X = x.op === '\\in' ? right : { k: 'prim', op: 'SUBSET', args: [right], loc: right.loc };
+    return orUndefined(() => {
+      const whole: Misfit = { path: textAt(left.loc), value: this.valueOf(place.around(left)), set };
+      const found = misfitOf(this.model.heap, (values, of) => this.outside(values, of, place), whole);
+      return found.path === whole.path ? undefined : found;
+    });
+  }
+
+  /** One of some values that is not in a set. @throws TlaError where they cannot be compared */
+  private outside(values: readonly number[], set: X, place: Place): number | undefined {
+    const { heap } = this.model;
+    const { loc } = set;
+    const all = this.constant('values', heap.setFrom(pushed(heap, values)), loc);
+    const sym: ParamSym = { k: 'param', name: 'value', arity: 0, loc };
+    const body: X = { k: 'prim', op: '\\notin', args: [{ k: 'ref', sym, loc }, set], loc };
+    const found = this.valueOf(place.around({ k: 'setFilter', bound: { syms: [sym], tuple: false, set: all }, body, loc }));
+    return heap.size(found) === 0 ? undefined : heap.elem(found, 0);
+  }
+}
+
+function negated(x: X): X {
+  return { k: 'prim', op: '~', args: [x], loc: x.loc };
+}
+
+function pushed(heap: Heap, items: readonly number[]): number {
+  const base = heap.begin();
+  for (const item of items) heap.push(item);
+  return base;
+}
+
+/** A definition of this body. `captures`: the body uses names that are bound around it. */
+function operator(name: string, params: readonly ParamSym[], body: X, captures: boolean): OpSym {
+  return { k: 'op', name, module: '', loc: body.loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures };
+}
+
+/** The text of a place, without comments, on one line. */
+function textAt({ source, line, col, endLine, endCol }: Loc): string {
+  const lines = source.text.split(/\r?\n/).slice(line - 1, endLine);
+  const cut = lines.map((text, i) => text.slice(i === 0 ? col - 1 : 0, i === lines.length - 1 ? endCol - 1 : undefined));
+  const text = cut
+    .map((one) => one.replace(/\\\*.*$/, ''))
+    .join(' ')
+    .replace(/\(\*.*?\*\)/g, ' ')
+    .replace(/\s+/g, ' ')
+    .trim();
+  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text;
+}
+
+/** Which part of a value keeps it out of a set: of a function that is not in [P -> S] it is a value that is not in S. */
+
+export interface Misfit {
+  /** Where the part is, as TLA+ text: `votes[p1].term`; an element of a set by itself. */
+  readonly path: string;
+  readonly value: Id;
+  /** What it is not in. */
+  readonly set: X;
+}
+
+/** Of some values one that is not in the set of an expression; undefined where all are. */
+type Outside = (values: readonly Id[], set: X) => Id | undefined;
+
+/** The smallest part of a value that is not in what its set asks for. */
+export function misfitOf(heap: Heap, outside: Outside, whole: Misfit): Misfit {
+  const inner = partOf(heap, outside, whole);
+  return inner === undefined ? whole : misfitOf(heap, outside, inner);
+}
+
+function partOf(heap: Heap, outside: Outside, { path, value, set }: Misfit): Misfit | undefined {
+  const first = (parts: readonly Part[], of: X | undefined): Misfit | undefined => {
+    const found =
+      of === undefined || parts.length === 0
+        ? undefined
+        : outside(
+            parts.map((part) => part.value),
+            of,
+          );
+    const part = parts.find((one) => one.value === found);
+    return of === undefined || part === undefined ? undefined : { ...part, set: of };
+  };
+  const parts = partsOf(heap, value, path);
+  switch (set.k) {
+    case 'fcnSet':
+      return first(parts, set.to);
+    case 'recordSet':
+      return firstOf(set.fields, (field) =>
+        first(
+          parts.filter((part) => part.path === `${path}.${field.name}`),
+          field.value,
+        ),
+      );
+    case 'times':
+      return firstOf(set.items, (item, i) => first(parts.slice(i, i + 1), item));
+    case 'prim':
+      return set.op === 'SUBSET' ? first(elementsOf(heap, value), set.args[0]) : undefined;
+    case 'call': {
+      if (set.op.k !== 'op' || set.op.recursive) return undefined;
+      const [only] = set.args;
+      if (set.op.native === 'Sequences!Seq') return only === undefined || only.k === 'opArg' ? undefined : first(parts, only);
+      return set.args.length > 0 || set.op.native !== undefined || set.op.body === undefined
+        ? undefined
+        : { path, value, set: bodyOf(set.op) };
+    }
+    default:
+      return undefined;
+  }
+}
+
+type Part = Pick<Misfit, 'path' | 'value'>;
+
+function firstOf<T>(items: readonly T[], misfit: (item: T, i: number) => Misfit | undefined): Misfit | undefined {
+  for (const [i, item] of items.entries()) {
+    const found = misfit(item, i);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** The values of a function, a record or a sequence. */
+function partsOf(heap: Heap, value: Id, path: string): readonly Part[] {
+  const kind = heap.kind(value);
+  if (kind === K_SEQ || kind === K_LONG)
+    return Array.from({ length: heap.len(value) }, (_, i) => ({ path: `${path}[${i + 1}]`, value: heap.fnValue(value, i) }));
+  if (kind !== K_FN && kind !== K_REC) return [];
+  return heap
+    .shapeFields(heap.domain(value))
+    .map((key, i) => ({ path: `${path}${selectorText(heap, key, kind === K_REC)}`, value: heap.fnValue(value, i) }));
+}
+
+function elementsOf(heap: Heap, value: Id): readonly Part[] {
+  if (heap.kind(value) !== K_SET) return [];
+  return Array.from({ length: heap.size(value) }, (_, i) => ({ path: heap.toText(heap.elem(value, i)), value: heap.elem(value, i) }));
+}

@@ -1,0 +1,164 @@
+/** What a check reports, and what it says of the coverage of actions and guards. */
+
+import type { TlaError } from '../common/errors.ts';
+import type { ActionCoverage, Counted, Decides, GuardCoverage } from '../compile/guards.ts';
+
+/** TLC's verdicts, and `incomplete` for a limit that was reached. */
+export type Verdict = 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness' | 'incomplete' | 'error';
+
+/** A step's label. Parameter values are ids of the model's heap. */
+export interface ActionLabel {
+  readonly name: string;
+  readonly parameters: readonly { readonly name: string; readonly value: number }[];
+}
+
+/** A behaviour: values are ids of the model's heap, one for each variable, in the order of `variables`. */
+export interface Trace {
+  readonly variables: readonly string[];
+  readonly states: readonly { readonly values: readonly number[]; readonly action: ActionLabel | undefined }[];
+  /** For a behaviour without end: the position of the state that follows the last one. It may be the last one itself. */
+  readonly loop?: number;
+  /** The action that leads back there; none where the last state stays as it is. */
+  readonly back?: ActionLabel | undefined;
+}
+
+/** How often an action was taken, and how many states it found. */
+export interface Coverage {
+  readonly name: string;
+  readonly generated: number;
+  readonly distinct: number;
+}
+
+export interface CheckResult {
+  readonly verdict: Verdict;
+  /** The property that is violated. */
+  readonly property: string | undefined;
+  /** One sentence on the outcome, for errors and limits. */
+  readonly message: string | undefined;
+  readonly error: TlaError | undefined;
+  readonly generated: number;
+  readonly distinct: number;
+  /** Length of the longest shortest path from an initial state, counted in states. */
+  readonly depth: number;
+  /** States that still waited when the search ended. */
+  readonly queue: number;
+  readonly complete: boolean;
+  readonly seconds: number;
+  readonly initial: number;
+  readonly actions: readonly Coverage[];
+  readonly collisionProbability: number;
+  /** Bytes of the visited set, the frontier at its largest, the interned values, and of what went to disk. */
+  readonly memory: { readonly visited: number; readonly frontier: number; readonly values: number; readonly disk: number };
+  readonly trace: Trace | undefined;
+  /** The guards of the actions, if they were to be counted. */
+  readonly coverage?: readonly ActionCoverage[];
+  /** How many states each level has, from the initial ones on, if they were counted. */
+  readonly levels?: readonly number[];
+  /** States that waited when the search ended, as TLC counts them: without the one in hand, and without one that violates something. */
+  readonly waiting?: number;
+  /** Where it was asked for: for each number of new states, how many states led to so many. */
+  readonly degrees?: ReadonlyMap<number, number>;
+  /** Where degrees were asked for, and there are many states: the least distance between two fingerprints. */
+  readonly closest?: number;
+  /** All temporal properties that the counterexample violates, where there are several. */
+  readonly properties?: readonly string[];
+  /** What the last state of a deadlock violates, too. */
+  readonly besides?: Pick<CheckResult, 'verdict' | 'property' | 'properties' | 'trace'>;
+  /** Where an invariant has no value, the same step is not all that failed: TLC goes on to the other successors of its state, and this failed there. */
+  readonly otherError?: { readonly error: TlaError; readonly trace: Trace | undefined; readonly isOfAction: boolean } | undefined;
+  /** The temporal properties, where they hold for want of any behaviour: none that is fair stays within the constraints. */
+  readonly vacuous?: readonly string[];
+}
+
+export interface Progress {
+  readonly generated: number;
+  readonly distinct: number;
+  readonly depth: number;
+  readonly queue: number;
+  readonly seconds: number;
+}
+
+/** Adds up what runs on several models of one specification saw. A guard is the same in all of them by its place. */
+export function mergeCoverage(runs: readonly (readonly ActionCoverage[])[]): readonly ActionCoverage[] {
+  const actions = new Map<string, { fired: number; readonly guards: Map<string, GuardCoverage> }>();
+  for (const { name, fired, guards } of runs.flat()) {
+    const action = actions.get(name) ?? { fired: 0, guards: new Map() };
+    actions.set(name, action);
+    action.fired += fired;
+    for (const guard of guards) {
+      const key = [...(guard.via ?? []), guard.at, guard.kind].join(' ');
+      const known = action.guards.get(key);
+      action.guards.set(key, known === undefined ? guard : sum(known, guard));
+    }
+  }
+  return [...actions].map(([name, { fired, guards }]) => ({ name, fired, guards: [...guards.values()] }));
+}
+
+function sum(a: GuardCoverage, b: GuardCoverage): GuardCoverage {
+  const either = [a.decides, b.decides];
+  const decides = DECIDES.find((d) => either.includes(d));
+  return { ...b, true: a.true + b.true, false: a.false + b.false, ...(decides === undefined ? {} : { decides }) };
+}
+
+/** What says most comes first. */
+const DECIDES: readonly Decides[] = ['alone', 'error', 'never'];
+
+/** How much of the actions and guards was seen. */
+export interface CoverageSummary {
+  readonly actions: number;
+  readonly fired: number;
+  readonly guards: number;
+  /** Guards that were seen both true and false. */
+  readonly both: number;
+  /** Guards without which, as far as was seen, the actions would have been the same. */
+  readonly idle: number;
+  /** Every action fired, every guard was seen both true and false, and there was something to see. */
+  readonly full: boolean;
+}
+
+/** Counts what was seen and what was not. */
+export function summarizeCoverage(actions: readonly ActionCoverage[]): CoverageSummary {
+  const guards = actions.flatMap((a) => a.guards);
+  const fired = actions.filter((a) => a.fired > 0).length;
+  const both = guards.filter((g) => g.true > 0 && g.false > 0).length;
+  return {
+    actions: actions.length,
+    fired,
+    guards: guards.length,
+    both,
+    idle: guards.filter((g) => g.decides === 'never').length,
+    full: actions.length > 0 && fired === actions.length && both === guards.length,
+  };
+}
+
+/** What has to be seen: nothing, all actions and both sides of all guards, or also that every guard matters. */
+export type CoverageDemand = boolean | 'decisive';
+
+/** Was it seen? */
+export function meetsDemand(actions: readonly ActionCoverage[], demand: CoverageDemand): boolean {
+  const { full, idle } = summarizeCoverage(actions);
+  return demand === false || (full && (demand === true || idle === 0));
+}
+
+/** The options of a command that speak of coverage. */
+interface CoverageFlags {
+  readonly coverage?: boolean;
+  readonly requireCoverage?: boolean;
+  readonly requireDecisive?: boolean;
+}
+
+/** What is required of the guards. */
+export function demandOf(flags: CoverageFlags): CoverageDemand {
+  return flags.requireDecisive === true ? 'decisive' : flags.requireCoverage === true;
+}
+
+/** Whether coverage is part of the answer: what is required has to be counted. */
+export function wantsCoverage(flags: CoverageFlags): boolean {
+  return flags.coverage === true || demandOf(flags) !== false;
+}
+
+/** What has to be counted. A table that somebody reads has all of it. */
+export function countedFor(flags: CoverageFlags & { readonly report?: string }): Counted {
+  if (flags.coverage === true || demandOf(flags) === 'decisive') return 'decisive';
+  return wantsCoverage(flags) || flags.report !== undefined;
+}

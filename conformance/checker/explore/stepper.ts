@@ -1,0 +1,438 @@
+/**
+ * A specification, step by step: load a state, see its labelled successors. What the lockstep check, the replay of traces and
+ * an explorer need of the engine.
+ */
+
+import { evaluationError, TlaError } from '../common/errors.ts';
+import { Analysis } from '../compile/analysis.ts';
+import { createGen, evaluateConstant } from '../compile/evaluate.ts';
+import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
+import { compileProgram, type Program, type ProgramOptions, type Sink } from '../compile/program.ts';
+import type { ActionInstance } from '../compile/split.ts';
+import type { Arg, Callee, OpSym, ParamSym, X } from '../semantics/ir.ts';
+import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
+import { learnLayout } from './bfs.ts';
+import type { ActionLabel, Trace } from './result.ts';
+import { Visited } from './visited.ts';
+
+/** A successor: its label and the values of the variables, as ids of the model's heap. */
+export interface Successor {
+  readonly instance: number;
+  readonly label: ActionLabel;
+  readonly values: readonly number[];
+}
+
+/** Runs `body` with a program for the model; starts again with a plainer layout when a value does not fit. */
+export function withProgram<T>(model: Model, body: (program: Program) => T, options: ProgramOptions = {}): T {
+  return new KeptProgram(model, options).run(body);
+}
+
+/** The program of a model, kept from one use to the next. */
+export class KeptProgram {
+  readonly model: Model;
+  private readonly options: ProgramOptions;
+  private layout: Layout;
+  private program: Program | undefined;
+
+  /** @param layout by default it is learned from the first states @throws TlaError */
+  constructor(model: Model, options: ProgramOptions = {}, layout: Layout = learnLayout(model)) {
+    this.model = model;
+    this.options = options;
+    this.layout = layout;
+  }
+
+  /**
+   * For states that come from elsewhere as values, such as those of code. Each variable has one slot, so values are not taken apart, and no search has to
+   * learn a layout first. A step costs more this way, which pays off up to some ten thousand states.
+   */
+  static ofValues(model: Model, options: ProgramOptions = {}): KeptProgram {
+    return new KeptProgram(model, options, plainLayout(model.module));
+  }
+
+  /** What says whether states are within the bounds of a model; it has neither actions nor properties. */
+  static ofBounds(model: Model): KeptProgram {
+    return KeptProgram.ofValues({ ...withoutProperties(model), next: undefined });
+  }
+
+  /** Runs `body` with the program; starts again, with one of a plainer layout, when a value does not fit. */
+  run<T>(body: (program: Program) => T): T {
+    for (;;) {
+      this.model.run.restore();
+      try {
+        this.program ??= compileProgram(this.model, this.layout, this.options);
+        return body(this.program);
+      } catch (e) {
+        if (!(e instanceof LayoutMismatch)) throw e;
+        this.layout = layoutOf(this.layout.shapes.map((s, v) => (v === e.variable ? ATOM : s)));
+        this.program = undefined;
+      }
+    }
+  }
+}
+
+/** The label of an action instance. */
+export function labelOf(program: Program, instance: number): ActionLabel {
+  const i = program.instances[instance];
+  if (i === undefined) throw new Error('internal: no such action instance');
+  return { name: i.name, parameters: i.parameters };
+}
+
+/** Collects all successors with their values; for reports, not for the inner loop of a search. */
+export class Collector implements Sink {
+  action = -1;
+  readonly steps = false;
+  readonly found: Successor[] = [];
+  private readonly program: Program;
+
+  constructor(program: Program) {
+    this.program = program;
+  }
+
+  offer(): boolean {
+    return true;
+  }
+
+  take(): void {
+    this.found.push({ instance: this.action, label: labelOf(this.program, this.action), values: this.program.readT() });
+  }
+}
+
+/** Makes a state that is given by its values the program's current one. */
+export function loadValues(program: Program, values: readonly number[]): void {
+  program.assign(values);
+  program.hash();
+  program.advance(program.hashA(), program.hashB());
+}
+
+/** The successors of a state given by its values. The program's sink is replaced. */
+export function successorsOf(program: Program, values: readonly number[]): readonly Successor[] {
+  loadValues(program, values);
+  const c = new Collector(program);
+  program.setSink(c);
+  program.next();
+  return c.found;
+}
+
+/** The values of the initial states, within the constraints or not. The program's sink is replaced. */
+export function initialStatesOf(program: Program): readonly (readonly number[])[] {
+  const found: (readonly number[])[] = [];
+  program.setSink({ action: -1, steps: false, offer: () => true, take: () => found.push(program.readT()) });
+  program.init();
+  return found;
+}
+
+class LimitReached extends Error {}
+
+/** Generates the initial states for `sink`, and stops after `limit` + 1 different ones. @returns whether there are more than `limit` */
+export function initUpTo(program: Program, limit: number, sink: Sink): boolean {
+  const seen = new Visited();
+  const offer = (a: number, b: number): boolean => {
+    if (seen.count > limit) throw new LimitReached();
+    seen.add(a, b, -1);
+    return sink.offer(a, b);
+  };
+  program.setSink({ action: -1, steps: false, offer, take: (fresh) => sink.take(fresh) });
+  try {
+    program.init();
+  } catch (error) {
+    if (!(error instanceof LimitReached)) throw error;
+  }
+  return seen.count > limit;
+}
+
+/** The value of a constant or of a definition without arguments that is constant. @throws TlaError `usage` where there is none. */
+export function constantValue(model: Model, name: string): number {
+  const sym = model.module.lookup(name);
+  if (sym === undefined || sym.k === 'var')
+    throw new TlaError('usage', `Module ${model.module.name} has no constant or definition ${name}`);
+  const { loc } = sym;
+  const value =
+    model.values.get(sym) ?? evaluated(model, sym.k === 'const' ? { k: 'ref', sym, loc } : { k: 'call', op: sym, args: [], loc });
+  if (value === undefined) throw new TlaError('usage', `${name} has no constant value`);
+  return value;
+}
+
+/** The value of a constant expression; undefined where it fails. */
+export function evaluated(model: Model, x: X): number | undefined {
+  return evaluateConstant(createGen(model, plainLayout(model.module)), x, undefined);
+}
+
+/** Takes steps once more for what they print and set: TLC does so where it shows a behaviour, and to see where one failed. */
+export class Repeated {
+  private readonly model: Model;
+  private readonly onPrint: (text: string) => void;
+  private readonly isSeen: boolean;
+  private program: Program | undefined;
+
+  constructor(model: Model, onPrint: (text: string) => void) {
+    this.model = model;
+    this.onPrint = onPrint;
+    const analysis = new Analysis(model);
+    this.isSeen = [model.init, model.next].some((part) => part !== undefined && analysis.shows(part.x));
+  }
+
+  /** All steps from a state; undefined: the initial predicate. @returns how many successors there were before it failed, if it did */
+  all(now: readonly number[] | undefined): number {
+    let found = 0;
+    this.within(now, (program) => {
+      program.setSink({ action: -1, steps: false, offer: () => ++found < 0, take: () => {} });
+      if (now === undefined) program.init();
+      else program.next();
+    });
+    return found;
+  }
+
+  /** The actions of a state up to the one that leads to the next. */
+  step(now: readonly number[], next: readonly number[]): void {
+    if (!this.isSeen) return;
+    this.within(now, (program) => {
+      let isFound = false;
+      const take = (): void => {
+        isFound ||= program.readT().every((value, v) => value === next[v]);
+      };
+      program.setSink({ action: -1, steps: false, offer: () => !isFound, take });
+      for (let i = 0; i < program.instances.length && !isFound; i++) program.step(i);
+    });
+  }
+
+  /** A behaviour from its beginning. */
+  follow(states: readonly (readonly number[])[]): void {
+    if (!this.isSeen || states.length === 0) return;
+    this.all(undefined);
+    states.slice(1).forEach((next, i) => this.step(states[i] ?? next, next));
+  }
+
+  private within(now: readonly number[] | undefined, work: (program: Program) => void): void {
+    const { model, onPrint } = this;
+    this.program ??= compileProgram(withoutProperties(model), plainLayout(model.module), { onPrint });
+    try {
+      if (now !== undefined) loadValues(this.program, now);
+      work(this.program);
+    } catch (error) {
+      if (evaluationError(error) === undefined) throw error;
+    }
+  }
+}
+
+/** Which action a step is, as TLC finds it: the first one that leads there. */
+export class Steps {
+  private readonly program: Program;
+
+  constructor(model: Model) {
+    this.program = compileProgram(withoutProperties(model), plainLayout(model.module));
+  }
+
+  /** All that the next-state relation is made of. */
+  get actions(): readonly ActionInstance[] {
+    return this.program.instances;
+  }
+
+  /** @param name of the action, where it is known */
+  action(before: readonly number[], after: readonly number[], name?: string): ActionInstance | undefined {
+    const { program } = this;
+    const { instances } = program;
+    const leads = (i: number): boolean => {
+      let isFound = false;
+      const take = (): void => {
+        isFound ||= program.readT().every((value, v) => value === after[v]);
+      };
+      program.setSink({ action: -1, steps: false, offer: () => !isFound, take });
+      loadValues(program, before);
+      try {
+        program.step(i);
+      } catch (error) {
+        // It may have led there before it failed.
+        if (evaluationError(error) === undefined) throw error;
+      }
+      return isFound;
+    };
+    const found = program.model.run.aside(() => instances.find((one, i) => (name === undefined || one.name === name) && leads(i)));
+    // Where chance decides, the step may not be there again.
+    return found ?? instances.find((one) => one.name === name);
+  }
+}
+
+// ---- The value of any part of a specification: in a state with its successor, and with what its parameters stand for. ----
+
+/** What a parameter stands for: a value, an argument that nobody has evaluated yet, or an operator. */
+export type Bound =
+  | { readonly k: 'value'; readonly id: number }
+  | { readonly k: 'later'; readonly x: X; readonly env: Env }
+  | { readonly k: 'operator'; readonly op: Callee; readonly env: Env };
+export type Env = ReadonlyMap<ParamSym, Bound>;
+
+/** The values of the variables, now and next. */
+export interface Step {
+  readonly now: readonly number[];
+  readonly next: readonly number[];
+}
+
+/** The name under which an expression is compiled. No specification has such a one. */
+const NAME = '$value';
+
+interface Compiled {
+  /** What stood for its parameters, but for values. */
+  readonly around: readonly (Bound | ParamSym)[];
+  readonly program: Program;
+}
+
+export class ValueIn {
+  private readonly model: Model;
+  private readonly known: Map<X, Compiled> = new Map();
+
+  constructor(model: Model) {
+    const nothing = { init: undefined, next: undefined, constraints: [], actionConstraints: [], view: undefined } as const;
+    this.model = { ...withoutProperties(model), ...nothing };
+  }
+
+  /** @throws TlaError */
+  of(x: X, env: Env, step: Step): number {
+    const around: (Bound | ParamSym)[] = [];
+    const values: { readonly sym: ParamSym; readonly id: number }[] = [];
+    const body = closed(x, env, around, values);
+    const known = this.known.get(x);
+    const isSame = known?.around.length === around.length && known.around.every((one, i) => one === around[i]);
+    const params = values.map(({ sym }) => sym);
+    const { program } = known !== undefined && isSame ? known : { program: this.compile({ ...definition(x, params), body }) };
+    if (!isSame) this.known.set(x, { around, program });
+    loadValues(program, step.now);
+    program.assign(step.next);
+    return program.value(NAME, ...values.map(({ id }) => id));
+  }
+
+  /** Why there is no value; undefined: there is one. */
+  failure(x: X, env: Env, step: Step): TlaError | undefined {
+    try {
+      this.of(x, env, step);
+      return undefined;
+    } catch (thrown) {
+      const error = evaluationError(thrown);
+      if (error === undefined) throw thrown;
+      return error;
+    }
+  }
+
+  private compile(op: OpSym): Program {
+    const { model } = this;
+    const lookup: Model['module']['lookup'] = (name) => (name === NAME ? op : model.module.lookup(name));
+    const calls = { actions: [], values: [NAME], next: [] };
+    return compileProgram({ ...model, module: { ...model.module, lookup } }, plainLayout(model.module), { calls });
+  }
+}
+
+function definition({ loc }: X, params: readonly ParamSym[]): Omit<OpSym, 'body'> {
+  const none = { native: undefined, recursive: false, captures: false, module: '', instanceParams: 0 };
+  return { k: 'op', name: NAME, loc, params, ...none };
+}
+
+/**
+ * The expression as a call of itself, with what its parameters stand for.
+ * @param around gets what matters for the text of the expression @param values gets what differs from one evaluation to another
+ */
+function closed(x: X, env: Env, around: (Bound | ParamSym)[], values: { readonly sym: ParamSym; readonly id: number }[]): X {
+  if (env.size === 0) return x;
+  const { loc } = x;
+  const args = [...env].map(([sym, bound]): Arg => {
+    around.push(sym);
+    if (bound.k === 'value') {
+      const own: ParamSym = { k: 'param', name: sym.name, arity: 0, loc };
+      values.push({ sym: own, id: bound.id });
+      return { k: 'ref', sym: own, loc };
+    }
+    around.push(bound);
+    return bound.k === 'operator' ? { k: 'opArg', op: bound.op, loc } : closed(bound.x, bound.env, around, values);
+  });
+  return { k: 'call', op: { ...definition(x, [...env.keys()]), body: x }, args, loc };
+}
+
+// ---- ALIAS: what traces show in place of the variables. ----
+
+/** What a state shows, by name. */
+type Shown = ReadonlyMap<string, number>;
+
+/** As TLC calls what says why the alias has no value in a state. */
+const FAILED = '_ALIASEvalError';
+
+/**
+ * The behaviour as the configuration wants it shown: the fields of the record that its ALIAS is in each state. As in TLC the next state of the last one is
+ * where the behaviour goes on, or the last one itself; a state in which the alias is no record, or has no value, shows its variables.
+ */
+export function aliased(model: Model, trace: Trace): Trace {
+  const { alias } = model;
+  if (alias === undefined) return trace;
+  const { heap } = model;
+  const evaluate = evaluator(model, alias);
+  const last = trace.states[trace.loop ?? trace.states.length - 1];
+  const shown = trace.states.map(({ values }, i): Shown => {
+    const plain = new Map(trace.variables.map((name, v) => [name, values[v] ?? 0]));
+    model.run.behaviour = () => trace.states.slice(0, i + 1).map((state) => state.values);
+    const found = evaluate(values, (trace.states[i + 1] ?? last)?.values ?? values, i + 1);
+    if (typeof found === 'string') return plain.set(FAILED, heap.str(found));
+    return fieldsOf(heap, found) ?? plain;
+  });
+  const names = new Set(shown.flatMap((state) => [...state.keys()]));
+  const order = written(alias.x).find((fields) => fields.length === names.size && fields.every((name) => names.has(name))) ?? [];
+  const variables = [...new Set([...order, ...names])];
+  // Each state of a trace has all names: what only another state shows is `_` there.
+  const missing = heap.model('_');
+  const states = trace.states.map((state, i) => ({ ...state, values: variables.map((name) => shown[i]?.get(name) ?? missing) }));
+  return { ...trace, variables, states };
+}
+
+/** The fields of the records that an expression may be, in the order in which they stand there. */
+function written(x: X): readonly (readonly string[])[] {
+  switch (x.k) {
+    case 'call':
+      return x.op.k === 'op' && x.op.body !== undefined ? written(x.op.body) : [];
+    case 'let':
+      return written(x.body);
+    case 'if':
+      return [...written(x.then), ...written(x.else)];
+    case 'record':
+      return [x.fields.map(({ name }) => name)];
+    default:
+      return [];
+  }
+}
+
+/** The value of the alias in a state with its successor, `level` states into the behaviour; a text says why there is none. */
+type Evaluate = (values: readonly number[], next: readonly number[], level: number) => number | string;
+
+function evaluator(model: Model, alias: Named): Evaluate {
+  const steps: Model = {
+    ...withoutProperties(model),
+    init: undefined,
+    next: undefined,
+    constraints: [],
+    actionConstraints: [],
+    view: undefined,
+  };
+  const attempt = <T>(f: () => T): T | string => {
+    try {
+      return f();
+    } catch (error) {
+      if (error instanceof TlaError) return error.message;
+      throw error;
+    }
+  };
+  const options = { calls: { actions: [], values: [alias.name], next: [] } };
+  const program: Program | string = attempt(() => compileProgram(steps, plainLayout(model.module), options));
+  if (typeof program === 'string') return () => program;
+  return (values, next, level) => {
+    loadValues(program, values);
+    program.assign(next);
+    model.run.level = level;
+    return attempt(() => program.value(alias.name));
+  };
+}
+
+/** The fields of a record, or of a function of strings; undefined for other values. */
+function fieldsOf(heap: Heap, value: number): Shown | undefined {
+  const kind = heap.kind(value);
+  if (kind !== K_REC && kind !== K_FN) return undefined;
+  const domain = heap.domain(value);
+  const keys = Array.from({ length: heap.size(domain) }, (_, i) => heap.elem(domain, i));
+  if (keys.some((key) => heap.kind(key) !== K_STR)) return undefined;
+  return new Map(keys.map((key) => [heap.strVal(key), heap.apply(value, key)]));
+}

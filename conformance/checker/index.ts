@@ -1,0 +1,42 @@
+/** The TLA+ engine: load a specification with its configuration, check it, walk through its states. */
+import type { Source } from './common/errors.ts';
+import type { ResolvedModule } from './semantics/ir.ts';
+import { buildModel, type Model } from './semantics/model.ts';
+import { type ModuleReader, resolveModule } from './semantics/modules.ts';
+import { parseConfig } from './syntax/config.ts';
+import { parseModule, parseModules } from './syntax/parser.ts';
+import { Heap } from './values/heap.ts';
+
+export { caretLines, type ErrorClass, exitCodeOf, formatLoc, type Loc, type Source, TlaError } from './common/errors.ts';
+export { usesChance, usesRegisters } from './compile/analysis.ts';
+export type { ActionCoverage, Decides, GuardCoverage } from './compile/guards.ts';
+export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
+export { learnLayout } from './explore/bfs.ts';
+export type { CheckOptions } from './explore/check.ts';
+export { checkModel } from './explore/check.ts';
+export type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './explore/result.ts';
+export { type CoverageSummary, mergeCoverage, summarizeCoverage } from './explore/result.ts';
+export { type SimulateOptions, type SimulateResult, simulateModel } from './explore/simulate.ts';
+export type { Model } from './semantics/model.ts';
+export type { ModuleReader } from './semantics/modules.ts';
+export { MAX_SEED } from './values/chance.ts';
+export { Heap } from './values/heap.ts';
+
+/** Parses and resolves a module with all that it reads. @throws TlaError */
+export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
+  return resolveModule(parseModule(source), { read, parse: parseModule, parseAll: parseModules });
+}
+
+/** A module with its configuration, ready to be checked. @param heap where its values are made @throws TlaError */
+export function loadModel(source: Source, config: Source, read: ModuleReader, heap: Heap = new Heap()): Model {
+  return buildModel(loadModule(source, read), parseConfig(config), heap);
+}
+
+/** The bytes of two WebAssembly files. Nothing reads them. */
+export interface GrammarFiles {
+  readonly runtime: Uint8Array;
+  readonly grammar: Uint8Array;
+}
+
+/** Does nothing: programs called it before the engine had a parser of its own. @deprecated */
+export async function loadGrammarFrom(_files: () => Promise<GrammarFiles>): Promise<void> {}

@@ -1,0 +1,425 @@
+/**
+ * The resolved form of a specification: every name is a symbol object, every INSTANCE is expanded into definitions of its
+ * own, infix symbols of the language proper are `prim` nodes. The compiler reads only this.
+ */
+import { type Loc, TlaError } from '../common/errors.ts';
+
+/** A declared CONSTANT of the root module (those of instantiated modules are substituted away). */
+export interface ConstSym {
+  readonly k: 'const';
+  readonly name: string;
+  readonly arity: number;
+  readonly loc: Loc;
+}
+
+/** A declared VARIABLE; `index` is its position in the state. */
+export interface VarSym {
+  readonly k: 'var';
+  readonly name: string;
+  readonly index: number;
+  readonly loc: Loc;
+}
+
+/** An operator's parameter or a bound variable; `arity` > 0 only for operator parameters that are operators. */
+export interface ParamSym {
+  readonly k: 'param';
+  readonly name: string;
+  readonly arity: number;
+  readonly loc: Loc;
+}
+
+/** A definition. `native` names the implementation of an operator of a standard module; it goes before the body, if there is one. */
+export interface OpSym {
+  readonly k: 'op';
+  readonly name: string;
+  readonly module: string;
+  readonly loc: Loc;
+  readonly params: readonly ParamSym[];
+  /** How many leading `params` come from a parametrised INSTANCE. */
+  readonly instanceParams: number;
+  body: X | undefined;
+  native: string | undefined;
+  /** Its body may reach itself: compiled to a JavaScript function, never inlined. */
+  recursive: boolean;
+  /** Defined in a LET or as a LAMBDA: it may refer to parameters of its surroundings. */
+  readonly captures: boolean;
+  /** The definition of an instance, as the module that instantiates it has it. */
+  readonly outside?: true;
+  /** The INSTANCEs through which a module has it, from the outermost on. */
+  readonly instances?: readonly Loc[];
+  /** It is the name of an assumption or theorem, which formulas can use and configurations cannot. */
+  readonly isFact?: true;
+  /** It is what an INSTANCE puts in the place of a variable. */
+  readonly substitute?: true;
+}
+
+export type Callee = OpSym | ParamSym | ConstSym;
+
+/** An operator passed as an argument. */
+export interface OpArg {
+  readonly k: 'opArg';
+  readonly op: Callee;
+  readonly loc: Loc;
+}
+export type Arg = X | OpArg;
+
+/** `x \in S` (one symbol) or `<<x, y>> \in S` (tuple: several). */
+export interface Binder {
+  readonly syms: readonly ParamSym[];
+  readonly tuple: boolean;
+  readonly set: X;
+}
+
+export interface ExceptUpdate {
+  readonly path: readonly ({ readonly k: 'index'; readonly arg: X } | { readonly k: 'field'; readonly name: string })[];
+  /** The symbol that stands for `@` in `value`. */
+  readonly at: ParamSym;
+  readonly value: X;
+  readonly loc: Loc;
+}
+
+/**
+ * An action as its module has it, where an INSTANCE replaces variables of the module by expressions. ENABLED is about the module's own
+ * variables: their values now are those of the expressions, the next ones are free (Specifying Systems, 17.8).
+ */
+export interface OwnAction {
+  readonly action: X;
+  /** The subscript, for fairness. */
+  readonly sub: X | undefined;
+  readonly variables: readonly VarSym[];
+  /** What stands for the variables. */
+  readonly values: readonly X[];
+}
+
+/** Resolved expressions. `prim` operators: see `PRIMITIVES` in resolve.ts; `/\` and `\/` take any number of arguments. */
+export type X = { readonly loc: Loc } & (
+  | { readonly k: 'num'; readonly value: bigint }
+  | { readonly k: 'str'; readonly value: string }
+  | { readonly k: 'bool'; readonly value: boolean }
+  | { readonly k: 'ref'; readonly sym: ConstSym | VarSym | ParamSym }
+  | { readonly k: 'call'; readonly op: Callee; readonly args: readonly Arg[] }
+  | { readonly k: 'prim'; readonly op: string; readonly args: readonly X[]; readonly own?: OwnAction | undefined }
+  | { readonly k: 'fcnApply'; readonly fn: X; readonly arg: X }
+  | { readonly k: 'dot'; readonly rec: X; readonly field: string }
+  | { readonly k: 'tuple'; readonly items: readonly X[] }
+  | { readonly k: 'times'; readonly items: readonly X[] }
+  | { readonly k: 'setEnum'; readonly items: readonly X[] }
+  | { readonly k: 'setFilter'; readonly bound: Binder; readonly body: X }
+  | { readonly k: 'setMap'; readonly bounds: readonly Binder[]; readonly body: X }
+  | { readonly k: 'fcn'; readonly bounds: readonly Binder[]; readonly body: X; readonly self: OpSym | undefined }
+  | { readonly k: 'fcnSet'; readonly from: X; readonly to: X }
+  | { readonly k: 'record'; readonly fields: readonly { readonly name: string; readonly value: X }[] }
+  | { readonly k: 'recordSet'; readonly fields: readonly { readonly name: string; readonly value: X }[] }
+  | { readonly k: 'except'; readonly fn: X; readonly updates: readonly ExceptUpdate[] }
+  | { readonly k: 'quant'; readonly q: 'A' | 'E'; readonly bounds: readonly Binder[]; readonly body: X }
+  | { readonly k: 'unboundedQuant'; readonly q: 'A' | 'E' | 'AA' | 'EE'; readonly syms: readonly ParamSym[]; readonly body: X }
+  | { readonly k: 'choose'; readonly syms: readonly ParamSym[]; readonly tuple: boolean; readonly set: X | undefined; readonly body: X }
+  | { readonly k: 'if'; readonly cond: X; readonly then: X; readonly else: X }
+  | {
+      readonly k: 'case';
+      readonly arms: readonly { readonly guard: X; readonly value: X }[];
+      readonly other: X | undefined;
+      /** What is said where no arm applies. */
+      readonly none?: string;
+    }
+  | { readonly k: 'let'; readonly defs: readonly OpSym[]; readonly body: X }
+  | { readonly k: 'boxAction'; readonly action: X; readonly sub: X }
+  | { readonly k: 'angleAction'; readonly action: X; readonly sub: X }
+  | { readonly k: 'fairness'; readonly strong: boolean; readonly action: X; readonly sub: X; readonly own?: OwnAction | undefined }
+);
+
+/** A formula with the name that reports use. */
+export interface Named {
+  readonly name: string;
+  readonly x: X;
+}
+
+export type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
+
+/** The body of a definition that has one: all but those of the standard modules. */
+export function bodyOf(op: OpSym): X {
+  if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
+  return op.body;
+}
+
+/** A module after resolution, with everything that its name scope holds. */
+export interface ResolvedModule {
+  readonly name: string;
+  readonly constants: readonly ConstSym[];
+  readonly variables: readonly VarSym[];
+  readonly assumes: readonly { readonly name: string | undefined; readonly body: X }[];
+  /** Names visible in the module (its own, extended, instantiated without a name); `Inst!Op` under that text. */
+  lookup(name: string): OpSym | ConstSym | VarSym | undefined;
+  /** Definitions of this module in textual order (its own only). */
+  readonly definitions: readonly OpSym[];
+  /** Those of the modules that it extends or instantiates as they are, too: module by module, each after what it reads. */
+  readonly allDefinitions: readonly OpSym[];
+  /** Names of all modules that were read, the root first. */
+  readonly modules: readonly string[];
+  /** Is the module part of the specification, those that the engine has itself included? */
+  has(module: string): boolean;
+  /** What a name stands for in one of its modules, where that is a definition. */
+  definitionIn(module: string, name: string): OpSym | undefined;
+  /** Identifiers and strings in the order in which TLC comes to know them, which is the order of strings (see names.ts). */
+  readonly names: readonly string[];
+}
+
+/** Calls `f` on each direct subexpression (bodies of called operators are not entered; LET definitions and LAMBDAs are). */
+export function forEachChild(x: X, f: (child: X) => void): void {
+  for (const c of childrenOf(x)) if (c !== undefined) f(c);
+}
+
+function childrenOf(x: X): readonly (X | undefined)[] {
+  switch (x.k) {
+    case 'num':
+    case 'str':
+    case 'bool':
+    case 'ref':
+      return [];
+    case 'call':
+      return x.args.map((a) => (a.k !== 'opArg' ? a : a.op.k === 'op' && a.op.captures ? a.op.body : undefined));
+    case 'prim':
+      return x.args;
+    case 'fcnApply':
+      return [x.fn, x.arg];
+    case 'dot':
+      return [x.rec];
+    case 'tuple':
+    case 'times':
+    case 'setEnum':
+      return x.items;
+    case 'setFilter':
+      return [x.bound.set, x.body];
+    case 'setMap':
+    case 'fcn':
+    case 'quant':
+      return [...x.bounds.map((b) => b.set), x.body];
+    case 'fcnSet':
+      return [x.from, x.to];
+    case 'record':
+    case 'recordSet':
+      return x.fields.map((field) => field.value);
+    case 'except':
+      return [x.fn, ...x.updates.flatMap((u) => [...u.path.flatMap((s) => (s.k === 'index' ? [s.arg] : [])), u.value])];
+    case 'unboundedQuant':
+      return [x.body];
+    case 'choose':
+      return [x.set, x.body];
+    case 'if':
+      return [x.cond, x.then, x.else];
+    case 'case':
+      return [...x.arms.flatMap((a) => [a.guard, a.value]), x.other];
+    case 'let':
+      return [...x.defs.map((d) => d.body), x.body];
+    case 'boxAction':
+    case 'angleAction':
+    case 'fairness':
+      return [x.action, x.sub];
+  }
+}
+
+/** The symbols that a node binds. */
+export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
+  switch (x.k) {
+    case 'setFilter':
+      return x.bound.syms;
+    case 'setMap':
+    case 'quant':
+      return x.bounds.flatMap((b) => b.syms);
+    case 'fcn':
+      return [...x.bounds.flatMap((b) => b.syms), ...(x.self === undefined ? [] : [x.self])];
+    case 'choose':
+    case 'unboundedQuant':
+      return x.syms;
+    case 'except':
+      return x.updates.map((u) => u.at);
+    case 'let':
+      return x.defs.flatMap((d) => [d, ...d.params]);
+    case 'call':
+      return x.args.flatMap((a) => (a.k === 'opArg' && a.op.k === 'op' ? a.op.params : []));
+    default:
+      return [];
+  }
+}
+
+/** Does it mean the same wherever it stands: is each parameter and local definition in it bound in it, too? */
+export function isClosed(x: X): boolean {
+  const bound = new Set<Callee>();
+  const used = new Set<Callee>();
+  const visit = (y: X): void => {
+    for (const sym of boundBy(y)) bound.add(sym);
+    if (y.k === 'ref' && y.sym.k === 'param') used.add(y.sym);
+    const called = y.k === 'call' ? [y.op, ...y.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
+    for (const op of called) if (op.k === 'param' || (op.k === 'op' && op.captures && op.name !== 'LAMBDA')) used.add(op);
+    forEachChild(y, visit);
+  };
+  visit(x);
+  return [...used].every((sym) => bound.has(sym));
+}
+
+/** The parameters and bound variables of its surroundings that an expression mentions. */
+function freeParameters(x: X): ReadonlySet<ParamSym> {
+  const free = new Set<ParamSym>();
+  const add = (part: X | undefined, bound: readonly Callee[]): void => {
+    if (part !== undefined) for (const sym of freeParameters(part)) if (!bound.includes(sym)) free.add(sym);
+  };
+  if (x.k === 'ref' && x.sym.k === 'param') free.add(x.sym);
+  if (x.k === 'let') {
+    // What is bound in one definition may be free in another.
+    for (const d of x.defs) add(d.body, d.params);
+    add(x.body, []);
+    return free;
+  }
+  const called = x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
+  for (const op of called) if (op.k === 'param') free.add(op);
+  const bound = boundBy(x);
+  forEachChild(x, (part) => add(part, bound));
+  return free;
+}
+
+/** The expression where parameters stand for these arguments: the call of a definition made for it. Others stand for what they did. */
+export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefined): X {
+  const params = [...freeParameters(x)];
+  const given = params.map(argumentOf);
+  if (given.every((a) => a === undefined)) return x;
+  const { loc } = x;
+  const args = params.map((sym, i): Arg => given[i] ?? (sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc }));
+  const own = { params, instanceParams: 0, native: undefined, recursive: false, captures: false } as const;
+  return { k: 'call', op: { k: 'op', name: 'LAMBDA', module: '', loc, body: x, ...own }, args, loc };
+}
+
+// Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal; parameters count as 0.
+
+const levels = new WeakMap<X, number>();
+
+/** The level of an expression. Parameters count as constants; LET definitions and called operators are entered. */
+export function levelOf(x: X): number {
+  const known = levels.get(x);
+  if (known !== undefined) return known;
+  levels.set(x, 0); // a recursive definition sees 0 for itself and takes its level from the rest of its body
+  const level = compute(x);
+  levels.set(x, level);
+  return level;
+}
+
+/** Parameters whose argument gives its level to the call: all but those that stand under ENABLED only. */
+const weights = new WeakMap<ParamSym, boolean>();
+
+function hasWeight(param: ParamSym, op: OpSym): boolean {
+  const known = weights.get(param);
+  if (known !== undefined || op.body === undefined || op.native !== undefined) return known ?? true;
+  weights.set(param, false); // a recursive definition has its answer from the rest of its body
+  const weight = weighs(param, op.body) || !freeParameters(op.body).has(param);
+  weights.set(param, weight);
+  return weight;
+}
+
+function weighs(param: ParamSym, x: X): boolean {
+  if (x.k === 'ref') return x.sym === param;
+  if (x.k === 'prim' && x.op === 'ENABLED') return false;
+  if (x.k === 'call') {
+    const { op, args } = x;
+    const isUsed = (i: number): boolean => op.k !== 'op' || op.params[i] === undefined || hasWeight(op.params[i], op);
+    return op === param || args.some((a, i) => isUsed(i) && (a.k === 'opArg' ? a.op === param || reaches(a.op, param) : weighs(param, a)));
+  }
+  let found = false;
+  forEachChild(x, (child) => {
+    found ||= weighs(param, child);
+  });
+  return found;
+}
+
+function reaches(op: Callee, param: ParamSym): boolean {
+  return op.k === 'op' && op.captures && op.body !== undefined && weighs(param, op.body);
+}
+
+function compute(x: X): number {
+  // What a LET defines counts where it is used.
+  if (x.k === 'let') return levelOf(x.body);
+  let level = 0;
+  if (x.k === 'call') {
+    const { op } = x;
+    x.args.forEach((a, i) => {
+      const param = op.k === 'op' ? op.params[i] : undefined;
+      if (a.k !== 'opArg' && (op.k !== 'op' || param === undefined || hasWeight(param, op))) level = Math.max(level, levelOf(a));
+    });
+  } else
+    forEachChild(x, (c) => {
+      level = Math.max(level, levelOf(c));
+    });
+  switch (x.k) {
+    case 'ref':
+      return x.sym.k === 'var' ? 1 : 0;
+    case 'call':
+      for (const a of x.args) if (a.k === 'opArg' && a.op.k === 'op') level = Math.max(level, levelOfOperator(a.op));
+      return x.op.k === 'op' ? Math.max(level, levelOfOperator(x.op)) : level;
+    case 'prim':
+      // ENABLED A is a state predicate, whatever A is.
+      return x.op === 'ENABLED' ? 1 : Math.max(level, primitiveLevel(x.op, level));
+    case 'boxAction':
+    case 'angleAction':
+      return Math.max(level, 2);
+    case 'fairness':
+      return 3;
+    case 'unboundedQuant':
+      return x.q === 'AA' || x.q === 'EE' ? 3 : level;
+    default:
+      return level;
+  }
+}
+
+function primitiveLevel(op: string, argument: number): number {
+  switch (op) {
+    case "'":
+      return argument === 0 ? 0 : 2;
+    case 'UNCHANGED':
+      return argument === 0 ? 0 : 2;
+    case '[]':
+    case '<>':
+    case '~>':
+    case '-+->':
+      return 3;
+    default:
+      return 0;
+  }
+}
+
+/** The level of a definition's body (0 for operators of the standard modules). */
+export function levelOfOperator(op: OpSym): number {
+  return op.body === undefined ? 0 : levelOf(op.body);
+}
+
+/** What TLC says where a variable is evaluated outside of all states. */
+export function withoutValue({ name, loc }: Pick<VarSym, 'name' | 'loc'>): TlaError {
+  return new TlaError('evaluation', `In evaluation, the identifier ${name} is either undefined or not an operator`, loc);
+}
+
+/** The first variable in an expression or in the definitions that it calls, with its place there. */
+export function variableIn(x: X, seen: Set<X> = new Set()): { readonly name: string; readonly loc: Loc } | undefined {
+  if (seen.has(x)) return undefined;
+  seen.add(x);
+  if (x.k === 'ref') return x.sym.k === 'var' ? { name: x.sym.name, loc: x.loc } : undefined;
+  let found: ReturnType<typeof variableIn>;
+  forEachChild(x, (child) => {
+    found ??= variableIn(child, seen);
+  });
+  return found ?? (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined ? variableIn(x.op.body, seen) : undefined);
+}
+
+/**
+ * What stands for a variable is met at each of its uses. A set or a function becomes a definition, since the value of one is computed once for each
+ * state. No configuration can name it.
+ */
+export function asDefinition(body: X): X {
+  if (!isCollection(body) || !isClosed(body)) return body;
+  const { loc } = body;
+  const own = { params: [], instanceParams: 0, native: undefined, recursive: false, captures: false } as const;
+  return { k: 'call', op: { k: 'op', name: 'WITH', module: '', loc, body, substitute: true, ...own }, args: [], loc };
+}
+
+/** Is it written as a set or a function? */
+function isCollection(x: X): boolean {
+  if (x.k === 'prim') return x.op === '\\cup' || x.op === '\\cap' || x.op === '\\' || x.op === 'UNION';
+  if (x.k === 'let') return isCollection(x.body);
+  return x.k === 'setFilter' || x.k === 'setMap' || x.k === 'fcn';
+}

@@ -1,0 +1,460 @@
+/** Module resolution: EXTENDS, INSTANCE (with substitution, parameters, LOCAL), nested modules, the standard modules. */
+import { type Loc, type Source, TlaError, withinStack, withOthers } from '../common/errors.ts';
+import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
+import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
+import { asDefinition, type ConstSym, type OpSym, type ParamSym, type ResolvedModule, type VarSym, type X } from './ir.ts';
+import { checkLevels, checkSubstitutions } from './levels.ts';
+import { namesInOrder } from './names.ts';
+import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.ts';
+import { type Entry, Mistakes, nativeEntries, paramSym, recursivePlaceholder, Scope, Unreadable } from './scope.ts';
+import { Substitutions } from './substitutions.ts';
+
+/** Where modules come from: the text of module `name` for a module that stands at `from`, or undefined. */
+export type ModuleReader = (name: string, from: Source) => Source | undefined;
+
+/** How module texts are read and parsed. */
+export interface LoaderOptions {
+  readonly read: ModuleReader;
+  readonly parse: (source: Source) => Module;
+  /** All modules of a file, in their order. */
+  readonly parseAll: (source: Source) => readonly Module[];
+}
+
+/** Declarations collected for one context (the root, or one instance). */
+interface Context {
+  /** The surroundings that give values to declared names; undefined for the root. */
+  readonly substitution: ((sym: ConstSym | VarSym) => Entry) | undefined;
+  readonly instanceParams: readonly ParamSym[];
+  readonly modules: Map<string, ModuleScope>;
+  readonly constants: ConstSym[];
+  readonly variables: VarSym[];
+  readonly variablesByName: Map<string, VarSym>;
+  readonly assumes: { name: string | undefined; body: X }[];
+  /** The scopes of the modules of this context, with their names. */
+  readonly scopes: Map<Scope, string>;
+  /** In an instance: its variables, with what stands for them. */
+  readonly replaced: { readonly sym: VarSym; readonly value: X }[];
+  /** In an instance: the same module once more, with variables of its own. */
+  readonly again: (() => Context) | undefined;
+  /** Is this such a second reading? */
+  readonly own: boolean;
+}
+
+function newContext(parts: Partial<Context>): Context {
+  return {
+    substitution: undefined,
+    instanceParams: [],
+    modules: new Map(),
+    constants: [],
+    variables: [],
+    variablesByName: new Map(),
+    assumes: [],
+    scopes: new Map(),
+    replaced: [],
+    again: undefined,
+    own: false,
+    ...parts,
+  };
+}
+
+/** A resolved module within a context. */
+interface ModuleScope {
+  readonly scope: Scope;
+  readonly definitions: OpSym[];
+  /** Modules nested in it, by name. */
+  readonly nested: Map<string, { module: Module; scope: Scope }>;
+}
+
+/** Resolves the module of `root` and all that it reads. @throws TlaError `parse`. */
+export function resolveModule(root: Module, options: LoaderOptions): ResolvedModule {
+  try {
+    const loader = new Loader(options);
+    return withinStack(
+      () => loader.root(root),
+      () => loader.place ?? root.loc,
+    );
+  } catch (error) {
+    if (!(error instanceof TlaError) || error.errorClass !== 'parse' || error instanceof Unreadable) throw error;
+    // Who mends a module wants to know all mistakes, and who has none does not wait for that.
+    const mistakes = new Mistakes();
+    mistakes.keeping(
+      () =>
+        withinStack(
+          () => new Loader(options, mistakes).root(root),
+          () => root.loc,
+        ),
+      undefined,
+    );
+    const [first, ...others] = mistakes.all();
+    throw first === undefined ? error : withOthers(first, others);
+  }
+}
+
+class Loader {
+  /** The unit that is being resolved. */
+  place: Loc | undefined;
+  private readonly options: LoaderOptions;
+  private readonly parsed: Map<string, Module> = new Map();
+  private readonly natives: Map<string, Map<string, Entry>> = new Map();
+  private readonly reading: Module[] = [];
+  private readonly used: string[] = [];
+  private readonly all: OpSym[] = [];
+  /** What is checked of instances once all definitions are known. */
+  private readonly instances: (() => void)[] = [];
+  /** The names of each module, as it was read first. */
+  private readonly scopes: Map<string, Scope> = new Map();
+  /** Texts that came from the engine's own library. */
+  private readonly standard: Set<Source> = new Set();
+  private readonly theorems: { readonly body: X }[] = [];
+  private readonly mistakes: Mistakes | undefined;
+  private rootSource: Source | undefined;
+
+  constructor(options: LoaderOptions, mistakes?: Mistakes) {
+    this.options = options;
+    this.mistakes = mistakes;
+  }
+
+  private kept(f: () => void): void {
+    if (this.mistakes === undefined) f();
+    else this.mistakes.keeping(f, undefined);
+  }
+
+  root(module: Module): ResolvedModule {
+    const ctx = newContext({});
+    this.parsed.set(module.name, module);
+    this.rootSource = module.source;
+    const resolved = this.module(module, ctx, undefined);
+    this.place = undefined;
+    for (const check of this.instances) this.kept(check);
+    checkLevels([...this.ownDefinitions(ctx), ...this.theorems], ctx.assumes, this.mistakes);
+    return {
+      name: module.name,
+      constants: ctx.constants,
+      variables: ctx.variables,
+      assumes: ctx.assumes,
+      definitions: resolved.definitions,
+      allDefinitions: this.all,
+      modules: this.used,
+      has: (name) => this.scopes.has(name) || this.natives.has(name),
+      definitionIn: (name, of) => {
+        const entry = this.natives.get(name)?.get(of) ?? this.scopes.get(name)?.names.get(of);
+        return entry?.k === 'op' ? entry.op : undefined;
+      },
+      names: namesInOrder(module, (name) => this.parsed.get(name)),
+      lookup(name) {
+        const parts = name.split('!');
+        let entry = resolved.scope.lookup(parts[0] ?? '');
+        for (const part of parts.slice(1)) entry = entry?.k === 'instance' ? entry.entries.get(part) : undefined;
+        if (entry?.k === 'op') return entry.op.isFact ? undefined : entry.op;
+        return entry?.k === 'sym' && entry.sym.k !== 'param' ? entry.sym : undefined;
+      },
+    };
+  }
+
+  /** The definitions of the specification and of what it extends, but for those of the engine's own library. */
+  private ownDefinitions({ scopes }: Context): Iterable<OpSym> {
+    const found = new Set<OpSym>();
+    for (const [scope, name] of scopes) {
+      const text = this.parsed.get(name)?.source;
+      if (text !== undefined && !this.standard.has(text)) for (const e of scope.names.values()) if (e.k === 'op') found.add(e.op);
+    }
+    return found;
+  }
+
+  /**
+   * The parsed text of a module that another one names. As in TLC, a file beside the specification comes before the library,
+   * also for a module that the library itself names.
+   */
+  private load(name: string, from: Source, loc: Loc): Module {
+    const known = this.parsed.get(name);
+    if (known !== undefined) return known;
+    const source = this.options.read(name, this.standard.has(from) ? (this.rootSource ?? from) : from) ?? this.library(name);
+    const beside = source === undefined ? this.besideRoot(name) : undefined;
+    if (beside !== undefined) return beside;
+    if (source === undefined)
+      throw new Unreadable('parse', `Cannot find module ${name} (looked beside ${from.path} and among the standard modules)`, loc);
+    const module = this.parse(source);
+    // The parser may have known the text from before, under another object.
+    if (this.standard.has(source)) this.standard.add(module.source);
+    if (module.name !== name) throw new Unreadable('parse', `File ${source.path} holds module ${module.name}, not ${name}`, module.loc);
+    this.parsed.set(name, module);
+    return module;
+  }
+
+  private parse(source: Source): Module {
+    try {
+      return this.options.parse(source);
+    } catch (error) {
+      if (!(error instanceof TlaError)) throw error;
+      throw Object.assign(new Unreadable(error.errorClass, error.message, error.loc, error.feature), { cause: error.cause });
+    }
+  }
+
+  /** A module that stands in the root's file, after the root. */
+  private besideRoot(name: string): Module | undefined {
+    if (this.rootSource === undefined || !new RegExp(`MODULE\\s+${name}\\b`).test(this.rootSource.text)) return undefined;
+    for (const module of this.options.parseAll(this.rootSource).slice(1))
+      if (!this.parsed.has(module.name)) this.parsed.set(module.name, module);
+    return this.parsed.get(name);
+  }
+
+  /** A module of the engine's own library. */
+  private library(name: string): Source | undefined {
+    const text = STANDARD_SOURCES.get(name);
+    if (text === undefined) return undefined;
+    const source: Source = { path: `${name}.tla`, text };
+    this.standard.add(source);
+    return source;
+  }
+
+  private module(module: Module, ctx: Context, outer: Scope | undefined): ModuleScope {
+    if (this.reading.includes(module)) {
+      const names = [...this.reading, module].map(({ name }) => name);
+      throw new TlaError('parse', `Circular dependency among modules: ${names.join(' -> ')}`, module.loc);
+    }
+    this.reading.push(module);
+    if (!this.used.includes(module.name)) this.used.push(module.name);
+    const resolved: ModuleScope = { scope: new Scope(outer, this.mistakes), definitions: [], nested: new Map() };
+    ctx.scopes.set(resolved.scope, module.name);
+    const isFirst = !this.scopes.has(module.name);
+    if (isFirst) this.scopes.set(module.name, resolved.scope);
+    for (const ext of module.extends) this.extend(ext.name, resolved, ctx, module, ext.loc);
+    const declared = new Map<string, OpSym>();
+    for (const unit of module.units) this.kept(() => this.unit(unit, module, resolved, ctx, declared));
+    for (const [name, op] of declared) {
+      if (op.body === undefined) resolved.scope.refuse(new TlaError('parse', `${name} is declared RECURSIVE but not defined`, op.loc));
+    }
+    this.reading.pop();
+    if (isFirst && (ctx.substitution === undefined || this.declaresNothing(module.name))) this.all.push(...resolved.definitions);
+    return resolved;
+  }
+
+  /** Reads an instantiated module once more, while it is being read. */
+  private again(target: Module, parts: Partial<Context>, outer: Scope | undefined): Context {
+    const ctx = newContext(parts);
+    const reading = this.reading.splice(0);
+    this.module(target, ctx, outer);
+    this.reading.push(...reading);
+    return ctx;
+  }
+
+  private extend(name: string, into: ModuleScope, ctx: Context, from: Module, loc: Loc): void {
+    const native = NATIVE_MODULES.get(name);
+    const isLent = this.standard.has(from.source) && LENT.get(from.name)?.includes(name) === true;
+    const add = (n: string, e: Entry): void => into.scope.import(n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends');
+    if (native !== undefined) {
+      for (const [n, e] of nativeEntries(name, native, this.natives)) add(n, e);
+      return;
+    }
+    const nested = into.nested.get(name);
+    let resolved = ctx.modules.get(name);
+    if (resolved === undefined) {
+      resolved = this.module(nested?.module ?? this.load(name, from.source, loc), ctx, nested?.scope);
+      ctx.modules.set(name, resolved);
+    }
+    for (const [n, e] of resolved.scope.names) if (!e.local) add(n, e);
+    for (const [n, m] of resolved.nested) into.nested.set(n, m);
+  }
+
+  private unit(unit: Unit, module: Module, into: ModuleScope, ctx: Context, declared: Map<string, OpSym>): void {
+    const { scope } = into;
+    this.place = unit.loc;
+    const rctx = this.resolveContext(module, into, ctx);
+    switch (unit.k) {
+      case 'constants':
+        for (const d of unit.decls) this.declare(scope, ctx, { k: 'const', name: d.name, arity: d.arity, loc: d.loc });
+        return;
+      case 'variables':
+        for (const d of unit.decls) this.declare(scope, ctx, { k: 'var', name: d.name, index: ctx.variables.length, loc: d.loc });
+        return;
+      case 'recursive':
+        for (const d of unit.decls) {
+          const op = recursivePlaceholder(d, rctx, false);
+          declared.set(d.name, op);
+          scope.define(d.name, { k: 'op', op, prefix: ctx.instanceParams, local: false }, d.loc);
+        }
+        return;
+      case 'opDef':
+      case 'fcnDef': {
+        const before = declared.get(unit.name);
+        const op = resolveDefinition(unit, scope, rctx, false, before);
+        if (this.standard.has(module.source) && NATIVE_DEFINITIONS.get(module.name)?.has(unit.name))
+          op.native = `${module.name}!${unit.name}`;
+        into.definitions.push(op);
+        if (before === undefined) scope.define(unit.name, { k: 'op', op, prefix: ctx.instanceParams, local: unit.local }, unit.nameLoc);
+        return;
+      }
+      case 'moduleDef':
+        scope.define(unit.name, this.namedInstance(unit, module, into, ctx), unit.nameLoc);
+        return;
+      case 'instance':
+        this.unnamedInstance(unit, module, into, ctx);
+        return;
+      case 'assume': {
+        if (unit.body === undefined) return;
+        const body = resolveExpr(unit.body, scope, rctx);
+        this.fact(unit, body, module, into, ctx);
+        ctx.assumes.push({ name: unit.name, body });
+        return;
+      }
+      case 'theorem':
+        // A theorem is resolved for its errors only: the checker proves nothing with it.
+        this.theorem(unit, module, into, ctx);
+        return;
+      case 'module':
+        into.nested.set(unit.module.name, { module: unit.module, scope: scope.soFar() });
+        return;
+    }
+  }
+
+  /** Theorems are never evaluated, so they may contain what the engine does not support. */
+  private theorem(unit: Extract<Unit, { k: 'theorem' }>, module: Module, into: ModuleScope, ctx: Context): void {
+    if (unit.body === undefined) return;
+    try {
+      const body = resolveExpr(unit.body, into.scope, this.resolveContext(module, into, ctx));
+      if (ctx.substitution === undefined) this.theorems.push({ body });
+      this.fact(unit, body, module, into, ctx);
+    } catch (e) {
+      if (!(e instanceof TlaError && e.errorClass === 'unsupported')) throw e;
+    }
+  }
+
+  /** The name of an assumption or theorem stands for its formula. */
+  private fact(unit: Extract<Unit, { k: 'assume' | 'theorem' }>, body: X, module: Module, into: ModuleScope, ctx: Context): void {
+    if (unit.name === undefined) return;
+    const params = ctx.instanceParams;
+    const op: OpSym = {
+      k: 'op',
+      name: unit.name,
+      module: module.name,
+      loc: unit.loc,
+      params,
+      instanceParams: params.length,
+      body,
+      native: undefined,
+      recursive: false,
+      captures: false,
+      isFact: true,
+    };
+    into.scope.define(unit.name, { k: 'op', op, prefix: params, local: false }, unit.loc);
+  }
+
+  private resolveContext(module: Module, into: ModuleScope, ctx: Context): ResolveContext {
+    return {
+      moduleName: module.name,
+      instanceParams: ctx.instanceParams,
+      own: (scope) => ownPlace(ctx, scope),
+      instantiate: (unit, scope) => this.namedInstance(unit, module, { ...into, scope }, ctx),
+    };
+  }
+
+  /** A declared name: a symbol of the root context, or what an instance puts in its place. */
+  private declare(scope: Scope, ctx: Context, sym: ConstSym | VarSym): void {
+    if (scope.declares(sym.name, sym)) return;
+    if (ctx.substitution !== undefined) return scope.define(sym.name, replacedBy(ctx, ctx.substitution(sym), sym), sym.loc);
+    // Modules that are extended together may declare the same variable: TLC knows it by its name.
+    const known = sym.k === 'var' ? ctx.variablesByName.get(sym.name) : undefined;
+    scope.define(sym.name, { k: 'sym', sym: known ?? sym, local: false }, sym.loc);
+    if (sym.k === 'const') ctx.constants.push(sym);
+    else if (known === undefined) {
+      ctx.variables.push(sym);
+      ctx.variablesByName.set(sym.name, sym);
+    }
+  }
+
+  private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): Entry {
+    const params = unit.params.map(paramSym);
+    const inner = new Scope(into.scope);
+    inner.bind(params);
+    const all = [...ctx.instanceParams, ...params];
+    const resolved = this.instance(unit.instance, module, { ...into, scope: inner }, ctx, all);
+    const loc = this.declaresNothing(unit.instance.module) ? undefined : unit.loc;
+    const entries = new Map([...resolved].map(([n, e]) => [n, seenFromOutside(e, loc)] as const));
+    return { k: 'instance', prefix: ctx.instanceParams, params, entries, module: unit.instance.module, local: unit.local };
+  }
+
+  private unnamedInstance(unit: Extract<Unit, { k: 'instance' }>, module: Module, into: ModuleScope, ctx: Context): void {
+    const entries = this.instance(unit.instance, module, into, ctx, ctx.instanceParams);
+    for (const [name, inner] of entries) {
+      // To instantiate a module that declares nothing is to extend it.
+      const e = inner.k === 'op' && !unit.local && this.declaresNothing(inner.op.module) ? inner : seenFromOutside(inner, unit.loc);
+      if (e.k === 'op' && !into.definitions.includes(e.op) && e.op.native === undefined) into.definitions.push(e.op);
+      into.scope.import(name, unit.local && !e.local ? { ...e, local: true } : e, unit.loc, 'instance');
+    }
+  }
+
+  private declaresNothing(name: string): boolean {
+    const module = this.parsed.get(name);
+    if (module === undefined) return NATIVE_MODULES.has(name);
+    const declares = module.units.some((unit) => unit.k === 'constants' || unit.k === 'variables');
+    return !declares && module.extends.every((e) => this.declaresNothing(e.name));
+  }
+
+  /** The definitions of an instantiated module, with its declared names replaced. Declarations themselves are not exported. */
+  private instance(instance: InstanceOf, module: Module, into: ModuleScope, ctx: Context, params: readonly ParamSym[]): Map<string, Entry> {
+    const substitutions = new Substitutions(instance, into.scope, this.resolveContext(module, into, ctx));
+    const native = NATIVE_MODULES.get(instance.module);
+    if (native !== undefined) substitutions.finish();
+    // An instance has definitions of its own: `Nat <- [Mod]Op` replaces what Mod instantiates, and nothing else.
+    if (native !== undefined)
+      return new Map(
+        [...nativeEntries(instance.module, native, this.natives)].map(([n, e]) => [
+          n,
+          e.k === 'op' ? { ...e, op: { ...e.op, module: module.name } } : e,
+        ]),
+      );
+    const nested = into.nested.get(instance.module);
+    const target = nested?.module ?? this.load(instance.module, module.source, instance.loc);
+    const substitution = (sym: ConstSym | VarSym): Entry => substitutions.of(sym);
+    let second: Context | undefined;
+    const again = (): Context => {
+      second ??= this.again(target, { substitution, instanceParams: params, own: true }, nested?.scope);
+      return second;
+    };
+    const inner = newContext({ substitution, instanceParams: params, again });
+    const resolved = this.module(target, inner, nested?.scope);
+    this.instances.push(() => checkSubstitutions(instance.module, substitutions.declared, inner.assumes, instance.loc));
+    const declaredNames = substitutions.finish();
+    return new Map([...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)));
+  }
+}
+
+/**
+ * A definition of an instance, as the module that instantiates it has it: another one than that by which the definitions of the instance call
+ * each other. `Op <- ...` in a configuration replaces the one or the other.
+ */
+function seenFromOutside(e: Entry, instance: Loc | undefined): Entry {
+  if (e.k !== 'op') return e;
+  const instances = [...(instance === undefined ? [] : [instance]), ...(e.op.instances ?? [])];
+  return { ...e, op: { ...e.op, outside: true, ...(instances.length === 0 ? {} : { instances }) } };
+}
+
+/** What a declared name of an instance stands for; variables are noted, and stand for themselves where the module is read once more. */
+function replacedBy(ctx: Context, entry: Entry, sym: ConstSym | VarSym): Entry {
+  if (sym.k !== 'var' || entry.k !== 'subst') return entry;
+  const own: VarSym = { ...sym, index: ctx.replaced.length };
+  const value = asDefinition(entry.value);
+  ctx.replaced.push({ sym: own, value });
+  return { ...entry, value: ctx.own ? { k: 'ref', sym: own, loc: sym.loc } : value };
+}
+
+/** A place in an instance that does not just rename variables, as a place of the module by itself. */
+function ownPlace(ctx: Context, scope: Scope): ReturnType<ResolveContext['own']> {
+  const variables = ctx.replaced.flatMap(({ value }) => (value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : []));
+  if (ctx.again === undefined || new Set(variables).size === ctx.replaced.length) return undefined;
+  const own = ctx.again();
+  const place = samePlace(scope, ctx, own);
+  return place && { scope: place, variables: own.replaced.map((r) => r.sym), values: own.replaced.map((r) => r.value) };
+}
+
+/** The scope with the same bound names in another reading of the module; none below definitions of a LET, which are of one reading. */
+function samePlace(scope: Scope, from: Context, to: Context): Scope | undefined {
+  const module = from.scopes.get(scope);
+  if (module !== undefined) return [...to.scopes].find(([, name]) => name === module)?.[0];
+  if (scope.outer === undefined || [...scope.names.values()].some((e) => e.k !== 'sym')) return undefined;
+  const outer = samePlace(scope.outer, from, to);
+  if (outer === undefined) return undefined;
+  const place = new Scope(outer);
+  for (const [name, entry] of scope.names) place.names.set(name, entry);
+  return place;
+}

@@ -1,0 +1,227 @@
+/**
+ * What a specification can see, and change, of the run that checks it: TLC's registers, counts, and chance. Each model has
+ * one, which all code generated for the model shares.
+ */
+import { type Loc, TlaError } from '../common/errors.ts';
+import { Chance } from '../values/chance.ts';
+import { levelOf, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
+
+/** How far a run has come. */
+export interface Statistics {
+  readonly generated: number;
+  readonly distinct: number;
+  readonly initial: number;
+  /** States that were found and still wait. */
+  readonly queue: number;
+  /** The level of the deepest state so far. */
+  readonly diameter: number;
+  /** Behaviours so far; in a simulation only. */
+  readonly traces?: number;
+  /** In a simulation, too: how often each action was taken in this behaviour, and how long those before it were. */
+  readonly simulated?: { readonly steps: ReadonlyMap<string, number>; readonly mean: number; readonly variance: number };
+}
+
+/** What kind of run it is. */
+export interface RunOptions {
+  readonly mode: 'bfs' | 'simulate';
+  readonly checkDeadlock: boolean;
+  /** For RandomElement and its like. */
+  readonly seed: number;
+  /** In a simulation: steps of a behaviour, and how many behaviours. */
+  readonly depth?: number;
+  readonly traces?: number;
+}
+
+/** What lies outside of the specification, for the operators that read it. */
+export interface Outside {
+  readonly environment: Readonly<Record<string, string>>;
+  /** The folder of the program that runs the specification. */
+  readonly installation?: string;
+  /** The text of a file. @throws TlaError `evaluation` where there is none */
+  read(path: string): string;
+  /** Is there such a file? Where this cannot be asked, there is. */
+  exists?(path: string): boolean;
+  /** The bytes of a file, which may be compressed by gzip. @throws TlaError `evaluation` */
+  bytes?(path: string, isCompressed: boolean): Uint8Array;
+  /** What the specification may change; undefined: nothing. */
+  readonly effects?: Effects;
+}
+
+/** How a file is opened to be written, as Java calls it. */
+export type OpenOption = 'WRITE' | 'APPEND' | 'CREATE' | 'CREATE_NEW' | 'TRUNCATE_EXISTING' | 'SPARSE' | 'SYNC' | 'DSYNC';
+
+/** What a specification does to the machine, where whoever runs it allows that. */
+export interface Effects {
+  /** @param how with `folders` those that lead to the file are made, too @throws TlaError `evaluation` */
+  write(
+    path: string,
+    content: string | Uint8Array,
+    how: { readonly open: readonly OpenOption[]; readonly folders?: boolean; readonly compressed?: boolean },
+  ): void;
+  /** Runs a program to its end. `environment` is added to that of this process. @throws TlaError `evaluation` where it cannot be started */
+  execute(
+    command: readonly string[],
+    environment: Readonly<Record<string, string>>,
+  ): { readonly exitValue: number; readonly stdout: string; readonly stderr: string };
+}
+
+/** An action with the values of its parameters, and where it is defined. */
+export interface StepTaken {
+  readonly name: string;
+  readonly parameters: readonly { readonly name: string; readonly value: number }[];
+  readonly loc: Loc;
+}
+
+const NOTHING: Statistics = { generated: 0, distinct: 0, initial: 0, queue: 0, diameter: 1 };
+
+/** One run at a time. */
+export class Run {
+  options: RunOptions = { mode: 'bfs', checkDeadlock: true, seed: 0 };
+  /** By number, or by a name that begins with "s:" or "-D": ids of the model's heap. */
+  registers: Map<number | string, number> = new Map();
+  /** How often each predicate of `_POSSIBLE` was true. */
+  readonly possible: Map<string, number> = new Map();
+  /** Values that chance gave to definitions without parameters, and to what stands in TLCEval: they are drawn once. */
+  readonly drawn: Map<OpSym | X, number | undefined> = new Map();
+  /** Values of definitions without parameters that print something when they are evaluated: that is once. Undefined: it fails. */
+  readonly printed: Map<OpSym | X, number | undefined> = new Map();
+  chance: Chance = new Chance(0n);
+  /** The level of the current state; 0 where there is none. */
+  level = 0;
+  /** The step that led to the current state, in a simulation. */
+  action: StepTaken | undefined;
+  /** Is nothing printed? */
+  isQuiet = false;
+  /** The specification asked the run to end. */
+  ended = false;
+  /** The behaviour up to the current state: of each state the values of the variables. */
+  behaviour: () => readonly (readonly number[])[] = () => [];
+  /** The violation that was found, as a value, while postconditions are evaluated. */
+  counterexample: number | undefined;
+  /** The number of the polynomial of TLC's fingerprints, for the operators that show them (TLC's option -fp). */
+  polynomial = 0;
+  /** Java's system properties from the command line of `lockstep tlc`. */
+  properties: ReadonlyMap<string, string> = new Map();
+  /** Where there is an outside. */
+  outside: Outside | undefined;
+  statistics: () => Statistics = () => NOTHING;
+  /** What the configuration makes of the specification, as a value. */
+  specification: () => number | undefined = () => undefined;
+  /** What the user should know of the specification, by its place or its subject: each is said once. */
+  readonly warnings: Map<string, string> = new Map();
+  private started = 0;
+  /** Chance as it was before the initial states. */
+  private first: Chance | undefined;
+  private saved: { readonly registers: Run['registers']; readonly chance: Chance } | undefined;
+
+  /** Forgets everything: a new run begins. */
+  start(options: RunOptions): void {
+    this.options = options;
+    this.registers = new Map();
+    this.drawn.clear();
+    this.possible.clear();
+    this.warnings.clear();
+    this.chance = new Chance(BigInt(options.seed));
+    this.started = performance.now();
+    this.saved = undefined;
+    this.leave();
+  }
+
+  warn(about: string, text: string): void {
+    if (!this.warnings.has(about)) this.warnings.set(about, text);
+  }
+
+  /** Keeps what the assumptions have set, for `restore`. */
+  save(): void {
+    this.saved = { registers: new Map(this.registers), chance: this.chance.copy() };
+  }
+
+  /** Back to what was kept: what a trial run of the model has set must not show in the real one. */
+  restore(): void {
+    this.registers = new Map(this.saved?.registers);
+    this.possible.clear();
+    this.chance = this.saved?.chance.copy() ?? new Chance(BigInt(this.options.seed));
+    this.leave();
+  }
+
+  /** Another state is the current one, `level` states into the behaviour. @param fingerprint of the current state; asked for where chance matters */
+  enter(level: number, fingerprint: () => bigint): void {
+    this.level = level;
+    this.chance.forState(fingerprint);
+  }
+
+  /** The initial states are looked for, or (`again`) the same ones once more. */
+  begin(again: boolean): void {
+    if (again && this.first !== undefined) this.chance = this.first.copy();
+    else this.first = this.chance.copy();
+  }
+
+  /** Does what the specification must not notice: nothing of it is printed, and what it sets and counts is as it was before. */
+  aside<T>(work: () => T): T {
+    const { registers, isQuiet } = this;
+    const possible = [...this.possible];
+    this.registers = new Map(registers);
+    this.isQuiet = true;
+    try {
+      return work();
+    } finally {
+      this.registers = registers;
+      this.isQuiet = isQuiet;
+      this.possible.clear();
+      for (const [name, n] of possible) this.possible.set(name, n);
+    }
+  }
+
+  /** Does that as if the search began anew. */
+  anew<T>(work: () => T): T {
+    const kept = { ...this };
+    try {
+      return this.aside(() => {
+        this.restore();
+        return work();
+      });
+    } finally {
+      Object.assign(this, kept);
+    }
+  }
+
+  /** There is no current state. */
+  leave(): void {
+    this.level = 0;
+    this.action = undefined;
+    this.ended = false;
+    this.behaviour = () => [];
+    this.counterexample = undefined;
+    this.statistics = () => NOTHING;
+  }
+
+  /** Whole seconds since the run began. */
+  seconds(): number {
+    return Math.floor((performance.now() - this.started) / 1000);
+  }
+}
+
+// What `_POSSIBLE` of a configuration asks for: each predicate is counted in every state, or in every step, and has to be true in one.
+
+/** Wraps the predicates so that they are counted where they are evaluated; what comes out is always true. */
+export function counted(predicates: readonly Named[]): readonly Named[] {
+  return predicates.map(({ name, x }) => {
+    if (levelOf(x) > 2)
+      throw new TlaError('config', `The possible ${name} is a temporal formula: only states and steps can be counted`, x.loc);
+    return { name, x: computed('_Track', x, x.loc, { k: 'str', value: name, loc: x.loc }) };
+  });
+}
+
+/** Was each of them true once? */
+export function witnessed(predicates: readonly Named[]): readonly Named[] {
+  return predicates.map(({ name, x }) => ({ name, x: computed('_CheckName', { k: 'str', value: name, loc: x.loc }, x.loc) }));
+}
+
+/** The call of an operator of module _Possible, which the specification need not extend. */
+function computed(name: string, first: X, loc: X['loc'], ...others: readonly X[]): X {
+  const args = [first, ...others];
+  const params = args.map((_, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity: 0, loc }));
+  const own = { params, instanceParams: 0, body: undefined, recursive: false, captures: false } as const;
+  const op: OpSym = { k: 'op', name, module: '_Possible', loc, native: `_Possible!${name}`, ...own };
+  return { k: 'call', op, args, loc };
+}

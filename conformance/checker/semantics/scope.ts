@@ -1,0 +1,334 @@
+/** What a name means at a point of a module, and the symbols that the resolver makes for it. */
+import { formatLoc, type Loc, type Source, TlaError } from '../common/errors.ts';
+import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
+import type { Param } from '../syntax/ast.ts';
+import type { Arg, Callee, ConstSym, OpSym, ParamSym, VarSym, X } from './ir.ts';
+
+/** Operators of the language itself, with their arities (`/\` and `\/` lists take any number). */
+export const PRIMITIVES: ReadonlyMap<string, number> = new Map([
+  ['/\\', 2],
+  ['\\/', 2],
+  ['=>', 2],
+  ['<=>', 2],
+  ['~', 1],
+  ['=', 2],
+  ['/=', 2],
+  ['\\in', 2],
+  ['\\notin', 2],
+  ['\\subseteq', 2],
+  ['\\cup', 2],
+  ['\\cap', 2],
+  ['\\', 2],
+  ['SUBSET', 1],
+  ['UNION', 1],
+  ['DOMAIN', 1],
+  ["'", 1],
+  ['UNCHANGED', 1],
+  ['ENABLED', 1],
+  ['[]', 1],
+  ['<>', 1],
+  ['~>', 2],
+  ['-+->', 2],
+  ['\\cdot', 2],
+]);
+
+/** A parameter symbol of a declaration. */
+export function paramSym(p: Param): ParamSym {
+  return { k: 'param', name: p.name, arity: p.arity, loc: p.loc };
+}
+
+/** The placeholder for `RECURSIVE Op(_)`. */
+export function recursivePlaceholder(
+  p: Param,
+  ctx: { readonly moduleName: string; readonly instanceParams: readonly ParamSym[] },
+  captures: boolean,
+): OpSym {
+  const own = Array.from({ length: p.arity }, (_, i): ParamSym => ({ k: 'param', name: `_${i + 1}`, arity: 0, loc: p.loc }));
+  const params = [...ctx.instanceParams, ...own];
+  return {
+    k: 'op',
+    name: p.name,
+    module: ctx.moduleName,
+    loc: p.loc,
+    params,
+    instanceParams: ctx.instanceParams.length,
+    body: undefined,
+    native: undefined,
+    recursive: true,
+    captures,
+  };
+}
+
+/** How many arguments an operator takes. */
+export function arityOf(op: Callee): number {
+  return op.k === 'op' ? op.params.length : op.arity;
+}
+
+/** Can it be an argument that takes so many values? An operator of operators can be none. */
+export function isOperator(op: Callee, arity: number): boolean {
+  return arityOf(op) === arity && (op.k !== 'op' || op.params.every((param) => param.arity === 0));
+}
+
+/** `\cup` and the like passed as an argument. */
+export function primitiveAsOperator(name: string, arity: number, loc: Loc): OpSym {
+  const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `p${i}`, arity: 0, loc }));
+  const body: X = { k: 'prim', op: name, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc };
+  return { k: 'op', name, module: '', loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: false };
+}
+
+export function lambda(module: string, params: readonly ParamSym[], body: X, loc: Loc): OpSym {
+  return { k: 'op', name: 'LAMBDA', module, loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: true };
+}
+
+export function unknown(name: string, loc: Loc): TlaError {
+  return new TlaError('parse', `Unknown operator: \`${name}'`, loc);
+}
+
+/** SANY's complaint about the number of arguments. */
+export function arityError(name: string, expected: number, given: number, loc: Loc): TlaError {
+  return new TlaError(
+    'parse',
+    `The operator ${name} requires ${expected} argument${expected === 1 ? '' : 's'}, but ${given} ${given === 1 ? 'is' : 'are'} given`,
+    loc,
+  );
+}
+
+/** What a name can stand for. */
+export type Entry =
+  | { readonly k: 'sym'; readonly sym: ConstSym | VarSym | ParamSym; readonly local: boolean }
+  /** A definition; `prefix`: the parameters of the instance that it stands in, passed on by every reference from inside. */
+  | {
+      readonly k: 'op';
+      readonly op: OpSym;
+      readonly prefix: readonly ParamSym[];
+      readonly local: boolean;
+      /** Whether a standard module passes it on in some versions of it and in others not. It is there, and any other thing may have its name. */
+      readonly lent?: boolean;
+    }
+  /** A constant or variable of an instantiated module: the expression or operator that is put in its place. */
+  | { readonly k: 'subst'; readonly value: X; readonly local: boolean }
+  | { readonly k: 'substOp'; readonly op: Callee; readonly local: boolean }
+  /** `I(p) == INSTANCE M`: a name space. `prefix`: the parameters of the instance that it stands in. */
+  | {
+      readonly k: 'instance';
+      readonly prefix: readonly ParamSym[];
+      readonly params: readonly ParamSym[];
+      readonly entries: ReadonlyMap<string, Entry>;
+      readonly module: string;
+      readonly local: boolean;
+    };
+
+/** A mistake in how states, steps and behaviours are mixed: SANY looks for these where all names have a meaning. */
+export class LevelError extends TlaError {
+  constructor(message: string, loc: Loc) {
+    super('parse', message, loc);
+  }
+}
+
+/** A name that is taken. */
+export class Redefinition extends TlaError {
+  readonly other: Loc | undefined;
+  /** The module that the other one is from, if that has no text here. */
+  readonly module: string | undefined;
+  readonly symbol: string;
+  /** Is the name that of a definition, and the other one, too, for as many arguments? */
+  readonly isDefinition: boolean;
+  readonly isAlike: boolean;
+
+  constructor(name: string, loc: Loc, old: Entry | undefined, entry: Entry) {
+    const other = old && placeOf(old);
+    const where = other === undefined ? '' : ` (the other one: ${formatLoc(other)})`;
+    const message =
+      old === undefined ? `${name} is built in and cannot be defined` : `Multiple declarations or definitions for symbol ${name}${where}`;
+    super('parse', message, loc);
+    this.other = other;
+    this.module = old?.k === 'op' && other === undefined ? old.op.module : undefined;
+    this.symbol = name;
+    this.isDefinition = entry.k === 'op' && !entry.op.isFact;
+    this.isAlike = entry.k === 'op' && old?.k === 'op' && ownArity(old) === ownArity(entry);
+  }
+}
+
+/** Where mistakes are kept, so that all of them can be told. */
+export class Mistakes {
+  private readonly names: TlaError[] = [];
+  private readonly levels: TlaError[] = [];
+  private readonly seen: Set<string> = new Set();
+
+  /** Goes on after a mistake. */
+  keeping<T>(f: () => T, instead: T): T {
+    try {
+      return f();
+    } catch (error) {
+      this.keep(error);
+      return instead;
+    }
+  }
+
+  /** @throws what is no mistake in the text */
+  keep(error: unknown): void {
+    if (!(error instanceof TlaError) || error instanceof Unreadable) throw error;
+    const key = `${error.loc === undefined ? '' : formatLoc(error.loc)}: ${error.message}`;
+    // A module is read once for each of its instances.
+    if (error.errorClass !== 'parse' || this.seen.has(key)) return;
+    this.seen.add(key);
+    (error instanceof LevelError ? this.levels : this.names).push(error);
+  }
+
+  all(): readonly TlaError[] {
+    return this.names.length > 0 ? this.names : this.levels;
+  }
+}
+
+/** The fields of a record have names of their own. */
+export function checkFields(fields: readonly { readonly name: string; readonly value: { readonly loc: Loc } }[], scope: Scope): void {
+  const seen = new Set<string>();
+  for (const { name, value } of fields) {
+    if (seen.has(name)) scope.refuse(new TlaError('parse', `The field ${name} is given twice`, value.loc));
+    seen.add(name);
+  }
+}
+
+/** What stands for an expression with a mistake. */
+export function nothing(loc: Loc): X {
+  return { k: 'bool', value: true, loc };
+}
+
+/** A module that is not there, or is none: what uses its names can say nothing. */
+export class Unreadable extends TlaError {}
+
+/** A scope: its own names, then those of its surroundings. */
+export class Scope {
+  readonly names: Map<string, Entry> = new Map();
+  readonly outer: Scope | undefined;
+  /** Undefined: the first mistake is thrown. */
+  readonly mistakes: Mistakes | undefined;
+
+  constructor(outer?: Scope, mistakes: Mistakes | undefined = outer?.mistakes) {
+    this.outer = outer;
+    this.mistakes = mistakes;
+  }
+
+  lookup(name: string): Entry | undefined {
+    for (let s: Scope | undefined = this; s !== undefined; s = s.outer) {
+      const e = s.names.get(name);
+      if (e !== undefined) return e;
+    }
+    return undefined;
+  }
+
+  /** Tells of a mistake after which one can go on. */
+  refuse(error: TlaError): void {
+    if (this.mistakes === undefined) throw error;
+    this.mistakes.keep(error);
+  }
+
+  /** The names that are known by now: a nested module does not see what follows it. */
+  soFar(): Scope {
+    const copy = new Scope(this.outer, this.mistakes);
+    for (const [name, entry] of this.names) copy.names.set(name, entry);
+    return copy;
+  }
+
+  /** What has taken a name, so that nothing else can have it. */
+  private taken(name: string): Entry | undefined {
+    for (let s: Scope | undefined = this; s !== undefined; s = s.outer) {
+      const e = s.names.get(name);
+      if (e !== undefined && !isLent(e)) return e;
+    }
+    return undefined;
+  }
+
+  /** Is a constant or variable declared once more, here or in a module that this one extends? As in SANY, the first declaration counts. */
+  declares(name: string, { k, arity = 0 }: { readonly k: 'const' | 'var'; readonly arity?: number }): boolean {
+    const old = this.taken(name);
+    if (old?.k === 'subst' || old?.k === 'substOp') return this.names.has(name);
+    return old?.k === 'sym' && old.sym.k === k && (old.sym.k === 'var' || old.sym.arity === arity);
+  }
+
+  /** Binds a name; the same thing twice is fine (a module extended along two paths), another thing is an error as in SANY. */
+  define(name: string, entry: Entry, loc: Loc): void {
+    if (PRIMITIVES.has(name) && entry.k === 'op') return this.refuse(new Redefinition(name, loc, undefined, entry));
+    const old = this.taken(name);
+    if (old !== undefined && !sameEntry(old, entry)) {
+      return this.refuse(new Redefinition(name, loc, old, entry));
+    }
+    this.names.set(name, entry);
+  }
+
+  /** Binds the parameters of a definition. */
+  bind(params: readonly ParamSym[]): void {
+    for (const sym of params) this.define(sym.name, { k: 'sym', sym, local: true }, sym.loc);
+  }
+
+  /**
+   * Binds a name that EXTENDS or INSTANCE brings in. As in SANY, a definition that is there already stays and the other one is
+   * passed over; only names of different kinds (and with INSTANCE, of different arities) are an error.
+   */
+  import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): void {
+    const old = isLent(entry) ? this.lookup(name) : this.taken(name);
+    if (isLent(entry) && old !== undefined) return;
+    if (old === undefined || sameEntry(old, entry)) this.names.set(name, entry);
+    else if (!staysFor(old, entry, how)) this.define(name, entry, loc);
+  }
+}
+
+const isLent = (e: Entry): boolean => e.k === 'op' && e.lent === true;
+
+/** Whether an earlier entry takes the place of an imported one. */
+function staysFor(old: Entry, entry: Entry, how: 'extends' | 'instance'): boolean {
+  if (old.k === 'op' && entry.k === 'op') return how === 'extends' || ownArity(old) === ownArity(entry);
+  // A module that the surroundings extend, met again within an instance: its declarations stand for those of the surroundings.
+  if (old.k === 'sym' && entry.k === 'subst') return entry.value.k === 'ref' && entry.value.sym === old.sym;
+  return old.k === 'sym' && entry.k === 'substOp' && entry.op === old.sym;
+}
+
+function ownArity(e: Extract<Entry, { k: 'op' }>): number {
+  return e.op.params.length - e.prefix.length;
+}
+
+function sameEntry(a: Entry, b: Entry): boolean {
+  if (a.k === 'op' && b.k === 'op')
+    return a.op === b.op || (a.op.loc.source === b.op.loc.source && a.op.loc.line === b.op.loc.line && a.op.loc.col === b.op.loc.col);
+  if (a.k === 'sym' && b.k === 'sym') return a.sym === b.sym;
+  return a.k === b.k && a.k !== 'op' && a.k !== 'sym';
+}
+
+function placeOf(e: Entry): Loc | undefined {
+  if (e.k === 'op') return e.op.native === undefined ? e.op.loc : undefined;
+  if (e.k === 'sym') return e.sym.loc;
+  return undefined;
+}
+
+/** A parameter as an argument. */
+export function passedOn(sym: ParamSym, loc: Loc): Arg {
+  return sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc };
+}
+
+/** An operator of an instance with parameters is passed with these filled in. */
+export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
+  if (prefix.length === 0) return op;
+  const params = op.params.slice(prefix.length).map((p): ParamSym => ({ ...p }));
+  const body: X = { k: 'call', op, args: [...prefix, ...params.map((sym) => passedOn(sym, sym.loc))], loc: op.loc };
+  return { ...op, params, instanceParams: 0, captures: true, recursive: false, body };
+}
+
+/** The operators of a standard module; one symbol for each, however often it is extended. @param known those of the modules that were asked for before */
+export function nativeEntries(name: string, module: NativeModule, known: Map<string, Map<string, Entry>>): ReadonlyMap<string, Entry> {
+  const before = known.get(name);
+  if (before !== undefined) return before;
+  const entries = new Map<string, Entry>();
+  for (const ext of module.extends) {
+    const m = NATIVE_MODULES.get(ext);
+    if (m !== undefined) for (const [n, e] of nativeEntries(ext, m, known)) entries.set(n, e);
+  }
+  const source: Source = { path: `${name}.tla`, text: '' };
+  const loc: Loc = { source, line: 1, col: 1, endLine: 1, endCol: 1 };
+  for (const o of module.operators) {
+    const params = o.params.map((arity, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity, loc }));
+    const own = { params, instanceParams: 0, body: undefined, native: `${name}!${o.name}`, recursive: false, captures: false };
+    entries.set(o.name, { k: 'op', op: { k: 'op', name: o.name, module: name, loc, ...own }, prefix: [], local: false });
+  }
+  known.set(name, entries);
+  return entries;
+}

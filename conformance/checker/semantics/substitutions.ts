@@ -1,0 +1,142 @@
+/** Substitutions for declared names: after WITH or implicit in an INSTANCE, and with `<-` in a configuration. */
+import { type Loc, TlaError } from '../common/errors.ts';
+import type { Expr, InstanceOf } from '../syntax/ast.ts';
+import type { Callee, ConstSym, OpSym, ParamSym, VarSym } from './ir.ts';
+import { type ResolveContext, resolveExpr, resolveOperator } from './resolve.ts';
+import {
+  arityOf,
+  type Entry,
+  isOperator,
+  lambda,
+  nothing,
+  PRIMITIVES,
+  paramSym,
+  passedOn,
+  primitiveAsOperator,
+  Scope,
+  withPrefix,
+} from './scope.ts';
+
+export class Substitutions {
+  /** The declared names of the instantiated module that were read so far, with what replaces them. */
+  readonly declared: Map<ConstSym | VarSym, Entry> = new Map();
+  private readonly instance: InstanceOf;
+  private readonly scope: Scope;
+  private readonly given: Map<string, { readonly entry: Entry; readonly loc: Loc }> = new Map();
+
+  constructor(instance: InstanceOf, scope: Scope, ctx: ResolveContext) {
+    this.instance = instance;
+    this.scope = scope;
+    for (const { name, value, loc } of instance.substitutions) {
+      if (this.given.has(name)) this.refuse(`${name} is substituted twice`, loc);
+      else this.given.set(name, { entry: resolveSubstitute(value, scope, ctx), loc });
+    }
+  }
+
+  /** The expression or operator that replaces a declared name. */
+  of(sym: ConstSym | VarSym): Entry {
+    const entry = this.checked(sym) ?? placeholder(sym, this.instance.loc);
+    this.declared.set(sym, entry);
+    return entry;
+  }
+
+  /** Refuses substitutions for names that the module does not declare. @returns the declared names */
+  finish(): ReadonlySet<string> {
+    const names = new Set([...this.declared.keys()].map(({ name }) => name));
+    const { module, substitutions } = this.instance;
+    const unknown = substitutions.find((s) => !names.has(s.name));
+    if (unknown !== undefined)
+      this.scope.refuse(new TlaError('parse', `Module ${module} declares no constant or variable ${unknown.name}`, unknown.loc));
+    return names;
+  }
+
+  private checked(sym: ConstSym | VarSym): Entry | undefined {
+    const { name } = sym;
+    const given = this.given.get(name);
+    const loc = given?.loc ?? this.instance.loc;
+    const found = given?.entry ?? this.scope.lookup(name);
+    if (found === undefined)
+      return this.refuse(`no value is given for ${name} (declared at line ${sym.loc.line} of ${this.instance.module})`, loc);
+    const other = given === undefined ? `the ${name} of this module, which replaces it implicitly,` : 'its substitute';
+    if (found.k === 'instance') return this.refuse(`${name} needs an expression or operator, but ${other} is a module`, loc);
+    const entry = asSubstitution(found, this.instance.loc);
+    const expected = sym.k === 'var' ? 0 : sym.arity;
+    const arity = entry.k === 'substOp' ? arityOf(entry.op) : 0;
+    if (arity !== expected) return this.refuse(`${name} takes ${argumentCount(expected)}, but ${other} takes ${argumentCount(arity)}`, loc);
+    if (entry.k === 'substOp' && !isOperator(entry.op, arity))
+      return this.refuse(`${name} takes values as arguments, but ${other} takes an operator`, loc);
+    return entry;
+  }
+
+  private refuse(message: string, loc: Loc): undefined {
+    this.scope.refuse(new TlaError('parse', `INSTANCE ${this.instance.module}: ${message}`, loc));
+    return undefined;
+  }
+}
+
+/** Checks that `Name <- By` in a configuration keeps the number and the kinds of the arguments. @throws TlaError `config` */
+export function checkSignature({ name, loc }: { readonly name: string; readonly loc: Loc }, sym: ConstSym | OpSym, by: OpSym): void {
+  const arities = sym.k === 'op' ? sym.params.slice(sym.instanceParams).map((p) => p.arity) : Array.from({ length: sym.arity }, () => 0);
+  const { length } = by.params;
+  if (arities.length !== length)
+    throw new TlaError(
+      'config',
+      `${name} has ${argumentCount(arities.length)}, but ${by.name}, which is to replace it, has ${argumentCount(length)}`,
+      loc,
+    );
+  const kind = (arity = 0): string => (arity === 0 ? 'a value' : `an operator with ${argumentCount(arity)}`);
+  for (const [i, { arity }] of by.params.entries()) {
+    if (arity === arities[i]) continue;
+    throw new TlaError(
+      'config',
+      `Argument ${i + 1} of ${name} is ${kind(arities[i])}, but its replacement ${by.name} takes ${kind(arity)}`,
+      loc,
+    );
+  }
+}
+
+function argumentCount(n: number): string {
+  return n === 1 ? '1 argument' : `${n === 0 ? 'no' : n} arguments`;
+}
+
+/** Replaces a wrong substitute, so that correct uses of the name cause no further errors. */
+function placeholder(sym: ConstSym | VarSym, loc: Loc): Entry {
+  return sym.k === 'const' && sym.arity > 0 ? { k: 'substOp', op: sym, local: false } : { k: 'subst', value: nothing(loc), local: false };
+}
+
+/** The operator that a name stands for, if it takes arguments. */
+function operatorIn(entry: Entry | undefined, loc: Loc): Callee | undefined {
+  if (entry?.k === 'substOp') return entry.op;
+  if (entry?.k === 'sym') return entry.sym.k !== 'var' && entry.sym.arity > 0 ? entry.sym : undefined;
+  if (entry?.k !== 'op' || entry.op.params.length === entry.prefix.length) return undefined;
+  const prefix = entry.prefix.map((sym) => passedOn(sym, loc));
+  return withPrefix(entry.op, prefix);
+}
+
+function asSubstitution(entry: Entry, loc: Loc): Entry {
+  const op = operatorIn(entry, loc);
+  if (op !== undefined) return { k: 'substOp', op, local: false };
+  if (entry.k === 'sym') return { k: 'subst', value: { k: 'ref', sym: entry.sym, loc }, local: false };
+  if (entry.k !== 'op') return { ...entry, local: false };
+  const args = entry.prefix.map((sym) => passedOn(sym, loc));
+  return { k: 'subst', value: { k: 'call', op: entry.op, args, loc }, local: false };
+}
+
+function resolveSubstitute(value: Expr, scope: Scope, ctx: ResolveContext): Entry {
+  const op = operatorOf(value, scope, ctx);
+  return op === undefined ? { k: 'subst', value: resolveExpr(value, scope, ctx), local: true } : { k: 'substOp', op, local: true };
+}
+
+function operatorOf(value: Expr, scope: Scope, ctx: ResolveContext): Callee | undefined {
+  const { loc } = value;
+  if (value.k === 'path') return resolveOperator(value.steps, scope, ctx);
+  if (value.k === 'id') {
+    const arity = PRIMITIVES.get(value.name);
+    return arity === undefined ? operatorIn(scope.lookup(value.name), loc) : primitiveAsOperator(value.name, arity, loc);
+  }
+  if (value.k !== 'lambda') return undefined;
+  const inner = new Scope(scope);
+  const params: readonly ParamSym[] = value.params.map(paramSym);
+  inner.bind(params);
+  return lambda(ctx.moduleName, params, resolveExpr(value.body, inner, ctx), loc);
+}

@@ -1,0 +1,310 @@
+/** Reads TLC configuration files as TLC reads them. Any token may stand where a definition is named; none is defined that has no name. */
+import { type Loc, type Source, TlaError } from '../common/errors.ts';
+import type { CfgName, CfgValue, Config } from './ast.ts';
+import { canonicalSymbol } from './operators.ts';
+import { endOfComment, refuseInvalidBytes } from './tokens.ts';
+
+// The tokens are those of TLA+: TLC uses the same lexer for both.
+
+/** The place from one offset of a text to another. */
+function placer(source: Source): (start: number, end: number) => Loc {
+  const lineStarts = [0];
+  for (let at = source.text.indexOf('\n'); at >= 0; at = source.text.indexOf('\n', at + 1)) lineStarts.push(at + 1);
+  const lineOf = (offset: number): number => lineStarts.findLastIndex((start) => start <= offset);
+  return (start, end) => {
+    const from = lineOf(start);
+    const to = lineOf(end);
+    return {
+      source,
+      line: from + 1,
+      col: start - (lineStarts[from] ?? 0) + 1,
+      endLine: to + 1,
+      endCol: end - (lineStarts[to] ?? 0) + 1,
+    };
+  };
+}
+
+interface CfgToken {
+  readonly kind: 'word' | 'number' | 'string' | 'symbol' | 'end';
+  readonly text: string;
+  readonly loc: Loc;
+}
+
+/** In the order of preference: longer symbols before their beginnings. */
+const lexemes: readonly (readonly [CfgToken['kind'] | 'blank', RegExp])[] = [
+  ['blank', /\s+|\\\*[^\n]*/y],
+  ['word', /[0-9_]*[A-Za-z][A-Za-z0-9_]*/y],
+  ['number', /[0-9]+|\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9A-Fa-f]+/y],
+  ['string', /"(?:[^"\\\n\r]|\\[ntrf\\"])*"/y],
+  ['symbol', /<-|\([-+./]\)|\(\\X\)|\\[A-Za-z]+|\/\\|\\\/|\[\]|[()[\]{},!]|[-+*/\\<>=~|&^:.#$%@'?_]+/y],
+  ['symbol', /[\u2100-\u2aff\u00ac\u00d7\u00f7\u2016\u203c\u207a]/y],
+];
+
+/** Splits a `.cfg` into tokens, comments left out; the last one is of kind `end`. */
+export function cfgTokens(source: Source): readonly CfgToken[] {
+  const placeOf = placer(source);
+  const { text } = source;
+  const tokens: CfgToken[] = [];
+  let at = 0;
+  while (at < text.length) {
+    if (text.startsWith('(*', at)) {
+      at = endOfComment(text, at) ?? fail(placeOf(at, at + 2), 'this comment is never closed');
+      continue;
+    }
+    const token = lexemeAt(text, at);
+    if (token === undefined || token.kind === 'string')
+      refuseInvalidBytes(token?.text ?? String.fromCodePoint(text.codePointAt(at) ?? 0), 'config', placeOf(at, at + 1));
+    if (token === undefined) return fail(placeOf(at, at + 1), `${text.charAt(at)} does not begin a token`);
+    if (token.kind !== 'blank') tokens.push({ kind: token.kind, text: token.text, loc: placeOf(at, at + token.text.length) });
+    at += token.text.length;
+  }
+  tokens.push({ kind: 'end', text: '', loc: placeOf(text.length, text.length) });
+  return tokens;
+}
+
+function lexemeAt(text: string, at: number): { readonly kind: CfgToken['kind'] | 'blank'; readonly text: string } | undefined {
+  for (const [kind, pattern] of lexemes) {
+    pattern.lastIndex = at;
+    const found = pattern.exec(text)?.[0];
+    if (found !== undefined) return { kind, text: found };
+  }
+  return undefined;
+}
+
+type Single = 'init' | 'next' | 'specification' | 'view' | 'alias' | 'symmetry' | 'periodic' | 'reward';
+type List = 'invariants' | 'properties' | 'constraints' | 'actionConstraints' | 'postconditions' | 'possible';
+
+/** Sections that name one definition. */
+const singles: ReadonlyMap<string, Single> = new Map([
+  ['INIT', 'init'],
+  ['NEXT', 'next'],
+  ['SPECIFICATION', 'specification'],
+  ['VIEW', 'view'],
+  ['ALIAS', 'alias'],
+  ['SYMMETRY', 'symmetry'],
+  ['_PERIODIC', 'periodic'],
+  // It weighs the choices of a simulation that learns, which nobody can ask for here.
+  ['_RL_REWARD', 'reward'],
+]);
+
+/** Sections that name any number of definitions, and may occur again. */
+const lists: ReadonlyMap<string, List> = new Map([
+  ['INVARIANT', 'invariants'],
+  ['INVARIANTS', 'invariants'],
+  ['PROPERTY', 'properties'],
+  ['PROPERTIES', 'properties'],
+  ['CONSTRAINT', 'constraints'],
+  ['CONSTRAINTS', 'constraints'],
+  ['ACTION_CONSTRAINT', 'actionConstraints'],
+  ['ACTION_CONSTRAINTS', 'actionConstraints'],
+  ['POSTCONDITION', 'postconditions'],
+  ['POSTCONDITIONS', 'postconditions'],
+  ['_POSSIBLE', 'possible'],
+]);
+
+const keywords: ReadonlySet<string> = new Set([...singles.keys(), ...lists.keys(), 'CONSTANT', 'CONSTANTS', 'CHECK_DEADLOCK']);
+
+/** The tokens, and what has been read of them so far. */
+interface Draft {
+  readonly tokens: readonly CfgToken[];
+  at: number;
+  readonly single: Map<Single, CfgName>;
+  readonly lists: Map<List, CfgName[]>;
+  readonly assignments: Config['assignments'][number][];
+  readonly replacements: Config['replacements'][number][];
+  checkDeadlock: boolean | undefined;
+}
+
+/** Reads a configuration file. Throws `TlaError` of class `config` with the place of what is wrong. */
+export function parseConfig(file: Source): Config {
+  const source = configInModuleFile(file) ?? file;
+  const tokens = cfgTokens(source);
+  const draft: Draft = { tokens, at: 0, single: new Map(), lists: new Map(), assignments: [], replacements: [], checkDeadlock: undefined };
+  while (peek(draft).kind !== 'end') readSection(draft);
+  const list = (name: List): readonly CfgName[] => draft.lists.get(name) ?? [];
+  const optional = (name: Single): readonly CfgName[] => [draft.single.get(name)].filter((n) => n !== undefined);
+  return {
+    source,
+    specification: draft.single.get('specification'),
+    init: draft.single.get('init'),
+    next: draft.single.get('next'),
+    invariants: list('invariants'),
+    properties: list('properties'),
+    constraints: list('constraints'),
+    actionConstraints: list('actionConstraints'),
+    symmetry: optional('symmetry'),
+    view: draft.single.get('view'),
+    alias: draft.single.get('alias'),
+    postconditions: list('postconditions'),
+    possible: list('possible'),
+    periodic: optional('periodic'),
+    checkDeadlock: draft.checkDeadlock,
+    assignments: draft.assignments,
+    replacements: draft.replacements,
+  };
+}
+
+function fail(loc: Loc, message: string): never {
+  throw new TlaError('config', message, loc);
+}
+
+function peek(draft: Draft): CfgToken {
+  return (
+    draft.tokens[Math.min(draft.at, draft.tokens.length - 1)] ??
+    fail({ source: { path: '', text: '' }, line: 1, col: 1, endLine: 1, endCol: 1 }, 'no token')
+  );
+}
+
+function take(draft: Draft): CfgToken {
+  const token = peek(draft);
+  draft.at++;
+  return token;
+}
+
+/** Whether the next token is this one; then it is taken. */
+function accept(draft: Draft, text: string): boolean {
+  if (peek(draft).text !== text || peek(draft).kind !== 'symbol') return false;
+  draft.at++;
+  return true;
+}
+
+function shown(token: CfgToken): string {
+  return token.kind === 'end' ? 'the end of the file' : token.text;
+}
+
+function expect(draft: Draft, text: string): void {
+  if (!accept(draft, text)) fail(peek(draft).loc, `${text} is expected here, not ${shown(peek(draft))}`);
+}
+
+function atKeyword(draft: Draft): boolean {
+  const token = peek(draft);
+  return token.kind === 'end' || (token.kind === 'word' && keywords.has(token.text));
+}
+
+function readSection(draft: Draft): void {
+  const keyword = take(draft);
+  const list = lists.get(keyword.text);
+  const one = singles.get(keyword.text);
+  if (list !== undefined) readList(draft, list, keyword);
+  else if (one !== undefined) readSingle(draft, one, keyword);
+  else if (keyword.text === 'CONSTANT' || keyword.text === 'CONSTANTS') while (!atKeyword(draft)) readConstant(draft);
+  else if (keyword.text === 'CHECK_DEADLOCK') readCheckDeadlock(draft, keyword);
+  else fail(keyword.loc, `a keyword such as CONSTANTS or INVARIANT is expected here, not ${shown(keyword)}`);
+}
+
+function readName(draft: Draft, what: string): CfgName {
+  const token = take(draft);
+  if (token.kind === 'end') return fail(token.loc, `${what} is expected here, not ${shown(token)}`);
+  return { name: definedName(token) ?? token.text, loc: token.loc };
+}
+
+function readSingle(draft: Draft, section: Single, keyword: CfgToken): void {
+  const name = readName(draft, `a name after ${keyword.text}`);
+  if (draft.single.has(section)) fail(keyword.loc, `${keyword.text} is given twice`);
+  draft.single.set(section, name);
+}
+
+function readList(draft: Draft, section: List, keyword: CfgToken): void {
+  const names = draft.lists.get(section) ?? [];
+  draft.lists.set(section, names);
+  while (!atKeyword(draft)) names.push(readName(draft, `a name or the next keyword after ${keyword.text}`));
+}
+
+function readCheckDeadlock(draft: Draft, keyword: CfgToken): void {
+  const value = take(draft);
+  if (value.text !== 'TRUE' && value.text !== 'FALSE') fail(value.loc, `TRUE or FALSE is expected here, not ${shown(value)}`);
+  if (draft.checkDeadlock !== undefined) fail(keyword.loc, 'CHECK_DEADLOCK is given twice');
+  draft.checkDeadlock = value.text === 'TRUE';
+}
+
+/** `C = v`, `C = [Mod] v`, `C <- Op`, `C <-[Mod] Op`, `Op(1, 2) = v`; the left side may be a path such as `A!B!C`, or an operator symbol. */
+function readConstant(draft: Draft): void {
+  const first = take(draft);
+  const symbolOnly = first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from what stands before
+  let name =
+    (symbolOnly ? undefined : definedName(first)) ?? fail(first.loc, `the name of a constant is expected here, not ${shown(first)}`);
+  let { loc } = first;
+  while (accept(draft, '!')) {
+    const step = readName(draft, 'a name after !');
+    name += `!${step.name}`;
+    loc = { ...loc, endLine: step.loc.endLine, endCol: step.loc.endCol };
+  }
+  if (accept(draft, '<-')) {
+    const module = readModule(draft);
+    draft.replacements.push({ name, module, by: readReplacement(draft), loc });
+    return;
+  }
+  const args = accept(draft, '(') ? readItems(draft, ')') : undefined;
+  if (!accept(draft, '=')) fail(peek(draft).loc, `= or <- is expected after ${name}, not ${shown(peek(draft))}`);
+  const module = readModule(draft);
+  draft.assignments.push({ name, module, ...(args === undefined ? {} : { args }), value: readValue(draft), loc });
+}
+
+/** What a definition may be called: a word or an operator symbol. */
+function definedName(token: CfgToken): string | undefined {
+  if (token.kind === 'word') return token.text;
+  return token.kind === 'symbol' && token.text !== '=' ? canonicalSymbol(token.text) : undefined;
+}
+
+function readModule(draft: Draft): string | undefined {
+  if (!accept(draft, '[')) return undefined;
+  const { name } = readName(draft, 'the name of a module');
+  expect(draft, ']');
+  return name;
+}
+
+function readReplacement(draft: Draft): string {
+  const token = take(draft);
+  if (token.kind === 'end') fail(token.loc, `the name of a definition is expected after <-, not ${shown(token)}`);
+  return definedName(token) ?? token.text;
+}
+
+const greatestInt = 2147483647n; // TLC's integers have 32 bits
+
+function readValue(draft: Draft): CfgValue {
+  const token = take(draft);
+  switch (token.kind) {
+    case 'number':
+      return { k: 'num', value: readInt(token) };
+    case 'string':
+      return { k: 'str', value: token.text.slice(1, -1) }; // TLC leaves escapes as they are
+    case 'word':
+      return token.text === 'TRUE' || token.text === 'FALSE'
+        ? { k: 'bool', value: token.text === 'TRUE' }
+        : { k: 'model', name: token.text };
+    case 'symbol':
+      if (token.text === '{') return { k: 'set', items: accept(draft, '}') ? [] : readItems(draft, '}') };
+      // TLC has no negative numbers here; Apalache has, and nothing else can be meant.
+      if (token.text === '-' && peek(draft).kind === 'number') return { k: 'num', value: -readInt(take(draft)) };
+      break;
+    case 'end':
+      break;
+  }
+  return fail(token.loc, `a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not ${shown(token)}`);
+}
+
+function readInt(token: CfgToken): bigint {
+  if (token.text.startsWith('\\')) return fail(token.loc, 'a number is written in decimal here');
+  const value = BigInt(token.text);
+  return value <= greatestInt ? value : fail(token.loc, `${token.text} is greater than ${greatestInt}`);
+}
+
+function readItems(draft: Draft, end: string): readonly CfgValue[] {
+  const items: CfgValue[] = [];
+  do items.push(readValue(draft));
+  while (accept(draft, ','));
+  if (!accept(draft, end)) fail(peek(draft).loc, `, or ${end} is expected here, not ${shown(peek(draft))}`);
+  return items;
+}
+
+/** The section `---- CONFIG Name ----` of the file `Name.tla`, with spaces for what precedes it, so that places are those in the file. */
+export function configInModuleFile({ path, text }: Source): Source | undefined {
+  const name = /([^\\/]*)\.tla$/.exec(path)?.[1];
+  const head = name === undefined ? undefined : [...text.matchAll(CONFIG_HEADER)].find((found) => found[1] === name);
+  if (head === undefined) return undefined;
+  const start = head.index + head[0].length;
+  const [section = ''] = text.slice(start).split(/^={4,}/m, 1);
+  return { path, text: text.slice(0, start).replace(/[^\n]/g, ' ') + section };
+}
+
+const CONFIG_HEADER = /^-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,}/gm;

@@ -1,0 +1,156 @@
+/**
+ * What all parts of the parser share: the tokens with the place that has been reached, and what is said where a token does not fit. The parser goes
+ * through the tokens once and never comes back, so the first token that does not fit is the one to name.
+ */
+import type { Loc, Source } from '../common/errors.ts';
+import { TlaError } from '../common/errors.ts';
+import type { Expr, Unit } from './ast.ts';
+import { operatorOfSymbol } from './operators.ts';
+import type { Token } from './tokens.ts';
+
+export interface Reader {
+  readonly source: Source;
+  readonly tokens: readonly Token[];
+  /** The number of the next token. */
+  at: number;
+  /** The column of the innermost list's bullets: what belongs to an item stands to the right of it. */
+  bullet: number;
+  /** The level of the innermost proof; 0 outside of proofs, where the numbers of steps are no names. */
+  level: number;
+  /** An expression; what a LET and a proof define. They tie the knot between the parts. */
+  readonly expr: (r: Reader) => Expr;
+  readonly definition: (r: Reader, local: Token | undefined) => Unit;
+}
+
+export const outsideLists = -1;
+
+/** The token `ahead` of the next one. The last one of a text follows itself for ever. */
+export function tokenAt(r: Reader, ahead = 0): Token {
+  const token = r.tokens[r.at + ahead] ?? r.tokens.at(-1);
+  if (token === undefined) throw new Error('a module has a token');
+  return token;
+}
+
+/** Whether a token is this symbol or word. */
+export function isToken(token: Token, text: string): boolean {
+  return token.text === text && (token.kind === 'symbol' || token.kind === 'word');
+}
+
+const openers: ReadonlySet<string> = new Set(['(', '[', '{', '<<']);
+const closers: ReadonlySet<string> = new Set([')', ']', '}', '>>', ']_', '>>_']);
+
+/** How far ahead the token is that follows this one, or the whole bracket that it opens. */
+export function afterBrackets(r: Reader, ahead: number): number {
+  let depth = 0;
+  for (;;) {
+    const { kind, text } = tokenAt(r, ahead);
+    if (kind === 'end') return ahead;
+    ahead++;
+    if (kind === 'symbol' && openers.has(text)) depth++;
+    else if (kind === 'symbol' && closers.has(text)) depth--;
+    if (depth <= 0) return ahead;
+  }
+}
+
+/** Whether the next token is this symbol or word, and belongs to the list that is being read. */
+export function sees(r: Reader, text: string): boolean {
+  const token = tokenAt(r);
+  return token.text === text && token.column > r.bullet && (token.kind === 'symbol' || token.kind === 'word');
+}
+
+/** Takes the next token if it is this symbol or word. */
+export function takes(r: Reader, text: string): boolean {
+  if (!sees(r, text)) return false;
+  r.at++;
+  return true;
+}
+
+/** Takes the next token, which has to be this symbol or word. @param why what it is needed for */
+export function expect(r: Reader, text: string, why = ''): Token {
+  const token = tokenAt(r);
+  if (!takes(r, text)) fail(r, `${text === ':' ? 'a colon' : text}${why}`);
+  return token;
+}
+
+/** Takes what closes a bracket. */
+export function close(r: Reader, open: Token, ...closers: readonly [string, ...string[]]): string {
+  const found = closers.find((text) => takes(r, text));
+  return found ?? fail(r, `${closers[0]} for the ${written(r, open)} in line ${open.line}`);
+}
+
+/** Reads what stands between commas. */
+export function commaList<T>(r: Reader, item: (r: Reader) => T): T[] {
+  const items = [item(r)];
+  while (takes(r, ',')) items.push(item(r));
+  return items;
+}
+
+/** The place from a token to the last one that was taken. */
+export function placeFrom(r: Reader, first: Token): Loc {
+  return spanOf(r, first, lastTaken(r));
+}
+
+/** The token that was taken last. */
+export function lastTaken(r: Reader): Token {
+  return tokenAt(r, -1);
+}
+
+export function spanOf({ source }: Reader, first: Token, last: Token): Loc {
+  return { source, line: first.line, col: first.col, endLine: last.line, endCol: last.col + last.length };
+}
+
+/** A token as it stands in the text. */
+export function written({ source }: Reader, token: Token): string {
+  return source.text.slice(token.start, token.start + token.length);
+}
+
+/** Refuses the next token. @param expected what should stand there: `a name` */
+export function fail(r: Reader, expected: string): never {
+  const token = tokenAt(r);
+  const head = isToken(token, '==') ? definedBefore(r) : undefined;
+  if (head !== undefined) {
+    const message = `the definition of ${head.text} begins before the one above it is complete`;
+    throw new TlaError('parse', message, spanOf(r, head, head));
+  }
+  if (token.kind === 'end' && token.length === 0) {
+    const { endLine, endCol } = placeFrom(r, lastTaken(r));
+    const loc = { source: r.source, line: endLine, col: endCol, endLine, endCol };
+    throw new TlaError('parse', 'the module has no end: ==== is missing, or something before it', loc);
+  }
+  const text = written(r, token);
+  const message =
+    token.column <= r.bullet && expected.startsWith(`${token.text} `)
+      ? `${text} stands too far to the left for the item of the list that it belongs to`
+      : `${described(token, text, expected)} not expected here; ${hint(token, expected)}`;
+  throw new TlaError('parse', message, spanOf(r, token, token));
+}
+
+/** The name that a line begins with, if the next token, a ==, defines it: who forgot an operand above has it taken for one. */
+function definedBefore(r: Reader): Token | undefined {
+  let at = r.at - 1;
+  if (closers.has(r.tokens[at]?.text ?? '')) {
+    for (let depth = 1; depth > 0 && at > 0; ) {
+      at--;
+      const text = r.tokens[at]?.text ?? '';
+      if (openers.has(text)) depth--;
+      else if (closers.has(text)) depth++;
+    }
+    at--;
+  }
+  const name = r.tokens[at];
+  return name?.kind === 'word' && r.tokens[at - 1]?.line !== name.line ? name : undefined;
+}
+
+function described({ kind }: Token, text: string, expected: string): string {
+  if (kind === 'line') return 'the line ---- is';
+  if (kind === 'end') return 'the end of the module (====) is';
+  // `x<-1` holds an arrow.
+  const holdsOperator = kind === 'symbol' && text.length > 1 && text !== '==' && operatorOfSymbol.has(text.charAt(0));
+  return holdsOperator && expected.startsWith('an operator') ? `${text} is one symbol and` : `${text} is`;
+}
+
+function hint({ text }: Token, expected: string): string {
+  if (text === '=' && expected.startsWith('== ')) return 'a definition is written with ==';
+  if (text === '==' && !expected.startsWith('a name')) return 'equality is written with =';
+  return text === 'in' ? 'membership is written \\in' : `expected: ${expected}`;
+}

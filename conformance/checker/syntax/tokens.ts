@@ -1,0 +1,237 @@
+/** The tokens of a module, as SANY splits them: each symbol is as long as it can be, comments are left out, columns count tabs. */
+import type { ErrorClass, Loc, Source } from '../common/errors.ts';
+import { TlaError } from '../common/errors.ts';
+import { symbolAt } from './operators.ts';
+
+export interface Token {
+  /**
+   * `word`: a name or a reserved word. `step`: the number of a proof's step. `line`: ---- between units or before MODULE. `end`: the ==== of a
+   * module, or the end of the text. `strange`: a character that begins no token.
+   */
+  readonly kind: 'word' | 'number' | 'string' | 'symbol' | 'step' | 'line' | 'end' | 'strange';
+  /** The canonical form of a symbol; of everything else the text as it is written. */
+  readonly text: string;
+  /** Where it stands; a token never goes over the end of a line. */
+  readonly start: number;
+  readonly length: number;
+  readonly line: number;
+  readonly col: number;
+  /** The column that decides about lists: a tab goes to the next multiple of eight. */
+  readonly column: number;
+}
+
+interface Lexer {
+  readonly source: Source;
+  readonly text: string;
+  readonly tokens: Token[];
+  at: number;
+  line: number;
+  lineStart: number;
+  /** By how much tabs have moved the column of this line. */
+  shift: number;
+}
+
+const tabSize = 8;
+const header = /-{4,} *MODULE/g;
+const step = /<(?:\d+|\+|\*)>\w*\.*/y;
+const number = /\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+/y;
+const string = /"(?:[^"\\\n]|\\.)*"/y;
+
+/** The offset at which the next module of a text begins, or undefined. */
+export function nextModule(text: string, from: number): number | undefined {
+  header.lastIndex = from;
+  for (let found = header.exec(text); found !== null; found = header.exec(text)) {
+    // After the first module, a header may be commented out, as in TLC's trace files.
+    if (from === 0 || !text.slice(text.lastIndexOf('\n', found.index) + 1, found.index).includes('\\*')) return found.index;
+  }
+  return undefined;
+}
+
+/** Splits the module that begins at an offset; the last token is of kind `end`. Text after the module is not read. */
+export function tokensOf(source: Source, from: number): readonly Token[] {
+  const { text } = source;
+  const lineStart = text.lastIndexOf('\n', from - 1) + 1;
+  const lexer: Lexer = { source, text, tokens: [], at: lineStart, line: lineOf(text, from), lineStart, shift: 0 };
+  // What stands before the module on its line counts for the columns.
+  while (lexer.at < from) skipCharacter(lexer);
+  let depth = 0;
+  for (;;) {
+    skipBlank(lexer);
+    const token = nextToken(lexer);
+    lexer.tokens.push(token);
+    if (token.kind === 'end') {
+      depth--;
+      if (depth <= 0 || token.length === 0) return lexer.tokens;
+    } else if (token.kind === 'line' && /^ *MODULE/.test(text.slice(lexer.at, lexer.at + 40))) depth++;
+  }
+}
+
+function lineOf(text: string, offset: number): number {
+  let line = 1;
+  for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) line++;
+  return line;
+}
+
+function skipCharacter(lexer: Lexer): void {
+  const code = lexer.text.charCodeAt(lexer.at);
+  if (code === 10) {
+    lexer.line++;
+    lexer.lineStart = lexer.at + 1;
+    lexer.shift = 0;
+  } else if (code === 9) {
+    const column = lexer.at - lexer.lineStart + lexer.shift;
+    lexer.shift += tabSize - 1 - (column % tabSize);
+  }
+  lexer.at++;
+}
+
+/** White space and comments. */
+function skipBlank(lexer: Lexer): void {
+  const { text } = lexer;
+  for (;;) {
+    const code = text.charCodeAt(lexer.at);
+    if (code === 32) lexer.at++;
+    else if (code === 10 || code === 9 || code === 13 || (code > 127 && /\s/.test(text.charAt(lexer.at))) || code === 11 || code === 12)
+      skipCharacter(lexer);
+    else if (code === 92 && text.charCodeAt(lexer.at + 1) === 42) {
+      const end = text.indexOf('\n', lexer.at);
+      lexer.at = end < 0 ? text.length : end;
+    } else if (code === 40 && text.charCodeAt(lexer.at + 1) === 42) skipComment(lexer);
+    else return;
+  }
+}
+
+function skipComment(lexer: Lexer): void {
+  const end = endOfComment(lexer.text, lexer.at);
+  if (end === undefined) throw new TlaError('parse', 'this comment is never closed', placeOf(lexer, 2));
+  while (lexer.at < end) skipCharacter(lexer);
+}
+
+/** The offset after the block comment that starts here; comments nest. */
+export function endOfComment(text: string, from: number): number | undefined {
+  let depth = 0;
+  const border = /\(\*|\*\)/g;
+  border.lastIndex = from;
+  for (let found = border.exec(text); found !== null; found = border.exec(text)) {
+    depth += found[0] === '(*' ? 1 : -1;
+    if (depth === 0) return border.lastIndex;
+  }
+  return undefined;
+}
+
+function placeOf({ source, at, line, lineStart }: Lexer, length: number): Loc {
+  const col = at - lineStart + 1;
+  return { source, line, col, endLine: line, endCol: col + length };
+}
+
+function take(lexer: Lexer, kind: Token['kind'], length: number, text?: string): Token {
+  const { at: start, line, lineStart, shift } = lexer;
+  // Only a string can hold a tab.
+  if (kind === 'string') while (lexer.at < start + length) skipCharacter(lexer);
+  else lexer.at += length;
+  const col = start - lineStart + 1;
+  return { kind, text: text ?? lexer.text.slice(start, start + length), start, length, line, col, column: col + shift };
+}
+
+function nextToken(lexer: Lexer): Token {
+  const { text, at } = lexer;
+  if (at >= text.length) return take(lexer, 'end', 0);
+  const code = text.charCodeAt(at);
+  if (isWordCode(code)) return wordAt(lexer);
+  switch (code) {
+    case 34: // "
+      return stringAt(lexer);
+    case 45: // -
+      if (text.startsWith('----', at)) return take(lexer, 'line', runOf(text, at));
+      break;
+    case 60: {
+      // <
+      const length = lengthOf(step, text, at);
+      if (length !== undefined) return take(lexer, 'step', length);
+      break;
+    }
+    case 61: // =
+      if (text.startsWith('====', at)) return take(lexer, 'end', runOf(text, at));
+      break;
+    case 92: {
+      // \
+      const length = lengthOf(number, text, at);
+      if (length !== undefined) return take(lexer, 'number', length);
+      break;
+    }
+    case 0x2115:
+      return take(lexer, 'word', 1, 'Nat');
+    case 0x2124:
+      return take(lexer, 'word', 1, 'Int');
+    case 0x211d:
+      return take(lexer, 'word', 1, 'Real');
+  }
+  const found = symbolAt(text, at);
+  if (found !== undefined) return take(lexer, 'symbol', found.text.length, found.symbol);
+  const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
+  refuseInvalidBytes(character, 'parse', placeOf(lexer, 1));
+  return take(lexer, 'strange', character.length);
+}
+
+function stringAt(lexer: Lexer): Token {
+  const length = lengthOf(string, lexer.text, lexer.at) ?? unclosed(lexer);
+  const place = placeOf(lexer, length);
+  const token = take(lexer, 'string', length);
+  refuseInvalidBytes(token.text, 'parse', place);
+  return token;
+}
+
+/** A file's bytes that are not UTF-8 arrive as lone surrogates. Nobody knows which characters were meant, so only a comment may contain them. */
+export function refuseInvalidBytes(text: string, errorClass: ErrorClass, loc: Loc): void {
+  if (/\p{Surrogate}/u.test(text)) throw new TlaError(errorClass, 'this contains bytes that are not UTF-8; save the file as UTF-8', loc);
+}
+
+function unclosed(lexer: Lexer): never {
+  throw new TlaError('parse', 'this string has no closing quote', placeOf(lexer, 1));
+}
+
+function lengthOf(pattern: RegExp, text: string, at: number): number | undefined {
+  pattern.lastIndex = at;
+  return pattern.exec(text)?.[0].length;
+}
+
+/** The length of a run of one character. */
+function runOf(text: string, at: number): number {
+  let end = at;
+  while (text.charCodeAt(end) === text.charCodeAt(at)) end++;
+  return end - at;
+}
+
+function isDigit(code: number): boolean {
+  return code >= 48 && code <= 57;
+}
+
+function isLetter(code: number): boolean {
+  return (code >= 97 && code <= 122) || (code >= 65 && code <= 90);
+}
+
+function isWordCode(code: number): boolean {
+  return isLetter(code) || isDigit(code) || code === 95;
+}
+
+/** A name has a letter; without one digits are a number, and an underscore stands for itself. No name begins with `WF_` or `SF_`. */
+function wordAt(lexer: Lexer): Token {
+  const { text, at } = lexer;
+  if (text.startsWith('F_', at + 1) && (text.charAt(at) === 'W' || text.charAt(at) === 'S')) return take(lexer, 'word', 3);
+  let end = at;
+  let letters = false;
+  for (let code = text.charCodeAt(end); isWordCode(code); code = text.charCodeAt(end)) {
+    letters ||= isLetter(code);
+    end++;
+  }
+  if (letters) return take(lexer, 'word', end - at);
+  if (!isDigit(text.charCodeAt(at))) return take(lexer, 'symbol', 1);
+  end = endOfDigits(text, at);
+  if (text.charAt(end) === '.' && isDigit(text.charCodeAt(end + 1))) end = endOfDigits(text, end + 1);
+  return take(lexer, 'number', end - at);
+}
+
+function endOfDigits(text: string, at: number): number {
+  while (isDigit(text.charCodeAt(at))) at++;
+  return at;
+}

@@ -1,0 +1,263 @@
+import { closeSync, fstatSync, openSync, readdirSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { assert } from '../../../core/index.ts';
+import type { Change, Disk, Key } from '../world.ts';
+import { Contents, makeBase } from './contents.ts';
+import { makeFile, openDurably, roundUp, syncFolder, Writer, writeAtOnce } from './files.ts';
+import { StoreError } from './identity.ts';
+import { MARK, type Mark, MarkFile } from './mark.ts';
+import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, seedOf } from './records.ts';
+
+/**
+ * The disk of a server: its writes one after another in files of records, as in spec/storage/LogFile.tla. One write is one sync. When a file is
+ * full the next one begins, and in the meantime what is left of all before is written into one file, a base, that takes their place:
+ *
+ *     base-3   what there was at the end of log-3
+ *     log-4    full: it ends with a record that says so, and a base-4 is being written
+ *     log-5    where changes are written now
+ *     log-6    made ready
+ *     mark     how far the log is known to be on the disk
+ */
+
+/** The least length of a file, in bytes. A longer one is as long as what a base would have twice over, so that bases are a small part of the work. */
+const LEAST_SIZE = 8 * 2 ** 20;
+
+/**
+ * The first record of a log says how long the file was made, so that one that was cut short is known. It does so as a removal in a group that no
+ * server has, with the length as its index: an earlier version reads it, and removes nothing.
+ */
+const LENGTH_GROUP = 0xffff_ffff;
+
+/** The file that is written to. */
+interface Current {
+  readonly number: number;
+  readonly fd: number;
+  readonly seed: number;
+  readonly size: number;
+  /** The number of the next record, and where it will stand. */
+  readonly count: number;
+  readonly end: number;
+}
+
+type Kind = 'base' | 'log';
+
+/** The numbers of the files of a kind that are in the folder, ascending. */
+function numbersOf(folder: string, kind: Kind): readonly number[] {
+  const names = readdirSync(folder).flatMap((name) => new RegExp(`^${kind}-(\\d+)$`).exec(name)?.[1] ?? []);
+  return names.map(Number).sort((a, b) => a - b);
+}
+
+export class LogDisk implements Disk {
+  private readonly folder: string;
+  private readonly store: string;
+  private readonly leastSize: number;
+  /** All that is on the disk, or on its way to it. */
+  private readonly contents: Contents = new Contents();
+  private current: Current | undefined;
+  private isNextReady = false;
+  private isWriting = false;
+  /** The work beside the writes: bases, and the next file. */
+  private work: Promise<void> = Promise.resolve();
+  private failure: Error | undefined;
+  private isClosed = false;
+  private readonly mark: MarkFile;
+  private readonly writer: Writer = new Writer();
+  /** Is a log of a version that has marks among those that were read? */
+  private isMarked = false;
+  /** The last record that is known to be on the disk. */
+  private reached: Mark | undefined;
+  private readonly say: (message: string) => void;
+
+  /** @param store the name of the store: records of another one are none */
+  constructor(folder: string, store: string, leastSize: number = LEAST_SIZE, say: (message: string) => void = () => {}) {
+    [this.folder, this.store, this.leastSize, this.say] = [folder, store, leastSize, say];
+    this.mark = new MarkFile(folder, store);
+  }
+
+  /** Makes the first file, in place of what was left by a start that did not come to its end. @throws StoreError where there are records */
+  async begin(): Promise<void> {
+    const isUsed = numbersOf(this.folder, 'base').length > 0 || numbersOf(this.folder, 'log').some((n) => this.load('log', n).count > 1);
+    if (isUsed) throw this.damaged('there are records, though the server has never taken part: an old server.json was put back');
+    for (const kind of ['base', 'log'] as const) for (const n of numbersOf(this.folder, kind)) rmSync(this.path(kind, n));
+    // The mark is there before any log that says how long it was made.
+    await this.mark.make({ log: 1, count: 1 });
+    await this.makeLog(1);
+  }
+
+  read(): readonly (readonly [key: Key, value: string])[] {
+    // After a kill, some files may exist in the cache alone.
+    syncFolder(this.folder);
+    const base = numbersOf(this.folder, 'base').at(-1) ?? 0;
+    if (base > 0 && !this.load('base', base).isEnded) throw this.damaged(`base-${base} cannot be read to its end`);
+    const logs = numbersOf(this.folder, 'log').filter((number) => number > base);
+    let number = base + 1;
+    let found = this.loadLog(number, logs);
+    while (found.isEnded) {
+      number += 1;
+      found = this.loadLog(number, logs);
+    }
+    const { count } = found;
+    const mark = this.mark.read();
+    if (mark === undefined && this.isMarked) throw this.damaged(`${MARK} is missing or unreadable, so the log may be incomplete`);
+    if (mark !== undefined && mark.log > number) throw this.damaged(`log-${number} has lost its end, and what followed it`);
+    if (mark?.log === number && mark.count > count)
+      throw this.damaged(`log-${number} has lost its end: it has ${count} records, but had at least ${mark.count}`);
+    const next = logs.includes(number + 1) ? this.load('log', number + 1) : undefined;
+    if (next !== undefined && (next.count > 1 || next.isCorrupt)) throw this.damaged(`log-${number} has lost its end`);
+    // Nothing is written to a folder that is refused: what is left of a damaged record may be all that there is.
+    this.current = this.resume(number, found);
+    this.isNextReady = next?.count === 1;
+    this.reached = { log: number, count };
+    const { reached } = this;
+    this.work = this.work.then(async () => {
+      await this.mark.open(reached);
+      await this.tidy(base);
+    });
+    this.workOn(number > base + 1 ? number - 1 : undefined);
+    return this.contents.take().toSorted(([a], [b]) => compareKeys(a, b));
+  }
+
+  write(changes: readonly Change[], done: (error?: Error) => void): void {
+    const { current, failure } = this;
+    if (current === undefined || failure !== undefined) return void setImmediate(() => done(failure ?? new Error('nothing was read')));
+    // Otherwise a record could be on the disk without the one before it, which is how damage looks.
+    assert(!this.isWriting, 'two writes at once');
+    this.isWriting = true;
+    this.append(current, changes, (error) => {
+      this.isWriting = false;
+      done(error);
+    });
+  }
+
+  close(): void {
+    void this.closed();
+  }
+
+  /** Closes the files, and resolves when that is done. */
+  async closed(): Promise<void> {
+    const isFirst = !this.isClosed;
+    this.isClosed = true;
+    await this.work;
+    if (!isFirst) return;
+    this.mark.close(this.reached);
+    if (this.current !== undefined) closeSync(this.current.fd);
+  }
+
+  /** Writes a record behind the last one, or as the first one of the next file. */
+  private append(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
+    const bytes = encodeRecord(current.seed, current.count, 'changes', changes);
+    // The record that ends a file needs room, too.
+    if (current.end + bytes.length + BLOCK > current.size && this.isNextReady) return this.turnOver(current, changes, done);
+    this.contents.apply(`log-${current.number}`, current.end, bytes);
+    this.current = { ...current, count: current.count + 1, end: current.end + bytes.length };
+    this.writer.write(current.fd, bytes, current.end, (error) => {
+      if (error === undefined) {
+        this.reached = { log: current.number, count: current.count + 1 };
+        this.mark.moved(() => this.reached);
+      }
+      done(error);
+    });
+  }
+
+  /** Ends a file, and goes on in the next. */
+  private turnOver(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
+    this.writer.write(current.fd, encodeRecord(current.seed, current.count, 'end', []), current.end, (error) => {
+      if (error !== undefined) return done(error);
+      closeSync(current.fd);
+      this.isNextReady = false;
+      this.current = this.open(current.number + 1, 1, BLOCK);
+      this.workOn(current.number);
+      this.append(this.current, changes, done);
+    });
+  }
+
+  /** Makes a base of all that there is now, which takes the place of the files up to this one; and the next file, if it is not there. */
+  private workOn(base: number | undefined): void {
+    const all = base === undefined ? [] : this.contents.all();
+    this.work = this.work
+      .then(async () => {
+        if (base !== undefined) {
+          await makeBase(this.folder, this.store, `base-${base}`, all, () => this.isClosed);
+          await this.tidy(base);
+        }
+        if (!this.isNextReady && this.current !== undefined) await this.makeLog(this.current.number + 1);
+        this.isNextReady = true;
+      })
+      .catch((error: Error) => {
+        if (!this.isClosed) this.failure = error;
+      });
+  }
+
+  private async makeLog(number: number): Promise<void> {
+    const name = `log-${number}`;
+    const size = roundUp(Math.max(this.leastSize, 2 * this.contents.length));
+    const length: Change = { key: { group: LENGTH_GROUP, part: 'meta', index: size }, value: undefined };
+    await makeFile(this.folder, name, [encodeRecord(seedOf(this.store, name), 0, 'begin', [length])], size);
+  }
+
+  /** Reads one of the logs that follow the base. @throws StoreError where it is not there, or damaged in the middle */
+  private loadLog(number: number, logs: readonly number[]): FileContents {
+    if (!logs.includes(number)) throw this.damaged(`log-${number} is missing`);
+    const found = this.load('log', number);
+    if (found.isCorrupt) throw this.damaged(`a record of log-${number} cannot be read, but later ones exist`);
+    if (found.count === 0) throw this.damaged(`log-${number} cannot be read`);
+    return found;
+  }
+
+  /** Reads a file, and does what it says. @throws StoreError where it was cut short */
+  private load(kind: Kind, number: number): FileContents {
+    const name = `${kind}-${number}`;
+    const fd = openSync(this.path(kind, number), 'r');
+    try {
+      const { size } = fstatSync(fd);
+      let made = kind === 'log' ? this.leastSize : 0;
+      const found = readRecords(fd, size, seedOf(this.store, name), (record, at) => {
+        const length = changesIn(record).find(({ key }) => key.group === LENGTH_GROUP)?.key.index;
+        this.isMarked ||= length !== undefined;
+        made = length ?? made;
+        this.contents.apply(name, at, record, true);
+      });
+      if (size < made) throw this.damaged(`${name} was cut short: it has ${size} bytes, but was created with ${made}`);
+      return found;
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  /**
+   * Goes on in a file that was written to when the server stopped. What is behind its last record is erased; and that record is written once
+   * more, as it may be in the cache alone: a sync that failed leaves it there as if it were on the disk.
+   */
+  private resume(number: number, { count, last, end, behind }: FileContents): Current {
+    const current = this.open(number, count, end);
+    if (behind.length > 0)
+      this.say(`log-${number}: dropped the last write, which was incomplete when the server stopped; nobody had been told of it`);
+    for (const at of behind) writeAtOnce(current.fd, Buffer.alloc(BLOCK), at);
+    writeAtOnce(current.fd, readAt(current.fd, last, end - last), last);
+    return current;
+  }
+
+  private open(number: number, count: number, end: number): Current {
+    const fd = openDurably(this.path('log', number));
+    return { number, fd, seed: seedOf(this.store, `log-${number}`), size: fstatSync(fd).size, count, end };
+  }
+
+  /** Removes what a base has taken the place of, and what was not finished. To remove a long file takes long. */
+  private async tidy(base: number): Promise<void> {
+    const old = [
+      ...numbersOf(this.folder, 'log').flatMap((n) => (n <= base ? [`log-${n}`] : [])),
+      ...numbersOf(this.folder, 'base').flatMap((n) => (n < base ? [`base-${n}`] : [])),
+      ...readdirSync(this.folder).filter((name) => /^(base|log)-\d+\.new$/.test(name)),
+    ];
+    for (const name of old) await rm(join(this.folder, name));
+  }
+
+  private path(kind: Kind, number: number): string {
+    return join(this.folder, `${kind}-${number}`);
+  }
+
+  private damaged(how: string): StoreError {
+    return new StoreError(`the store in ${this.folder} is damaged: ${how}`);
+  }
+}

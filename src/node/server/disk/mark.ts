@@ -1,0 +1,112 @@
+import { closeSync, existsSync, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { assert } from '../../../core/index.ts';
+import { makeFile, openDurably, writeAtOnce, writeDurably } from './files.ts';
+import { BLOCK, changesIn, encodeRecord, headOf, isGood, readAt, seedOf } from './records.ts';
+
+/**
+ * How far the log is known to be on the disk, in a file beside it. The log alone cannot tell that its end is gone: a record that was lost looks
+ * like one that was never finished. Two places in the file are written in turns, so that one of them is always whole.
+ */
+
+export const MARK = 'mark';
+
+/** The file of the log that was written to, and how many records it had. */
+export interface Mark {
+  readonly log: number;
+  readonly count: number;
+}
+
+/** Milliseconds between two marks, while something is written. */
+const PAUSE = 1000;
+
+interface Numbered extends Mark {
+  readonly number: number;
+}
+
+export class MarkFile {
+  private readonly folder: string;
+  private readonly seed: number;
+  private fd: number | undefined;
+  private last: Numbered | undefined;
+  private timer: NodeJS.Timeout | undefined;
+  private isWriting = false;
+
+  constructor(folder: string, store: string) {
+    this.folder = folder;
+    this.seed = seedOf(store, MARK);
+  }
+
+  /** Makes the file, or makes it anew. */
+  async make(mark: Mark): Promise<void> {
+    await makeFile(this.folder, MARK, [this.next(mark)[0]], 2 * BLOCK);
+  }
+
+  /** What was marked last; `undefined` where the file is missing, as in a folder of an earlier version, or where both places are damaged. */
+  read(): Mark | undefined {
+    if (!existsSync(this.path)) return undefined;
+    const fd = openSync(this.path, 'r');
+    try {
+      const found = [0, 1].flatMap((place) => this.markIn(readAt(fd, place * BLOCK, BLOCK)) ?? []);
+      this.last = found.sort((a, b) => b.number - a.number)[0];
+      return this.last;
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  /** Opens the file, and makes it where it is not there. */
+  async open(mark: Mark): Promise<void> {
+    if (!existsSync(this.path)) await this.make(mark);
+    this.fd = openDurably(this.path);
+  }
+
+  /** Something is on the disk: marks it soon. `reached`: asked when the time has come. */
+  moved(reached: () => Mark | undefined): void {
+    this.timer ??= setTimeout(() => {
+      this.timer = undefined;
+      const mark = reached();
+      if (this.fd === undefined || this.isWriting || mark === undefined) return;
+      this.isWriting = true;
+      // Nothing rests on a mark that was not written: the one before it holds.
+      writeDurably(this.fd, ...this.next(mark), () => {
+        this.isWriting = false;
+      });
+    }, PAUSE).unref();
+  }
+
+  /** Marks the end of the work, and closes the file. */
+  close(reached: Mark | undefined): void {
+    clearTimeout(this.timer);
+    const { fd } = this;
+    this.fd = undefined;
+    if (fd === undefined) return;
+    try {
+      if (reached !== undefined) writeAtOnce(fd, ...this.next(reached));
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  private get path(): string {
+    return join(this.folder, MARK);
+  }
+
+  private next({ log, count }: Mark): [bytes: Buffer, at: number] {
+    const { last } = this;
+    const isBehind = last !== undefined && (log < last.log || (log === last.log && count < last.count));
+    assert(!isBehind, 'less of the log is on the disk than before');
+    const number = last === undefined ? 0 : last.number + 1;
+    this.last = { number, log, count };
+    const bytes = encodeRecord(this.seed, number, 'changes', [{ key: { group: 0, part: 'meta', index: log }, value: `${count}` }]);
+    return [bytes, (number % 2) * BLOCK];
+  }
+
+  private markIn(block: Buffer): Numbered | undefined {
+    const head = block.length < BLOCK ? undefined : headOf(block);
+    if (head === undefined || !isGood(this.seed, head, block)) return undefined;
+    const [change] = changesIn(block);
+    if (change?.place === undefined) return undefined;
+    return { number: head.number, log: change.key.index, count: Number(block.toString('latin1', change.place.from, change.place.to)) };
+  }
+}

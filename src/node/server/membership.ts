@@ -1,0 +1,157 @@
+import { answer, readRequest } from '../../client/index.ts';
+import { read } from '../../core/index.ts';
+import { electors } from '../../replica/elections.ts';
+import type { ClusterChange } from '../../replica/loop.ts';
+import { isMember } from '../../replica/outsiders.ts';
+import type { View } from '../../replica/runnable.ts';
+import type { ReplyEnvelope, RequestEnvelope } from './envelope.ts';
+import type { Group } from './group.ts';
+import type { Settings } from './server.ts';
+import type { Cancel, World } from './world.ts';
+
+/**
+ * Changes of the members and of the leader, asked for at any server. That server repeats its goal until a leader reports that it is reached. The leader
+ * keeps nothing: each time it takes the next step towards the goal, so a new leader goes on where the last one stopped.
+ */
+
+/** What a server shall be: a member with or without a vote, no member, or the leader. */
+export interface Goal {
+  readonly be: (typeof ROLES)[number];
+  readonly name: string;
+  /** Where a new member listens. */
+  readonly address?: string | undefined;
+}
+
+const ROLES = ['voter', 'learner', 'removed', 'leader'] as const;
+
+/** What a leader says of a goal. `reason`: why it is not reached. */
+export interface Progress {
+  readonly state: (typeof STATES)[number];
+  readonly reason: string;
+}
+
+const STATES = ['reached', 'waiting', 'impossible'] as const;
+
+/** Stands where a request has an operation of the application. */
+const GOAL = 'lockstep:goal';
+
+/** Commands pause for a learner that lacks at most so many entries. */
+const NEARLY = 128;
+
+interface Parts {
+  readonly settings: Settings;
+  readonly group: Pick<Group<unknown, unknown, unknown>, 'survey' | 'hold' | 'replica'> & {
+    readonly loop: Pick<Group<unknown, unknown, unknown>['loop'], 'view' | 'change' | 'hears'>;
+  };
+  readonly world: Pick<World, 'after' | 'introduce'>;
+  readonly send: (to: string, envelope: RequestEnvelope | ReplyEnvelope) => void;
+  readonly wake: () => void;
+}
+
+const REACHED: Progress = { state: 'reached', reason: '' };
+const waiting = (reason: string): Progress => ({ state: 'waiting', reason });
+const impossible = (reason: string): Progress => ({ state: 'impossible', reason });
+
+/** The leader's next change, or why it makes none. */
+function nextStep({ be, name: j }: Goal, view: View): ClusterChange | Progress {
+  const votes = view.voters.includes(j);
+  if (be === 'leader') {
+    if (view.leader === j) return REACHED;
+    return votes ? { type: 'TransferLeadership', j } : impossible(`${j} is not a member with a vote`);
+  }
+  if (be === 'removed') {
+    if (votes && view.voters.length === 1) return impossible(`${j} is the only member with a vote`);
+    return isMember(view, j) ? { type: 'RemoveServer', j } : REACHED;
+  }
+  if (votes) return be === 'voter' ? REACHED : impossible(`${j} has a vote already`);
+  if (!view.learners.includes(j)) return { type: 'AddLearner', j };
+  return be === 'voter' ? { type: 'AddServer', j } : REACHED;
+}
+
+export class Membership {
+  private readonly p: Parts;
+  private readonly client: string;
+  private readonly asked: Map<number, (progress: Progress) => void> = new Map();
+  private serial = 0;
+
+  constructor(p: Parts) {
+    this.p = p;
+    this.client = `${p.settings.gateway.client}.goals`;
+  }
+
+  /** Asks for a goal with each heartbeat, until that is cancelled. `tell` gets every answer. */
+  pursue(goal: Goal, tell: (progress: Progress) => void): Cancel {
+    const { settings, group, world, send } = this.p;
+    const serial = ++this.serial;
+    const request = readRequest(this.client, serial, { type: GOAL, ...goal });
+    let cancelTimer: Cancel;
+    const ask = (): void => {
+      const { view } = group.loop;
+      // A server that is being removed no longer hears who leads, so it asks all who might.
+      for (const to of new Set([...electors(view), view.leader ?? settings.self])) {
+        if (to === settings.self) this.consider(goal, (progress) => this.asked.get(serial)?.(progress));
+        else send(to, { kind: 'request', group: 0, request });
+      }
+      cancelTimer = world.after(settings.heartbeat, ask);
+    };
+    this.asked.set(serial, tell);
+    ask();
+    return () => {
+      this.asked.delete(serial);
+      cancelTimer();
+    };
+  }
+
+  /** @returns whether the request is a goal, and not the application's */
+  request(from: string, { request }: RequestEnvelope): boolean {
+    const { settings, send } = this.p;
+    if (settings.acceptsUnlisted !== true || request.type !== 'ReadRequest' || read.peek(request.op, 'type') !== GOAL) return false;
+    const { client, serial, op } = request;
+    const be = ROLES.find((role) => role === read.peek(op, 'be'));
+    const [name, address] = [read.name(read.peek(op, 'name')), read.name(read.peek(op, 'address'))];
+    if (be !== undefined && name !== undefined)
+      this.consider({ be, name, address }, (progress) => send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }));
+    return true;
+  }
+
+  /** @returns whether the reply is about a goal */
+  reply({ reply }: ReplyEnvelope): boolean {
+    if (reply.client !== this.client || reply.type !== 'Answer') return false;
+    const state = STATES.find((known) => known === read.peek(reply.response, 'state'));
+    if (state !== undefined) this.asked.get(reply.serial)?.({ state, reason: read.text(read.peek(reply.response, 'reason')) ?? '' });
+    return true;
+  }
+
+  /** Only a leader answers, once it is sure that it still leads. */
+  private consider(goal: Goal, tell: (progress: Progress) => void): void {
+    const { group } = this.p;
+    if (group.loop.view.role !== 'leader') return;
+    group.survey(() => {
+      if (group.loop.view.role === 'leader') tell(this.step(goal));
+    });
+  }
+
+  /** Raft gives a vote only to a learner that has all committed entries. One that is slower than the voters has them only if commands pause. */
+  private isNearlyUpToDate(name: string): boolean {
+    const { loop, replica } = this.p.group;
+    const { match = 0 } = replica.followers()?.find(({ server }) => server === name) ?? {};
+    return match > 0 && loop.view.commit - match <= NEARLY && loop.hears(name);
+  }
+
+  private step(goal: Goal): Progress {
+    const { settings, group, world, wake } = this.p;
+    const { loop, replica } = group;
+    const { name, address } = goal;
+    const next = nextStep(goal, loop.view);
+    // A leader takes no commands while it hands over, so it does not try that in vain.
+    if ('type' in next && next.type === 'TransferLeadership' && !loop.hears(name)) return waiting(`the leader does not hear ${name}`);
+    const outcome = 'type' in next ? loop.change(next) : undefined;
+    // A wrong address can be corrected as long as the member has no vote.
+    if (address !== undefined && loop.view.learners.includes(name)) world.introduce?.(name, address);
+    if (outcome?.accepted === true) wake();
+    else if ('type' in next && next.type === 'AddServer' && this.isNearlyUpToDate(name)) group.hold(2 * settings.heartbeat);
+    if ('type' in next) return waiting(outcome?.accepted === false ? outcome.reason : 'the change is not committed yet');
+    const unsettled = next === REACHED && goal.be !== 'leader' ? replica.whyUnsettled() : undefined;
+    return unsettled === undefined ? next : waiting(unsettled);
+  }
+}

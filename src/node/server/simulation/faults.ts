@@ -1,0 +1,191 @@
+import { type Random, randomOf } from '../../../replica/random.ts';
+import { CALM, type Conditions, type Machines, type Process, type WriteFault } from './machines.ts';
+
+/**
+ * What goes wrong in a run. Each seed switches on some kinds of faults and not others, and each with a force of its own: where everything
+ * always goes wrong at once, nothing gets far enough to go wrong in an interesting way (swarm testing, Groce et al. 2012).
+ */
+
+/** Faults that are there all the time. */
+export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] as const;
+/** Faults that happen at a moment, and are over at another one. */
+export const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
+export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number];
+
+/** What goes wrong in one run. */
+export interface Plan {
+  readonly seed: number;
+  readonly kinds: readonly FaultKind[];
+  readonly conditions: Conditions;
+  /** Milliseconds of a write, least and most. */
+  readonly latency: readonly [least: number, most: number];
+  /** How much the clocks differ at most in their speed. */
+  readonly drift: number;
+  /** Milliseconds between the begins of two episodes, on average; and how long one is. */
+  readonly gap: number;
+  readonly length: number;
+}
+
+/** Something between two numbers that are far apart: as often near the small one as near the great one. */
+function magnitude(random: Random, least: number, most: number): number {
+  let x = least;
+  while (x < most && random.chance(0.7)) x *= 2;
+  return Math.min(most, x * random.between(0.7, 1.4));
+}
+
+/** Draws what goes wrong with a seed. @param without kinds that are left out; all else stays the same */
+export function planOf(seed: number, without: readonly FaultKind[] = []): Plan {
+  const random = randomOf(seed, 'plan');
+  const all: readonly FaultKind[] = [...NOISES, ...EPISODES];
+  const drawn = all.filter(() => random.chance(0.4));
+  const chosen = drawn.some((kind) => EPISODES.some((e) => e === kind)) ? drawn : [...drawn, random.pick(EPISODES)];
+  const kinds = chosen.filter((kind) => !without.includes(kind));
+  const force = (kind: FaultKind, least: number, most: number): number => {
+    const drawnForce = magnitude(random, least, most);
+    return kinds.includes(kind) ? drawnForce : 0;
+  };
+  const most = magnitude(random, 0.5, 30);
+  const conditions: Conditions = {
+    ...CALM,
+    most,
+    loss: force('loss', 0.002, 0.3),
+    duplication: force('duplication', 0.01, 0.5),
+    lateness: force('lateness', 0.002, 0.2),
+    late: magnitude(random, 50, 5000),
+  };
+  const slow = force('slow-disk', 5, 100);
+  const length = magnitude(random, 5, 3000);
+  return {
+    seed,
+    kinds,
+    conditions,
+    latency: [0.1, Math.max(2, slow)],
+    drift: force('drift', 0.01, 0.3),
+    // With more at once than a majority can bear, nothing would happen at all.
+    gap: Math.max(length / 2, magnitude(random, 100, 3000)),
+    length,
+  };
+}
+
+/** Makes go wrong what a plan says, until it is told to end. */
+export class Faults<P extends Process> {
+  /** How often each kind has happened. */
+  readonly counts: Map<FaultKind, number> = new Map();
+  private readonly plan: Plan;
+  private readonly machines: Machines<P>;
+  private readonly leader: () => string | undefined;
+  private readonly say: (text: string) => void;
+  private readonly mends: (() => void)[] = [];
+  private readonly restarts: Random;
+  private isOver = false;
+  private episodes = 0;
+
+  /**
+   * @param leader who leads now: faults hit leaders more often than others
+   * @param say is told what happens
+   */
+  constructor(plan: Plan, machines: Machines<P>, leader: () => string | undefined, say: (text: string) => void) {
+    [this.plan, this.machines, this.leader, this.say] = [plan, machines, leader, say];
+    this.restarts = randomOf(plan.seed, 'restarts');
+    machines.network.conditions = plan.conditions;
+    machines.latency = plan.latency;
+    const random = randomOf(plan.seed, 'clocks');
+    for (const name of machines.names) machines.setClock(name, { rate: 1 + plan.drift * random.between(-0.5, 0.5) });
+    for (const kind of plan.kinds) if (NOISES.some((noise) => noise === kind)) this.count(kind);
+    this.next();
+  }
+
+  /** Everything is well again, and stays so. */
+  end(): void {
+    this.isOver = true;
+    this.say('the faults are over');
+    const { machines } = this;
+    machines.network.conditions = CALM;
+    machines.latency = [0.1, 2];
+    for (const mend of this.mends.splice(0)) mend();
+    machines.mend();
+  }
+
+  private count(kind: FaultKind): void {
+    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
+  }
+
+  /** Each episode has chance of its own: whether another one is left out makes no difference to it. */
+  private next(): void {
+    const { plan, machines } = this;
+    const [first, ...others] = EPISODES.filter((kind) => plan.kinds.includes(kind));
+    if (first === undefined) return;
+    this.episodes += 1;
+    const random = randomOf(plan.seed, `episode ${this.episodes}`);
+    machines.after(plan.gap * random.between(0.1, 1.9), () => {
+      if (this.isOver) return;
+      this.happen(random.pick([first, ...others]), random);
+      this.next();
+    });
+  }
+
+  private victim(random: Random): string {
+    const { names } = this.machines;
+    const leader = random.chance(0.4) ? this.leader() : undefined;
+    return leader ?? names[random.below(names.length)] ?? '';
+  }
+
+  private happen(kind: (typeof EPISODES)[number], random: Random): void {
+    const { machines, plan } = this;
+    const victim = this.victim(random);
+    const length = plan.length * random.between(0.1, 2);
+    this.count(kind);
+    switch (kind) {
+      case 'crash':
+        this.say(`${victim} loses its power`);
+        return machines.crash(victim);
+      case 'crash-at-write':
+        return this.failWrite(victim, { type: random.chance(0.5) ? 'crash-before' : 'crash-after' });
+      case 'disk-error':
+        return this.failWrite(victim, { type: 'error', isMade: random.chance(0.5) });
+      case 'disk-stall':
+        return this.failWrite(victim, { type: 'stall', for: length });
+      case 'pause':
+        this.say(`${victim} stands still for ${Math.round(length)} ms`);
+        return machines.pause(victim, length);
+      case 'clock-jump': {
+        const ahead = Math.round(random.between(-1, 1) * 10 ** random.between(1, 6));
+        this.say(`the date of ${victim} is ${ahead} ms ahead`);
+        return machines.setClock(victim, { ahead });
+      }
+      case 'partition':
+      case 'one-way':
+        return this.cut(kind, victim, length, random);
+    }
+  }
+
+  private failWrite(victim: string, fault: WriteFault): void {
+    this.say(`the next write of ${victim}: ${fault.type}`);
+    this.machines.failWrite(victim, fault);
+  }
+
+  /** To be called for every process that ends: it is started again after a while. */
+  bootLater(name: string): void {
+    this.machines.after(this.isOver ? 1 : this.plan.length * this.restarts.between(0.1, 2), () => {
+      if (this.machines.process(name) !== undefined) return;
+      this.say(`${name} starts`);
+      this.machines.boot(name);
+    });
+  }
+
+  /** The victim alone, or with others, is cut off from the rest; or what one of the two sides says does not reach the other one. */
+  private cut(kind: 'partition' | 'one-way', victim: string, length: number, random: Random): void {
+    const { names, network } = this.machines;
+    const size = random.below(Math.ceil(names.length / 2));
+    const side = [victim, ...names.filter((name) => name !== victim).slice(0, size)];
+    const rest = names.filter((name) => !side.includes(name));
+    const out = side.flatMap((from) => rest.map((to) => [from, to] as const));
+    const back = out.map(([from, to]) => [to, from] as const);
+    const ways = kind === 'partition' ? [...out, ...back] : random.chance(0.5) ? out : back;
+    const arrow = kind === 'partition' ? '|' : ways === out ? '-/->' : '<-/-';
+    this.say(`partition for ${Math.round(length)} ms: ${side.join(' ')} ${arrow} ${rest.join(' ')}`);
+    const mend = network.cut(ways);
+    this.mends.push(mend);
+    this.machines.after(length, mend);
+  }
+}

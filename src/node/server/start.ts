@@ -1,0 +1,262 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isMember } from '../../replica/outsiders.ts';
+import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
+import { createTracer } from '../../replica/trace/tracer.ts';
+import { type Application, UnreadableError } from './application.ts';
+import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './create-server.ts';
+import { Directory } from './directory.ts';
+import { type Identity, StoreError } from './disk/identity.ts';
+import { openStore, type Store } from './disk/store.ts';
+import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
+import type { Server, Settings } from './server.ts';
+import { keyFrom } from './tcp/frames.ts';
+import type { Party } from './tcp/handshake.ts';
+import { Peers, RefusedError } from './tcp/peers.ts';
+import { openTraceFile, type TraceFile } from './trace-file.ts';
+import { realWorld, type World } from './world.ts';
+
+/** Starts a server with a folder and TCP connections. */
+
+/** The most messages that are remembered. */
+const MAX_MESSAGES = 1000;
+
+/**
+ * A log that says the same thing once in a while: what is wrong with a connection is wrong again at the next attempt, and whoever can reach a port
+ * could fill a disk.
+ * @param pause milliseconds until a message is said again
+ */
+export function quietLog(log: (message: string) => void, pause: number): (message: string) => void {
+  const said = new Map<string, number>();
+  return (message) => {
+    const now = performance.now();
+    for (const [old, at] of said) {
+      if (now - at < pause) break;
+      said.delete(old);
+    }
+    if (said.has(message) || said.size >= MAX_MESSAGES) return;
+    said.set(message, now);
+    log(message);
+  };
+}
+
+/** A server that runs in this process. */
+export interface RunningServer<O, R> {
+  readonly server: Server<O, R>;
+  /** Resolves if the server cannot go on, and never otherwise; then the process must end. */
+  readonly failed: Promise<Error>;
+  /** Hands over what it leads, finishes what it writes, and lets go of everything. */
+  stop(): Promise<void>;
+}
+
+const WAITING_MS = 3000;
+const QUIET_MS = 60_000;
+const POLL_MS = 10;
+
+/** Lets go of what was opened, the last first. */
+class Closing {
+  private readonly all: (() => Promise<void> | void)[] = [];
+
+  add(close: () => Promise<void> | void): void {
+    this.all.push(close);
+  }
+
+  async run(): Promise<void> {
+    for (const close of this.all.splice(0).reverse()) await close();
+  }
+}
+
+/** The connections with the other servers. What they send before there is a server to take it is lost. */
+function connect(
+  options: ServerOptions,
+  directory: Directory,
+  party: Party,
+  server: () => Pick<Server<never, unknown>, 'receive' | 'status'> | undefined,
+): Peers {
+  const { self, peers, tls, log = () => {} } = options;
+  const quiet = quietLog(log, QUIET_MS);
+  const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
+  // A removed member is still dialled, so that it can be told. Its successor may have its address, which is worth no warning.
+  const wasRemoved = (name: string): boolean =>
+    directory.isOpen &&
+    directory.addressOf(name) !== undefined &&
+    server()
+      ?.status()
+      .groups.some((view) => isMember(view, name)) === false;
+  return new Peers({
+    party,
+    others: Object.fromEntries(others),
+    ...(tls === undefined ? {} : { tls }),
+    ...(directory.isOpen && { directory }),
+    meet: (visitor) => directory.meet(visitor),
+    receive: (from, envelopes) => (directory.admits(from) ? server()?.receive(from, envelopes) : undefined),
+    broken: (who, why) => (wasRemoved(who) ? undefined : quiet(`${who}: ${why}`)),
+  });
+}
+
+/** Waits until all others have said that this server may take part: one that has lost its folder must not begin anew under its old name. */
+async function join({ isNew = false, log = () => {}, signal }: ServerOptions, store: Store, party: Party, peers: Peers): Promise<void> {
+  if (store.identity.joined) return;
+  if (!isNew) {
+    const asked = peers.ask({ ...party, joined: false }, signal);
+    const timer = setInterval(() => {
+      const missing = peers.missing().join(', ');
+      log(
+        `waiting for ${missing}: at its first start a server asks all others whether they know it (with the option isNew, or --new, it does not ask)`,
+      );
+    }, WAITING_MS);
+    try {
+      await asked;
+    } catch (error) {
+      // The others know of a folder that this one is not.
+      throw error instanceof RefusedError ? new StoreError(error.message) : error;
+    } finally {
+      clearInterval(timer);
+    }
+  }
+  store.join();
+}
+
+function create<V, O, R>(
+  app: Application<V, O, R>,
+  options: ServerOptions,
+  settings: Settings,
+  store: Store,
+  world: World,
+  trace?: TraceFile,
+): Embedded<V, O, R> {
+  const protocol = protocolName(store.identity.agreed.protocol ?? '');
+  if (protocol === undefined) throw new Error(`there is no protocol ${store.identity.agreed.protocol}`);
+  return withProtocol(protocol, (runnable, traced) => {
+    const tracer =
+      trace &&
+      createTracer({
+        self: options.self,
+        groups: settings.boundaries.length + 1,
+        traced,
+        config: () =>
+          runnable.config(settings.members, (machine) => machine, settings.servers, leaseTimesFor(settings), settings.acceptQuorum),
+        act: runnable.act,
+        write: trace.write,
+      });
+    return createEmbedded(settings, runnable, app, world, tracer);
+  });
+}
+
+/** Asks another server that is there to lead in place of this one, for each group that it leads, and waits a while for it. */
+async function handOver<O, R>(server: Server<O, R>, peers: Peers, patience: number): Promise<void> {
+  const led = () => server.status().groups.filter(({ role }) => role === 'leader');
+  const end = performance.now() + patience;
+  const asked = led().map(async ({ group, voters }) => {
+    for (const j of voters.filter((name) => peers.isThere(name))) {
+      const refusal = await new Promise<string | undefined>((done) => server.change(group, { type: 'TransferLeadership', j }, done));
+      if (refusal === undefined) return true;
+    }
+    return false;
+  });
+  const isWorthWaiting = (await Promise.all(asked)).includes(true);
+  while (isWorthWaiting && led().length > 0 && performance.now() < end) await sleep(POLL_MS);
+}
+
+/**
+ * Starts a server that replicates an application: its folder, and its connections with the others. At the very first start of a server it waits
+ * for all others, so those of a new cluster are to be started at the same time, and not one after the other is ready.
+ * @throws OptionError where the options cannot be meant
+ * @throws StoreError where its folder is not its own, or damaged
+ * @throws Error where a port is taken, or another server refuses this one
+ */
+export async function startServer<V, O, R>(options: ServerOptions, app: Application<V, O, R>): Promise<RunningServer<O, R> & Cutting<V>> {
+  const { server, failed, stop } = await startEmbedded(options, app);
+  return {
+    server,
+    failed,
+    stop: () => stop(),
+    cut: (done) => server.cut(done),
+    look: (group, done) => server.look(group, done),
+    watch: (group, see) => server.watch(group, see),
+  };
+}
+
+/** A server as the library has it. */
+export interface Started<V, O, R> extends RunningServer<O, R> {
+  readonly server: Embedded<V, O, R>;
+  readonly directory: Directory;
+  /** @param handedOver called after the server has stopped leading, before it ends */
+  stop(handedOver?: () => void): Promise<void>;
+}
+
+/** @throws OptionError where the protocol of the folder lacks what the options ask for */
+function checkProtocol({ leaseReads }: ServerOptions, agreed: Readonly<Record<string, string>>): void {
+  if (leaseReads === true && agreed.protocol !== 'raft') throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
+  if (agreed['accept-quorum'] !== undefined && agreed.protocol !== 'multi-paxos')
+    throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
+}
+
+/** A name that is added to the options of a running cluster makes no member. @throws OptionError */
+function checkMembers({ data }: ServerOptions, names: readonly string[], { agreed, addresses = {} }: Identity): void {
+  const unknown = names.find((name) => !agreed.members?.split(',').includes(name) && !Object.hasOwn(addresses, name));
+  if (unknown !== undefined)
+    throw new OptionError(
+      `members lists ${unknown}, but the cluster of ${data} began with ${agreed.members}: leave ${unknown} out, and add it with addMember. If this member has never been added, delete its folder instead`,
+    );
+}
+
+/** As `startServer`. @param firstMembers for a cluster that takes members that nobody has listed; only a new folder uses the names */
+export async function startEmbedded<V, O, R>(
+  options: ServerOptions,
+  app: Application<V, O, R>,
+  firstMembers?: readonly string[],
+): Promise<Started<V, O, R>> {
+  checkOptions(options);
+  const { self, peers: addresses, key, log = () => {} } = options;
+  const closing = new Closing();
+  try {
+    const { asked, defaults } = agreement(options);
+    const first = firstMembers && { members: firstMembers.toSorted().join(',') };
+    const store = await openStore(
+      options.data,
+      { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
+      log,
+    );
+    closing.add(() => store.close());
+    const { store: id, agreed } = store.identity;
+    checkProtocol(options, agreed);
+    checkMembers(options, firstMembers ?? [], store.identity);
+    const party: Party = { self, store: id, joined: true, agreed, ...(key === undefined ? {} : { key: keyFrom(key) }) };
+    const directory = new Directory(store, addresses, first !== undefined);
+    let running: Embedded<V, O, R> | undefined;
+    const peers = connect(options, directory, party, () => running);
+    closing.add(() => peers.close());
+    await peers.listen(addressOf(options.listen ?? addresses[self] ?? ''));
+    await join(options, store, party, peers);
+    const trace =
+      options.trace === undefined ? undefined : openTraceFile(options.trace, (error) => log(`the trace log ends here: ${error}`));
+    if (trace !== undefined) closing.add(() => trace.close());
+    const listed = settingsFor(options, agreed, `${self}.${randomUUID()}`);
+    const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
+    const settings = first === undefined ? listed : { ...listed, servers, acceptsUnlisted: true };
+    let fail = (_: Error): void => {};
+    const failed = new Promise<Error>((resolve) => {
+      fail = resolve;
+    });
+    const world: World = {
+      ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail),
+      upgraded: () => store.raiseFormat(),
+      introduce: (name, address) => directory.introduce(name, address),
+    };
+    const server = create(app, options, settings, store, world, trace);
+    running = server;
+    closing.add(() => new Promise((done) => server.stop(done)));
+    directory.serve(peers, server);
+    peers.dial(party);
+    const stop = async (handedOver?: () => void): Promise<void> => {
+      await handOver(server, peers, settings.election);
+      handedOver?.();
+      await closing.run();
+    };
+    return { server, directory, failed, stop };
+  } catch (error) {
+    await closing.run();
+    throw error instanceof UnreadableError ? new StoreError(`${options.data}: ${error.message}`) : error;
+  }
+}

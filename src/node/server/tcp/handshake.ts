@@ -1,0 +1,172 @@
+import { randomBytes } from 'node:crypto';
+import { read } from '../../../core/index.ts';
+import { authentication, checksum, FrameError, isSame, proof, type Seal, sessionKey } from './frames.ts';
+
+/**
+ * How two servers find out that they are of one cluster. The dialer says hello: who it is, whom it wants, and what both must agree on. The
+ * acceptor gives it a number that nobody had before; where there is a key, each shows that it has it. Then the acceptor says welcome, or why
+ * not. All of it is JSON. A refusal, and the `lockstep` of a hello, stay as they are in all versions.
+ */
+
+/** The version of all that servers say to each other. */
+const VERSION = 1;
+
+/** One side. */
+export interface Party {
+  readonly self: string;
+  /** The name that its store was given when it was made: another one for each store. */
+  readonly store: string;
+  /** Does it take part? Before that it only asks whether it may. */
+  readonly joined: boolean;
+  /** What must be the same on all servers, by the names that operators know. */
+  readonly agreed: Readonly<Record<string, string>>;
+  /** What all servers of the cluster know, and nobody else. */
+  readonly key?: Uint8Array;
+}
+
+/** The other side is who it says it is. */
+interface Session {
+  readonly incoming: Seal;
+  readonly outgoing: Seal;
+}
+
+/** Whoever wants to talk to this server. */
+export interface Visitor {
+  readonly name: string;
+  readonly store: string;
+  readonly joined: boolean;
+}
+
+interface Say {
+  readonly type: 'say';
+  readonly text: string;
+}
+
+/** What the acceptor does about what the dialer has said. */
+type Accepted =
+  | Say
+  | { readonly type: 'met'; readonly text: string; readonly session: Session; readonly visitor: Visitor }
+  | { readonly type: 'refuse'; readonly text: string; readonly why: string };
+
+/** What the dialer does about what the acceptor has said. */
+export type Dialed = Say | { readonly type: 'met'; readonly session: Session } | { readonly type: 'refused'; readonly why: string };
+
+const { flag, index, name, peek, record, text } = read;
+
+function parse(body: Buffer): unknown {
+  try {
+    return JSON.parse(body.toString());
+  } catch {
+    throw new FrameError('what is no hello');
+  }
+}
+
+function refuse(why: string): Accepted {
+  return { type: 'refuse', text: JSON.stringify({ refusal: why }), why };
+}
+
+function sessionOf(key: Uint8Array | undefined, own: 'dialer' | 'acceptor', said: readonly Uint8Array[]): Session {
+  if (key === undefined) return { incoming: checksum, outgoing: checksum };
+  const [dialer, acceptor] = [authentication(sessionKey(key, 'dialer', ...said)), authentication(sessionKey(key, 'acceptor', ...said))];
+  return own === 'dialer' ? { incoming: acceptor, outgoing: dialer } : { incoming: dialer, outgoing: acceptor };
+}
+
+/** What the two do not agree on, if there is anything. */
+function difference(visitor: string, theirs: Readonly<Record<string, string>>, ours: Party): string | undefined {
+  const other = Object.keys({ ...ours.agreed, ...theirs }).find((what) => theirs[what] !== ours.agreed[what]);
+  if (other === undefined) return undefined;
+  return `${visitor} has ${other} ${theirs[other] ?? 'unset'}, and ${ours.self} has ${ours.agreed[other] ?? 'unset'}`;
+}
+
+/** The side that was called. */
+export class Acceptor {
+  private readonly party: Party;
+  private readonly meet: (visitor: Visitor) => string | undefined;
+  private readonly nonce = randomBytes(16);
+  private hello: Buffer | undefined;
+  private visitor: Visitor | undefined;
+
+  /** @param meet why the visitor, who is who he says, is not welcome; `undefined`: he is */
+  constructor(party: Party, meet: (visitor: Visitor) => string | undefined) {
+    [this.party, this.meet] = [party, meet];
+  }
+
+  /** @throws FrameError where no server would say that */
+  take(body: Buffer): Accepted {
+    return this.hello === undefined ? this.greeted(body) : this.shown(parse(body), this.hello);
+  }
+
+  private greeted(body: Buffer): Accepted {
+    const { self, key } = this.party;
+    const said = parse(body);
+    const version = index(peek(said, 'lockstep'));
+    if (version === undefined) throw new FrameError('what is no hello');
+    if (version !== VERSION) return refuse(`${self} speaks version ${VERSION} of the protocol between servers, not ${version}`);
+    const found = [
+      name(peek(said, 'from')),
+      name(peek(said, 'to')),
+      name(peek(said, 'store')),
+      flag(peek(said, 'joined')),
+      flag(peek(said, 'keyed')),
+      record(text)(peek(said, 'agreed')),
+    ] as const;
+    if (!read.all(found)) throw new FrameError('what is no hello');
+    const [from, to, store, joined, keyed, agreed] = found;
+    if (to !== self) return refuse(`this is ${self}, not ${to}`);
+    if (keyed && key === undefined) return refuse(`${from} has a key, and ${self} has none`);
+    if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);
+    const why = difference(from, agreed, this.party);
+    if (why !== undefined) return refuse(why);
+    this.hello = body;
+    this.visitor = { name: from, store, joined };
+    const shown = key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
+    return { type: 'say', text: JSON.stringify({ nonce: this.nonce.toString('hex'), ...shown }) };
+  }
+
+  private shown(said: unknown, hello: Buffer): Accepted {
+    const { key } = this.party;
+    const theirs = Buffer.from(text(peek(said, 'proof')) ?? '', 'hex');
+    if (key !== undefined && !isSame(theirs, proof(key, 'dialer', hello, this.nonce))) throw new FrameError('no proof that it has the key');
+    const { visitor } = this;
+    if (visitor === undefined) throw new FrameError('what is no hello');
+    const why = this.meet(visitor);
+    if (why !== undefined) return refuse(why);
+    return { type: 'met', text: JSON.stringify({ welcome: true }), session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
+  }
+}
+
+/** The side that calls. */
+export class Dialer {
+  readonly hello: string;
+  private readonly party: Party;
+  private readonly to: string;
+  private nonce: Buffer | undefined;
+
+  constructor(party: Party, to: string) {
+    const { self, store, joined, agreed, key } = party;
+    [this.party, this.to] = [party, to];
+    const nonce = randomBytes(16).toString('hex');
+    this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, nonce });
+  }
+
+  /** @throws FrameError where no server would say that */
+  take(body: Buffer): Dialed {
+    const said = parse(body);
+    const refusal = text(peek(said, 'refusal'));
+    if (refusal !== undefined) return { type: 'refused', why: refusal };
+    const { key } = this.party;
+    const hello = Buffer.from(this.hello);
+    if (this.nonce !== undefined) {
+      if (flag(peek(said, 'welcome')) !== true) throw new FrameError('what is no welcome');
+      return { type: 'met', session: sessionOf(key, 'dialer', [hello, this.nonce]) };
+    }
+    this.nonce = Buffer.from(text(peek(said, 'nonce')) ?? '', 'hex');
+    if (this.nonce.length !== 16) throw new FrameError('what is no answer to a hello');
+    if (key === undefined) return { type: 'say', text: '{}' };
+    const theirs = Buffer.from(text(peek(said, 'proof')) ?? '', 'hex');
+    if (!isSame(theirs, proof(key, 'acceptor', hello, this.nonce))) {
+      return { type: 'refused', why: `${this.to} does not have the key of ${this.party.self}` };
+    }
+    return { type: 'say', text: JSON.stringify({ proof: proof(key, 'dialer', hello, this.nonce).toString('hex') }) };
+  }
+}

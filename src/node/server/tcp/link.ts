@@ -1,0 +1,136 @@
+import { createConnection, type Socket } from 'node:net';
+import { connect as connectTls, type SecureContext } from 'node:tls';
+import { assert } from '../../../core/index.ts';
+import { Connection } from './connection.ts';
+import { type Dialed, Dialer, type Party } from './handshake.ts';
+
+/** Where a server listens for the others. */
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The times of connections, in milliseconds. */
+export const TIMES = {
+  /** How long it may take until the other side has said who it is. */
+  handshake: 2000,
+  /** Each side says something at least so often, */
+  beat: 500,
+  /** and one that has said nothing for so many beats is not there. A link that hangs is made anew about as fast as a leader is replaced. */
+  patience: 6,
+  /** The pause before the second attempt to connect; it doubles up to the last. */
+  firstPause: 20,
+  lastPause: 1000,
+} as const;
+
+export interface LinkOptions {
+  readonly party: Party;
+  readonly to: string;
+  readonly address: Address;
+  readonly tls?: SecureContext;
+  /** The other side has let this one in. */
+  met(): void;
+  /** The other side does not want this one, or is not who it should be. It is asked again. */
+  refused(why: string): void;
+  /** A connection has ended because something was wrong with it. */
+  broken(why: string): void;
+}
+
+/** The connection on which this server speaks to another one. It is made again when it breaks. */
+export class Link {
+  private readonly options: LinkOptions;
+  private connection: Connection | undefined;
+  private isMet = false;
+  private isClosed = false;
+  private pause: number = TIMES.firstPause;
+  private timer: NodeJS.Timeout | undefined;
+  private isPausing = false;
+
+  constructor(options: LinkOptions) {
+    this.options = options;
+    this.dial();
+  }
+
+  /** Sends a text, which may be in parts, or loses it: there may be no connection. */
+  send(text: string | readonly Buffer[]): void {
+    if (this.isMet) this.connection?.send(text);
+  }
+
+  /** Would a text be lost? */
+  isFull(): boolean {
+    return !this.isMet || this.connection?.isFull() !== false;
+  }
+
+  isThere(): boolean {
+    return this.isMet;
+  }
+
+  beat(): void {
+    if (this.isMet) this.connection?.beat(TIMES.patience);
+  }
+
+  /** The other side has called: it is there again, and there is nothing to wait for. */
+  hurry(): void {
+    if (!this.isPausing) return;
+    clearTimeout(this.timer);
+    this.dial();
+  }
+
+  close(): void {
+    this.isClosed = true;
+    clearTimeout(this.timer);
+    this.connection?.end();
+  }
+
+  private dial(): void {
+    assert(!this.isMet && !this.isClosed, 'a link has a second connection');
+    this.isPausing = false;
+    const { party, to } = this.options;
+    const dialer = new Dialer(party, to);
+    const socket = this.socket();
+    const connection = new Connection(socket, {
+      frame: (body) => this.isMet || this.answer(connection, dialer.take(body)),
+      closed: (reason) => this.closed(reason),
+    });
+    this.connection = connection;
+    this.timer = setTimeout(() => connection.end(), TIMES.handshake);
+    socket.once(this.options.tls === undefined ? 'connect' : 'secureConnect', () => connection.send(dialer.hello));
+  }
+
+  private socket(): Socket {
+    const { address, tls } = this.options;
+    if (tls === undefined) return createConnection({ ...address, noDelay: true });
+    const socket = connectTls({ ...address, secureContext: tls });
+    // A refused connection is routine; a wrong certificate is reported.
+    socket.once('error', (error) => 'syscall' in error || this.options.broken(error.message));
+    return socket.setNoDelay(true);
+  }
+
+  private answer(connection: Connection, next: Dialed): void {
+    switch (next.type) {
+      case 'say':
+        return connection.send(next.text);
+      case 'met':
+        connection.become(next.session.incoming, next.session.outgoing);
+        clearTimeout(this.timer);
+        this.isMet = true;
+        this.pause = TIMES.firstPause;
+        return this.options.met();
+      case 'refused':
+        this.pause = TIMES.lastPause;
+        connection.end();
+        return this.options.refused(next.why);
+    }
+  }
+
+  private closed(reason: string | undefined): void {
+    clearTimeout(this.timer);
+    this.isMet = false;
+    if (this.isClosed) return;
+    if (reason !== undefined) this.options.broken(reason);
+    // Not all at once, when a server comes back that all others wait for.
+    this.isPausing = true;
+    this.timer = setTimeout(() => this.dial(), this.pause * (0.5 + Math.random() / 2));
+    this.pause = Math.min(this.pause * 2, TIMES.lastPause);
+  }
+}

@@ -1,0 +1,176 @@
+import { readRequest } from '../../client/index.ts';
+import { read } from '../../core/index.ts';
+import { electors } from '../../replica/elections.ts';
+import { parsed } from '../../replica/records.ts';
+import type { View } from '../../replica/runnable.ts';
+import { type LogFormats, UnreadableError } from './application.ts';
+import type { Envelope } from './envelope.ts';
+import type { Admission } from './gateway.ts';
+import type { FormatStatus, Settings } from './server.ts';
+import type { Change, Key, World } from './world.ts';
+
+/**
+ * Keeps servers of different versions from getting commands that they cannot execute (docs/adr/0029-log-formats.md).
+ *
+ * - Every message announces the newest log format that its sender supports, and the newest one that the sender has enabled.
+ * - A server enables a format once every member is known to support it, or another server has enabled it. That is durable and final.
+ * - A command is refused until its format is enabled.
+ * - A server that is not known to support the enabled format gets no protocol messages, so it gets no entries.
+ */
+
+/** The record with the enabled format. Earlier releases read only index 0 of this part. */
+const RECORD: Key = { group: 0, part: 'meta', index: 1 };
+
+export function isFormatRecord({ group, part, index }: Key): boolean {
+  return group === RECORD.group && part === RECORD.part && index === RECORD.index;
+}
+
+/** After a start, commands wait this many election timeouts for other servers to answer before they are refused. */
+const GRACE = 3;
+
+/** What is known of another server. `supports` is 1 until it has shown more. */
+interface Peer {
+  readonly supports: number;
+  readonly announces: boolean;
+}
+
+const SILENT: Peer = { supports: 1, announces: false };
+
+interface Parts<V, O> {
+  readonly formats: LogFormats<V, O>;
+  readonly settings: Settings;
+  readonly world: Pick<World, 'now' | 'upgraded'>;
+  /** The record that is on the disk. */
+  readonly stored: string | undefined;
+  readonly groups: () => readonly { readonly view: View; readonly value: V }[];
+  readonly send: (to: string, envelope: Envelope) => void;
+}
+
+export class Versions<V, O> {
+  private readonly p: Parts<V, O>;
+  private readonly peers: Map<string, Peer> = new Map();
+  /** The client name of the probes. */
+  private readonly client: string;
+  private enabled = 1;
+  private written: number;
+  private refusesFrom = Number.POSITIVE_INFINITY;
+  private isUpgraded = false;
+
+  /** @throws UnreadableError if the disk has a format that this version does not support */
+  constructor(p: Parts<V, O>) {
+    this.p = p;
+    this.client = `${p.settings.gateway.client}.probe`;
+    this.peers.set(p.settings.self, { supports: p.formats.latest, announces: true });
+    const stored = p.stored === undefined ? 1 : read.index(read.peek(parsed(p.stored), 'enabled'));
+    if (stored === undefined) throw new UnreadableError('the record of the log format is damaged');
+    this.enable(stored);
+    this.written = stored;
+  }
+
+  /**
+   * Learns what an envelope shows of its sender. @returns whether it answers a probe, and is of no other use
+   * @throws UnreadableError if the sender has enabled a format that this version does not support
+   */
+  heard(from: string, envelope: Envelope): boolean {
+    const { formats } = envelope;
+    const client = envelope.kind === 'reply' ? envelope.reply.client : envelope.kind === 'refusal' ? envelope.client : undefined;
+    const known = this.peers.get(from);
+    if (formats !== undefined) {
+      if (known?.announces !== true || known.supports !== formats[0]) this.peers.set(from, { supports: formats[0], announces: true });
+      this.enable(formats[1]);
+    } else if (client === this.client) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
+    // A server that has stopped announcing was downgraded.
+    else if (known?.announces !== false) this.peers.set(from, SILENT);
+    return client === this.client;
+  }
+
+  /** The envelopes that may go to a server, each with this server's formats. Every protocol tolerates the loss of the others. */
+  outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
+    const formats = [this.p.formats.latest, this.enabled] as const;
+    // The leader has the entries already, and may need this server's answers before it can answer a probe.
+    const isWithheld = ({ kind, group }: Envelope): boolean => kind === 'protocol' && this.p.groups()[group]?.view.leader !== to;
+    const sent = this.supportOf(to) >= this.enabled ? envelopes : envelopes.filter((envelope) => !isWithheld(envelope));
+    return sent.map((envelope) => ({ ...envelope, formats }));
+  }
+
+  /**
+   * Probes the servers whose version is unknown or too old, which also tells them the enabled format, and enables what all members support. Call it
+   * at the start and with each heartbeat.
+   */
+  beat(): void {
+    const { settings, formats, send } = this.p;
+    for (const to of settings.servers)
+      if ((this.peers.get(to) ?? SILENT) === SILENT || this.supportOf(to) < this.enabled)
+        send(to, { kind: 'request', group: 0, request: readRequest(this.client, 1, formats.probe) });
+    this.update();
+  }
+
+  /** What has to be written to the disk. */
+  changes(): readonly Change[] {
+    if (this.written === this.enabled) return [];
+    this.written = this.enabled;
+    return [{ key: RECORD, value: JSON.stringify({ enabled: this.enabled }) }];
+  }
+
+  /** A command needs the support of every member. A read needs only that of the leader, which answers it. */
+  admit(kind: 'command' | 'read', op: O, leader: string): Admission {
+    const { formats, world } = this.p;
+    const limit = (): number => (kind === 'read' ? this.supportOf(leader) : this.enabled);
+    if (limit() >= formats.latest) return 'send';
+    const format = formats.of(op);
+    if (format > limit()) this.update();
+    if (format <= limit()) return 'send';
+    const lacking = kind === 'read' ? [leader] : this.lacking(format);
+    if (world.now() < this.refusesFrom || lacking.length === 0) return 'wait';
+    const who = `${lacking.join(', ')} ${lacking.length === 1 ? 'is' : 'are'} not known to support`;
+    return {
+      refusal: `it was not executed: it needs log format ${format}, which ${who}; upgrade every member, or remove those that are gone`,
+    };
+  }
+
+  /** The members that were heard and do not even decode the probe. */
+  outdated(): readonly string[] {
+    return this.members().filter((name) => this.peers.get(name) === SILENT);
+  }
+
+  status(): FormatStatus {
+    const { latest } = this.p.formats;
+    return { supported: latest, enabled: this.enabled, lacking: this.lacking(latest) };
+  }
+
+  private update(): void {
+    const { formats, settings, world } = this.p;
+    if (this.isUpgraded && this.enabled === formats.latest) return;
+    const groups = this.p.groups();
+    // Releases that enabled nothing may have left data of a later format, which every member needs in any case.
+    for (const { value } of groups) this.enable(formats.ofValue(value));
+    if (groups.some(({ view }) => view.leader !== undefined))
+      this.refusesFrom = Math.min(this.refusesFrom, world.now() + GRACE * settings.election);
+    const members = this.members();
+    // A server that has not joined yet knows only the first members.
+    if (!members.includes(settings.self) || this.refusesFrom === Number.POSITIVE_INFINITY) return;
+    this.enable(Math.min(...members.map((name) => this.supportOf(name))));
+    if (this.isUpgraded || !members.every((name) => this.peers.get(name)?.announces === true)) return;
+    this.isUpgraded = true;
+    world.upgraded?.();
+  }
+
+  private enable(format: number): void {
+    const { latest } = this.p.formats;
+    if (format > latest)
+      throw new UnreadableError(`the cluster uses log format ${format}, and this version supports formats up to ${latest}`);
+    this.enabled = Math.max(this.enabled, format);
+  }
+
+  private members(): readonly string[] {
+    return [...new Set(this.p.groups().flatMap(({ view }) => [...electors(view), ...view.learners]))];
+  }
+
+  private lacking(format: number): readonly string[] {
+    return this.members().filter((name) => this.supportOf(name) < format);
+  }
+
+  private supportOf(server: string): number {
+    return (this.peers.get(server) ?? SILENT).supports;
+  }
+}

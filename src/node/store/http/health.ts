@@ -1,0 +1,44 @@
+import type { GroupStatus, Server } from '../../server/server.ts';
+import type { KvResponse, StoreOp } from '../kv/operations.ts';
+import type { Answer } from './requests.ts';
+
+/** Milliseconds in which a read must be answered. An election usually takes less. */
+const PATIENCE = 2000;
+
+/**
+ * Finds out whether a node can serve, by reading a key of each group. Knowing a leader is not enough, because a leader without a majority, and its
+ * followers, still take it for the leader.
+ */
+export class Health {
+  private readonly server: Server<StoreOp, KvResponse>;
+  /** The read that is under way in each group. Requests share it, because anybody may ask as often as they like. */
+  private readonly reads: Map<number, Promise<boolean>> = new Map();
+
+  constructor(server: Server<StoreOp, KvResponse>) {
+    this.server = server;
+  }
+
+  async check(): Promise<Answer> {
+    const { groups } = this.server.status();
+    const serves = await Promise.all(groups.map((group) => group.leader !== undefined && this.read(group)));
+    const without = groups.filter((_, n) => !serves[n]).map(({ group }) => group);
+    if (without.length === 0) return { status: 200, body: { ready: true } };
+    return { status: 503, body: { ready: false, groupsWithoutLeader: without } };
+  }
+
+  private read({ group, from }: GroupStatus): Promise<boolean> {
+    const read =
+      this.reads.get(group) ??
+      new Promise<boolean>((resolve) => {
+        const timer = setTimeout(() => resolve(false), PATIENCE).unref();
+        // Leaders of every version know this operation.
+        this.server.submit({ type: 'exists', key: from }, ({ type }) => {
+          clearTimeout(timer);
+          this.reads.delete(group);
+          resolve(type === 'done');
+        });
+      });
+    this.reads.set(group, read);
+    return read;
+  }
+}

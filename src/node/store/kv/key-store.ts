@@ -1,0 +1,256 @@
+import { asRecord } from '../../../core/assert.ts';
+import type { Application } from '../../server/application.ts';
+import { formats } from './formats.ts';
+import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './key-value.ts';
+import {
+  type Due,
+  type DueCondition,
+  decodeResponse,
+  decodeStoreOp,
+  isRead,
+  type KeyResponse,
+  type KvResponse,
+  keyOf,
+  MAX_ANSWER,
+  MAX_VALUE,
+  refusalOf,
+  type Scan,
+  type StoreKeyOp,
+  type StoreOp,
+  type StoreTransaction,
+  type TransactionResponse,
+} from './operations.ts';
+import { matcher } from './pattern.ts';
+import { NEVER, Store, type Value, WrongType } from './store.ts';
+import { TOO_LONG } from './structures/call.ts';
+import { calls } from './structures/calls.ts';
+import { Keys, Refusal } from './structures/keys.ts';
+import { decodePart, partsOf, withPart } from './structures/saved.ts';
+
+type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
+
+function timeOf(store: Store, due: Due | null): number {
+  if (due === null) return NEVER;
+  return 'at' in due ? due.at : store.now + due.after;
+}
+
+function put(store: Store, op: Of<'put'>): Executed<Store, KeyResponse> {
+  const { key, value, due } = op;
+  const isDone = isWanted(store, op);
+  const response = op.old ? valueAt(store, key) : done(isDone);
+  if (!isDone) return { value: store, response };
+  return { value: placed(store, key, value, due === 'kept' ? store.due(key) : timeOf(store, due)), response };
+}
+
+/** What is due already is not there. */
+function placed(store: Store, key: string, value: Value, due: number = NEVER): Store {
+  return due <= store.now ? store.delete(key) : store.set(key, value, due);
+}
+
+function holds(condition: DueCondition, old: number, due: number): boolean {
+  switch (condition) {
+    case 'never':
+      return old === NEVER;
+    case 'some':
+      return old !== NEVER;
+    case 'later':
+      return due > old;
+    case 'earlier':
+      return due < old;
+  }
+}
+
+function expire(store: Store, { key, due, when = [], old }: Of<'expire'>): Executed<Store, KeyResponse> {
+  const value = store.value(key);
+  const [before = NEVER, after] = [store.due(key), timeOf(store, due)];
+  const isDone = value !== undefined && when.every((condition) => holds(condition, before, after));
+  return {
+    value: isDone && before !== after ? placed(store, key, value, after) : store,
+    response: old ? valueAt(store, key) : done(isDone),
+  };
+}
+
+function dueOf(store: Store, { key, as }: Of<'due'>): number {
+  const due = store.due(key);
+  if (due === undefined) return -2;
+  if (due === NEVER) return -1;
+  return as === 'at' ? due : due - store.now;
+}
+
+function write(store: Store, { key, value, at }: Of<'write'>): Executed<Store, KeyResponse> {
+  const old = store.get(key) ?? '';
+  const from = at ?? old.length;
+  // As in Redis, nothing that is written somewhere makes no key, but nothing at the end does.
+  const isNothing = at !== undefined && value === '';
+  const text = isNothing ? old : old.slice(0, from).padEnd(from, '\0') + value + old.slice(from + value.length);
+  if (text.length > MAX_VALUE)
+    return { value: store, response: error(`a value of ${text.length} bytes is too long: at most ${MAX_VALUE}`) };
+  return { value: isNothing ? store : store.set(key, text, store.due(key)), response: { type: 'integer', value: text.length } };
+}
+
+function scan(store: Store, { from, count, match, kind }: Of<'scan'>): KeyResponse {
+  const matches = match === undefined ? (): boolean => true : matcher(match);
+  const isWanted = (key: string, type: string): boolean => matches(key) && (kind === undefined || type === kind);
+  const { found: keys, next = null } = store.scan(from, count, MAX_ANSWER / 2, isWanted);
+  return { type: 'value', value: JSON.stringify({ keys, next } satisfies Scan) };
+}
+
+/** How long the texts are that a command says. */
+function sizeOf(said: unknown): number {
+  if (typeof said === 'string') return said.length;
+  return typeof said === 'object' && said !== null ? Object.values(said).reduce<number>((sum, one) => sum + sizeOf(one), 0) : 0;
+}
+
+/** A command on structures: all of it, or nothing. */
+function call(store: Store, { type, words: [name = '', ...args], seed = 0, now = 0 }: Of<'ask' | 'call'>): Executed<Store, KeyResponse> {
+  const found = calls.get(name);
+  if (found === undefined || (type === 'ask' && found.writes)) return { value: store, response: error(`unknown command '${name}'`) };
+  const keys = new Keys(store.at(Math.max(store.now, now)), seed);
+  const said = found.run(keys, args);
+  if (sizeOf(said) > MAX_ANSWER) return { value: store, response: error(TOO_LONG) };
+  return { value: keys.store.at(store.now), response: { type: 'value', value: JSON.stringify(said) } };
+}
+
+function fill(store: Store, { key, part, due }: Of<'fill'>): Executed<Store, KeyResponse> {
+  const before = store.value(key);
+  const value = withPart(typeof before === 'string' ? undefined : before, part);
+  if (value === undefined) return { value: store, response: error('a part of a structure is none, or does not follow the one before') };
+  return { value: placed(store, key, value, due), response: done(true) };
+}
+
+function executeKeyOp(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse> {
+  const refusal = refusalOf(op);
+  if (refusal !== undefined) return { value: store, response: error(refusal) };
+  try {
+    return executeAllowed(store, op);
+  } catch (reason) {
+    if (reason instanceof WrongType || reason instanceof Refusal) return { value: store, response: error(reason.message) };
+    throw reason;
+  }
+}
+
+function executeAllowed(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse> {
+  switch (op.type) {
+    case 'put':
+      return put(store, op);
+    case 'expire':
+      return expire(store, op);
+    case 'due':
+      return { value: store, response: { type: 'integer', value: dueOf(store, op) } };
+    case 'write':
+      return write(store, op);
+    case 'mark':
+      return { value: store, response: { type: 'value', value: store.mark(op.key) } };
+    case 'ask':
+    case 'call':
+      return call(store, op);
+    case 'fill':
+      return fill(store, op);
+    case 'scan':
+      return { value: store, response: scan(store, op) };
+    case 'size':
+      return { value: store, response: { type: 'integer', value: store.size() } };
+    case 'time':
+      return { value: store, response: { type: 'integer', value: store.now } };
+    case 'clear':
+      return { value: store.cleared(), response: done(true) };
+    default:
+      return executeOne(store, op);
+  }
+}
+
+function executeUnit(store: Store, op: StoreKeyOp | StoreTransaction): Executed<Store, KeyResponse | TransactionResponse> {
+  if (!('ops' in op)) return executeKeyOp(store, op);
+  const isAsExpected = op.type === 'transaction' || op.expected.every(({ key, mark }) => store.mark(key) === mark);
+  return isAsExpected ? executeTransaction(store, op.ops, executeKeyOp) : { value: store, response: done(false) };
+}
+
+function execute(store: Store, op: StoreOp): Executed<Store, KvResponse> {
+  return op.type === 'pipeline' ? executePipeline(store, op.ops, executeUnit) : executeUnit(store, op);
+}
+
+/** So many operations on keys are in an operation. */
+function countOf(op: StoreOp): number {
+  return 'ops' in op ? op.ops.reduce((sum, one) => sum + countOf(one), 0) : 1;
+}
+
+/** So many characters of keys and values a piece of a snapshot has, or a little more. */
+const PIECE = 131_072;
+
+/**
+ * Keys and values in turn, as in log format 1; those that expire apart from them, each with its time; structures in parts. Last, where there was one, how
+ * many changes of structures there were.
+ */
+function* save(store: Store): Generator<readonly string[] | Readonly<Record<string, unknown>>> {
+  let [plain, expiring, length]: [string[], (string | number)[], number] = [[], [], 0];
+  for (const [key, value, due, revision] of store) {
+    if (typeof value !== 'string') {
+      for (const part of partsOf(value, PIECE)) yield { key, revision, part, ...(due !== NEVER && { until: due }) };
+      continue;
+    }
+    if (due === NEVER) plain.push(key, value);
+    else expiring.push(key, value, due);
+    length += key.length + value.length;
+    if (length < PIECE) continue;
+    if (plain.length > 0) yield plain;
+    if (expiring.length > 0) yield { due: expiring };
+    [plain, expiring, length] = [[], [], 0];
+  }
+  if (plain.length > 0) yield plain;
+  if (expiring.length > 0) yield { due: expiring };
+  if (store.revision > 0) yield { revisions: store.revision };
+}
+
+/** The store with what a piece has; `undefined` where it is none. @param size so many elements each key has, itself included */
+function withTexts(store: Store, piece: readonly unknown[], size: 2 | 3): Store | undefined {
+  let filled = store;
+  if (piece.length % size > 0) return undefined;
+  for (let n = 0; n < piece.length; n += size) {
+    const [key, value, due] = [piece[n], piece[n + 1], size === 3 ? piece[n + 2] : NEVER];
+    if (typeof key !== 'string' || typeof value !== 'string' || typeof due !== 'number') return undefined;
+    filled = filled.set(key, value, due);
+  }
+  return filled;
+}
+
+function withStructure(store: Store, { key, revision, part, until = NEVER }: Readonly<Record<string, unknown>>): Store | undefined {
+  const found = decodePart(part);
+  if (typeof key !== 'string' || typeof revision !== 'number' || typeof until !== 'number' || found === undefined) return undefined;
+  const before = store.value(key);
+  const value = withPart(typeof before === 'string' ? undefined : before, found);
+  return value && store.withHeld(key, value, revision, until);
+}
+
+function withPiece(store: Store, piece: unknown): Store | undefined {
+  if (Array.isArray(piece)) return withTexts(store, piece, 2);
+  const fields = asRecord(Object(piece));
+  if (Array.isArray(fields.due)) return withTexts(store, fields.due, 3);
+  return typeof fields.revisions === 'number' ? store.withRevision(fields.revisions) : withStructure(store, fields);
+}
+
+function load(pieces: readonly unknown[]): Store | undefined {
+  let store: Store | undefined = Store.EMPTY;
+  for (const piece of pieces) {
+    store = withPiece(store, piece);
+    if (store === undefined) return undefined;
+  }
+  return store;
+}
+
+/** The store of a node. To `keyValue` it is the same, on the wire and on the disk, as long as no key expires. */
+export const keyStore: Application<Store, StoreOp, KvResponse> = {
+  machine: {
+    init: Store.EMPTY,
+    // More is removed than can be added: what is due does not pile up.
+    execute: (store, op, time = store.now) => execute(store.at(time).swept(2 * countOf(op)), op),
+    query: (store, op, time = store.now) => execute(store.at(time), op).response,
+  },
+  isEarly: (store, op, known, time) => store.at(known).changes(time, (later) => void execute(later, op)),
+  isRead,
+  key: keyOf,
+  decode: decodeStoreOp,
+  decodeResponse,
+  save,
+  load,
+  formats,
+};

@@ -1,0 +1,197 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Cutting } from '../../server/create-server.ts';
+import type { Result, Server } from '../../server/server.ts';
+import { isWrongType, type KvResponse, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
+import { NEVER, type Store, type Value } from '../kv/store.ts';
+import { decodeSaid } from '../kv/structures/call.ts';
+import type { StructureType } from '../kv/structures/types.ts';
+
+/** The server, and what it knows of the states of its groups. */
+export type Serving = Server<StoreOp, KvResponse> & Pick<Cutting<Store>, 'look' | 'watch'>;
+
+/** A key that a client waits for, and the command for that key alone. */
+export interface Awaited {
+  readonly key: string;
+  readonly op: StoreKeyOp;
+}
+
+/** How an operation waits that finds nothing. */
+export interface Patience {
+  /** Milliseconds; infinity: for ever. */
+  readonly limit: number;
+  /** Does it take something away? Then one client after another has its turn; otherwise all of them have. */
+  readonly takes: boolean;
+  /** As in Redis, a key that gets another type does not end the wait. */
+  readonly type: StructureType;
+  /** It reads as a consumer group, so the wait ends with an error when the stream or the group is gone. */
+  readonly hasGroup?: true;
+  readonly awaited: readonly Awaited[];
+  /** Replaces the operation and `awaited`, given the state of the group at the beginning: `$` means the last ID at that time. */
+  readonly from?: (store: Store) => readonly [op: StoreKeyOp, awaited: readonly Awaited[]];
+}
+
+/** One key of a waiting client, in this server's state of the group. */
+interface Watched extends Awaited {
+  seen: Value | undefined;
+  due: number;
+  /** Has the key changed since the client last asked for it, so that it should ask again? */
+  isReady: boolean;
+}
+
+/** A client that waits until one of its keys has something. */
+interface Waiting {
+  readonly keys: readonly Watched[];
+  readonly patience: Patience;
+  /** Gives it its turn, for this key; `undefined`: it has its turn. */
+  wake: ((ready: Watched) => void) | undefined;
+}
+
+/** The clients of this server that wait for keys of one group. What happens to those keys it sees in its own state of the group. */
+class Queue {
+  private readonly waiting: Set<Waiting> = new Set();
+  private readonly watch: (see: (store: Store) => void) => () => void;
+  private end = (): void => {};
+  private store: Store | undefined;
+
+  constructor(watch: (see: (store: Store) => void) => () => void) {
+    this.watch = watch;
+  }
+
+  add(awaited: readonly Awaited[], patience: Patience): Waiting {
+    if (this.waiting.size === 0) this.end = this.watch((store) => this.see(store));
+    const keys = awaited.map((one) => ({
+      ...one,
+      seen: this.store?.value(one.key),
+      due: this.store?.due(one.key) ?? NEVER,
+      isReady: false,
+    }));
+    const one: Waiting = { keys, patience, wake: undefined };
+    this.waiting.add(one);
+    return one;
+  }
+
+  remove(one: Waiting): void {
+    this.waiting.delete(one);
+    if (this.waiting.size === 0) this.end();
+    // What it leaves is for the next.
+    else if (this.store !== undefined) this.see(this.store);
+  }
+
+  /** Waits for a turn. @returns what ends that */
+  sleep(one: Waiting, wake: (ready: Watched) => void): () => void {
+    one.wake = wake;
+    // Others may have waited for what it had its turn for.
+    if (this.store !== undefined) this.see(this.store);
+    return () => {
+      one.wake = undefined;
+    };
+  }
+
+  private see(store: Store): void {
+    this.store = store;
+    const taken = new Set<string>();
+    for (const { wake, patience, keys } of this.waiting)
+      for (const one of keys) {
+        if (wake === undefined && patience.takes) taken.add(one.key);
+        const value = store.value(one.key);
+        const due = patience.hasGroup ? (store.due(one.key) ?? NEVER) : one.due;
+        if (value === one.seen && due === one.due) continue;
+        [one.seen, one.due] = [value, due];
+        one.isReady = patience.hasGroup === true || (typeof value === 'object' && value.type === patience.type);
+      }
+    for (const one of this.waiting) {
+      const { wake, patience, keys } = one;
+      const ready = wake && keys.find(({ key, isReady }) => isReady && !(patience.takes && taken.has(key)));
+      if (ready === undefined) continue;
+      if (patience.takes) taken.add(ready.key);
+      [one.wake, ready.isReady] = [undefined, false];
+      wake?.(ready);
+    }
+  }
+}
+
+/** Milliseconds between questions about a stream that has expired by this server's clock, but not yet by the leader's. */
+const EXPIRY_POLL = 100;
+
+/** The longest time of a timer. Who waits longer is woken for nothing. */
+const LONGEST = 2 ** 31 - 1;
+
+/** Has a command found nothing? */
+export const isNothing = (response: KvResponse): boolean =>
+  response.type === 'value' && (response.value === null || response.value === 'null' || response.value === '{"none":"list"}');
+
+/** The clients of a server that wait for something to come. */
+export class Waits {
+  private readonly server: Serving;
+  /** By group. */
+  private readonly queues: Map<number, Queue> = new Map();
+
+  constructor(server: Serving) {
+    this.server = server;
+  }
+
+  /** Does an operation until it finds something, time is over, or the client is gone. @returns what it found last */
+  async perform(op: StoreKeyOp, patience: Patience, gone: AbortSignal): Promise<Result<KvResponse>> {
+    const group = this.server.groupOf(op.key);
+    const end = performance.now() + patience.limit;
+    const queue = this.queues.get(group) ?? new Queue((see) => this.server.watch(group, see));
+    this.queues.set(group, queue);
+    const state = patience.from && (await new Promise<Result<Store>>((done) => this.server.look(group, done)));
+    if (state !== undefined && state.type !== 'done') return state;
+    const [first, awaited] = (state && patience.from?.(state.response)) ?? [op, patience.awaited];
+    const one = queue.add(awaited, patience);
+    try {
+      let result = await this.ask(first);
+      while (result.type === 'done' && isNothing(result.response) && !gone.aborted && performance.now() < end) {
+        const ready = await turn(queue, one, Math.min(end - performance.now(), LONGEST), gone);
+        if (ready !== undefined && !gone.aborted) result = await this.retry(ready, patience);
+      }
+      return result;
+    } finally {
+      queue.remove(one);
+    }
+  }
+
+  /** Asks for a key that has changed. It may have changed again by then, so the same entry of the log also asks for its type. */
+  private async retry({ key, op }: Awaited, { type, hasGroup }: Patience): Promise<Result<KvResponse>> {
+    const result = await this.ask({ type: 'pipeline', ops: [op, { type: 'ask', key, words: ['type', key] }] });
+    if (result.type !== 'done' || result.response.type !== 'pipeline') return result;
+    const [response = NOTHING, found] = result.response.responses;
+    const isOfType = found?.type === 'value' && isDeepStrictEqual(decodeSaid(found.value ?? ''), { ok: type });
+    const isLost = response.type === 'error' && response.message.startsWith('NOGROUP ');
+    if (isOfType && isLost) return { type: 'done', response: GROUP_GONE };
+    // With a key of the right type, the error is about the destination of a move.
+    if (isOfType || !(isLost || isWrongType(response))) return { type: 'done', response };
+    return { type: 'done', response: hasGroup ? STREAM_GONE : NOTHING };
+  }
+
+  private ask(op: StoreOp): Promise<Result<KvResponse>> {
+    return new Promise((done) => this.server.submit(op, done));
+  }
+}
+
+const NOTHING: KvResponse = { type: 'value', value: null };
+/** Clients recognize these errors of Redis by their words. */
+const STREAM_GONE: KvResponse = { type: 'error', message: 'UNBLOCKED the stream key no longer exists' };
+const GROUP_GONE: KvResponse = { type: 'error', message: 'NOGROUP the consumer group this client was blocked on no longer exists' };
+
+/** Waits until it is the client's turn, time is over, or the client is gone. @returns the key to ask for, if any */
+function turn(queue: Queue, one: Waiting, milliseconds: number, gone: AbortSignal): Promise<Awaited | undefined> {
+  // An idle log does not show that a key has expired, so a consumer asks for its stream at that time.
+  const expiring = one.patience.hasGroup && one.keys.reduce((a, b) => (b.due < a.due ? b : a));
+  const left = expiring ? Math.max(EXPIRY_POLL, expiring.due - Date.now()) : NEVER;
+  return new Promise((resolve) => {
+    let stop = (): void => {};
+    const go = (ready: Awaited | undefined): void => {
+      clearTimeout(timer);
+      gone.removeEventListener('abort', leave);
+      stop();
+      resolve(ready);
+    };
+    const leave = (): void => go(undefined);
+    const timer = left < milliseconds ? setTimeout(go, left, expiring) : setTimeout(leave, milliseconds);
+    gone.addEventListener('abort', leave);
+    // It may be its turn at once.
+    stop = queue.sleep(one, go);
+  });
+}

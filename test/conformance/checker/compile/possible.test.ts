@@ -1,0 +1,113 @@
+/** Which variables decide whether an action is possible: read off the action, and true in the states of our own models. */
+import { describe, expect, test } from 'vitest';
+import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
+import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
+import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
+import { Analysis } from '../../../../conformance/checker/compile/analysis.ts';
+import { decisiveVariables } from '../../../../conformance/checker/compile/possible.ts';
+import type { Program } from '../../../../conformance/checker/compile/program.ts';
+import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
+import { loadModel } from '../../../../conformance/checker/index.ts';
+import { withoutProperties } from '../../../../conformance/checker/semantics/model.ts';
+import { loadSpec } from '../../../../conformance/cli/files.ts';
+import { type AnyBinding, anyBinding, type Binding, lockstep } from '../../../../conformance/lockstep/index.ts';
+import { type Pair, Sides } from '../../../../conformance/lockstep/sides.ts';
+import type { Tagged } from '../../../../src/core/index.ts';
+import { root } from '../../replay/missing-term.ts';
+
+/** The variables that decide on an action of three variables, by their names. */
+function deciding(action: string): readonly string[] | undefined {
+  const text = `---- MODULE M ----
+EXTENDS Naturals, TLC
+VARIABLES x, y, msgs
+vars == <<x, y, msgs>>
+others == <<y, msgs>>
+Send(m) == msgs' = msgs \\cup {m}
+Heard == \\E m \\in msgs : m = y
+Init == x = 0 /\\ y = 0 /\\ msgs = {}
+Next == ${action}
+====
+`;
+  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init\nNEXT Next\n' }, () => undefined);
+  if (model.next === undefined) throw new Error('no next-state relation');
+  const found = decisiveVariables(model, new Analysis(model), model.next.x);
+  return found?.map((v) => model.module.variables[v]?.name ?? '').sort();
+}
+
+describe('the variables that decide', () => {
+  test.each([
+    ["x > 0 /\\ x' = y /\\ UNCHANGED others", ['x']],
+    ['x > 0 /\\ Send(x) /\\ UNCHANGED <<x, y>>', ['x']],
+    ['UNCHANGED vars', []],
+    ["Heard /\\ x' = 1 /\\ UNCHANGED others", ['msgs', 'y']],
+    ["\\E m \\in msgs : x' = m /\\ UNCHANGED others", ['msgs']],
+    ["(IF y = 0 THEN x' = 1 ELSE x > 3 /\\ x' = 2) /\\ UNCHANGED others", ['x', 'y']],
+    ["(x' = 1 \\/ (y = 1 /\\ x' = 2)) /\\ UNCHANGED others", ['y']],
+    ['LET few == x < 3 IN few /\\ Send(y) /\\ UNCHANGED <<x, y>>', ['x', 'y']],
+  ])('%s', (action, variables) => {
+    expect(deciding(action)).toEqual(variables);
+  });
+
+  test.each([
+    ['a condition on the next state', "x' = y /\\ x' > 0 /\\ UNCHANGED others"],
+    ['a second value, which is a condition', 'Send(1) /\\ Send(2) /\\ UNCHANGED <<x, y>>'],
+    ['a variable that stays, and gets a value', "x' = y /\\ UNCHANGED vars"],
+    ['one of several values', "x' \\in msgs /\\ UNCHANGED others"],
+    ['registers', 'TLCGet(1) = 0 /\\ UNCHANGED vars'],
+    ['a condition on what is sent', "Send(x) /\\ (\\A m \\in msgs' : m < 3) /\\ UNCHANGED <<x, y>>"],
+  ])('cannot be told: %s', (_, action) => {
+    expect(deciding(action)).toBeUndefined();
+  });
+});
+
+/** Is a step with this label possible in a state? */
+function isPossible<S, A extends Tagged>(program: Program, sides: Sides<S, A>, pair: Pair<S>, label: number): boolean {
+  let successors = 0;
+  program.setSink({
+    action: -1,
+    steps: false,
+    offer: () => {
+      successors += 1;
+      return false;
+    },
+    take: () => {},
+  });
+  sides.load(pair);
+  for (const instance of sides.instancesOf(label)) program.step(instance);
+  return successors > 0;
+}
+
+/** Asks of each step in the first states of a model whether it is possible, and compares the answers where the part that decides is the same. */
+function answersOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): { same: number; different: number; possible: number } {
+  const states: S[] = [];
+  lockstep(program, binding, { maxStates: 600 }, ({ state }) => void states.push(state));
+  const sides = new Sides(program, binding);
+  const known = new Map<unknown, Map<number, boolean>>();
+  const found = { same: 0, different: 0, possible: 0 };
+  for (const pair of states.map((state) => sides.pair(state)))
+    sides.instanceOfLabel.forEach((_, label) => {
+      const decider = sides.deciderOf(label);
+      if (decider === undefined) return;
+      const answers = known.get(pair.parts[decider]) ?? new Map<number, boolean>();
+      known.set(pair.parts[decider], answers);
+      const [before, now] = [answers.get(label), isPossible(program, sides, pair, label)];
+      answers.set(label, now);
+      if (now) found.possible += 1;
+      if (before !== undefined) found[before === now ? 'same' : 'different'] += 1;
+    });
+  return found;
+}
+
+describe('in the states of running servers a step is possible, or not, wherever the part that decides is the same', () => {
+  test.each<[string, AnyBinding, string]>([
+    ['raft', anyBinding(raftStepBinding()), 'MCRaft_step'],
+    ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
+    ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
+  ])('%s', async (protocol, binding, config) => {
+    const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/${config}.cfg` });
+    const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));
+    expect(found.different).toBe(0);
+    expect(found.same).toBeGreaterThan(1000);
+    expect(found.possible).toBeGreaterThan(100);
+  });
+});

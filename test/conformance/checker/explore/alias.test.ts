@@ -1,0 +1,53 @@
+/** What traces show with ALIAS. The answers are TLC's. */
+import { expect, it } from 'vitest';
+import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
+import { aliased } from '../../../../conformance/checker/internal.ts';
+
+const SPEC = `---- MODULE M ----
+EXTENDS Naturals, TLC
+VARIABLES n, big
+vars == <<n, big>>
+Init == n = 0 /\\ big = 7
+Next == n' = n + 1 /\\ big' = big
+Inv == n < 2
+Round == n' = (n + 1) % 3 /\\ big' = big
+Spec == Init /\\ [][Round]_vars /\\ WF_vars(Round)
+Live == <>[](n = 0)
+Plain == [twice |-> n * 2, small |-> Inv]
+Level == [lvl |-> TLCGet("level")]
+Prime == [n |-> n, next |-> n']
+Names == [x \\in {"a", "b"} |-> n]
+Number == 42
+Third == IF n = 1 THEN [three |-> <<n>>[3]] ELSE [three |-> 3]
+====
+`;
+
+function shown(alias: string, behaviour = 'INIT Init\nNEXT Next\nINVARIANT Inv'): readonly string[] {
+  const model = loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text: `${behaviour}\nALIAS ${alias}\n` }, () => undefined);
+  const { trace } = checkModel(model);
+  if (trace === undefined) throw new Error('there is no trace');
+  const { variables, states } = aliased(model, trace);
+  return states.map(({ values }) => values.map((v, i) => `${variables[i]}=${model.heap.toText(v)}`).join(' '));
+}
+
+it.each([
+  ['Plain', ['twice=0 small=TRUE', 'twice=2 small=TRUE', 'twice=4 small=FALSE']],
+  ['Level', ['lvl=1', 'lvl=2', 'lvl=3']],
+  // Nothing follows the last state: it stays as it is.
+  ['Prime', ['n=0 next=1', 'n=1 next=2', 'n=2 next=2']],
+  ['Names', ['a=0 b=0', 'a=1 b=1', 'a=2 b=2']],
+  ['Number', ['n=0 big=7', 'n=1 big=7', 'n=2 big=7']],
+])('an alias that is %s', (alias, expected) => {
+  expect(shown(alias)).toEqual(expected);
+});
+
+it('an alias that has no value in a state says why, and shows the variables', () => {
+  const [first, second, third] = shown('Third');
+  expect(first).toBe('three=3 n=_ big=_ _ALIASEvalError=_');
+  expect(second).toMatch(/^three=_ n=1 big=7 _ALIASEvalError="Attempted to access index 3/);
+  expect(third).toBe(first);
+});
+
+it('the last state of a cycle is followed by its first one', () => {
+  expect(shown('Prime', 'SPECIFICATION Spec\nPROPERTY Live')).toEqual(['n=0 next=1', 'n=1 next=2', 'n=2 next=0']);
+});

@@ -1,0 +1,178 @@
+/** The modes of the engine. Each function runs one, and asserts that it agrees with the oracle. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { type CheckResult, checkModel, type Model } from '../../../../conformance/checker/index.ts';
+import { initialStatesOf, KeptProgram, successorsOf } from '../../../../conformance/checker/internal.ts';
+import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
+import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
+import { hasCheckpoint } from '../../../../conformance/engines/embedded/checkpoint.ts';
+import { simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';
+import { answerText, Subject } from './compare-specs.ts';
+import { isOverLimit, withLowLimits } from './thresholds.ts';
+
+export interface Trial {
+  readonly subject: Subject;
+  readonly thresholds: Thresholds;
+  /** The oracle's answers. */
+  readonly answers: readonly string[];
+  /** Counts what a mode got to compare, so that the test can tell that it compares something. */
+  readonly count: (what: string) => void;
+}
+
+export type Mode = (trial: Trial) => void;
+
+/** One slot per variable, at the real thresholds. */
+const PLAIN: Thresholds = { ...THRESHOLDS, maxSlots: 0, segmentSamples: Infinity };
+/** The oracle gives up before this. */
+const MAX_STATES = 2000;
+
+function stateText({ heap }: Model, values: readonly number[]): string {
+  return values.map((value) => heap.toText(value)).join(' | ');
+}
+
+/** Asserts that the states are a behaviour of the specification. */
+function expectBehaviour({ subject, count }: Trial, states: readonly string[]): void {
+  for (const [i, state] of states.entries()) {
+    const successors = subject.successors(states[i - 1]);
+    if (successors === undefined) return;
+    expect(successors).toContain(state);
+    count('steps of behaviours');
+  }
+}
+
+function expectResult(trial: Trial, model: Model, result: CheckResult): void {
+  expect(trial.answers, result.message).toContain(answerText(result));
+  if (result.verdict !== 'error') expectBehaviour(trial, result.trace?.states.map(({ values }) => stateText(model, values)) ?? []);
+}
+
+export const atRealThresholds: Mode = (trial) => {
+  const model = trial.subject.model();
+  expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, layout: 'plain' }));
+};
+
+export const oneThread: Mode = (trial) => {
+  const model = trial.subject.model(trial.thresholds);
+  expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, heavy: 1 }));
+};
+
+export const beyondLimits: Mode = (trial) => {
+  const model = trial.subject.model(withLowLimits(trial.thresholds));
+  const result = checkModel(model, { maxStates: MAX_STATES });
+  if (isOverLimit(result.message)) return;
+  expectResult(trial, model, result);
+  trial.count('answers with low limits');
+};
+
+/**
+ * Small blocks change the order of the states within a level. The counts depend on that order if the search stops early, or if a state stands for
+ * others that a random VIEW or SYMMETRY wrongly calls equal. Then each level gets one block.
+ */
+function sharedThresholds({ subject, thresholds, answers }: Trial): Thresholds {
+  const { view, symmetry } = subject.spec.question;
+  const isAnyOrder = view === undefined && symmetry === undefined && answers.every((answer) => answer.startsWith('ok'));
+  return isAnyOrder ? thresholds : { ...thresholds, queueBlock: 2 ** 16 };
+}
+
+function searchShared(trial: Trial, options: ParallelOptions): CheckResult {
+  const model = trial.subject.model(sharedThresholds(trial));
+  const result = checkInParallel(model, trial.subject.sources, { maxStates: MAX_STATES, alone: 0, ...options });
+  expectResult(trial, model, result);
+  return result;
+}
+
+export const onDisk: Mode = (trial) => {
+  if (searchShared(trial, { workers: 1, memory: 1 }).memory.disk > 0) trial.count('searches on disk');
+};
+
+export const inThreads: Mode = (trial) => {
+  searchShared(trial, { workers: 2 });
+};
+
+class Interrupt extends Error {}
+
+/** A search reports after its first block, so each run gets one block further. */
+export const resumed: Mode = (trial) => {
+  const checkpoint = mkdtempSync(join(tmpdir(), 'oracle-'));
+  const interrupt: ParallelOptions['onProgress'] = ({ queue }) => {
+    if (queue > 0) throw new Interrupt();
+  };
+  try {
+    for (let run = 0; ; run++) {
+      try {
+        // A search that is interrupted just as it ends saves nothing.
+        const resume = hasCheckpoint(checkpoint);
+        searchShared(trial, { workers: 1, memory: 1, checkpoint, resume, ...(run < 2 ? { onProgress: interrupt } : {}) });
+        if (resume) trial.count('resumed searches');
+        return;
+      } catch (error) {
+        if (!(error instanceof Interrupt)) throw error;
+      }
+    }
+  } finally {
+    rmSync(checkpoint, { recursive: true, force: true });
+  }
+};
+
+function simulation(trial: Trial, thresholds: Thresholds, workers: number): { readonly answer: string; readonly behaviours: string[][] } {
+  const model = trial.subject.model(thresholds);
+  const result = simulateInParallel(model, trial.subject.sources, { runs: 8, depth: 4, seed: 1, keep: true, workers, alone: 0 });
+  return { answer: answerText(result), behaviours: result.behaviours.map(({ states }) => states.map((s) => stateText(model, s.values))) };
+}
+
+/** The oracle judges the behaviours. Their choice and the counts must be the same as with the plain layout. */
+export function simulated(workers: number): Mode {
+  return (trial) => {
+    if (trial.answers.includes('error')) return;
+    const found = simulation(trial, trial.thresholds, workers);
+    const plain = simulation(trial, PLAIN, 1);
+    // Behaviours go on where the search has stopped, and may meet an error there that only one order of evaluation raises.
+    if (trial.answers.every((answer) => answer.startsWith('ok')) || ![found.answer, plain.answer].includes('error'))
+      expect(found).toEqual(plain);
+    if (found.answer !== 'error') for (const states of found.behaviours) expectBehaviour(trial, states);
+  };
+}
+
+/** Compares the successors of the first states, and asserts that equal states have equal ids, as `conform` and `replay` assume. */
+function expectSteps({ subject, count }: Trial, kept: KeptProgram): void {
+  kept.run((program) => {
+    const known = new Map<string | undefined, readonly number[] | undefined>([[undefined, undefined]]);
+    let expanded = 0;
+    for (const [state, values] of known) {
+      const expected = subject.successors(state);
+      if (expected === undefined || ++expanded > 12) return;
+      const found = values === undefined ? initialStatesOf(program) : successorsOf(program, values).map((step) => step.values);
+      expect(found.map((next) => stateText(kept.model, next))).toEqual(expected);
+      for (const next of found) {
+        const text = stateText(kept.model, next);
+        expect(next).toEqual(known.get(text) ?? next);
+        known.set(text, next);
+      }
+      count('stepped states');
+    }
+  });
+}
+
+/** As in `conform` and `replay`. */
+export const stepped: Mode = (trial) => expectSteps(trial, new KeptProgram(trial.subject.model(trial.thresholds)));
+
+/** As in `validate`, which stores long sequences as trees. */
+export const steppedWithTrees: Mode = (trial) => {
+  const model = trial.subject.model(trial.thresholds);
+  model.heap.lists = true;
+  expectSteps(trial, KeptProgram.ofValues(model));
+};
+
+/** The oracle knows no temporal logic, so the plain layout gives the verdict, and the oracle judges the counterexample's steps. */
+export const temporal: Mode = (trial) => {
+  const subject = new Subject(trial.subject.spec, trial.subject.spec.temporalConfig);
+  const plain = checkModel(subject.model(), { maxStates: 100, layout: 'plain' });
+  if (plain.verdict === 'incomplete' || plain.verdict === 'error') return;
+  const model = subject.model(trial.thresholds);
+  const result = checkModel(model, { maxStates: 100 });
+  expect(result.verdict).toBe(plain.verdict);
+  if (result.verdict === 'ok') expect(answerText(result)).toBe(answerText(plain));
+  expectBehaviour(trial, result.trace?.states.map(({ values }) => stateText(model, values)) ?? []);
+  trial.count(`temporal ${result.verdict}`);
+};

@@ -1,0 +1,56 @@
+/** Random specifications, in every mode of the engine and with low thresholds, against the oracle. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { TlaError } from '../../../../conformance/checker/index.ts';
+import { SEED } from '../../../seed.ts';
+import { Subject } from './compare-specs.ts';
+import * as modes from './modes.ts';
+import { randomSpecification } from './specs.ts';
+import { MORE, tapes } from './tape.ts';
+import { lowThresholds } from './thresholds.ts';
+
+interface Row {
+  readonly name: string;
+  readonly modes: readonly modes.Mode[];
+  readonly runs: number;
+  /** The least that must be compared, so that the test cannot pass by skipping. */
+  readonly atLeast: Readonly<Record<string, number>>;
+}
+
+const ROWS: readonly Row[] = [
+  { name: 'one thread', modes: [modes.atRealThresholds, modes.oneThread], runs: 70, atLeast: { ok: 25, safety: 1 } },
+  { name: 'sets beyond the limits', modes: [modes.beyondLimits], runs: 15, atLeast: { 'answers with low limits': 4 } },
+  { name: 'states on disk', modes: [modes.onDisk], runs: 20, atLeast: { 'searches on disk': 3 } },
+  { name: 'checkpoints', modes: [modes.resumed], runs: 12, atLeast: { 'resumed searches': 2 } },
+  { name: 'simulation', modes: [modes.simulated(1)], runs: 15, atLeast: { 'steps of behaviours': 80 } },
+  { name: 'worker threads', modes: [modes.inThreads, modes.simulated(2)], runs: 5, atLeast: { ok: 1 } },
+  { name: 'single steps', modes: [modes.stepped, modes.steppedWithTrees], runs: 20, atLeast: { 'stepped states': 60 } },
+  { name: 'temporal properties', modes: [modes.temporal], runs: 15, atLeast: { 'temporal ok': 1, 'temporal liveness': 1 } },
+];
+
+describe('random specifications agree with the oracle', () => {
+  // Each row has specifications of its own.
+  it.each(ROWS.map((row, i) => ({ ...row, seed: SEED + i })))('$name', (row) => {
+    const seen: Record<string, number> = {};
+    const count = (what: string): void => {
+      seen[what] = (seen[what] ?? 0) + 1;
+    };
+    const property = fc.property(tapes(600).map(randomSpecification), lowThresholds, (spec, thresholds) => {
+      const subject = new Subject(spec);
+      const answers = subject.answers();
+      count(answers?.[0]?.split(' ')[0] ?? 'skipped');
+      if (answers === undefined) return;
+      try {
+        for (const mode of row.modes) mode({ subject, thresholds, answers, count });
+      } catch (error) {
+        // A refusal by name is no wrong answer.
+        if (error instanceof TlaError && error.errorClass === 'unsupported') return count('skipped');
+        throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
+      }
+    });
+    // Shrinking takes minutes, so only longer runs do it.
+    fc.assert(property, { numRuns: row.runs * MORE, seed: row.seed, endOnFailure: MORE === 1 });
+    for (const [what, least] of Object.entries(row.atLeast)) expect(seen[what] ?? 0, what).toBeGreaterThanOrEqual(least);
+    expect(seen['skipped'] ?? 0).toBeLessThan((row.runs * MORE) / 2);
+  });
+});

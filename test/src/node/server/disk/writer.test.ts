@@ -1,0 +1,81 @@
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { openDurably, Writer } from '../../../../../src/node/server/disk/files.ts';
+
+let scratch = '';
+let fd = -1;
+beforeAll(() => {
+  scratch = mkdtempSync(join(tmpdir(), 'lockstep-writer-'));
+  writeFileSync(join(scratch, 'file'), '');
+  fd = openDurably(join(scratch, 'file'));
+});
+afterAll(() => {
+  closeSync(fd);
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+interface Written {
+  /** Was it done before the call returned? */
+  readonly isAtOnce: boolean;
+  readonly error: Error | undefined;
+}
+
+function write(writer: Writer, file: number, bytes: Buffer, at = 0): Promise<Written> {
+  return new Promise((resolve) => {
+    let hasReturned = false;
+    writer.write(file, bytes, at, (error) => resolve({ isAtOnce: !hasReturned, error }));
+    hasReturned = true;
+  });
+}
+
+/** A writer on a disk that takes so many milliseconds for each write, as `disk.takes` says at that time. */
+function onDisk(disk: { takes: number }): Writer {
+  let [time, calls] = [0, 0];
+  // It is asked before and after each write.
+  return new Writer(() => {
+    calls += 1;
+    if (calls % 2 === 0) time += disk.takes;
+    return time;
+  });
+}
+
+async function howMany(writer: Writer, count: number): Promise<number> {
+  let atOnce = 0;
+  for (let n = 0; n < count; n++) if ((await write(writer, fd, Buffer.from('some bytes'))).isAtOnce) atOnce += 1;
+  return atOnce;
+}
+
+it('writes on its own thread as long as the disk is quick', async () => {
+  const disk = { takes: 0.2 };
+  const writer = onDisk(disk);
+  expect(await howMany(writer, 50)).toBeGreaterThan(35);
+  disk.takes = 40;
+  expect(await howMany(writer, 50)).toBeLessThan(5);
+  disk.takes = 0.2;
+  expect(await howMany(writer, 100)).toBeGreaterThan(50);
+});
+
+it('lets another thread write what is long', async () => {
+  const writer = onDisk({ takes: 0.2 });
+  await howMany(writer, 50);
+  const long = Buffer.alloc(2 ** 20, 'long');
+  expect(await write(writer, fd, long, 512)).toEqual({ isAtOnce: false, error: undefined });
+  expect(readFileSync(join(scratch, 'file')).subarray(512).equals(long)).toBe(true);
+  expect(await write(writer, fd, Buffer.from('short'), 2)).toEqual({ isAtOnce: true, error: undefined });
+  expect(readFileSync(join(scratch, 'file'), 'latin1').slice(0, 7)).toBe('soshort');
+});
+
+it('says what went wrong, whoever writes', async () => {
+  const writer = onDisk({ takes: 0.2 });
+  const readOnly = openSync(join(scratch, 'file'), 'r');
+  const first = await write(writer, readOnly, Buffer.from('x'));
+  await howMany(writer, 50);
+  const last = await write(writer, readOnly, Buffer.from('x'));
+  closeSync(readOnly);
+  expect([first, last]).toMatchObject([
+    { isAtOnce: false, error: { code: 'EBADF' } },
+    { isAtOnce: true, error: { code: 'EBADF' } },
+  ]);
+});

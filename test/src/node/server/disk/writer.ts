@@ -1,0 +1,15 @@
+/** A process that writes numbers to a disk until it is killed, and says of each when it is there. */
+import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
+
+const [folder = ''] = process.argv.slice(2);
+// A small file, so that there are many.
+const disk = new LogDisk(folder, 'a store', 100_000);
+await disk.begin();
+disk.read();
+const next = (n: number): void =>
+  disk.write([{ key: { group: 0, part: 'log', index: n % 10 }, value: `${n}` }], (error) => {
+    if (error !== undefined) throw error;
+    process.stdout.write(`${n}\n`);
+    next(n + 1);
+  });
+next(1);

@@ -1,0 +1,107 @@
+/** Messages with something wrong inside, of each protocol, to servers that run. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Tagged } from '../../../../src/core/index.ts';
+import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import type { Runnable, View } from '../../../../src/replica/runnable.ts';
+import { type TestCluster, threeServers } from '../cluster.ts';
+
+const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
+
+/** A cluster that has a leader and some entries, with all messages that its servers were sent. */
+interface Running {
+  readonly cluster: TestCluster;
+  readonly heard: readonly unknown[];
+  readonly decode: (x: unknown) => unknown;
+}
+
+function listening<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>): Running {
+  const heard: unknown[] = [];
+  const decode = (x: unknown): M | undefined => {
+    heard.push(x);
+    return runnable.decode(x);
+  };
+  const cluster = threeServers({ ...runnable, decode }, { snapshotSize: 300 });
+  cluster.run(1500);
+  for (let n = 0; n < 10; n++) {
+    for (const name of NAMES) cluster.servers.get(name)?.submit({ key: 'a', n: 1 }, () => {});
+    cluster.run(20);
+  }
+  // Until all of them know what is committed.
+  cluster.run(200);
+  return { cluster, heard: [...heard], decode: runnable.decode };
+}
+
+function start(protocol: ProtocolName): Running {
+  return withProtocol(protocol, (runnable) => listening(runnable));
+}
+
+/** What is put in the place of something: of another kind, or a number or a name that could stand there. */
+const wrong = fc.oneof(
+  fc.jsonValue({ maxDepth: 2 }),
+  fc.nat(20),
+  fc.constantFrom<unknown>(-1, 0.5, 2 ** 31, 2 ** 53, 1e300, '', 'n1', 'n2', '__proto__', 'constructor', [], {}, null),
+);
+
+/** The message with something else in one place; the place is found by going down, at each step by one of the numbers. */
+function spoilt(x: unknown, path: readonly number[], value: unknown): unknown {
+  const [first = 0, ...rest] = path;
+  if (typeof x !== 'object' || x === null || Object.keys(x).length === 0 || path.length === 0) return value;
+  const keys = Object.keys(x);
+  const at = keys[first % keys.length] ?? '';
+  const entries = Object.entries(x).map(([key, part]) => [key, key === at ? spoilt(part, rest, value) : part] as const);
+  return Array.isArray(x) ? entries.map(([, part]) => part) : Object.fromEntries(entries);
+}
+
+const places = fc.array(fc.nat(30), { minLength: 1, maxLength: 4 });
+const changes = fc.array(fc.tuple(fc.nat(), places, wrong, fc.constantFrom(...NAMES)), { minLength: 5, maxLength: 60 });
+
+function views({ cluster }: Running): readonly (View | undefined)[] {
+  return NAMES.map((name) => cluster.servers.get(name)?.status().groups[0]);
+}
+
+describe.each(PROTOCOLS)('servers of %s', (protocol) => {
+  it('take no notice of what is no message, and go on', () => {
+    const running = start(protocol);
+    const { cluster, heard, decode } = running;
+    fc.assert(
+      fc.property(changes, (all) => {
+        const before = views(running);
+        const spoiled = all.map(([n, path, value, to]) => [spoilt(heard[n % heard.length], path, value), to] as const);
+        for (const [m, to] of spoiled) {
+          const from = NAMES.find((name) => name !== to) ?? '';
+          if (decode(m) === undefined) cluster.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m }]);
+        }
+        cluster.run(10);
+        expect([views(running), cluster.failed]).toEqual([before, []]);
+      }),
+      { numRuns: 100 },
+    );
+    let total: unknown;
+    cluster.servers.get('n2')?.submit({ key: 'a', n: 0 }, (result) => {
+      total = result;
+    });
+    cluster.run(1000);
+    expect(total).toEqual({ type: 'done', response: 30 });
+  });
+
+  it('are not brought down by a message that no server would send', () => {
+    fc.assert(
+      fc.property(changes, (all) => {
+        const running = start(protocol);
+        const { cluster, heard } = running;
+        for (const [n, path, value, to] of all) {
+          const from = NAMES.find((name) => name !== to) ?? '';
+          cluster.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m: spoilt(heard[n % heard.length], path, value) }]);
+        }
+        cluster.run(500);
+        expect(cluster.failed).toEqual([]);
+        for (const view of views(running)) expect((view?.first ?? 0) <= (view?.last ?? 0) + 1).toBe(true);
+        // What they have written down is something that they can begin with.
+        for (const name of NAMES) cluster.crash(name);
+        for (const name of NAMES) cluster.boot(name);
+      }),
+      { numRuns: 15 },
+    );
+  });
+});

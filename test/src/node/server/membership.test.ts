@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import type { Embedded } from '../../../../src/node/server/create-server.ts';
+import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import { type Add, type Counters, threeServers } from '../cluster.ts';
+
+it.each(PROTOCOLS)('with %s, a learner that is farther away than the voters gets its vote while clients write', (protocol) => {
+  const servers = ['n1', 'n2', 'n3', 'n4'];
+  const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { servers, acceptsUnlisted: true, snapshotSize: 1e6 }));
+  for (const name of servers) cluster.delays.set(`${name} n4`, 15).set(`n4 ${name}`, 15);
+  cluster.run(2000);
+  const leader = cluster.servers.get(cluster.leader() ?? '') as Embedded<Counters, Add, number>;
+  let [written, state] = [0, ''];
+  const write = (): void =>
+    leader.submit({ key: 'a', n: 1 }, () => {
+      written += 1;
+      write();
+    });
+  for (let n = 0; n < 3; n++) {
+    write();
+    cluster.run(1);
+  }
+  leader.pursue({ be: 'voter', name: 'n4' }, (progress) => {
+    state = progress.state;
+  });
+  cluster.run(1500);
+  expect([state, leader.status().groups[0]?.voters]).toEqual(['reached', servers]);
+  expect(written).toBeGreaterThan(200);
+});

@@ -1,0 +1,201 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { Ports } from '../../../../conformance/cli/cluster/nodes.ts';
+import { boundariesFor, checkHost, checkOptions } from '../../../../src/node/server/options.ts';
+import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';
+import { type NodeOptions, type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
+
+const NAMES = ['n1', 'n2', 'n3'] as const;
+type Name = (typeof NAMES)[number];
+
+let scratch = '';
+let peers: Readonly<Record<string, string>> = {};
+const running = new Map<Name, RunningNode>();
+
+beforeAll(async () => {
+  scratch = mkdtempSync(join(tmpdir(), 'lockstep-start-'));
+  const ports = await new Ports().any(3);
+  peers = Object.fromEntries(NAMES.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
+});
+afterEach(async () => {
+  await Promise.all([...running.values()].map((node) => node.stop()));
+  running.clear();
+});
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+const optionsFor = (self: string, cluster: string, more: Partial<NodeOptions> = {}): NodeOptions => ({
+  self,
+  peers,
+  data: join(scratch, cluster, self),
+  respPort: 0,
+  httpPort: 0,
+  tuning: { heartbeat: 50, election: 500 },
+  ...more,
+});
+
+async function start(name: Name, cluster: string, more: Partial<NodeOptions> = {}): Promise<RunningNode> {
+  const node = await startNode(optionsFor(name, cluster, more));
+  running.set(name, node);
+  return node;
+}
+
+async function stop(name: Name): Promise<void> {
+  await running.get(name)?.stop();
+  running.delete(name);
+}
+
+const startAll = (cluster: string, more: Partial<NodeOptions> = {}): Promise<readonly RunningNode[]> =>
+  Promise.all(NAMES.map((name) => start(name, cluster, more)));
+
+async function submit(node: RunningNode | undefined, op: KvOp): Promise<KvResponse> {
+  const result = await new Promise<Parameters<Parameters<RunningNode['server']['submit']>[1]>[0]>((done) => node?.server.submit(op, done));
+  if (result.type !== 'done') throw new Error(result.message);
+  return result.response;
+}
+
+const leader = (): Name | undefined => NAMES.find((name) => running.get(name)?.server.status().groups[0]?.role === 'leader');
+
+async function newLeader(): Promise<Name> {
+  for (;;) {
+    const name = leader();
+    if (name !== undefined) return name;
+    await sleep(5);
+  }
+}
+
+describe('a cluster of servers', () => {
+  it('has after a restart what it had, and knows a server that has lost its folder', async () => {
+    const cluster = 'one';
+    // So small that there are snapshots.
+    await startAll(cluster, { groups: 2, protocol: 'raft', tuning: { heartbeat: 50, election: 500, snapshotSize: 1000 } });
+    for (let n = 0; n < 20; n++) await submit(running.get('n1'), { type: 'set', key: `b${n}`, value: 'x'.repeat(200) });
+    expect(await submit(running.get('n1'), { type: 'set', key: 'a', value: 'é\0' })).toEqual({ type: 'done', changed: true });
+    expect(await submit(running.get('n2'), { type: 'set', key: 'z', value: '2' })).toEqual({ type: 'done', changed: true });
+    expect(running.get('n1')?.server.status().groups).toHaveLength(2);
+    // A follower applies a command a moment after the leader has answered.
+    await expect.poll(() => running.get('n1')?.server.status().groups[1]?.first).toBeGreaterThan(1);
+    // All members announce their log formats, so the releases that read only format 1 are kept out.
+    await expect.poll(() => JSON.parse(readFileSync(join(scratch, cluster, 'n1', 'server.json'), 'utf8')).format).toBe(2);
+    for (const name of NAMES) await stop(name);
+
+    // What was agreed on is in the folder.
+    await startAll(cluster);
+    expect(await submit(running.get('n3'), { type: 'get', key: 'a' })).toEqual({ type: 'value', value: 'é\0' });
+    expect(await submit(running.get('n3'), { type: 'get', key: 'z' })).toEqual({ type: 'value', value: '2' });
+    expect(await submit(running.get('n3'), { type: 'get', key: 'b7' })).toEqual({ type: 'value', value: 'x'.repeat(200) });
+
+    await stop('n3');
+    const folder = join(scratch, cluster, 'n3');
+    cpSync(folder, `${folder}-kept`, { recursive: true });
+    rmSync(folder, { recursive: true });
+    await expect(start('n3', cluster, { groups: 2 })).rejects.toThrow(
+      /^n[12] refuses: n3 has taken part before, and has lost what it knew/,
+    );
+    // Whoever says that it is new all the same is heard by nobody.
+    const said: string[] = [];
+    await start('n3', cluster, { groups: 2, isNew: true, log: (message) => said.push(message) });
+    while (said.length < 2) await sleep(10);
+    expect(said.sort()).toEqual(['n1', 'n2'].map((name) => expect.stringContaining(`${name}: n3 has taken part before`)));
+    await stop('n3');
+    rmSync(folder, { recursive: true });
+    cpSync(`${folder}-kept`, folder, { recursive: true });
+    await start('n3', cluster);
+    expect(await submit(running.get('n3'), { type: 'get', key: 'a' })).toEqual({ type: 'value', value: 'é\0' });
+  });
+
+  it('has another leader at once when its leader is stopped', async () => {
+    const cluster = 'two';
+    await startAll(cluster, { tuning: { heartbeat: 50, election: 3000 }, isNew: true });
+    const first = await newLeader();
+    await submit(running.get(first), { type: 'set', key: 'a', value: '1' });
+    await stop(first);
+    const begin = performance.now();
+    expect(await newLeader()).not.toBe(first);
+    expect(performance.now() - begin).toBeLessThan(2500);
+  });
+});
+
+describe('a start', () => {
+  it('waits for the others at first, and can be given up', async () => {
+    const stopping = new AbortController();
+    const said: string[] = [];
+    const starting = startNode(optionsFor('n1', 'alone', { signal: stopping.signal, log: (message) => said.push(message) }));
+    setTimeout(() => stopping.abort(), 200);
+    await expect(starting).rejects.toThrow('stopped before it took part');
+    // It has let go of its folder and its port.
+    const again = await start('n1', 'alone', { isNew: true });
+    expect(again.server.status().groups[0]?.role).toBe('follower');
+  });
+
+  it('can be given up before it waits', async () => {
+    await expect(startNode(optionsFor('n1', 'early', { signal: AbortSignal.abort() }))).rejects.toThrow('stopped before it took part');
+  });
+
+  it('is refused where the folder is not its own', async () => {
+    const node = await start('n1', 'mine', { isNew: true });
+    const folder = join(scratch, 'mine', 'n1');
+    await expect(startNode(optionsFor('n1', 'mine'))).rejects.toThrow(`${folder} is in use by another server`);
+    await node.stop();
+    running.clear();
+
+    const other = (more: Partial<NodeOptions>, self = 'n1'): Promise<RunningNode> =>
+      startNode(optionsFor(self, 'mine', { data: folder, ...more }));
+    await expect(other({}, 'n2')).rejects.toThrow(`${folder} belongs to n1, not to n2`);
+    await expect(other({ protocol: 'multi-paxos' })).rejects.toThrow(
+      'belongs to a cluster with protocol raft, which cannot change to multi-paxos',
+    );
+    await expect(other({ groups: 3 })).rejects.toThrow('with boundaries []');
+    await expect(other({ members: ['n1'] })).rejects.toThrow('with members n1,n2,n3, which cannot change to n1');
+    await expect(other({ data: scratch })).rejects.toThrow(/has files but no server\.json/);
+
+    const path = join(folder, 'server.json');
+    const text = readFileSync(path, 'utf8');
+    writeFileSync(path, text.replace(/"format": \d/, '"format": 3'));
+    await expect(other({})).rejects.toThrow('was written by a newer version of lockstep');
+    writeFileSync(path, text.slice(0, 100));
+    await expect(other({})).rejects.toThrow(`${path} cannot be read`);
+    writeFileSync(path, text.replace('"joined": true', '"joined": "yes"'));
+    await expect(other({})).rejects.toThrow('is damaged, or is not a lockstep file');
+    // One bit, in the name of a store that JSON does not know.
+    writeFileSync(
+      path,
+      text.replace(/"store": ".*"/, (store) => store.replace(/\d/, (digit) => `${Number(digit) ^ 1}`)),
+    );
+    await expect(other({})).rejects.toThrow('is damaged, or is not a lockstep file');
+    writeFileSync(path, text);
+    rmSync(join(folder, 'log-1'));
+    await expect(other({})).rejects.toThrow('damaged: log-1 is missing');
+  });
+
+  it.each<readonly [string, Partial<NodeOptions>, string]>([
+    ['a name that is not among the servers', { self: 'n9' }, 'n9 is not among the servers: n1, n2, n3'],
+    ['an address without a port', { peers: { n1: 'localhost' } }, 'not HOST:PORT: "localhost"'],
+    ['a member that is no server', { members: ['n7'] }, 'the member n7 is not among the servers'],
+    ['boundaries that descend', { boundaries: ['b', 'a'] }, 'the boundaries of groups must ascend'],
+    ['too many groups', { groups: 1001 }, 'a server has at most 1000 groups'],
+    ['a short key', { key: 'secret' }, 'a key needs 16 characters or more'],
+    ['a port for all the world', { listen: '0.0.0.0:1' }, 'servers would connect on 0.0.0.0 without authentication'],
+  ])('is refused with %s', (_, more, why) => {
+    expect(() => checkOptions(optionsFor('n1', 'x', { peers: { n1: 'localhost:1', n2: '[::1]:2', n3: '127.0.0.3:3' }, ...more }))).toThrow(
+      why,
+    );
+  });
+
+  it('may be heard by all the world with a key, or if that is said', () => {
+    const open = { listen: '0.0.0.0:1' };
+    expect(() => checkOptions(optionsFor('n1', 'x', { ...open, key: 'x'.repeat(16) }))).not.toThrow();
+    expect(() => checkOptions(optionsFor('n1', 'x', { ...open, insecure: true }))).not.toThrow();
+    expect(() => checkHost('0.0.0.0', true)).not.toThrow();
+    expect(() => checkHost('10.0.0.1', false)).toThrow('clients would be served on 10.0.0.1, without authentication');
+  });
+});
+
+it('the boundaries of groups ascend, and share letters and digits', () => {
+  expect(boundariesFor(1)).toEqual([]);
+  expect(boundariesFor(3).map((key) => key[0])).toEqual(['I', 'b']);
+  const many = boundariesFor(1000);
+  expect(many).toEqual([...new Set(many)].sort());
+});

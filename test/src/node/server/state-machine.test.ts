@@ -1,0 +1,151 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Entry } from '../../../../src/client/index.ts';
+import { decodeBatch, encodeBatch, encodeEntry } from '../../../../src/node/server/application.ts';
+import { condenser, type Replicated, replicated } from '../../../../src/node/server/state-machine.ts';
+import { type Add, type Counters, counters } from '../cluster.ts';
+
+const TIMEOUT = 1_000_000;
+
+/** Entries of a few clients, some of them twice, with sessions that they may or may not have. */
+const entry: fc.Arbitrary<Entry<Add>> = fc.oneof(
+  fc.record({ type: fc.constant('register' as const), client: fc.constantFrom('x', 'y'), time: fc.nat(1000) }),
+  fc.record({
+    type: fc.constant('command' as const),
+    client: fc.constantFrom('x', 'y'),
+    time: fc.nat(1000),
+    session: fc.constantFrom(1, 2, 3),
+    serial: fc.integer({ min: 1, max: 6 }),
+    lowest: fc.integer({ min: 1, max: 3 }),
+    op: fc.record({ key: fc.constantFrom('a', 'b'), n: fc.integer({ min: 1, max: 3 }) }),
+  }),
+);
+/** The values of a log: batches, and what is no client's. */
+const values = fc.array(
+  fc.option(
+    fc.array(entry, { maxLength: 4 }).map((entries) => encodeBatch(entries.map(encodeEntry))),
+    { nil: undefined },
+  ),
+  { maxLength: 12 },
+);
+
+function state(m: Replicated<Add, number>): unknown {
+  return [m.applied(), m.commands(), m.sessions(), m.query({ key: 'a', n: 0 }), m.query({ key: 'b', n: 0 })];
+}
+
+describe('a batch', () => {
+  it('is what it was made of', () => {
+    fc.assert(
+      fc.property(fc.array(entry), (entries) => {
+        expect(decodeBatch(encodeBatch(entries.map(encodeEntry)), counters.decode)).toEqual(entries);
+      }),
+    );
+  });
+
+  it.each(['', '{}', '[1]', '[["x"]]', '[["",1]]', '[["x",-1]]', '[["x",1,2]]', '[["x",1,2,3,4,{},5]]', '[["x",1,2,3,4]]'])(
+    'is not %s',
+    (text) => {
+      expect(decodeBatch(text, counters.decode)).toBeUndefined();
+    },
+  );
+});
+
+/** Another server's machine, from what a snapshot has. */
+function loaded(index: number, machine: readonly string[]): Replicated<Add, number, Counters> {
+  const m = replicated(counters, TIMEOUT);
+  m.install({ index, machine });
+  return m;
+}
+
+describe('a replicated state machine', () => {
+  it('goes on from each snapshot as if nothing had happened', () => {
+    // Values, and what happens after them: nothing, the next piece is written, all pieces are, a snapshot is taken, or the server starts again.
+    const deeds = fc.array(fc.tuple(values, fc.constantFrom('none', 'piece', 'pieces', 'snapshot', 'restart')), { maxLength: 12 });
+    fc.assert(
+      fc.property(deeds, (all) => {
+        const reference = replicated(counters, TIMEOUT);
+        let one = replicated(counters, TIMEOUT);
+        let machine: readonly string[] = [];
+        for (const [log, deed] of all) {
+          for (const v of log) expect(one.apply(v)).toEqual(reference.apply(v));
+          machine = [...machine, ...log.flatMap((v) => v ?? [])];
+          if (deed === 'piece') one.prepare();
+          if (deed === 'pieces') while (one.prepare() !== undefined);
+          if (deed === 'snapshot') {
+            machine = one.shorter();
+            one.install({ index: one.applied(), machine });
+          }
+          if (deed === 'restart') one = loaded(one.applied(), machine);
+          expect(state(one)).toEqual(state(reference));
+          expect(state(loaded(one.applied(), one.shorter()))).toEqual(state(reference));
+          expect(state(loaded(one.applied(), condenser(counters, TIMEOUT)(machine)))).toEqual(state(reference));
+        }
+      }),
+    );
+  });
+
+  it('writes the pieces of its value anew only when as much has followed them', () => {
+    const m = replicated(counters, TIMEOUT);
+    const add = (serial: number, key: string): string =>
+      encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);
+    m.apply(encodeBatch([encodeEntry({ type: 'register', client: 'x', time: 1 })]));
+    let written = 0;
+    const keys = 200;
+    const rounds = 40;
+    for (let round = 0; round < rounds; round++) {
+      const log = Array.from({ length: keys / 10 }, (_, n) => add(round * keys + n + 1, `key ${(round * keys) / 10 + n}`));
+      for (const v of log) m.apply(v);
+      for (let piece = m.prepare(); piece !== undefined; piece = m.prepare()) written += 1;
+      m.install({ index: m.applied(), machine: m.shorter() });
+    }
+    const all = (keys / 10) * rounds;
+    expect(m.query({ key: `key ${all - 1}`, n: 0 })).toBe(1);
+    // Each key is a piece here: all of them at every snapshot would be rounds / 2 times as many.
+    expect(written).toBeGreaterThan(all / 2);
+    expect(written).toBeLessThan(all * 5);
+  });
+
+  it('has a snapshot sooner while it is small', () => {
+    const m = replicated(counters, TIMEOUT);
+    const add = (session: number, serial: number, key: string): string =>
+      encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session, serial, lowest: serial, op: { key, n: 1 } })]);
+    const sizes = { snapshotSize: 100_000, leastSnapshotSize: 1000 };
+    /** How much is applied until there is a snapshot. */
+    const applied = (): number => {
+      const value = add(1, 1, 'a');
+      let size = 0;
+      for (; !m.isLong(sizes); size += value.length) m.apply(value);
+      while (m.prepare() !== undefined);
+      m.install({ index: m.applied(), machine: m.shorter() });
+      return size;
+    };
+    expect(applied()).toBeLessThan(2 * sizes.leastSnapshotSize);
+    m.apply(encodeBatch([encodeEntry({ type: 'register', client: 'x', time: 1 })]));
+    const session = m.commands();
+    for (let n = 1; n <= 200; n++) m.apply(add(session, n, `${n}`.padEnd(50)));
+    applied();
+    // The machine is longer than ten thousand characters.
+    expect(applied()).toBeGreaterThan(20 * sizes.leastSnapshotSize);
+  });
+
+  it('counts an entry without commands, and never skips one that it cannot decode', () => {
+    const m = replicated(counters, TIMEOUT);
+    expect([m.apply(undefined), m.applied(), m.commands()]).toEqual([[], 1, 0]);
+    expect(() => m.apply('garbage')).toThrow('committed entry 2 has a command that this version cannot decode');
+    expect(m.applied()).toBe(1);
+    expect(() => m.install({ index: 3, machine: ['[["x"]]'] })).toThrow('a snapshot has a command that this version cannot decode');
+  });
+
+  it('refuses what is no snapshot', () => {
+    for (const text of [
+      '{',
+      '{}',
+      '{"count":1,"time":0,"sessions":{"x":{}},"pieces":0}',
+      '{"count":1,"time":0,"sessions":{},"pieces":1}',
+    ]) {
+      expect(() => replicated(counters, TIMEOUT).install({ index: 3, machine: [text] })).toThrow(
+        'a snapshot is not one of this application',
+      );
+    }
+  });
+});

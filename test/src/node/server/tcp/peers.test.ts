@@ -1,0 +1,305 @@
+import { readFileSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { Envelope } from '../../../../../src/node/server/envelope.ts';
+import { checksum, encodeFrame, keyFrom } from '../../../../../src/node/server/tcp/frames.ts';
+import type { Party } from '../../../../../src/node/server/tcp/handshake.ts';
+import { TIMES } from '../../../../../src/node/server/tcp/link.ts';
+import { MAX_STRANGERS } from '../../../../../src/node/server/tcp/listener.ts';
+import { type Certificates, Peers } from '../../../../../src/node/server/tcp/peers.ts';
+
+const HOST = '127.0.0.1';
+const closing: (() => Promise<void> | void)[] = [];
+afterEach(async () => {
+  vi.useRealTimers();
+  for (const close of closing.splice(0)) await close();
+});
+
+/** A server without anything but its connections. */
+interface Side {
+  readonly peers: Peers;
+  readonly party: Party;
+  readonly port: number;
+  readonly received: (readonly [from: string, Envelope])[];
+  readonly broken: string[];
+}
+
+interface Changes {
+  readonly party?: Partial<Party>;
+  readonly tls?: Certificates;
+  /** Why nobody is welcome. */
+  readonly unwelcome?: string;
+  /** Where it listens: anywhere, if nothing is said. */
+  readonly port?: number;
+}
+
+async function side(
+  self: string,
+  others: Readonly<Record<string, number>>,
+  { party: changes = {}, tls, unwelcome, port: wanted = 0 }: Changes = {},
+): Promise<Side> {
+  const party = { self, store: `the store of ${self}`, joined: true, agreed: { cluster: 'c', protocol: 'raft' }, ...changes };
+  const received: (readonly [string, Envelope])[] = [];
+  const broken: string[] = [];
+  const peers = new Peers({
+    party,
+    others: Object.fromEntries(Object.entries(others).map(([name, port]) => [name, { host: HOST, port }])),
+    ...(tls === undefined ? {} : { tls }),
+    meet: () => unwelcome,
+    receive: (from, envelopes) => received.push(...envelopes.map((envelope) => [from, envelope] as const)),
+    broken: (who, why) => broken.push(`${who}: ${why}`),
+  });
+  closing.push(() => peers.close());
+  const port = await peers.listen({ host: HOST, port: wanted });
+  return { peers, party, port, received, broken };
+}
+
+/** Waits for something that must come. */
+async function until(what: () => boolean): Promise<void> {
+  const end = performance.now() + 20_000;
+  while (!what()) {
+    if (performance.now() > end) throw new Error(`it never came: ${what}`);
+    await sleep(5);
+  }
+}
+
+const envelope = (m: unknown): Envelope => ({ kind: 'protocol', group: 0, m });
+
+/** `b` listens, and `a` dials it. */
+async function pair(ofA: Changes = {}, ofB: Changes = {}): Promise<{ readonly a: Side; readonly b: Side }> {
+  const b = await side('b', {}, ofB);
+  const a = await side('a', { b: b.port }, ofA);
+  a.peers.dial(a.party);
+  return { a, b };
+}
+
+async function isTold({ a, b }: { readonly a: Side; readonly b: Side }): Promise<void> {
+  await until(() => a.peers.isThere('b'));
+  const texts = ['one', 'zwei: ü', 'x'.repeat(3_000_000), ''];
+  for (const text of texts) a.peers.send('b', [envelope(text), envelope(1)]);
+  await until(() => b.received.length === 2 * texts.length);
+  const sent = texts.flatMap((text) => [envelope(text), envelope(1)]).map((e) => ['a', e]);
+  // What is long may be overtaken.
+  const isShort = (said: unknown): boolean => JSON.stringify(said).length < 1000;
+  expect(b.received.filter(isShort)).toEqual(sent.filter(isShort));
+  expect(b.received.filter((said) => !isShort(said))).toEqual(sent.filter((said) => !isShort(said)));
+  expect([...a.broken, ...b.broken]).toEqual([]);
+}
+
+const fixture = (name: string): string => readFileSync(new URL(`../../../../fixtures/tls/${name}`, import.meta.url), 'utf8');
+const certificates = (of: string): Certificates => ({
+  cert: fixture(`of-${of}.pem`),
+  key: fixture(`of-${of}.key`),
+  ca: fixture('authority.pem'),
+});
+
+describe('a server', () => {
+  const key = keyFrom('what only servers know');
+
+  it('is told what another one says, as it was said', async () => isTold(await pair()));
+  it('is told so with a key', async () => isTold(await pair({ party: { key } }, { party: { key } })));
+  it('is told so with certificates', async () =>
+    isTold(await pair({ tls: certificates('authority') }, { tls: certificates('authority') })));
+
+  it.each<readonly [string, Changes, Changes, string]>([
+    ['another key', { party: { key: keyFrom('what nobody else knows') } }, { party: { key } }, 'b: b does not have the key of a'],
+    ['no key', {}, { party: { key } }, 'b: b has a key, and a has none'],
+    ['a key where there is none', { party: { key } }, {}, 'b: a has a key, and b has none'],
+    ['another protocol', { party: { agreed: { cluster: 'c', protocol: 'paxos' } } }, {}, 'b: a has protocol paxos, and b has raft'],
+    ['something more to agree on', { party: { agreed: { cluster: 'c', protocol: 'raft', x: '1' } } }, {}, 'b: a has x 1, and b has unset'],
+    ['another name for it', {}, { party: { self: 'c' } }, 'b: this is c, not b'],
+    ['no welcome', {}, { unwelcome: 'no' }, 'b: no'],
+  ])('refuses one with %s, which is told why', async (_, ofA, ofB, why) => {
+    const { a, b } = await pair(ofA, ofB);
+    await until(() => a.broken.length > 0);
+    expect(a.broken[0]).toBe(why);
+    expect(a.peers.isThere('b')).toBe(false);
+    a.peers.send('b', [envelope(1)]);
+    expect(b.received).toEqual([]);
+  });
+
+  it.each<readonly [string, Changes, Changes]>([
+    ['a stranger signed for the dialer', { tls: certificates('stranger') }, { tls: certificates('authority') }],
+    ['a stranger signed for the acceptor', { tls: certificates('authority') }, { tls: certificates('stranger') }],
+    ['only one of them has one', {}, { tls: certificates('authority') }],
+  ])('has no connection where %s', async (_, ofA, ofB) => {
+    const { a, b } = await pair(ofA, ofB);
+    await until(() => a.broken.length + b.broken.length > 0);
+    expect(a.peers.isThere('b')).toBe(false);
+    expect(b.received).toEqual([]);
+  });
+
+  it('is told as much at once as may wait, where there is more than a text can have', async () => {
+    const { a, b } = await pair();
+    await until(() => a.peers.isThere('b'));
+    const long = 'x'.repeat(2 ** 20);
+    a.peers.send(
+      'b',
+      Array.from({ length: 600 }, (_, n) => envelope({ n, long })),
+    );
+    await until(() => b.received.length > 8);
+    await sleep(50);
+    expect(b.received.length).toBeLessThan(300);
+    for (const [n, [, received]] of b.received.entries()) expect(received).toMatchObject({ m: { n } });
+  });
+
+  it('hears what is short before what is long, and all of that', async () => {
+    const { a, b } = await pair();
+    await until(() => a.peers.isThere('b'));
+    const entries = Array.from({ length: 5 }, (_, n) => `${n}`.repeat(2 ** 20));
+    a.peers.send('b', [envelope({ entries })]);
+    a.peers.send('b', [envelope('a leader is there')]);
+    await until(() => b.received.length === 2);
+    expect(b.received).toEqual([envelope('a leader is there'), envelope({ entries })].map((e) => ['a', e]));
+  });
+
+  it('hears an entry that clients wait for before those that it has missed', async () => {
+    const { a, b } = await pair();
+    await until(() => a.peers.isThere('b'));
+    const entry = 'x'.repeat(2 ** 18);
+    a.peers.send('b', [{ kind: 'protocol', group: 0, m: { missed: entry }, isPatient: true }]);
+    a.peers.send('b', [envelope({ entry })]);
+    await until(() => b.received.length === 2);
+    expect(b.received).toMatchObject([{ m: { entry } }, { m: { missed: entry } }].map((e) => ['a', e]));
+  });
+
+  it('that comes back and calls is called at once', async () => {
+    const gone = await side('b', {});
+    await gone.peers.close();
+    // No pause ends by itself.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const a = await side('a', { b: gone.port });
+    a.peers.dial(a.party);
+    await until(() => vi.getTimerCount() > 0 && !a.peers.isThere('b'));
+    const b = await side('b', { a: a.port }, { port: gone.port });
+    b.peers.dial(b.party);
+    await until(() => a.peers.isThere('b'));
+    expect(b.peers.isThere('a')).toBe(true);
+  });
+
+  it('stays connected when it stood still, as all that was said to it waits', async () => {
+    const { a, b } = await pair();
+    await until(() => a.peers.isThere('b'));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, TIMES.beat * (TIMES.patience + 1));
+    a.peers.send('b', [envelope(1)]);
+    await until(() => b.received.length > 0);
+    expect([...a.broken, ...b.broken]).toEqual([]);
+  });
+
+  it('is connected again when it comes back', async () => {
+    const { a, b } = await pair();
+    await until(() => a.peers.isThere('b'));
+    await b.peers.close();
+    await until(() => !a.peers.isThere('b'));
+    const again = new Peers({ party: b.party, others: {}, meet: () => undefined, receive: () => {}, broken: () => {} });
+    closing.push(() => again.close());
+    await again.listen({ host: HOST, port: b.port });
+    await until(() => a.peers.isThere('b'));
+  });
+});
+
+describe('whoever connects', () => {
+  /** A connection that sends these bytes; what it was told when it ended. */
+  const strange = (port: number, bytes: Buffer | string): { readonly socket: Socket; readonly ended: Promise<string> } => {
+    const socket = connect(port, HOST);
+    let said = '';
+    const ended = new Promise<string>((resolve) => socket.on('close', () => resolve(said)));
+    socket.on('data', (data) => {
+      said += data.toString('latin1');
+    });
+    socket.on('error', () => {}).write(bytes);
+    closing.push(() => void socket.destroy());
+    return { socket, ended };
+  };
+  const hello = (changes: object): Buffer => {
+    const said = {
+      lockstep: 1,
+      from: 'x',
+      to: 'b',
+      store: 's',
+      joined: true,
+      keyed: false,
+      agreed: { cluster: 'c', protocol: 'raft' },
+      nonce: '',
+    };
+    return encodeFrame(JSON.stringify({ ...said, ...changes }), checksum);
+  };
+
+  it.each<readonly [string, string | Buffer, RegExp]>([
+    ['speaks HTTP', 'GET / HTTP/1.1\r\nHost: b\r\n\r\n', /it sent a frame of 1195725856 bytes/],
+    ['sends what is no JSON', encodeFrame('{', checksum), /it sent what is no hello/],
+    ['sends another hello', encodeFrame('{"a":1}', checksum), /it sent what is no hello/],
+    ['sends half a hello', hello({ from: 7 }), /it sent what is no hello/],
+    ['sends a long hello', hello({ from: 'x'.repeat(9000) }), /it sent a frame of 9\d+ bytes/],
+    ['sends a hello with a wrong checksum', Buffer.concat([hello({}).subarray(0, -1), Buffer.from('!')]), /not as it was sent/],
+    ['speaks another version', hello({ lockstep: 2, more: [] }), /b speaks version 1 .* not 2/],
+  ])('and %s is told off', async (_, bytes, why) => {
+    const b = await side('b', {});
+    const { ended } = strange(b.port, bytes);
+    const said = await ended;
+    expect(b.broken).toHaveLength(1);
+    expect(b.broken[0]).toMatch(why);
+    // Who speaks another version must learn why: that answer is the same in all versions.
+    if (bytes.includes('"lockstep":2')) expect(said).toContain('{"refusal":"b speaks version 1 ');
+  });
+
+  it('and has no proof that it has the key, is cut off', async () => {
+    const b = await side('b', {}, { party: { key: keyFrom('what only servers know') } });
+    const { ended } = strange(b.port, Buffer.concat([hello({ keyed: true }), encodeFrame(`{"proof":"${'00'.repeat(32)}"}`, checksum)]));
+    await ended;
+    expect(b.broken).toEqual(['127.0.0.1: it sent no proof that it has the key']);
+  });
+
+  it('and sends once more what a server has sent, is found out where there is a key', async () => {
+    const key = keyFrom('what only servers know');
+    const b = await side('b', {}, { party: { key } });
+    let isRepeating = false;
+    const between = createServer((socket) => {
+      const on = connect(b.port, HOST);
+      on.on('data', (data) => socket.write(data)).on('error', () => {});
+      socket.on('data', (data) => on.write(isRepeating ? Buffer.concat([data, data]) : data)).on('error', () => {});
+      on.on('close', () => socket.destroy());
+      socket.on('close', () => on.destroy());
+    });
+    closing.push(() => void between.close());
+    await new Promise<void>((listening) => between.listen(0, HOST, listening));
+    const address = between.address();
+    const a = await side('a', { b: typeof address === 'object' && address !== null ? address.port : 0 }, { party: { key } });
+    a.peers.dial(a.party);
+    await until(() => a.peers.isThere('b'));
+    isRepeating = true;
+    a.peers.send('b', [envelope(1)]);
+    await until(() => b.broken.length > 0);
+    expect(b.broken).toEqual(['a: it sent a frame that is not as it was sent']);
+    expect(b.received.length).toBeLessThan(2);
+  });
+
+  it('and then sends what no server sends, is cut off', async () => {
+    const b = await side('b', {});
+    const { ended } = strange(
+      b.port,
+      Buffer.concat([hello({}), encodeFrame('{}', checksum), encodeFrame('[{"kind":"protocol"}]', checksum)]),
+    );
+    await ended;
+    expect(b.broken).toEqual(['x: it sent what no server sends']);
+    expect(b.received).toEqual([]);
+  });
+
+  it('and says nothing does no harm, however many there are', async () => {
+    const b = await side('b', {});
+    const silent = Array.from({ length: MAX_STRANGERS + 100 }, () => strange(b.port, ''));
+    const since: number[] = [];
+    for (const [n, { socket }] of silent.entries()) socket.on('connect', () => (since[n] = performance.now()));
+    const a = await side('a', { b: b.port });
+    a.peers.dial(a.party);
+    await until(() => a.peers.isThere('b'));
+    a.peers.send('b', [envelope(1)]);
+    await until(() => b.received.length === 1);
+    // Some were too many, the others have taken too long.
+    const ages = await Promise.all(silent.map(async ({ ended }, n) => ended.then(() => performance.now() - (since[n] ?? 0))));
+    expect(Math.min(...ages)).toBeLessThan(0.8 * TIMES.handshake);
+    expect(Math.max(...ages)).toBeGreaterThan(0.8 * TIMES.handshake);
+    expect(a.peers.isThere('b')).toBe(true);
+  });
+});

@@ -1,0 +1,24 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { piecesOf } from '../../../../../src/node/server/tcp/sender.ts';
+import { isLong } from '../../../../../src/replica/length.ts';
+
+const data = fc.jsonValue({ maxDepth: 4, stringUnit: 'binary' });
+
+it('the pieces of a text are the same data as what JSON makes at once, and none is much longer than the limit', () => {
+  fc.assert(
+    fc.property(data, fc.integer({ min: 1, max: 50 }), (x, limit) => {
+      expect(JSON.parse([...piecesOf(x, limit)].join(''))).toEqual(JSON.parse(JSON.stringify(x)));
+    }),
+  );
+  expect(JSON.parse([...piecesOf(['a😀b'], 2)].join(''))).toEqual(['a😀b']);
+  const entries = Array.from({ length: 100 }, (_, n) => ({ term: 1, value: `${n}`.repeat(50), not: undefined }));
+  const pieces = [...piecesOf({ entries }, 200)];
+  expect(pieces.join('')).toBe(JSON.stringify({ entries }));
+  expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(200);
+});
+
+it('data is long where its text is', () => {
+  expect(isLong({ a: ['x'.repeat(50), 'y'.repeat(50)] }, 99)).toBe(true);
+  expect(isLong({ a: ['x'.repeat(50), 'y'.repeat(50)] }, 200)).toBe(false);
+});

@@ -1,0 +1,221 @@
+/** Servers of different versions in one cluster. */
+import { describe, expect, it } from 'vitest';
+import type { Application } from '../../../../src/node/server/application.ts';
+import { createServer } from '../../../../src/node/server/create-server.ts';
+import type { Change, Result } from '../../../../src/node/server/server.ts';
+import { keyStore } from '../../../../src/node/store/kv/key-store.ts';
+import { decode, type KvResponse, type StoreOp } from '../../../../src/node/store/kv/operations.ts';
+import type { Store } from '../../../../src/node/store/kv/store.ts';
+import { calls } from '../../../../src/node/store/kv/structures/calls.ts';
+import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import { COMMANDS } from '../../../compat/commands.ts';
+import { NAMES, TestCluster } from '../cluster.ts';
+
+type App = Application<Store, StoreOp, KvResponse>;
+
+const { formats, ...unannounced } = keyStore;
+if (formats === undefined) throw new Error('the store has no log formats');
+
+const SET: StoreOp = { type: 'set', key: 'a', value: '1' };
+const PUSH: StoreOp = { type: 'call', key: 'l', words: ['rpush', 'l', 'x'] };
+const LENGTH: StoreOp = { type: 'ask', key: 'l', words: ['llen', 'l'] };
+/** It stands for a command that a later version adds. */
+const LATER: StoreOp = { type: 'set', key: 'later', value: '1' };
+
+const VERSIONS = {
+  /** Like f39d29c, except that it stops where that release skipped an entry. */
+  first: { ...unannounced, decode },
+  /** Like 13ecaca0. */
+  second: unannounced,
+  today: keyStore,
+  later: { ...keyStore, formats: { ...formats, latest: 3, of: (op) => ('key' in op && op.key === 'later' ? 3 : formats.of(op)) } },
+} satisfies Record<string, App>;
+
+type Version = keyof typeof VERSIONS;
+
+class Mixed {
+  readonly cluster: TestCluster<StoreOp, KvResponse, Store>;
+  /** The servers that have shut earlier releases out of their disks. */
+  readonly upgraded = new Set<string>();
+  private readonly versions: Map<string, Version>;
+  private starts = 0;
+
+  constructor(protocol: ProtocolName, versions: readonly Version[]) {
+    this.versions = new Map(versions.map((version, n) => [`n${n + 1}`, version]));
+    const servers = [...this.versions.keys()];
+    const settings = { members: NAMES, servers, boundaries: [], heartbeat: 50, election: 300, pipeline: 1, batchSize: 10_000 };
+    this.cluster = new TestCluster(servers, (self, world) => {
+      const gateway = { client: `${self}.${++this.starts}`, window: 100, patience: 3000, retry: 500 };
+      const app: App = VERSIONS[this.versions.get(self) ?? 'today'];
+      const all = { ...settings, self, gateway, snapshotSize: 1_000_000, sessionTimeout: 1_000_000 };
+      return withProtocol(protocol, (runnable) => createServer(all, runnable, app, { ...world, upgraded: () => this.upgraded.add(self) }));
+    });
+    this.cluster.run(2000);
+  }
+
+  restart(name: string, version: Version): void {
+    this.cluster.crash(name);
+    this.versions.set(name, version);
+    this.cluster.boot(name);
+    this.cluster.run(2000);
+  }
+
+  /** `done`, or why not. */
+  submit(name: string, op: StoreOp): string {
+    let result: Result<KvResponse> | undefined;
+    this.cluster.servers.get(name)?.submit(op, (given) => {
+      result = given;
+    });
+    for (let n = 0; n < 40 && result === undefined; n++) this.cluster.run(100);
+    return result?.type === 'done' ? 'done' : `${result?.message}`;
+  }
+
+  change(change: Change): string | undefined {
+    let refusal: string | undefined = 'no answer';
+    this.cluster.servers.get(this.cluster.leader() ?? '')?.change(0, change, (given) => {
+      refusal = given;
+    });
+    this.cluster.run(1000);
+    return refusal;
+  }
+
+  lead(name: string): void {
+    if (this.cluster.leader() !== name) this.change({ type: 'TransferLeadership', j: name });
+    expect(this.cluster.leader()).toBe(name);
+  }
+
+  status(name: string) {
+    return this.cluster.servers.get(name)?.status();
+  }
+}
+
+describe.each(PROTOCOLS)('%s', (protocol) => {
+  it.each([
+    ['first', 'today', PUSH, 2],
+    ['today', 'later', LATER, 3],
+    ['second', 'later', LATER, 3],
+  ] as const)('from %s to %s, a new command is refused until the last member is upgraded', (from, to, op, format) => {
+    const mixed = new Mixed(protocol, [from, from, from]);
+    for (const [name, lacking] of [
+      ['n1', 'n2, n3 are'],
+      ['n2', 'n3 is'],
+    ] as const) {
+      mixed.restart(name, to);
+      for (const leader of [name, 'n3']) {
+        mixed.lead(leader);
+        expect(mixed.submit(name, op)).toContain(`not executed: it needs log format ${format}, which ${lacking} not known to support`);
+        for (const server of NAMES) expect(mixed.submit(server, SET)).toBe('done');
+      }
+    }
+    mixed.restart('n3', to);
+    for (const name of NAMES) expect(mixed.submit(name, op)).toBe('done');
+    expect(mixed.status('n1')?.format).toEqual({ supported: format, enabled: format, lacking: [] });
+    expect(mixed.cluster.failed).toEqual([]);
+  });
+
+  it('a release that has lists, but does not announce it, serves them throughout an upgrade', () => {
+    const mixed = new Mixed(protocol, ['second', 'second', 'second']);
+    for (const name of NAMES) {
+      expect(mixed.upgraded.size).toBe(0);
+      mixed.lead(name === 'n3' ? 'n1' : 'n3');
+      mixed.restart(name, 'today');
+      for (const server of NAMES) expect([mixed.submit(server, LENGTH), mixed.submit(server, PUSH)]).toEqual(['done', 'done']);
+    }
+    expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
+  });
+
+  it('a format stays enabled through a full restart without one member', () => {
+    const mixed = new Mixed(protocol, ['today', 'today', 'today']);
+    for (const name of NAMES) mixed.cluster.crash(name);
+    for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
+    expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
+  });
+
+  it('data that needs a format enables it, although a member is gone', () => {
+    const mixed = new Mixed(protocol, ['second', 'second', 'second']);
+    expect(mixed.submit('n1', PUSH)).toBe('done');
+    for (const name of NAMES) mixed.cluster.crash(name);
+    for (const name of ['n1', 'n2']) mixed.restart(name, 'today');
+    expect(mixed.submit('n1', PUSH)).toBe('done');
+  });
+
+  it('the last two servers serve if the leader is of the earlier release, and the other one has just restarted', () => {
+    const mixed = new Mixed(protocol, ['second', 'today', 'today']);
+    mixed.lead('n1');
+    mixed.cluster.crash('n3');
+    mixed.restart('n2', 'today');
+    expect([mixed.submit('n1', PUSH), mixed.submit('n2', PUSH)]).toEqual(['done', 'done']);
+  });
+
+  it('a leader appends nothing for a server that checks no formats, while another member lacks the format', () => {
+    const mixed = new Mixed(protocol, ['today', 'second', 'first']);
+    mixed.lead('n1');
+    expect(mixed.submit('n2', PUSH)).toContain('no answer came in time');
+    expect([mixed.submit('n3', SET), mixed.cluster.failed]).toEqual(['done', []]);
+  });
+
+  it('a server of the first release that joins later gets no entries until it is upgraded', () => {
+    const mixed = new Mixed(protocol, ['today', 'today', 'today', 'first']);
+    expect([mixed.submit('n1', PUSH), mixed.change({ type: 'AddLearner', j: 'n4' })]).toEqual(['done', undefined]);
+    expect(mixed.submit('n2', PUSH)).toBe('done');
+    expect([mixed.status('n4')?.groups[0]?.last, mixed.status('n1')?.format?.lacking, mixed.cluster.failed]).toEqual([0, ['n4'], []]);
+    mixed.restart('n4', 'today');
+    expect(mixed.status('n4')?.groups[0]?.commands).toBe(mixed.status('n1')?.groups[0]?.commands);
+  });
+
+  it('a server stops at a committed entry that it cannot decode, and has everything after its upgrade', () => {
+    const mixed = new Mixed(protocol, ['second', 'second', 'first']);
+    mixed.lead('n1');
+    expect([mixed.submit('n1', PUSH), mixed.submit('n1', SET)]).toEqual(['done', 'done']);
+    mixed.cluster.run(1000);
+    expect(mixed.cluster.failed.map(({ message }) => message)).toEqual([
+      expect.stringMatching(/^committed entry \d+ has a command that this version cannot decode\. The data of this server is kept/),
+    ]);
+    mixed.restart('n3', 'today');
+    const seen: unknown[] = [];
+    mixed.cluster.servers.get('n3')?.watch(0, (store) => seen.push(store.get('a'), store.has('l')))();
+    expect(seen).toEqual(['1', true]);
+  });
+});
+
+it('a server stops, or does not start, if the cluster has enabled a later format', () => {
+  const mixed = new Mixed('raft', ['later', 'later', 'later', 'today']);
+  const message = 'the cluster uses log format 3, and this version supports formats up to 2';
+  mixed.change({ type: 'AddLearner', j: 'n4' });
+  expect(mixed.cluster.failed.map((error) => error.message)).toEqual([expect.stringContaining(message)]);
+  expect(() => mixed.restart('n1', 'today')).toThrow(message);
+});
+
+it('reads and backups that the leader cannot decode are refused with the reason', () => {
+  const mixed = new Mixed('raft', ['today', 'first', 'first']);
+  mixed.lead('n2');
+  const results: unknown[] = [mixed.submit('n1', LENGTH)];
+  mixed.cluster.servers.get('n1')?.cut((result) => results.push(result.type === 'done' || result.message));
+  mixed.cluster.run(10);
+  expect(results).toEqual(Array(2).fill(expect.stringContaining('log format 2, which n2 is not known to support')));
+  mixed.lead('n1');
+  expect(mixed.submit('n1', LENGTH)).toBe('done');
+});
+
+it('a membership change that the first release would ignore is refused, unless it removes that server', () => {
+  const mixed = new Mixed('pull-raft', ['today', 'today', 'first']);
+  mixed.lead('n1');
+  expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe('n3 is not known to support this change: upgrade it first');
+  expect(mixed.change({ type: 'RemoveServer', j: 'n3' })).toBeUndefined();
+  expect(mixed.submit('n2', PUSH)).toBe('done');
+});
+
+it('an operation that would not decode from the log is refused alone, and stops no server', () => {
+  const mixed = new Mixed('raft', ['today', 'today', 'today']);
+  for (const name of NAMES) {
+    expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain('op.by is NaN');
+    expect(mixed.submit(name, SET)).toBe('done');
+  }
+  expect(mixed.cluster.failed).toEqual([]);
+});
+
+it('a command that 13ecaca0 did not have needs a later log format', () => {
+  const released = new Set(COMMANDS.map(([command]) => command.split(' ')[0]?.toLowerCase()));
+  const added = [...calls.keys()].filter((name) => !released.has(name));
+  expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual([]);
+});

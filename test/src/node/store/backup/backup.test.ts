@@ -1,0 +1,95 @@
+import { createHash } from 'node:crypto';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { backupOf, type Head, headLine, type Row, readBackup, readHead } from '../../../../../src/node/store/backup.ts';
+import '../../../../seed.ts';
+
+const HEAD: Head = { keys: 3, protocol: 'raft', groups: 1, time: '2026-12-21T17:00:00.000Z' };
+const ROWS: readonly Row[] = [
+  { key: 'visits', value: '12' },
+  { key: '\xc3\xa9', value: '\0\xff', expires: 1_800_000_000_000 },
+  { key: '\xff', value: '' },
+];
+
+const written = (rows: readonly Row[] = ROWS): Buffer => Buffer.concat([...backupOf({ ...HEAD, keys: rows.length }, rows)]);
+
+/** The rows in a text, which comes in pieces of this size. */
+async function rowsIn(bytes: Buffer, size = bytes.length): Promise<readonly Row[]> {
+  async function* pieces(): AsyncGenerator<Buffer> {
+    for (let n = 0; n < bytes.length; n += size) yield bytes.subarray(n, n + size);
+  }
+  const rows: Row[] = [];
+  await readBackup(pieces(), (more) => void rows.push(...more));
+  return rows;
+}
+
+/** As somebody writes it who follows the documentation, or does not. */
+function signed(lines: readonly string[], keys: number): Buffer {
+  const text = lines.map((line) => `${line}\n`).join('');
+  return Buffer.from(`${text}{"end":true,"keys":${keys},"sha256":"${createHash('sha256').update(text).digest('hex')}"}\n`);
+}
+
+describe('a backup', () => {
+  it('is lines that are read without lockstep', () => {
+    const lines = written().toString().trimEnd().split('\n');
+    expect(lines.slice(0, -1)).toEqual([
+      '{"format":"lockstep-backup","version":1,"keys":3,"protocol":"raft","groups":1,"time":"2026-12-21T17:00:00.000Z"}',
+      '{"key":"visits","value":"12"}',
+      '{"key":"é","valueBase64":"AP8=","expires":1800000000000}',
+      '{"keyBase64":"/w==","value":""}',
+    ]);
+    expect(written()).toEqual(signed(lines.slice(0, -1), 3));
+  });
+
+  it('gives back any keys and values, however it comes in', async () => {
+    const bytes = fc.uint8Array({ maxLength: 20 }).map((x) => Buffer.from(x).toString('latin1'));
+    const text = fc.string({ unit: 'grapheme' }).map((x) => Buffer.from(x).toString('latin1'));
+    const either = fc.oneof(bytes, text);
+    const row = fc.oneof(fc.record({ key: either, value: either }), fc.record({ key: either, value: either, expires: fc.nat() }));
+    await fc.assert(
+      fc.asyncProperty(fc.array(row), fc.integer({ min: 1, max: 400 }), async (rows, size) => {
+        expect(await rowsIn(written(rows), size)).toEqual(rows);
+      }),
+    );
+    const long = [{ key: 'a', value: '\u0001'.repeat(1_048_576) }, ...ROWS];
+    expect(await rowsIn(written(long), 65_536)).toEqual(long);
+  });
+
+  it('is refused wherever it is cut off, or changed', async () => {
+    const whole = written();
+    for (let length = 0; length < whole.length; length++) await expect(rowsIn(whole.subarray(0, length))).rejects.toThrow('it is');
+    for (let n = 0; n < whole.length; n++) {
+      const changed = Buffer.from(whole);
+      changed[n] = (changed[n] ?? 0) ^ 1;
+      await expect(rowsIn(changed), `byte ${n}`).rejects.toThrow(/^it |^its |^something /);
+    }
+    await expect(rowsIn(Buffer.concat([whole, whole]))).rejects.toThrow('there is data after its end');
+  });
+
+  it('is refused where it says what this version does not know', async () => {
+    const head = headLine(HEAD).trimEnd();
+    expect(await rowsIn(signed([head, '{"key":"a","value":"1"}'], 1))).toEqual([{ key: 'a', value: '1' }]);
+    for (const row of [
+      '{"key":"a","value":"1","type":"list"}',
+      '{"key":"a"}',
+      '{"key":"a","valueBase64":"?"}',
+      '[]',
+      '{"key":1,"value":"1"}',
+    ])
+      await expect(rowsIn(signed([head, row], 1)), row).rejects.toThrow('it is damaged after 0 keys');
+    const later = head.replace('"version":1', '"version":3');
+    await expect(rowsIn(signed([later], 0))).rejects.toThrow(
+      'written by a newer version of lockstep (it has format 3, but this version reads up to 2)',
+    );
+    for (const text of ['', 'a\n', '{}\n', '{"format":"lockstep-backup"}\n'])
+      await expect(rowsIn(Buffer.from(text))).rejects.toThrow('not a lockstep backup');
+  });
+
+  it('says at once how many keys there are', async () => {
+    async function* begun(): AsyncGenerator<Buffer> {
+      yield written().subarray(0, 200);
+      throw new Error('more was read');
+    }
+    expect(await readHead(begun())).toEqual(HEAD);
+  });
+});

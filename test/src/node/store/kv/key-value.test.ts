@@ -1,0 +1,127 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { type KvValue, keyValue } from '../../../../../src/node/store/kv/key-value.ts';
+import { type KeyOp, type KvOp, type KvResponse, MAX_ANSWER, MAX_KEY, MAX_VALUE } from '../../../../../src/node/store/kv/operations.ts';
+import { keyOp, op, transaction } from './operations.ts';
+
+const { machine, decode, decodeResponse, isRead, save, load } = keyValue;
+/** The store as a Map that changes: what each operation does, said another way. */
+function byMap(store: Map<string, string>, o: KeyOp): unknown {
+  const before = store.get(o.key) ?? null;
+  const old = { type: 'value', value: before };
+  const done = (changed: boolean): unknown => ({ type: 'done', changed });
+  if (o.type === 'get') return old;
+  if (o.type === 'exists') return done(before !== null);
+  if (o.type === 'delete') return store.delete(o.key) && o.old !== true ? done(true) : o.old ? old : done(false);
+  if (o.type === 'increment') {
+    if (before !== null && !/^(0|-?[1-9]\d*)$/.test(before)) return { type: 'error', message: 'value is not an integer or out of range' };
+    store.set(o.key, String(BigInt(before ?? 0) + BigInt(o.by)));
+    return { type: 'integer', value: Number(store.get(o.key)) };
+  }
+  const isDone = o.type === 'set' ? o.when === undefined || (o.when === 'absent') === (before === null) : o.expected === before;
+  if (isDone) store.set(o.key, o.value);
+  return o.type === 'set' && o.old ? old : done(isDone);
+}
+
+function filled(ops: readonly KvOp[]): KvValue {
+  return ops.reduce((store, o) => machine.execute(store, o).value, machine.init);
+}
+
+describe('the key-value store', () => {
+  it('does what a Map does, and never changes', () => {
+    fc.assert(
+      fc.property(fc.array(keyOp), (ops) => {
+        const map = new Map<string, string>();
+        let store = machine.init;
+        for (const o of ops) {
+          const before = [...store];
+          const { value: next, response } = machine.execute(store, o);
+          expect(response).toEqual(byMap(map, o));
+          expect([...store]).toEqual(before);
+          store = next;
+        }
+        expect(new Map(store)).toEqual(map);
+      }),
+    );
+  });
+
+  it('does several operations as one as it does them one by one', () => {
+    fc.assert(
+      fc.property(fc.array(op), fc.array(fc.oneof(keyOp, transaction), { minLength: 1 }), (before, ops) => {
+        const start = filled(before);
+        let one = start;
+        const responses = ops.map((o) => {
+          const { value: next, response } = machine.execute(one, o);
+          one = next;
+          return response;
+        });
+        const { value: all, response } = machine.execute(start, { type: 'pipeline', ops });
+        expect(response).toEqual({ type: 'pipeline', responses });
+        expect(all.equals(one)).toBe(true);
+      }),
+    );
+  });
+
+  it('changes nothing at what it says to be a read', () => {
+    fc.assert(
+      fc.property(fc.array(op), op, (before, o) => {
+        const store = filled(before);
+        if (isRead(o)) expect(machine.execute(store, o)).toEqual({ value: store, response: machine.query(store, o) });
+      }),
+    );
+  });
+
+  it('reads back what it has written as JSON', () => {
+    const again = (x: unknown): unknown => JSON.parse(JSON.stringify(x));
+    fc.assert(
+      fc.property(fc.array(op), op, (before, o) => {
+        const store = filled(before);
+        expect(decode(again(o))).toEqual(o);
+        const { response } = machine.execute(store, o);
+        expect(decodeResponse(again(response))).toEqual(response);
+        expect(load([...save(store)].map(again))?.equals(store)).toBe(true);
+      }),
+    );
+  });
+
+  it('takes no other data', () => {
+    for (const x of [null, 1, 'get', [], {}, { type: 'get' }, { type: 'set', key: 'a' }, { type: 'transaction', ops: [] }])
+      expect([decode(x), decodeResponse(x)]).toEqual([undefined, undefined]);
+    expect(decode({ type: 'set', key: 'a', value: 'b', when: 'later' })).toBeUndefined();
+    expect(decode({ type: 'pipeline', ops: [{ type: 'pipeline', ops: [{ type: 'get', key: 'a' }] }] })).toBeUndefined();
+    for (const pieces of [['a'], [['a']], [['a', 1]]]) expect(load(pieces)).toBeUndefined();
+  });
+
+  it('has limits, and says so', () => {
+    const said = (o: KvOp): KvResponse => machine.execute(machine.init, o).response;
+    expect(said({ type: 'get', key: 'k'.repeat(MAX_KEY + 1) })).toEqual({
+      type: 'error',
+      message: 'a key of 4097 bytes is too long: at most 4096',
+    });
+    expect(said({ type: 'set', key: 'k', value: 'v'.repeat(MAX_VALUE + 1) })).toMatchObject({ type: 'error' });
+    expect(said({ type: 'set', key: 'k', value: '\u0100' })).toEqual({ type: 'error', message: 'a value is made of bytes' });
+    const full = filled([{ type: 'set', key: 'n', value: String(Number.MAX_SAFE_INTEGER) }]);
+    expect(machine.execute(full, { type: 'increment', key: 'n', by: 1 })).toEqual({
+      value: full,
+      response: { type: 'error', message: 'increment or decrement would overflow' },
+    });
+  });
+
+  it('answers as much of a pipeline as fits, and a transaction as a whole or not at all', () => {
+    const store = filled([{ type: 'set', key: 'big', value: 'v'.repeat(MAX_VALUE) }]);
+    const get = { type: 'get', key: 'big' } as const;
+    const fitting = MAX_ANSWER / MAX_VALUE;
+    const gets = Array.from({ length: fitting + 1 }, () => get);
+    const set = { type: 'set', key: 'a', value: 'b' } as const;
+    const { value: after, response } = machine.execute(store, { type: 'pipeline', ops: [...gets, set] });
+    expect(response).toMatchObject({ type: 'pipeline', responses: { length: fitting } });
+    // Nothing after the cut has happened.
+    expect(after).toBe(store);
+    expect(machine.execute(store, { type: 'transaction', ops: [set, ...gets] })).toMatchObject({
+      value: store,
+      response: { type: 'error' },
+    });
+    // One alone is answered, whatever its length.
+    expect(machine.execute(store, { type: 'pipeline', ops: [get] }).response).toMatchObject({ responses: { length: 1 } });
+  });
+});
