@@ -12,14 +12,14 @@ const folder = 'conformance/bindings/generated';
 
 /** The specification of each protocol, in a model that is small and shows all shapes of its values. */
 const sources: Readonly<Record<string, { readonly spec: string; readonly config: string }>> = {
-  paxos: { spec: 'spec/paxos/MCPaxos.tla', config: 'spec/paxos/MCPaxos_small.cfg' },
-  'multi-paxos': { spec: 'spec/multi-paxos/MCMultiPaxos.tla', config: 'spec/multi-paxos/MCMultiPaxos_small.cfg' },
-  raft: { spec: 'spec/raft/MCRaft.tla', config: 'spec/raft/MCRaft_joint_together.cfg' },
-  'pull-raft': { spec: 'spec/pull-raft/MCPullRaft.tla', config: 'spec/pull-raft/MCPullRaft_together.cfg' },
-  client: { spec: 'spec/client/MCClientSessions.tla', config: 'spec/client/MCClientSessions_together.cfg' },
-  'log-file': { spec: 'spec/storage/MCLogFile.tla', config: 'spec/storage/MCLogFile_small.cfg' },
-  'page-store': { spec: 'spec/storage/MCPageStore.tla', config: 'spec/storage/MCPageStore_small.cfg' },
-  'raft-on-disk': { spec: 'spec/storage/MCRaftOnDisk.tla', config: 'spec/storage/MCRaftOnDisk_small.cfg' },
+  paxos: { spec: 'spec/paxos/MCPaxos.tla', config: 'spec/paxos/models/MCPaxos_small.cfg' },
+  'multi-paxos': { spec: 'spec/multi-paxos/MCMultiPaxos.tla', config: 'spec/multi-paxos/models/MCMultiPaxos_small.cfg' },
+  raft: { spec: 'spec/raft/MCRaft.tla', config: 'spec/raft/models/MCRaft_joint_together.cfg' },
+  'pull-raft': { spec: 'spec/pull-raft/MCPullRaft.tla', config: 'spec/pull-raft/models/MCPullRaft_together.cfg' },
+  client: { spec: 'spec/client/MCClientSessions.tla', config: 'spec/client/models/MCClientSessions_together.cfg' },
+  'log-file': { spec: 'spec/storage/MCLogFile.tla', config: 'spec/storage/models/MCLogFile_small.cfg' },
+  'page-store': { spec: 'spec/storage/MCPageStore.tla', config: 'spec/storage/models/MCPageStore_small.cfg' },
+  'raft-on-disk': { spec: 'spec/storage/MCRaftOnDisk.tla', config: 'spec/storage/models/MCRaftOnDisk_small.cfg' },
 };
 
 const args = process.argv.slice(2);

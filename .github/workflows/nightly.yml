@@ -21,20 +21,20 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { spec: client/MCClientSessions, config: client/MCClientSessions_both_large }
-          - { spec: client/MCClientSessions, config: client/MCClientSessions_clients }
-          - { spec: client/MCClientSessions, config: client/MCClientSessions_deep }
-          - { spec: paxos/MCPaxos, config: paxos/MCPaxos_large }
-          - { spec: paxos/MCPaxos, config: paxos/MCPaxos_refinement }
-          - { spec: raft/MCRaft, config: raft/MCRaft_replication_large }
-          - { spec: raft/MCRaft, config: raft/MCRaft_reads_large }
-          - { spec: raft/MCRaft, config: raft/MCRaft_snapshots_large }
-          - { spec: raft/MCRaft, config: raft/MCRaft_membership_large }
-          - { spec: raft/MCRaft, config: raft/MCRaft_deep }
-          - { spec: raft/MCRaftCore, config: raft/MCRaftCore_inductive_large }
-          - { spec: pull-raft/MCPullRaft, config: pull-raft/MCPullRaft_reads_large }
-          - { spec: pull-raft/MCPullRaft, config: pull-raft/MCPullRaft_deep }
-          - { spec: storage/MCRaftOnDisk, config: storage/MCRaftOnDisk_terms }
+          - { spec: client/MCClientSessions, config: client/models/MCClientSessions_both_large }
+          - { spec: client/MCClientSessions, config: client/models/MCClientSessions_clients }
+          - { spec: client/MCClientSessions, config: client/models/MCClientSessions_deep }
+          - { spec: paxos/MCPaxos, config: paxos/models/MCPaxos_large }
+          - { spec: paxos/MCPaxos, config: paxos/models/MCPaxos_refinement }
+          - { spec: raft/MCRaft, config: raft/models/MCRaft_replication_large }
+          - { spec: raft/MCRaft, config: raft/models/MCRaft_reads_large }
+          - { spec: raft/MCRaft, config: raft/models/MCRaft_snapshots_large }
+          - { spec: raft/MCRaft, config: raft/models/MCRaft_membership_large }
+          - { spec: raft/MCRaft, config: raft/models/MCRaft_deep }
+          - { spec: raft/MCRaftCore, config: raft/models/MCRaftCore_inductive_large }
+          - { spec: pull-raft/MCPullRaft, config: pull-raft/models/MCPullRaft_reads_large }
+          - { spec: pull-raft/MCPullRaft, config: pull-raft/models/MCPullRaft_deep }
+          - { spec: storage/MCRaftOnDisk, config: storage/models/MCRaftOnDisk_terms }
     env:
       SPEC: spec/${{ matrix.spec }}.tla
       CONFIG: spec/${{ matrix.config }}.cfg

@@ -1,6 +1,6 @@
 /** The files that a command line names: a specification with its configuration, which options amend or replace, and what is to be written. */
 
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { orUndefined, TlaError } from '../checker/common/errors.ts';
@@ -14,6 +14,7 @@ import {
   parseConfig,
   type ResolvedModule,
 } from '../checker/internal.ts';
+import { configsIn, movedConfig } from '../engines/config-files.ts';
 import { type ModelSources, makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
 import { isFile, isFolder } from '../engines/files.ts';
 import { isPipe, readText } from '../engines/read.ts';
@@ -75,7 +76,7 @@ function withSuffix(cwd: string, path: string, suffix: string): string {
 
 function findConfig(cwd: string, specPath: string, { config: given, configOptional = false }: SpecOptions): Source {
   if (given !== undefined) {
-    const path = given.endsWith('.tla') ? given : withSuffix(cwd, given, '.cfg');
+    const path = given.endsWith('.tla') ? given : movedConfig(cwd, withSuffix(cwd, given, '.cfg'));
     const inside = path.endsWith('.tla') ? configWithin(cwd, path) : undefined;
     if (inside !== undefined) return inside;
     if (path.endsWith('.tla') && isFile(cwd, path))
@@ -260,10 +261,8 @@ function noConfiguration({ io: { cwd }, argv }: Host, files: ModuleFiles, path: 
   const head = `The configuration ${path} cannot be read: there is no such file; name another one with --config`;
   const name = basename(files.spec.path, '.tla');
   const folder = dirname(files.spec.path);
-  const others = readdirSync(resolve(cwd, folder)).filter((file) => file.startsWith(name) && file.endsWith('.cfg'));
-  const [first] = others.sort();
-  if (first !== undefined)
-    return usageError([`${head}. There are:`, ...others.map((file) => `  --config ${join(folder, file)}`)].join('\n'));
+  const others = configsIn(cwd, folder).filter((file) => basename(file).startsWith(name));
+  if (others.length > 0) return usageError([`${head}. There are:`, ...others.map((file) => `  --config ${join(folder, file)}`)].join('\n'));
   const module = orUndefined(() => loadModule(files.spec, files.read));
   const options = module === undefined ? [] : suggested(module);
   if (module === undefined || options.length === 0) return usageError(head + untranslatedHint(files.spec));

@@ -33,14 +33,14 @@ function own(group: Group, name: string, module: string, config: string, about: 
 
 const OWN: readonly Task[] = [
   own('ours', 'Paxos', 'paxos/MCPaxos', 'MCPaxos', 'a set of messages'),
-  own('ours', 'Raft', 'raft/MCRaft', 'MCRaft_reads', 'logs, messages, a refinement'),
-  own('ours', 'pull-Raft', 'pull-raft/MCPullRaft', 'MCPullRaft_reads', 'logs, messages, a refinement'),
-  own('large', 'Raft large', 'raft/MCRaft', 'MCRaft_replication_large', 'logs, messages, a refinement'),
-  own('large', 'Raft reads large', 'raft/MCRaft', 'MCRaft_reads_large', 'logs, messages, a refinement'),
-  own('large', 'pull-Raft large', 'pull-raft/MCPullRaft', 'MCPullRaft_reads_large', 'logs, messages, a refinement'),
+  own('ours', 'Raft', 'raft/MCRaft', 'models/MCRaft_reads', 'logs, messages, a refinement'),
+  own('ours', 'pull-Raft', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads', 'logs, messages, a refinement'),
+  own('large', 'Raft large', 'raft/MCRaft', 'models/MCRaft_replication_large', 'logs, messages, a refinement'),
+  own('large', 'Raft reads large', 'raft/MCRaft', 'models/MCRaft_reads_large', 'logs, messages, a refinement'),
+  own('large', 'pull-Raft large', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads_large', 'logs, messages, a refinement'),
   own('conform', 'Paxos', 'paxos/MCPaxos', 'MCPaxos', '', 'paxos/default'),
-  own('conform', 'Raft', 'raft/MCRaft', 'MCRaft_reads', '', 'raft/reads'),
-  own('conform', 'pull-Raft', 'pull-raft/MCPullRaft', 'MCPullRaft_reads', '', 'pull-raft/reads'),
+  own('conform', 'Raft', 'raft/MCRaft', 'models/MCRaft_reads', '', 'raft/reads'),
+  own('conform', 'pull-Raft', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads', '', 'pull-raft/reads'),
 ];
 
 /** Modules of the clone; the configuration is the clone's, or one of this folder if it has no folder in its name. */

@@ -22,12 +22,18 @@ function moduleOf(model: { readonly module: string }): string {
 describe.each(folders)('spec/%s', (folder) => {
   const models = modelsOf(folder);
   // Trace*.cfg are for the logs of running servers: they have no states of their own.
-  const files = readdirSync(join(root, folder)).filter((file) => !/^Trace.*\.cfg$/.test(file));
+  const files = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).filter((file) => !/^Trace.*\.cfg$/.test(file));
 
   it('names every configuration once, and modules that are there', () => {
     expect(models.map((model) => model.config).sort()).toEqual(files.filter((file) => file.endsWith('.cfg')).sort());
     expect(new Set(models.map((model) => model.name)).size).toBe(models.length);
     for (const model of models) expect(files).toContain(`${model.module}.tla`);
+  });
+
+  it('keeps a configuration beside its module only if it has the same name, and otherwise in models or bugs', () => {
+    for (const { module, config, result } of models) {
+      if (config !== `${module}.cfg`) expect(config).toMatch(result === 'ok' ? /^models\// : /^bugs\//);
+    }
   });
 
   it('says of every model what a checker will say', () => {

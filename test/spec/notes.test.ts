@@ -83,8 +83,8 @@ describe('what is held', () => {
 
   it('a model of another module, or without a file, is found', () => {
     const check = (spec: string, config: string): Command => ({ argv: ['check', spec, '--config', config], exit: 0 });
-    expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/Paxos_TypeOK_bug.cfg'))).toBe(
-      'spec/paxos/Paxos_TypeOK_bug.cfg is a model of MCPaxosBug',
+    expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/bugs/Paxos_TypeOK_bug.cfg'))).toBe(
+      'spec/paxos/bugs/Paxos_TypeOK_bug.cfg is a model of MCPaxosBug',
     );
     expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/No.cfg'))).toBe('spec/paxos/No.cfg is not there');
     expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/MCPaxos.cfg'))).toMatchObject({ result: 'ok' });

@@ -49,7 +49,7 @@ describe('the story of the missing term', () => {
   it('is what the engine prints', async () => {
     const readme = readFileSync(join(root, 'spec/pull-raft/README.md'), 'utf8');
     const told = readme.match(/^State \d+ {2}.*$/gm);
-    const options = { config: 'MCPullRaft_noterm_bug.cfg', library: ['../consensus'] };
+    const options = { config: 'bugs/MCPullRaft_noterm_bug.cfg', library: ['../consensus'] };
     const { model } = await loadSpec(join(root, 'spec/pull-raft'), 'MCPullRaft.tla', options);
     const { verdict, property, trace } = checkModel(model);
     expect({ verdict, property }).toEqual({ verdict: 'safety', property: 'LeaderCompleteness' });

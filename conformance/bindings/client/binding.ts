@@ -190,22 +190,22 @@ function steps(t: Tla): Table['actions'] {
 
 /** The models in spec/client. */
 const models: readonly BoundModel[] = [
-  { name: 'small', config: 'MCClientSessions_small.cfg', size: 'small' },
-  { name: 'atmostonce', config: 'MCClientSessions_atmostonce.cfg', size: 'default' },
-  { name: 'atleastonce', config: 'MCClientSessions_atleastonce.cfg', size: 'default' },
-  { name: 'pipelined', config: 'MCClientSessions_pipelined.cfg', size: 'default' },
-  { name: 'refuses_small', config: 'MCClientSessions_refuses_small.cfg', size: 'default' },
-  { name: 'both', config: 'MCClientSessions_both.cfg', size: 'default' },
-  { name: 'renewal', config: 'MCClientSessions_renewal.cfg', size: 'default' },
-  { name: 'sessions', config: 'MCClientSessions_sessions.cfg', size: 'default' },
-  { name: 'together', config: 'MCClientSessions_together.cfg', size: 'default' },
-  { name: 'filters', config: 'MCClientSessions_filters.cfg', size: 'large' },
-  { name: 'refuses', config: 'MCClientSessions_refuses.cfg', size: 'large' },
-  { name: 'expiry', config: 'MCClientSessions_expiry.cfg', size: 'large' },
-  { name: 'reads', config: 'MCClientSessions_reads.cfg', size: 'large' },
-  { name: 'clients', config: 'MCClientSessions_clients.cfg', size: 'large' },
-  { name: 'both_large', config: 'MCClientSessions_both_large.cfg', size: 'large' },
-  { name: 'deep', config: 'MCClientSessions_deep.cfg', size: 'large' },
+  { name: 'small', config: 'models/MCClientSessions_small.cfg', size: 'small' },
+  { name: 'atmostonce', config: 'models/MCClientSessions_atmostonce.cfg', size: 'default' },
+  { name: 'atleastonce', config: 'models/MCClientSessions_atleastonce.cfg', size: 'default' },
+  { name: 'pipelined', config: 'models/MCClientSessions_pipelined.cfg', size: 'default' },
+  { name: 'refuses_small', config: 'models/MCClientSessions_refuses_small.cfg', size: 'default' },
+  { name: 'both', config: 'models/MCClientSessions_both.cfg', size: 'default' },
+  { name: 'renewal', config: 'models/MCClientSessions_renewal.cfg', size: 'default' },
+  { name: 'sessions', config: 'models/MCClientSessions_sessions.cfg', size: 'default' },
+  { name: 'together', config: 'models/MCClientSessions_together.cfg', size: 'default' },
+  { name: 'filters', config: 'models/MCClientSessions_filters.cfg', size: 'large' },
+  { name: 'refuses', config: 'models/MCClientSessions_refuses.cfg', size: 'large' },
+  { name: 'expiry', config: 'models/MCClientSessions_expiry.cfg', size: 'large' },
+  { name: 'reads', config: 'models/MCClientSessions_reads.cfg', size: 'large' },
+  { name: 'clients', config: 'models/MCClientSessions_clients.cfg', size: 'large' },
+  { name: 'both_large', config: 'models/MCClientSessions_both_large.cfg', size: 'large' },
+  { name: 'deep', config: 'models/MCClientSessions_deep.cfg', size: 'large' },
 ];
 
 /** A binding of clients; `assembly` is the code to check, which the mutation runner replaces by a mutant. */

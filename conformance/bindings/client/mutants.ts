@@ -12,7 +12,7 @@ const PROTOCOL = 'src/client/protocol.ts';
 
 /** The bounds of the model in which the specification, with the same mistake put in, violates the property. */
 function bugStory(name: string): Story {
-  return { spec: 'spec/client/MCClientSessionsBug.tla', config: `spec/client/ClientSessions_${name}_bug.cfg` };
+  return { spec: 'spec/client/MCClientSessionsBug.tla', config: `spec/client/bugs/ClientSessions_${name}_bug.cfg` };
 }
 
 const ofTheServers: readonly Mutant[] = [

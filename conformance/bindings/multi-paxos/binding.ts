@@ -253,20 +253,20 @@ export function multiPaxosVariables(
 
 /** The models in spec/multi-paxos. */
 export const multiPaxosModels: readonly BoundModel[] = [
-  { name: 'small', config: 'MCMultiPaxos_small.cfg', size: 'small' },
-  { name: 'rounds', config: 'MCMultiPaxos_rounds.cfg', size: 'default' },
-  { name: 'pair', config: 'MCMultiPaxos_pair.cfg', size: 'default' },
-  { name: 'learn', config: 'MCMultiPaxos_learn.cfg', size: 'default' },
-  { name: 'gaps', config: 'MCMultiPaxos_gaps.cfg', size: 'default' },
-  { name: 'flexible', config: 'MCMultiPaxos_flexible.cfg', size: 'default' },
-  { name: 'recovery', config: 'MCMultiPaxos_recovery.cfg', size: 'default' },
-  { name: 'again', config: 'MCMultiPaxos_again.cfg', size: 'default' },
-  { name: 'ballots_small', config: 'MCMultiPaxos_ballots_small.cfg', size: 'default' },
-  { name: 'catchup', config: 'MCMultiPaxos_catchup.cfg', size: 'large' },
-  { name: 'reads', config: 'MCMultiPaxos_reads.cfg', size: 'large' },
-  { name: 'ballots', config: 'MCMultiPaxos_ballots.cfg', size: 'large' },
-  { name: 'slots', config: 'MCMultiPaxos_slots.cfg', size: 'large' },
-  { name: 'walks', config: 'MCMultiPaxos_walks.cfg', size: 'walks' },
+  { name: 'small', config: 'models/MCMultiPaxos_small.cfg', size: 'small' },
+  { name: 'rounds', config: 'models/MCMultiPaxos_rounds.cfg', size: 'default' },
+  { name: 'pair', config: 'models/MCMultiPaxos_pair.cfg', size: 'default' },
+  { name: 'learn', config: 'models/MCMultiPaxos_learn.cfg', size: 'default' },
+  { name: 'gaps', config: 'models/MCMultiPaxos_gaps.cfg', size: 'default' },
+  { name: 'flexible', config: 'models/MCMultiPaxos_flexible.cfg', size: 'default' },
+  { name: 'recovery', config: 'models/MCMultiPaxos_recovery.cfg', size: 'default' },
+  { name: 'again', config: 'models/MCMultiPaxos_again.cfg', size: 'default' },
+  { name: 'ballots_small', config: 'models/MCMultiPaxos_ballots_small.cfg', size: 'default' },
+  { name: 'catchup', config: 'models/MCMultiPaxos_catchup.cfg', size: 'large' },
+  { name: 'reads', config: 'models/MCMultiPaxos_reads.cfg', size: 'large' },
+  { name: 'ballots', config: 'models/MCMultiPaxos_ballots.cfg', size: 'large' },
+  { name: 'slots', config: 'models/MCMultiPaxos_slots.cfg', size: 'large' },
+  { name: 'walks', config: 'models/MCMultiPaxos_walks.cfg', size: 'walks' },
 ];
 
 /** The definitions of the specification that the code has, too; `own` is the module with their functions. */
@@ -346,12 +346,12 @@ export function snapshotsSpecStep(t: Tla, config: MultiPaxosModelConfig, a: snap
 }
 
 export const snapshotsModels: readonly BoundModel[] = [
-  { name: 'small', config: 'MCMultiPaxosSnapshots_small.cfg', size: 'small' },
-  { name: 'crash', config: 'MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
-  { name: 'asks', config: 'MCMultiPaxosSnapshots_asks.cfg', size: 'default' },
-  { name: 'misses', config: 'MCMultiPaxosSnapshots_misses.cfg', size: 'default' },
-  { name: 'reads', config: 'MCMultiPaxosSnapshots_reads.cfg', size: 'default' },
-  { name: 'slots', config: 'MCMultiPaxosSnapshots_slots.cfg', size: 'default' },
+  { name: 'small', config: 'models/MCMultiPaxosSnapshots_small.cfg', size: 'small' },
+  { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
+  { name: 'asks', config: 'models/MCMultiPaxosSnapshots_asks.cfg', size: 'default' },
+  { name: 'misses', config: 'models/MCMultiPaxosSnapshots_misses.cfg', size: 'default' },
+  { name: 'reads', config: 'models/MCMultiPaxosSnapshots_reads.cfg', size: 'default' },
+  { name: 'slots', config: 'models/MCMultiPaxosSnapshots_slots.cfg', size: 'default' },
 ];
 
 /** An action, by the name that the specification has for it. */

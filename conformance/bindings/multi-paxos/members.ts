@@ -81,15 +81,15 @@ function membersSpecStep(t: Tla, a: members.Action): SpecStep {
 
 /** The models in spec/multi-paxos. */
 export const membersModels: readonly BoundModel[] = [
-  { name: 'small', config: 'MCMultiPaxosMembers_small.cfg', size: 'small' },
-  { name: 'reads', config: 'MCMultiPaxosMembers_reads.cfg', size: 'default' },
-  { name: 'batches', config: 'MCMultiPaxosMembers_batches.cfg', size: 'default' },
-  { name: 'successor', config: 'MCMultiPaxosMembers_successor.cfg', size: 'default' },
-  { name: 'waits', config: 'MCMultiPaxosMembers_waits.cfg', size: 'default' },
-  { name: 'forgets', config: 'MCMultiPaxosMembers_forgets.cfg', size: 'default' },
-  { name: 'leaders', config: 'MCMultiPaxosMembers_leaders.cfg', size: 'default' },
-  { name: 'behind', config: 'MCMultiPaxosMembers_behind.cfg', size: 'default' },
-  { name: 'learners', config: 'MCMultiPaxosMembers_learners.cfg', size: 'default' },
+  { name: 'small', config: 'models/MCMultiPaxosMembers_small.cfg', size: 'small' },
+  { name: 'reads', config: 'models/MCMultiPaxosMembers_reads.cfg', size: 'default' },
+  { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'default' },
+  { name: 'successor', config: 'models/MCMultiPaxosMembers_successor.cfg', size: 'default' },
+  { name: 'waits', config: 'models/MCMultiPaxosMembers_waits.cfg', size: 'default' },
+  { name: 'forgets', config: 'models/MCMultiPaxosMembers_forgets.cfg', size: 'default' },
+  { name: 'leaders', config: 'models/MCMultiPaxosMembers_leaders.cfg', size: 'default' },
+  { name: 'behind', config: 'models/MCMultiPaxosMembers_behind.cfg', size: 'default' },
+  { name: 'learners', config: 'models/MCMultiPaxosMembers_learners.cfg', size: 'default' },
 ];
 
 /** An action, by the name that the specification has for it. */
@@ -148,11 +148,11 @@ export function membersStepBinding(own: typeof code = code): Binding<ObservedMem
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosMembers.tla',
     models: [
-      { name: 'votes', config: 'MCMultiPaxosMembers_step.cfg', size: 'default' },
-      { name: 'joins', config: 'MCMultiPaxosMembers_step_joins.cfg', size: 'default' },
-      { name: 'asks', config: 'MCMultiPaxosMembers_step_asks.cfg', size: 'default' },
-      { name: 'returns', config: 'MCMultiPaxosMembers_step_returns.cfg', size: 'default' },
-      { name: 'open', config: 'MCMultiPaxosMembers_step_open.cfg', size: 'default' },
+      { name: 'votes', config: 'models/MCMultiPaxosMembers_step.cfg', size: 'default' },
+      { name: 'joins', config: 'models/MCMultiPaxosMembers_step_joins.cfg', size: 'default' },
+      { name: 'asks', config: 'models/MCMultiPaxosMembers_step_asks.cfg', size: 'default' },
+      { name: 'returns', config: 'models/MCMultiPaxosMembers_step_returns.cfg', size: 'default' },
+      { name: 'open', config: 'models/MCMultiPaxosMembers_step_open.cfg', size: 'default' },
     ],
     code: (constant): Model<ObservedMembers, members.StepAction> => {
       const config = membersConfig(constant);

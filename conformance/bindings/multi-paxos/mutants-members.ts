@@ -17,7 +17,7 @@ const PROPOSALS = 'src/multi-paxos/proposals.ts';
 
 /** A model of MultiPaxosMembers.tla with the same mistake. */
 function story(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosMembersBug.tla', config: `spec/multi-paxos/MultiPaxosMembers_${name}_bug.cfg` };
+  return { spec: 'spec/multi-paxos/MCMultiPaxosMembersBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosMembers_${name}_bug.cfg` };
 }
 
 const mutants: readonly Mutant[] = [

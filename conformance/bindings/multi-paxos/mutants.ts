@@ -22,7 +22,7 @@ const PROTOCOL = 'src/multi-paxos/protocol.ts';
 
 /** A model in which the specification, with the same mistake put in, violates the property. */
 function bugStory(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosBug.tla', config: `spec/multi-paxos/MultiPaxos_${name}_bug.cfg` };
+  return { spec: 'spec/multi-paxos/MCMultiPaxosBug.tla', config: `spec/multi-paxos/bugs/MultiPaxos_${name}_bug.cfg` };
 }
 
 /** The bugs of Paxos, where they can be made here, with their numbers: X1 is M1. */
@@ -291,7 +291,7 @@ const SNAPSHOTS = 'src/multi-paxos/snapshots.ts';
 
 /** A model of MultiPaxosSnapshots.tla with the same mistake. */
 function snapshotStory(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosSnapshotsBug.tla', config: `spec/multi-paxos/MultiPaxosSnapshots_${name}_bug.cfg` };
+  return { spec: 'spec/multi-paxos/MCMultiPaxosSnapshotsBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosSnapshots_${name}_bug.cfg` };
 }
 
 /** Snapshots. */

@@ -35,8 +35,8 @@ import {
 
 /** Whoever begins to lead, or commits, sends a heartbeat; so these models allow for more of them. */
 const models: readonly BoundModel[] = [
-  { name: 'pair', config: 'MCMultiPaxos_step.cfg', size: 'default' },
-  { name: 'slots', config: 'MCMultiPaxos_step_slots.cfg', size: 'large' },
+  { name: 'pair', config: 'models/MCMultiPaxos_step.cfg', size: 'default' },
+  { name: 'slots', config: 'models/MCMultiPaxos_step_slots.cfg', size: 'large' },
 ];
 
 type Table = Refinement<ObservedMultiPaxos, MultiPaxosStepAction, Variable>;
@@ -131,8 +131,8 @@ export function snapshotsStepBinding(own: typeof code = code): Binding<ObservedS
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
     models: [
-      { name: 'crash', config: 'MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
-      { name: 'again', config: 'MCMultiPaxosSnapshots_step.cfg', size: 'default' },
+      { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
+      { name: 'again', config: 'models/MCMultiPaxosSnapshots_step.cfg', size: 'default' },
     ],
     code: (constant): Model<ObservedSnapshots, snapshots.StepAction> => {
       const config = snapshotsConfig(constant);

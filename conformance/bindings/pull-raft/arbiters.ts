@@ -43,9 +43,9 @@ export function pullRaftArbitersBinding(
     spec: 'spec/pull-raft/MCPullLogArbiters.tla',
     models: [
       { name: 'joins', config: 'MCPullLogArbiters.cfg', size: 'default' },
-      { name: 'leaves', config: 'MCPullLogArbiters_leaves.cfg', size: 'default' },
-      { name: 'many', config: 'MCPullLogArbiters_many.cfg', size: 'large' },
-      { name: 'logs', config: 'MCPullLogArbiters_logs.cfg', size: 'small' },
+      { name: 'leaves', config: 'models/MCPullLogArbiters_leaves.cfg', size: 'default' },
+      { name: 'many', config: 'models/MCPullLogArbiters_many.cfg', size: 'large' },
+      { name: 'logs', config: 'models/MCPullLogArbiters_logs.cfg', size: 'small' },
     ],
     code: (constant) => renamed(own.replicaSet(arbitersConfig(constant)), named),
     refinement: (t, constant) => {

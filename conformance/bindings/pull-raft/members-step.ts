@@ -146,9 +146,9 @@ export function pullRaftMembersStepBinding(own: typeof membersStep = membersStep
     relation: 'refines',
     spec: SPEC,
     models: [
-      { name: 'step', config: 'MCPullRaftReconfig_step.cfg', size: 'default' },
-      { name: 'alone', config: 'MCPullRaftReconfig_step_alone.cfg', size: 'default' },
-      { name: 'leaves', config: 'MCPullRaftReconfig_step_leaves.cfg', size: 'default' },
+      { name: 'step', config: 'models/MCPullRaftReconfig_step.cfg', size: 'default' },
+      { name: 'alone', config: 'models/MCPullRaftReconfig_step_alone.cfg', size: 'default' },
+      { name: 'leaves', config: 'models/MCPullRaftReconfig_step_leaves.cfg', size: 'default' },
     ],
     code: (constant): Model<Running, StepAction> => {
       const config = configOf(constant);

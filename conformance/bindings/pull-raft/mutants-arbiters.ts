@@ -6,7 +6,7 @@ import { pullRaftArbitersBinding } from './arbiters.ts';
 
 /** A model in which it goes wrong. */
 function story(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullLogArbiters.tla', config: `spec/pull-raft/PullLogArbiters_${name}_bug.cfg` };
+  return { spec: 'spec/pull-raft/MCPullLogArbiters.tla', config: `spec/pull-raft/bugs/PullLogArbiters_${name}_bug.cfg` };
 }
 
 const ARBITERS = 'src/pull-raft/arbiters.ts';

@@ -11,7 +11,7 @@ const MEMBERS = 'src/pull-raft/members.ts';
 
 /** A model in which the specification, with the same mistake put in, violates the property. */
 function story(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullRaftReconfig.tla', config: `spec/pull-raft/PullRaftReconfig_${name}_bug.cfg` };
+  return { spec: 'spec/pull-raft/MCPullRaftReconfig.tla', config: `spec/pull-raft/bugs/PullRaftReconfig_${name}_bug.cfg` };
 }
 
 const mutants: readonly Mutant[] = [

@@ -31,12 +31,12 @@ type Code = typeof import('../../../src/pull-raft/index.ts');
 
 /** A model in which the specification, with the same mistake put in, violates the property. */
 function bugStory(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullRaftBug.tla', config: `spec/pull-raft/PullRaft_${name}_bug.cfg` };
+  return { spec: 'spec/pull-raft/MCPullRaftBug.tla', config: `spec/pull-raft/bugs/PullRaft_${name}_bug.cfg` };
 }
 
 /** A model of the specification as it is. */
 function modelStory(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullRaft.tla', config: `spec/pull-raft/MCPullRaft_${name}.cfg` };
+  return { spec: 'spec/pull-raft/MCPullRaft.tla', config: `spec/pull-raft/models/MCPullRaft_${name}.cfg` };
 }
 
 const ACTIONS = 'src/pull-raft/actions.ts';
@@ -362,7 +362,7 @@ const RECONFIG = 'src/pull-raft/reconfig.ts';
 
 /** A model in which a change of members goes wrong. */
 function changeStory(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullLogReconfig.tla', config: `spec/pull-raft/PullLogReconfig_${name}_bug.cfg` };
+  return { spec: 'spec/pull-raft/MCPullLogReconfig.tla', config: `spec/pull-raft/bugs/PullLogReconfig_${name}_bug.cfg` };
 }
 
 const ofChanges: readonly Mutant[] = [

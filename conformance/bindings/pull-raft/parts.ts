@@ -79,12 +79,12 @@ export function pullRaftSyncBinding(own: typeof initialSync = initialSync): Bind
     part: 'initial-sync',
     spec: SPEC,
     models: [
-      { name: 'small', config: 'MCPullRaftInitialSync_small.cfg', size: 'small' },
-      { name: 'voters', config: 'MCPullRaftInitialSync_voters.cfg', size: 'default' },
-      { name: 'forked', config: 'MCPullRaftInitialSync_forked.cfg', size: 'default' },
-      { name: 'cursor', config: 'MCPullRaftInitialSync_cursor.cfg', size: 'default' },
-      { name: 'unchained', config: 'MCPullRaftInitialSync_unchained.cfg', size: 'default' },
-      { name: 'terms', config: 'MCPullRaftInitialSync_terms.cfg', size: 'default' },
+      { name: 'small', config: 'models/MCPullRaftInitialSync_small.cfg', size: 'small' },
+      { name: 'voters', config: 'models/MCPullRaftInitialSync_voters.cfg', size: 'default' },
+      { name: 'forked', config: 'models/MCPullRaftInitialSync_forked.cfg', size: 'default' },
+      { name: 'cursor', config: 'models/MCPullRaftInitialSync_cursor.cfg', size: 'default' },
+      { name: 'unchained', config: 'models/MCPullRaftInitialSync_unchained.cfg', size: 'default' },
+      { name: 'terms', config: 'models/MCPullRaftInitialSync_terms.cfg', size: 'default' },
     ],
     code: (constant): Model<ObservedPullRaft, Named> => {
       const config = pullRaftSyncConfig(constant);
@@ -122,7 +122,7 @@ export function pullRaftSyncStepBinding(own: typeof initialSync = initialSync): 
     part: 'initial-sync-step',
     relation: 'refines',
     spec: SPEC,
-    models: [{ name: 'step', config: 'MCPullRaftInitialSync_step.cfg', size: 'default' }],
+    models: [{ name: 'step', config: 'models/MCPullRaftInitialSync_step.cfg', size: 'default' }],
     code: (constant): Model<Running, initialSync.StepAction> => {
       const config = pullRaftSyncConfig(constant);
       return observed(rememberingModel(own.pullRaftStep, config), rememberingObserver(own.pullRaftStepObserver(config)));
@@ -200,10 +200,10 @@ export function pullRaftReconfigBinding(own: typeof reconfig = reconfig): Bindin
     part: 'reconfig',
     spec: 'spec/pull-raft/MCPullLogReconfig.tla',
     models: [
-      { name: 'alone', config: 'MCPullLogReconfig_alone.cfg', size: 'small' },
+      { name: 'alone', config: 'models/MCPullLogReconfig_alone.cfg', size: 'small' },
       { name: 'three', config: 'MCPullLogReconfig.cfg', size: 'default' },
-      { name: 'logs', config: 'MCPullLogReconfig_logs.cfg', size: 'default' },
-      { name: 'forked', config: 'MCPullLogReconfig_forked.cfg', size: 'default' },
+      { name: 'logs', config: 'models/MCPullLogReconfig_logs.cfg', size: 'default' },
+      { name: 'forked', config: 'models/MCPullLogReconfig_forked.cfg', size: 'default' },
     ],
     code: (constant) => own.replicaSet(reconfigConfig(constant)),
     refinement: (t, constant) => {

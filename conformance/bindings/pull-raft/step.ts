@@ -28,11 +28,11 @@ import { pullRaftConfig, pullRaftDefinitions, pullRaftVariables } from './bindin
 
 /** One event sends several messages, so these models allow for more of them, and have fewer states nevertheless. */
 const models: readonly BoundModel[] = [
-  { name: 'pulling', config: 'MCPullRaft_step.cfg', size: 'default' },
-  { name: 'reads', config: 'MCPullRaft_step_reads.cfg', size: 'default' },
-  { name: 'rollback', config: 'MCPullRaft_step_rollback.cfg', size: 'default' },
-  { name: 'waiting', config: 'MCPullRaft_step_waiting.cfg', size: 'default' },
-  { name: 'unchained', config: 'MCPullRaft_step_unchained.cfg', size: 'default' },
+  { name: 'pulling', config: 'models/MCPullRaft_step.cfg', size: 'default' },
+  { name: 'reads', config: 'models/MCPullRaft_step_reads.cfg', size: 'default' },
+  { name: 'rollback', config: 'models/MCPullRaft_step_rollback.cfg', size: 'default' },
+  { name: 'waiting', config: 'models/MCPullRaft_step_waiting.cfg', size: 'default' },
+  { name: 'unchained', config: 'models/MCPullRaft_step_unchained.cfg', size: 'default' },
 ];
 
 type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;

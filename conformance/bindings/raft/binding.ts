@@ -250,74 +250,74 @@ export function raftDefinitions(t: Tla, config: RaftModelConfig, own: typeof cod
 
 /** The models in spec/raft. */
 export const raftModels: readonly BoundModel[] = [
-  { name: 'small', config: 'MCRaft_small.cfg', size: 'default' },
-  { name: 'pair', config: 'MCRaft_pair.cfg', size: 'small' },
-  { name: 'election', config: 'MCRaft_election.cfg', size: 'large' },
-  { name: 'terms', config: 'MCRaft_terms.cfg', size: 'default' },
-  { name: 'batches', config: 'MCRaft_batches.cfg', size: 'default' },
-  { name: 'pipelined', config: 'MCRaft_pipelined.cfg', size: 'default' },
-  { name: 'pipelined_batches', config: 'MCRaft_pipelined_batches.cfg', size: 'default' },
-  { name: 'pipelined_terms', config: 'MCRaft_pipelined_terms.cfg', size: 'default' },
-  { name: 'replication', config: 'MCRaft_replication.cfg', size: 'large' },
-  { name: 'figure8', config: 'MCRaft_figure8.cfg', size: 'large' },
-  { name: 'prevote', config: 'MCRaft_prevote.cfg', size: 'large' },
-  { name: 'transfer', config: 'MCRaft_transfer.cfg', size: 'large' },
-  { name: 'reads', config: 'MCRaft_reads.cfg', size: 'large' },
-  { name: 'snapshots', config: 'MCRaft_snapshots.cfg', size: 'large' },
-  { name: 'snapshots_terms', config: 'MCRaft_snapshots_terms.cfg', size: 'default' },
-  { name: 'rivals', config: 'MCRaft_rivals.cfg', size: 'default' },
-  { name: 'four', config: 'MCRaft_four.cfg', size: 'default' },
-  { name: 'reverted', config: 'MCRaft_reverted.cfg', size: 'default' },
-  { name: 'membership', config: 'MCRaft_membership.cfg', size: 'default' },
-  { name: 'removal', config: 'MCRaft_removal.cfg', size: 'default' },
-  { name: 'promotion', config: 'MCRaft_promotion.cfg', size: 'large' },
-  { name: 'membership_terms', config: 'MCRaft_membership_terms.cfg', size: 'large' },
-  { name: 'snapshots_membership', config: 'MCRaft_snapshots_membership.cfg', size: 'default' },
-  { name: 'reads_learners', config: 'MCRaft_reads_learners.cfg', size: 'default' },
-  { name: 'transfer_values', config: 'MCRaft_transfer_values.cfg', size: 'default' },
-  { name: 'transfer_rival', config: 'MCRaft_transfer_rival.cfg', size: 'default' },
-  { name: 'refused', config: 'MCRaft_refused.cfg', size: 'default' },
-  { name: 'stale', config: 'MCRaft_stale.cfg', size: 'default' },
-  { name: 'alone', config: 'MCRaft_alone.cfg', size: 'default' },
-  { name: 'snapshots_old', config: 'MCRaft_snapshots_old.cfg', size: 'default' },
-  { name: 'leaves', config: 'MCRaft_leaves.cfg', size: 'default' },
-  { name: 'learner', config: 'MCRaft_learner.cfg', size: 'default' },
-  { name: 'terms_snapshots', config: 'MCRaft_terms_snapshots.cfg', size: 'default' },
-  { name: 'together', config: 'MCRaft_together.cfg', size: 'default' },
-  { name: 'replication_large', config: 'MCRaft_replication_large.cfg', size: 'large' },
-  { name: 'reads_large', config: 'MCRaft_reads_large.cfg', size: 'large' },
-  { name: 'snapshots_large', config: 'MCRaft_snapshots_large.cfg', size: 'large' },
-  { name: 'membership_large', config: 'MCRaft_membership_large.cfg', size: 'large' },
-  { name: 'deep', config: 'MCRaft_deep.cfg', size: 'large' },
-  { name: 'walks', config: 'MCRaft_walks.cfg', size: 'walks' },
+  { name: 'small', config: 'models/MCRaft_small.cfg', size: 'default' },
+  { name: 'pair', config: 'models/MCRaft_pair.cfg', size: 'small' },
+  { name: 'election', config: 'models/MCRaft_election.cfg', size: 'large' },
+  { name: 'terms', config: 'models/MCRaft_terms.cfg', size: 'default' },
+  { name: 'batches', config: 'models/MCRaft_batches.cfg', size: 'default' },
+  { name: 'pipelined', config: 'models/MCRaft_pipelined.cfg', size: 'default' },
+  { name: 'pipelined_batches', config: 'models/MCRaft_pipelined_batches.cfg', size: 'default' },
+  { name: 'pipelined_terms', config: 'models/MCRaft_pipelined_terms.cfg', size: 'default' },
+  { name: 'replication', config: 'models/MCRaft_replication.cfg', size: 'large' },
+  { name: 'figure8', config: 'models/MCRaft_figure8.cfg', size: 'large' },
+  { name: 'prevote', config: 'models/MCRaft_prevote.cfg', size: 'large' },
+  { name: 'transfer', config: 'models/MCRaft_transfer.cfg', size: 'large' },
+  { name: 'reads', config: 'models/MCRaft_reads.cfg', size: 'large' },
+  { name: 'snapshots', config: 'models/MCRaft_snapshots.cfg', size: 'large' },
+  { name: 'snapshots_terms', config: 'models/MCRaft_snapshots_terms.cfg', size: 'default' },
+  { name: 'rivals', config: 'models/MCRaft_rivals.cfg', size: 'default' },
+  { name: 'four', config: 'models/MCRaft_four.cfg', size: 'default' },
+  { name: 'reverted', config: 'models/MCRaft_reverted.cfg', size: 'default' },
+  { name: 'membership', config: 'models/MCRaft_membership.cfg', size: 'default' },
+  { name: 'removal', config: 'models/MCRaft_removal.cfg', size: 'default' },
+  { name: 'promotion', config: 'models/MCRaft_promotion.cfg', size: 'large' },
+  { name: 'membership_terms', config: 'models/MCRaft_membership_terms.cfg', size: 'large' },
+  { name: 'snapshots_membership', config: 'models/MCRaft_snapshots_membership.cfg', size: 'default' },
+  { name: 'reads_learners', config: 'models/MCRaft_reads_learners.cfg', size: 'default' },
+  { name: 'transfer_values', config: 'models/MCRaft_transfer_values.cfg', size: 'default' },
+  { name: 'transfer_rival', config: 'models/MCRaft_transfer_rival.cfg', size: 'default' },
+  { name: 'refused', config: 'models/MCRaft_refused.cfg', size: 'default' },
+  { name: 'stale', config: 'models/MCRaft_stale.cfg', size: 'default' },
+  { name: 'alone', config: 'models/MCRaft_alone.cfg', size: 'default' },
+  { name: 'snapshots_old', config: 'models/MCRaft_snapshots_old.cfg', size: 'default' },
+  { name: 'leaves', config: 'models/MCRaft_leaves.cfg', size: 'default' },
+  { name: 'learner', config: 'models/MCRaft_learner.cfg', size: 'default' },
+  { name: 'terms_snapshots', config: 'models/MCRaft_terms_snapshots.cfg', size: 'default' },
+  { name: 'together', config: 'models/MCRaft_together.cfg', size: 'default' },
+  { name: 'replication_large', config: 'models/MCRaft_replication_large.cfg', size: 'large' },
+  { name: 'reads_large', config: 'models/MCRaft_reads_large.cfg', size: 'large' },
+  { name: 'snapshots_large', config: 'models/MCRaft_snapshots_large.cfg', size: 'large' },
+  { name: 'membership_large', config: 'models/MCRaft_membership_large.cfg', size: 'large' },
+  { name: 'deep', config: 'models/MCRaft_deep.cfg', size: 'large' },
+  { name: 'walks', config: 'models/MCRaft_walks.cfg', size: 'walks' },
 ];
 
 /** Those in which several voters change at once, too. */
 export const jointModels: readonly BoundModel[] = [
   ...raftModels,
-  { name: 'joint', config: 'MCRaft_joint.cfg', size: 'default' },
-  { name: 'joint_terms', config: 'MCRaft_joint_terms.cfg', size: 'default' },
-  { name: 'joint_transfer', config: 'MCRaft_joint_transfer.cfg', size: 'default' },
-  { name: 'joint_reads', config: 'MCRaft_joint_reads.cfg', size: 'default' },
-  { name: 'joint_snapshots', config: 'MCRaft_joint_snapshots.cfg', size: 'default' },
-  { name: 'joint_together', config: 'MCRaft_joint_together.cfg', size: 'default' },
+  { name: 'joint', config: 'models/MCRaft_joint.cfg', size: 'default' },
+  { name: 'joint_terms', config: 'models/MCRaft_joint_terms.cfg', size: 'default' },
+  { name: 'joint_transfer', config: 'models/MCRaft_joint_transfer.cfg', size: 'default' },
+  { name: 'joint_reads', config: 'models/MCRaft_joint_reads.cfg', size: 'default' },
+  { name: 'joint_snapshots', config: 'models/MCRaft_joint_snapshots.cfg', size: 'default' },
+  { name: 'joint_together', config: 'models/MCRaft_joint_together.cfg', size: 'default' },
 ];
 
 // Where mutants of Raft show what they lead to.
 
 /** A model in which the specification, with the same mistake put in, violates the property. */
 export function bugStory(name: string): Story {
-  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/Raft_${name}_bug.cfg` };
+  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/bugs/Raft_${name}_bug.cfg` };
 }
 
 /** A model of the specification as it is. */
 export function modelStory(name: string): Story {
-  return { spec: 'spec/raft/MCRaft.tla', config: `spec/raft/MCRaft_${name}.cfg` };
+  return { spec: 'spec/raft/MCRaft.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
 /** A model of the specification as it is, bounded by definitions that stand beside the mistakes. */
 export function boundStory(name: string): Story {
-  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/MCRaft_${name}.cfg` };
+  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
 /** What is the same with and without changes of several voters at once. */

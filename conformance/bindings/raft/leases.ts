@@ -200,14 +200,14 @@ function variables(t: Tla, config: RaftModelConfig): Table['variables'] {
 
 /** The models in spec/raft. */
 export const raftLeaseModels: readonly BoundModel[] = [
-  { name: 'small', config: 'MCRaftLease_small.cfg', size: 'small' },
+  { name: 'small', config: 'models/MCRaftLease_small.cfg', size: 'small' },
   { name: 'lease', config: 'MCRaftLease.cfg', size: 'default' },
-  { name: 'leaves', config: 'MCRaftLease_leaves.cfg', size: 'default' },
-  { name: 'handover', config: 'MCRaftLease_handover.cfg', size: 'default' },
-  { name: 'restart', config: 'MCRaftLease_restart.cfg', size: 'large' },
-  { name: 'transfer', config: 'MCRaftLease_transfer.cfg', size: 'large' },
-  { name: 'removal', config: 'MCRaftLease_removal.cfg', size: 'large' },
-  { name: 'joint', config: 'MCRaftLease_joint.cfg', size: 'large' },
+  { name: 'leaves', config: 'models/MCRaftLease_leaves.cfg', size: 'default' },
+  { name: 'handover', config: 'models/MCRaftLease_handover.cfg', size: 'default' },
+  { name: 'restart', config: 'models/MCRaftLease_restart.cfg', size: 'large' },
+  { name: 'transfer', config: 'models/MCRaftLease_transfer.cfg', size: 'large' },
+  { name: 'removal', config: 'models/MCRaftLease_removal.cfg', size: 'large' },
+  { name: 'joint', config: 'models/MCRaftLease_joint.cfg', size: 'large' },
 ];
 
 /** A binding of Raft with leases; `assembly` is the code to check, which the mutation runner replaces by a mutant. */

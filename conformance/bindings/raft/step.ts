@@ -27,14 +27,14 @@ import { raftConfig, raftDefinitions, raftVariables } from './binding.ts';
 
 /** A step sends to all members what they lack, so these models allow for more messages, and have fewer states nevertheless. */
 const models: readonly BoundModel[] = [
-  { name: 'replication', config: 'MCRaft_step.cfg', size: 'default' },
-  { name: 'reads', config: 'MCRaft_step_reads.cfg', size: 'default' },
-  { name: 'membership', config: 'MCRaft_step_membership.cfg', size: 'default' },
-  { name: 'pipelined', config: 'MCRaft_step_pipelined.cfg', size: 'default' },
+  { name: 'replication', config: 'models/MCRaft_step.cfg', size: 'default' },
+  { name: 'reads', config: 'models/MCRaft_step_reads.cfg', size: 'default' },
+  { name: 'membership', config: 'models/MCRaft_step_membership.cfg', size: 'default' },
+  { name: 'pipelined', config: 'models/MCRaft_step_pipelined.cfg', size: 'default' },
 ];
 
 /** The one in which several voters change at once, too. */
-const jointModels: readonly BoundModel[] = [...models, { name: 'joint', config: 'MCRaft_step_joint.cfg', size: 'default' }];
+const jointModels: readonly BoundModel[] = [...models, { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' }];
 
 type Owed = OwedStep<ObservedRaft>;
 type Received = Extract<RaftStepAction, { readonly type: 'Receive' }>;

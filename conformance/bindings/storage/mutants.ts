@@ -145,7 +145,7 @@ const ofRaft: readonly Mutant[] = [
     file: RAFT_ACTIONS,
     find: '  if (!VoteIsDurable(p)) return undefined;\n',
     replace: '',
-    story: { spec: 'spec/storage/MCRaftOnDisk.tla', config: 'spec/storage/MCRaftOnDisk_rivals.cfg' },
+    story: { spec: 'spec/storage/MCRaftOnDisk.tla', config: 'spec/storage/models/MCRaftOnDisk_rivals.cfg' },
   },
   {
     id: 'S15',

@@ -14,6 +14,7 @@ import {
   withProgram,
   type X,
 } from '../../checker/internal.ts';
+import { configsIn } from '../../engines/config-files.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import { reason } from '../../engines/files.ts';
 import { packageOf } from '../../engines/package.ts';
@@ -394,7 +395,7 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
   const own = basename(spec.path, '.tla');
   const owner = (config: string): string | undefined =>
     stems.filter((stem) => config === `${stem}.cfg` || config.startsWith(`${stem}_`)).sort((a, b) => b.length - a.length)[0];
-  const candidates = files.filter((f) => f.endsWith('.cfg') && [own, undefined].includes(owner(f)));
+  const candidates = configsIn(cwd, folder).filter((f) => [own, undefined].includes(owner(basename(f))));
   candidates.sort((a, b) => Number(b === `${own}.cfg`) - Number(a === `${own}.cfg`));
   const found: Brought[] = [];
   for (const file of candidates) {
@@ -403,7 +404,7 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
     try {
       const model = await load({ path, text });
       if (model.next === undefined) throw usageError('it names neither SPECIFICATION nor INIT and NEXT');
-      found.push({ file: file === `${own}.cfg` ? `${name}.cfg` : file, text, model });
+      found.push({ file: file === `${own}.cfg` ? `${name}.cfg` : basename(file), text, model });
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
       // What is wrong with the specification itself is no matter of its configurations.

@@ -1,8 +1,9 @@
 /** How far a command has come, in one search or in several at the same time: a line on the terminal that is rewritten, or elsewhere a line now and then. */
 
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Progress } from '../../checker/index.ts';
+import { specFolderOf } from '../../engines/config-files.ts';
 import { readTextFile } from '../../engines/read.ts';
 import type { LockstepProgress } from '../../lockstep/result.ts';
 import { CLEAR, type Io } from '../host.ts';
@@ -210,13 +211,14 @@ export function boardText(rows: readonly Row[], done: number, total: number, sec
 
 /** @param config the path of the configuration @returns undefined where nothing is recorded of a whole search */
 export function recordedStates(cwd: string, config: string): number | undefined {
-  const path = resolve(cwd, join(dirname(config), 'manifest.json'));
+  const folder = specFolderOf(resolve(cwd, config));
+  const path = join(folder, 'manifest.json');
   if (!existsSync(path)) return undefined;
   try {
     const found: { readonly models?: readonly { readonly [K in 'config' | 'result' | 'distinct']?: unknown }[] } = JSON.parse(
       readTextFile(path),
     );
-    const model = found.models?.find((m) => m.config === basename(config));
+    const model = found.models?.find((m) => typeof m.config === 'string' && join(folder, m.config) === resolve(cwd, config));
     return model?.result === 'ok' && typeof model.distinct === 'number' ? model.distinct : undefined;
   } catch {
     // Only how long it takes is not said then.

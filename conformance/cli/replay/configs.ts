@@ -8,6 +8,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { orUndefined } from '../../checker/common/errors.ts';
 import { Heap, loadModule, type Model } from '../../checker/index.ts';
 import { buildModel, type Config, constantValue, parseConfig, type ResolvedModule } from '../../checker/internal.ts';
+import { configsIn, movedConfig } from '../../engines/config-files.ts';
 import { moduleReader } from '../../engines/embedded/load.ts';
 import { readText } from '../../engines/read.ts';
 import { titleOf } from '../../lockstep/binding.ts';
@@ -77,7 +78,9 @@ export class Configs {
     return [config, ...this.beside()].flatMap(replacements).find(({ by }) => by === operator)?.name;
   }
 
-  private readonly beside: () => readonly string[] = once(() => this.filesIn(dirname(this.files.spec.path), '.cfg'));
+  private readonly beside: () => readonly string[] = once(() =>
+    configsIn(this.cwd, dirname(this.files.spec.path)).map((config) => this.pathOf(config)),
+  );
 
   private readonly own: () => readonly Config[] = once(() => this.first.binding.models.map(({ config }) => this.read(this.pathOf(config))));
 
@@ -197,7 +200,7 @@ export class Configs {
   }
 
   private pathOf(config: string): string {
-    return join(dirname(this.files.spec.path), config);
+    return movedConfig(this.cwd, join(dirname(this.files.spec.path), config));
   }
 
   private filesIn(folder: string, suffix: string): readonly string[] {

@@ -104,7 +104,10 @@ async function versionOf(repository: Repository, commit: string | undefined, nam
   }
   const bindings = bindingsIn(exported);
   const files = tree.folder ?? join(to, 'files');
-  tree.write?.([...new Set(bindings.map(({ spec }) => posix.join(version.home, posix.dirname(spec))))], files);
+  const folders = bindings.flatMap(({ spec, models }) =>
+    ['.', ...models.map(({ config }) => posix.dirname(config))].map((folder) => posix.join(version.home, posix.dirname(spec), folder)),
+  );
+  tree.write?.([...new Set(folders)], files);
   return {
     ...version,
     loaded: { url, home: join(files, version.home) },

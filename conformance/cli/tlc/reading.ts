@@ -3,6 +3,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { type Loc, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
 import { type Config, cfgTokens, drawConstants, parseConfig } from '../../checker/internal.ts';
+import { movedConfig } from '../../engines/config-files.ts';
 import { allowEffects } from '../../engines/embedded/effects.ts';
 import { type ModelSources, makeModel, remembering, translationFaults } from '../../engines/embedded/load.ts';
 import type { ReadModel } from '../../engines/engine.ts';
@@ -96,7 +97,9 @@ interface ReadConfig {
 /** TLC reads it first. @throws Refused */
 function readConfig(cwd: string, { spec, config = basename(spec), usesSymmetry }: TlcCommand, messages: Messages): ReadConfig {
   const name = /\.(cfg|tla)$/.test(config) ? config : `${config}.cfg`;
-  const found = isPipe(resolve(cwd, config)) ? config : [name, join(dirname(spec), name)].find((one) => isFile(cwd, one));
+  const found = isPipe(resolve(cwd, config))
+    ? config
+    : [name, join(dirname(spec), name)].map((one) => movedConfig(cwd, one)).find((one) => isFile(cwd, one));
   const path = name.endsWith('.tla') ? undefined : found;
   const kind = 'tlc2.tool.ConfigFileException';
   const inside = path === undefined ? configWithin(cwd, found ?? `${spec}.tla`) : undefined;

@@ -173,7 +173,7 @@ describe('the generated files of this repository', () => {
   it('say how they are made', () => {
     const path = fileURLToPath(new URL('../../../conformance/bindings/generated/paxos.ts', import.meta.url));
     expect(readFileSync(path, 'utf8')).toContain(
-      'lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/MCPaxos_small.cfg --out conformance/bindings/generated/paxos.ts\n',
+      'lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/generated/paxos.ts\n',
     );
   });
 });

@@ -131,7 +131,7 @@ describe('many traces', () => {
       'check',
       `${SPEC}MCPaxos.tla`,
       '--config',
-      `${SPEC}MCPaxos_small.cfg`,
+      `${SPEC}models/MCPaxos_small.cfg`,
       '--simulate',
       '120',
       '--depth',

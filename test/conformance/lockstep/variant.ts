@@ -45,7 +45,7 @@ export class Variants {
   /** The program of a model, such as `MCRaft_small`: one for all changes. */
   program(model: string): KeptProgram {
     const { spec: path } = this.catalogue;
-    const options = { config: `${path.replace(/[^/]*$/, '')}${model}.cfg`, library: ['spec/consensus'] };
+    const options = { config: `${path.replace(/[^/]*$/, '')}models/${model}.cfg`, library: ['spec/consensus'] };
     const { spec, config, read } = findSpec(root, path, options);
     const made =
       this.programs.get(model) ?? new KeptProgram(withoutProperties(loadModel(spec, { ...config, text: this.changed(config.text) }, read)));

@@ -136,7 +136,7 @@ describe('the mutant P1', () => {
           .filter((line) => !/^\\\*/.test(line)) ?? []
       );
     };
-    const wanted = bounds('spec/pull-raft/MCPullRaft_noterm_bug.cfg').map((line) =>
+    const wanted = bounds('spec/pull-raft/bugs/MCPullRaft_noterm_bug.cfg').map((line) =>
       line.replace('PositionTerm = FALSE', 'PositionTerm = TRUE'),
     );
     expect(bounds(story?.config ?? '')).toEqual(wanted);

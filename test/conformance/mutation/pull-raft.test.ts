@@ -32,7 +32,7 @@ async function found(mutant: Mutant, model: Model): Promise<Finding> {
 /** The model `rounds` without reads: the primary may send one heartbeat, and what s3 pulls says nothing of the commit point. */
 async function oneHeartbeat(): Promise<Model> {
   await loadPullRaft('small');
-  const options = { config: 'spec/pull-raft/MCPullRaft_rounds.cfg', library: ['spec/consensus'] };
+  const options = { config: 'spec/pull-raft/models/MCPullRaft_rounds.cfg', library: ['spec/consensus'] };
   const { spec, config, read } = findSpec(root, 'spec/pull-raft/MCPullRaft.tla', options);
   const text = config.text.replace(/ Read = .*/, ' Read = {}').replace(/ MaxHeartbeats = .*/, ' MaxHeartbeats = 1');
   return loadModel(spec, { ...config, text }, read);

@@ -22,7 +22,7 @@ export type PullRaftBinding = Binding<ObservedPullRaft, PullRaftAction>;
 
 /** A model of spec/pull-raft/MCPullRaft.tla. */
 export async function loadPullRaft(name: string): Promise<Model> {
-  const config = `spec/pull-raft/MCPullRaft_${name}.cfg`;
+  const config = `spec/pull-raft/${name.endsWith('_bug') ? 'bugs' : 'models'}/MCPullRaft_${name}.cfg`;
   return (await loadSpec(root, 'spec/pull-raft/MCPullRaft.tla', { config, library: ['spec/consensus'] })).model;
 }
 

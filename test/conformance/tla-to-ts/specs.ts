@@ -64,11 +64,11 @@ Transferable = {s2} Removable = {} MaxEntries = 9 MaxIndex = 2 MaxConfigs = 2 Ne
 /** By the module that Apalache is given. */
 export const TYPED_SPECS: Readonly<Record<string, TypedSpec>> = {
   APConsensus: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCConsensus', 'MCConsensus') },
-  APVoting: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCVoting', 'MCVoting_small') },
+  APVoting: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCVoting', 'models/MCVoting_small') },
   APReplicatedLog: { folder: 'consensus', rows: true, next: 'ChooseSome', model: SHORT_LOG },
-  APPaxos: { folder: 'paxos', rows: false, next: 'Next', model: model('paxos', 'MCPaxos', 'MCPaxos_small') },
+  APPaxos: { folder: 'paxos', rows: false, next: 'Next', model: model('paxos', 'MCPaxos', 'models/MCPaxos_small') },
   APPullLog: { folder: 'pull-raft', rows: false, next: 'Next', model: model('pull-raft', 'MCPullLog', 'MCPullLog') },
-  APPullRaft: { folder: 'pull-raft', rows: false, next: 'Next', model: model('pull-raft', 'MCPullRaft', 'MCPullRaft_rounds') },
+  APPullRaft: { folder: 'pull-raft', rows: false, next: 'Next', model: model('pull-raft', 'MCPullRaft', 'models/MCPullRaft_rounds') },
   APRaft: { folder: 'raft', rows: false, next: 'Next', model: WHOLE_RAFT },
   APRaftCore: { folder: 'raft', rows: true, next: 'Next', model: model('raft', 'MCRaftCore', 'MCRaftCore') },
 };

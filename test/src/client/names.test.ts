@@ -36,7 +36,7 @@ describe('ClientSessions.tla and src/client', () => {
   });
 
   it('have the same properties in the same order, but for the refinement and liveness', () => {
-    expect(properties('client/MCClientSessions_refuses')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
+    expect(properties('client/models/MCClientSessions_refuses')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
   it('each action names its operator', () => {

@@ -33,7 +33,7 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
   });
 
   it('have the same properties in the same order, but for the refinements', () => {
-    expect(properties('multi-paxos/MCMultiPaxos_small')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
+    expect(properties('multi-paxos/models/MCMultiPaxos_small')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
   it('each action names its operator and the section of the paper', () => {

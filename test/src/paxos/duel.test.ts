@@ -39,7 +39,7 @@ function ballotsOf(texts: ReadonlyMap<string, string>): Ballots {
 /** The schedule that the engine finds. */
 async function findDuel(): Promise<Duel> {
   const spec = fileURLToPath(new URL('../../../spec/paxos', import.meta.url));
-  const { model: duel } = await loadSpec(spec, 'MCDuellingProposers.tla', { config: 'DuellingProposers_Decided_bug.cfg' });
+  const { model: duel } = await loadSpec(spec, 'MCDuellingProposers.tla', { config: 'bugs/DuellingProposers_Decided_bug.cfg' });
   const { verdict, property, trace } = checkModel(duel);
   expect({ verdict, property }).toEqual({ verdict: 'liveness', property: 'Decided' });
   if (trace?.loop === undefined) throw new Error('the counterexample is no loop');

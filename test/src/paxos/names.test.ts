@@ -30,7 +30,7 @@ describe('Paxos.tla and src/paxos', () => {
   });
 
   it('have the same properties in the same order, but for the refinements', () => {
-    const properties = [...read('spec/paxos/MCPaxos_small.cfg').matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
+    const properties = [...read('spec/paxos/models/MCPaxos_small.cfg').matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
     expect(properties.filter((name) => !name.startsWith('Refines'))).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 

@@ -59,7 +59,7 @@ describe('PullRaft.tla and src/pull-raft', () => {
   });
 
   it('have the same properties in the same order, but for the refinements', () => {
-    const names = properties('pull-raft/MCPullRaft_deep').filter((name) => !name.startsWith('Refines'));
+    const names = properties('pull-raft/models/MCPullRaft_deep').filter((name) => !name.startsWith('Refines'));
     expect(names.length).toBeGreaterThan(0);
     expect(names).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });

@@ -12,7 +12,7 @@ const LOST: readonly string[] = ['LeaderCompleteness', 'CommittedIsDurable', 'Co
 
 describe('SERVER-22136, and the paper, why a query is not enough: the missing term', () => {
   /**
-   * The story of spec/pull-raft/MCPullRaft_noterm_bug.cfg: s2 votes for s1, and is elected itself by s3 in the next term; then s1, which
+   * The story of spec/pull-raft/bugs/MCPullRaft_noterm_bug.cfg: s2 votes for s1, and is elected itself by s3 in the next term; then s1, which
    * has not heard of that, writes, and s3, which has, pulls the entry and reports it.
    */
   function upToTheReport(changes: Partial<PullRaftModelConfig>, may: readonly string[] = []): Play {

@@ -1,6 +1,6 @@
 /**
  * Random walks of four members with everything at once: dry runs, chaining, cursors, rollbacks, reads, handing over, a member that does not
- * vote, and crashes, much as in spec/pull-raft/MCPullRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
+ * vote, and crashes, much as in spec/pull-raft/models/MCPullRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
  */
 import { describe, expect, it } from 'vitest';
 import { actions, type ObservedPullRaft, type PullRaftAction, type PullRaftModelConfig } from '../../../src/pull-raft/index.ts';

@@ -38,7 +38,7 @@ describe('Raft.tla and src/raft', () => {
   });
 
   it('have the same properties in the same order, but for the refinement', () => {
-    expect(properties('raft/MCRaft_replication')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
+    expect(properties('raft/models/MCRaft_replication')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
   it('each action names its operator and the section of the paper', () => {

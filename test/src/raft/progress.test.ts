@@ -28,7 +28,7 @@ function attempt<T>(f: () => T): T[] {
 
 /** All that the code as it is can be asked within the bounds of a model. */
 function within(config: string) {
-  const model: Model = loadModel(read('raft/MCRaft.tla'), read(`raft/MCRaft_${config}.cfg`), module);
+  const model: Model = loadModel(read('raft/MCRaft.tla'), read(`raft/models/MCRaft_${config}.cfg`), module);
   const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
   const code = raftBinding().code(constant);
   const starts = code.init().map((state) => ({ state, depth: 0 }));

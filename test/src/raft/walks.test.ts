@@ -1,6 +1,6 @@
 /**
  * Random walks of five servers with everything at once: PreVote, no-ops, reads, snapshots, changes of membership with a learner,
- * transfers and crashes, as in spec/raft/MCRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
+ * transfers and crashes, as in spec/raft/models/MCRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
  */
 import { describe, expect, it } from 'vitest';
 import { type ObservedRaft, type RaftModelConfig, raftStep, raftStepObserver } from '../../../src/raft/index.ts';

@@ -46,7 +46,7 @@ function pages(c: pageStore.PageStoreConfig): Explored {
 describe('the log file', () => {
   it.each([
     ['MCLogFile.cfg', true],
-    ['MCLogFile_unmapped.cfg', false],
+    ['models/MCLogFile_unmapped.cfg', false],
   ] as const)('%s', (config, mapped) => {
     const c = logConfig(mapped);
     const found = logs(c);
@@ -60,8 +60,8 @@ describe('the page store', () => {
 
   it.each([
     ['MCPageStore.cfg', {}, [], []],
-    ['MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
-    ['MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
+    ['models/MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
+    ['models/MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
   ])('%s', (config, changes, never, broken) => {
     const c = pageConfig(changes);
     const found = pages(c);
@@ -79,7 +79,7 @@ describe('Raft on its disks', () => {
   it('MCRaftOnDisk_small.cfg', () => {
     const found = explore(raftOnDisk.raftOnDisk, raftConfig, violations(raftOnDisk, raftConfig));
     expect(found).toEqual({
-      ...counts('MCRaftOnDisk_small.cfg'),
+      ...counts('models/MCRaftOnDisk_small.cfg'),
       broken: [],
       fired: typesOf(raftOnDisk.raftOnDisk.actions(raftConfig)),
     });

@@ -104,7 +104,7 @@ describe('in the states of running servers a step is possible, or not, wherever 
     ['pull-raft', anyBinding(pullRaftStepBinding()), 'MCPullRaft_step'],
     ['multi-paxos', anyBinding(multiPaxosStepBinding()), 'MCMultiPaxos_step'],
   ])('%s', async (protocol, binding, config) => {
-    const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/${config}.cfg` });
+    const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
     const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));
     expect(found.different).toBe(0);
     expect(found.same).toBeGreaterThan(1000);

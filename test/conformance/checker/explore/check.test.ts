@@ -222,7 +222,7 @@ Next == /\\ n < 4000
       return undefined;
     };
     const paxos = (): Model =>
-      loadModel(read(join(ROOT, 'spec/paxos/MCPaxos.tla')), read(join(ROOT, 'spec/paxos/MCPaxos_small.cfg')), find);
+      loadModel(read(join(ROOT, 'spec/paxos/MCPaxos.tla')), read(join(ROOT, 'spec/paxos/models/MCPaxos_small.cfg')), find);
     const learned = checkModel(paxos());
     const plain = checkModel(paxos(), { layout: 'plain' });
     expect(learned.verdict).toBe('ok');

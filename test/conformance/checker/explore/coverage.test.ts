@@ -322,14 +322,14 @@ describe('of a whole specification', () => {
     const path = join(SPEC, folder, `${config}.cfg`);
     return loadModel(read(name), { path, text: readFileSync(path, 'utf8') }, read);
   };
-  const voting = (): Model => spec('consensus', 'MCVoting', 'MCVoting_small');
+  const voting = (): Model => spec('consensus', 'MCVoting', 'models/MCVoting_small');
 
   it('counting changes nothing else', () => {
     expect(summarizeCoverage(covered(voting))).toEqual({ actions: 2, fired: 2, guards: 5, both: 5, idle: 0, full: true });
   });
 
   it('every action of Paxos fires, and every guard is both true and false', () => {
-    const { coverage, ...result } = checkModel(spec('paxos', 'MCPaxos', 'MCPaxos_small'), { coverage: 'decisive' });
+    const { coverage, ...result } = checkModel(spec('paxos', 'MCPaxos', 'models/MCPaxos_small'), { coverage: 'decisive' });
     expect(summarizeCoverage(coverage ?? [])).toEqual({ actions: 9, fired: 9, guards: 16, both: 16, idle: 1, full: true });
     expect(coverage?.map((a) => a.fired)).toEqual(result.actions.map((a) => a.generated));
   });
