@@ -4,7 +4,7 @@ import { createServer, leaseTimesFor } from '../../src/node/server/create-server
 import type { Settings } from '../../src/node/server/server.ts';
 import type { World } from '../../src/node/server/world.ts';
 import { keyStore } from '../../src/node/store/kv/key-store.ts';
-import type { ReplicaEvent, Runnable } from '../../src/replica/runnable.ts';
+import type { ReplicaEvent, Runnable } from '../../src/replica/contract/runnable.ts';
 import { createTracer, type Traced, type Tracer } from '../../src/replica/trace/tracer.ts';
 import type { KvServer } from './clients.ts';
 import { ensure, type Watch } from './watch.ts';

@@ -1,8 +1,8 @@
 import { asRecord } from '../../src/core/assert.ts';
 import { compare, read } from '../../src/core/index.ts';
+import type { Stored, View } from '../../src/replica/contract/runnable.ts';
 import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { ALPHA } from '../../src/replica/protocols/multi-paxos.ts';
-import type { Stored, View } from '../../src/replica/runnable.ts';
 
 /**
  * The properties of the specifications, by their names there, held against the servers while they run. Each is looked at where a step can

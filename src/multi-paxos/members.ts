@@ -2,11 +2,13 @@ import {
   type Assembly,
   andThen,
   type Course as CourseOf,
+  changeMembers,
   compare,
-  insert,
   inTurn,
+  type MemberChange,
   moveOf,
   none,
+  notCaughtUp,
   type Observer,
   type Outcome,
   observerOfActions,
@@ -166,9 +168,7 @@ export function multiPaxosObserver(c: MultiPaxosModelConfig): Observer<System<Mu
 // Running replicas.
 
 /** What an operator asks a leader for. */
-export type Change =
-  | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer' | 'TransferLeadership'; readonly j: string }
-  | { readonly type: 'ChangeVoters'; readonly voters: readonly string[] };
+export type Change = MemberChange | { readonly type: 'TransferLeadership'; readonly j: string };
 
 /** What happens to a running replica. */
 export type Event = Exclude<snapshots.Event, { readonly type: 'Receive' }> | { readonly type: 'Receive'; readonly m: Message } | Change;
@@ -176,48 +176,19 @@ export type StepAction = ({ readonly i: string } & Event) | Extract<snapshots.St
 export type Taken = TakenBy<MultiPaxosState, Message, Input>;
 type Course = CourseOf<MultiPaxosState, Message, Input>;
 
-/** Without a name that is there, and with it. */
-function without(names: readonly string[], others: readonly string[]): readonly string[] {
-  return names.filter((name) => !others.includes(name));
-}
-
-/** Who takes part after one server has got another part, or why that cannot be. */
-function afterOne(c: MultiPaxosConfig, now: Members, { type, j }: Extract<Change, { readonly j: string }>): Members | string {
-  const { voters, learners } = now;
-  if (type === 'AddLearner') {
-    const double = c.replicas.find((name) => name !== j && PlaceOf(c, name) === PlaceOf(c, j));
-    if ([...voters, ...learners].includes(j)) return `${j} is a member already`;
-    if (!c.replicas.includes(j)) return `it does not know a server ${j}`;
-    if (double !== undefined) return `${j} would have the same ballots as ${double}: give it another name`;
-    return { voters, learners: insert(learners, j) };
-  }
-  if (type === 'RemoveServer') {
-    if (![...voters, ...learners].includes(j)) return `${j} is not a member`;
-    return { voters: without(voters, [j]), learners: without(learners, [j]) };
-  }
-  return voters.includes(j) ? `${j} has a vote already` : afterAll(now, [...voters, j]);
-}
-
-/** Who takes part after several have got a vote, or have lost it, or why that cannot be. */
-function afterAll({ voters: old, learners }: Members, wanted: readonly string[]): Members | string {
-  const strange = wanted.find((j) => ![...old, ...learners].includes(j));
-  if (strange !== undefined) return `add ${strange} as a learner first`;
-  const voters = wanted.reduce<readonly string[]>(insert, none());
-  if (compare(voters, old) === 0) return 'they are the voters already';
-  return { voters, learners: without(learners, voters) };
-}
-
 /** The members that a leader proposes where an operator asks for a change; or why it refuses that, as a sentence. */
 export function changed(c: MultiPaxosConfig, i: string, s: MultiPaxosState, change: Change): Members | string {
-  const why = whyNotNow(c, s);
-  if (why !== undefined) return why;
-  const now = Newest(c, s);
-  const members = change.type === 'ChangeVoters' ? afterAll(now, change.voters) : afterOne(c, now, change);
+  // Published callers may pass a transfer, which is treated as a promotion.
+  const asked: MemberChange = change.type === 'TransferLeadership' ? { type: 'AddServer', j: change.j } : change;
+  const members = whyNotNow(c, s) ?? changeMembers(Newest(c, s), asked, c.replicas);
   if (typeof members === 'string') return members;
-  if (members.voters.length === 0) return 'there must be at least one voter';
+  if (change.type === 'AddLearner') {
+    const double = c.replicas.find((name) => name !== change.j && PlaceOf(c, name) === PlaceOf(c, change.j));
+    if (double !== undefined) return `${change.j} would have the same ballots as ${double}: give it another name`;
+  }
   if (members.voters.length < (c.acceptSize ?? 1)) return `${c.acceptSize} members have to accept a command`;
   const behind = Behind(c, i, s, members);
-  return behind === undefined ? members : `${behind} has not caught up`;
+  return behind === undefined ? members : notCaughtUp(behind);
 }
 
 function take(c: MultiPaxosConfig, i: string, input: Input): Course {

@@ -1,7 +1,7 @@
 /** Servers that run: a replicated application in a process of its own, with its disk and its connections; and the key-value store that `lockstep node` is. */
 
+export type { NewVoters, Runnable } from '../replica/contract/runnable.ts';
 export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols/index.ts';
-export type { NewVoters, Runnable } from '../replica/runnable.ts';
 export type { Application, LogFormats } from './server/application.ts';
 export { createServer } from './server/create-server.ts';
 export { StoreError } from './server/disk/identity.ts';

@@ -2,10 +2,12 @@ import {
   type Assembly,
   andThen,
   type Course as CourseOf,
+  changeMembers,
   compare,
-  insert,
   inTurn,
+  type MemberChange,
   none,
+  notCaughtUp,
   type Observer,
   observerOfEvents,
   type Protocol,
@@ -42,10 +44,7 @@ import type {
  */
 
 /** What an operator asks the primary for. */
-export type Change =
-  | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
-  /** From then on these vote, and nobody else is a member but the other learners. */
-  | { readonly type: 'ChangeVoters'; readonly voters: readonly string[] };
+export type Change = MemberChange;
 
 export type Event = Exclude<initialSync.Event, { readonly type: 'Receive' }> | { readonly type: 'Receive'; readonly m: Message } | Change;
 export type StepAction = ({ readonly i: string } & Event) | { readonly type: 'Restart'; readonly i: string };
@@ -61,26 +60,6 @@ function take(c: PullRaftConfig, i: string, input: Input): Course {
   return takeIfEnabled((state, taken: Input) => runningProtocol.step(c, i, state, taken), input);
 }
 
-function without(names: readonly string[], j: string): readonly string[] {
-  return names.filter((name) => name !== j);
-}
-
-/** Who the members are after a change. */
-function membersAfter({ voters, learners }: Members, change: Change): Members {
-  switch (change.type) {
-    case 'AddLearner':
-      return { voters, learners: insert(learners, change.j) };
-    case 'AddServer':
-      return { voters: insert(voters, change.j), learners: without(learners, change.j) };
-    case 'RemoveServer':
-      return { voters: without(voters, change.j), learners: without(learners, change.j) };
-    case 'ChangeVoters': {
-      const all = [...new Set(change.voters)].toSorted();
-      return { voters: all, learners: learners.filter((j) => !all.includes(j)) };
-    }
-  }
-}
-
 /** Why no change may begin now. */
 export function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): string | undefined {
   if (s.wanted !== undefined) return 'the previous change is not complete yet';
@@ -94,31 +73,21 @@ export function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): strin
 /** A learner may lack what so many answers bring: while clients write it always lacks something, above all where the primary commits alone. */
 const ANSWERS = 64;
 
-function whyNoVote(c: PullRaftConfig, i: string, s: RunningMember, j: string): string | undefined {
-  if (!ConfigOf(c, s).learners.includes(j)) return `add ${j} as a learner first`;
+/** Returns the members after a change, or the reason why the primary refuses it. */
+function changed(c: PullRaftConfig, i: string, s: RunningMember, change: Change): Members | string {
+  const { voters, learners } = ConfigOf(c, s);
+  const members = whyNotNow(c, i, s) ?? changeMembers({ voters, learners }, change, c.servers);
+  if (typeof members === 'string') return members;
   const { index } = s.commitPoint;
-  return Reported(c, i, s, index - ANSWERS * (c.maxEntries ?? 0)).includes(j)
-    ? undefined
-    : `${j} has not caught up: it has ${s.lastPosition[j]?.index ?? 0} of ${index} entries`;
+  const caughtUp = [...voters, ...Reported(c, i, s, index - ANSWERS * (c.maxEntries ?? 0))];
+  const behind = members.voters.find((j) => !caughtUp.includes(j));
+  return behind === undefined ? members : notCaughtUp(behind, { has: s.lastPosition[behind]?.index ?? 0, needs: index });
 }
 
-/** Why a primary refuses a change; `undefined`: it does not. */
+/** Says why the primary refuses a change. Returns `undefined` if it accepts the change. */
 export function whyRefused(c: PullRaftConfig, i: string, s: RunningMember, change: Change): string | undefined {
-  const { voters, learners } = ConfigOf(c, s);
-  const why = whyNotNow(c, i, s);
-  if (why !== undefined) return why;
-  const after = membersAfter({ voters, learners }, change);
-  if (after.voters.length === 0) return 'there must be at least one voter';
-  if (change.type === 'ChangeVoters') {
-    const coming = after.voters.filter((j) => !voters.includes(j)).map((j) => whyNoVote(c, i, s, j));
-    return coming.find((text) => text !== undefined) ?? (compare(after.voters, voters) === 0 ? 'they are the voters already' : undefined);
-  }
-  const { type, j } = change;
-  const isMember = voters.includes(j) || learners.includes(j);
-  if (type === 'RemoveServer') return isMember ? undefined : `${j} is not a member`;
-  if (type === 'AddLearner')
-    return isMember ? `${j} is a member already` : c.servers.includes(j) ? undefined : `it does not know a server ${j}`;
-  return voters.includes(j) ? `${j} has a vote already` : whyNoVote(c, i, s, j);
+  const members = changed(c, i, s, change);
+  return typeof members === 'string' ? members : undefined;
 }
 
 /**
@@ -228,8 +197,8 @@ function course(c: PullRaftConfig, i: string, event: Event): Course {
   return (run) => {
     const { state } = run;
     if (isChange(event)) {
-      if (whyRefused(c, i, state, event) !== undefined) return run;
-      return { ...run, state: { ...state, wanted: membersAfter(ConfigOf(c, state), event) } };
+      const wanted = changed(c, i, state, event);
+      return typeof wanted === 'string' ? run : { ...run, state: { ...state, wanted } };
     }
     if (event.type !== 'Receive') return initialSync.step(c, i, state, event);
     const { m } = event;

@@ -1,4 +1,4 @@
-import type { ReplicaEvent, View } from './runnable.ts';
+import type { ReplicaEvent, View } from './contract/runnable.ts';
 
 /** When a leader falls silent, when another server stands for election, and how long leases last. */
 

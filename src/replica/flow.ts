@@ -1,5 +1,5 @@
+import type { Follower, ReplicaEvent, View } from './contract/runnable.ts';
 import type { Replica } from './replica.ts';
-import type { Follower, ReplicaEvent, View } from './runnable.ts';
 
 /**
  * How much a leader sends to each follower before it has an answer, as etcd's Raft does it (https://github.com/etcd-io/raft, tracker/progress.go): one request

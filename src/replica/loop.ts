@@ -1,4 +1,5 @@
 import { assert } from '../core/index.ts';
+import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
 import { type Clock, electors, LeaseClock, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
 import { Mail } from './mail.ts';
@@ -6,7 +7,6 @@ import { Outsiders } from './outsiders.ts';
 import { Reads } from './reads.ts';
 import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
-import type { MachineAt, NewVoters, ReplicaEvent, View } from './runnable.ts';
 
 /**
  * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in. `ready` says what to write, send and apply, and

@@ -1,5 +1,5 @@
+import type { View } from './contract/runnable.ts';
 import { electors } from './elections.ts';
-import type { View } from './runnable.ts';
 
 /** Does a server take part, as far as a replica knows? */
 export function isMember(view: View, server: string): boolean {

@@ -1,11 +1,11 @@
 import { read } from '../core/index.ts';
+import type { View } from './contract/runnable.ts';
 import { type Acceptance, type Body, type ClusterChange, Loop, type Message, type Refusal } from './loop.ts';
 import { checkName } from './names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName, withProtocol } from './protocols/index.ts';
 import { randomOf } from './random.ts';
 import type { Key, Records } from './records.ts';
 import { openReplica } from './replica.ts';
-import type { View } from './runnable.ts';
 import { createTracer } from './trace/tracer.ts';
 
 /** The low level of the library: one replica of a log, for which the caller provides the clock, the storage and the transport. */

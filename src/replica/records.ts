@@ -1,6 +1,6 @@
 import { asRecord } from '../core/assert.ts';
 import { changedPlaces, read } from '../core/index.ts';
-import type { Stored } from './runnable.ts';
+import type { Stored } from './contract/runnable.ts';
 
 /** The durable state of a replica as records of a key-value storage, and the changes between two such states. */
 

@@ -1,6 +1,17 @@
 import type { Tagged, Taken } from '../core/index.ts';
+import type {
+  Follower,
+  MachineAt,
+  NewVoters,
+  ReadAt,
+  ReplicaEvent,
+  Runnable,
+  Stored,
+  TimedEvent,
+  View,
+  Weight,
+} from './contract/runnable.ts';
 import { type Change, difference, Pieces, type Records, recordsOf, storedOf } from './records.ts';
-import type { Follower, MachineAt, NewVoters, ReadAt, ReplicaEvent, Runnable, Stored, TimedEvent, View, Weight } from './runnable.ts';
 import type { Tracer } from './trace/tracer.ts';
 
 /** One replica of a group while it runs: the state of its protocol, and what of it is on the disk. */

@@ -12,9 +12,9 @@ import { CALM, Machines } from '../../../src/node/server/simulation/machines.ts'
 import type { World } from '../../../src/node/server/world.ts';
 import { keyStore } from '../../../src/node/store/kv/key-store.ts';
 import type { KeyOp, KeyResponse, KvOp, KvResponse } from '../../../src/node/store/kv/operations.ts';
+import type { Runnable } from '../../../src/replica/contract/runnable.ts';
 import { type ProtocolName, withProtocol } from '../../../src/replica/protocols/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
-import type { Runnable } from '../../../src/replica/runnable.ts';
 import { createTracer, type Traced } from '../../../src/replica/trace/tracer.ts';
 import { Work } from '../work.ts';
 import { Director, scenes } from './scenes.ts';

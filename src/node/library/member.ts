@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { asGiven } from '../../core/assert.ts';
+import type { Role, View } from '../../replica/contract/runnable.ts';
 import { whyNoName } from '../../replica/names.ts';
-import type { Role, View } from '../../replica/runnable.ts';
 import type { Embedded } from '../server/create-server.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';

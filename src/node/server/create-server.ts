@@ -1,8 +1,8 @@
 import type { LoggedRequest, Reply } from '../../client/index.ts';
 import { asGiven } from '../../core/assert.ts';
 import { assert, type Tagged } from '../../core/index.ts';
+import type { LeaseTimes, NewVoters, Runnable, View } from '../../replica/contract/runnable.ts';
 import { openReplica } from '../../replica/replica.ts';
-import type { LeaseTimes, NewVoters, Runnable, View } from '../../replica/runnable.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
 import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
 import { Cuts } from './cuts.ts';

@@ -1,9 +1,9 @@
 import { answer, EntryOf, type LoggedRequest, type Reply, registerRequest } from '../../client/index.ts';
 import { assert } from '../../core/index.ts';
+import type { View } from '../../replica/contract/runnable.ts';
 import { type Body, type ClusterChange, Loop, type Message, type Turn } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
 import type { Replica } from '../../replica/replica.ts';
-import type { View } from '../../replica/runnable.ts';
 import { type Application, encodeBatch, encodeEntry } from './application.ts';
 import type { ProtocolEnvelope, RefusalEnvelope, ReplyEnvelope, RequestEnvelope } from './envelope.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';

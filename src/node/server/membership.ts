@@ -1,9 +1,9 @@
 import { answer, readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
+import type { View } from '../../replica/contract/runnable.ts';
 import { electors } from '../../replica/elections.ts';
 import type { ClusterChange } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
-import type { View } from '../../replica/runnable.ts';
 import type { ReplyEnvelope, RequestEnvelope } from './envelope.ts';
 import type { Group } from './group.ts';
 import type { Settings } from './server.ts';

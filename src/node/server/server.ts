@@ -1,5 +1,5 @@
 import type { Reply, Serial } from '../../client/index.ts';
-import type { NewVoters, View } from '../../replica/runnable.ts';
+import type { NewVoters, View } from '../../replica/contract/runnable.ts';
 import type { Envelope } from './envelope.ts';
 
 /** Settings of the client that a server is itself. */

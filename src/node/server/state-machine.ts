@@ -7,7 +7,7 @@ import {
   type SessionConfig,
   TableReplies,
 } from '../../client/index.ts';
-import type { Condense, MachineAt } from '../../replica/runnable.ts';
+import type { Condense, MachineAt } from '../../replica/contract/runnable.ts';
 import { type Application, ApplyError, decodeBatch, UnreadableError } from './application.ts';
 import type { Settings } from './server.ts';
 import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-texts.ts';

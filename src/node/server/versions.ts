@@ -1,8 +1,8 @@
 import { readRequest } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
+import type { View } from '../../replica/contract/runnable.ts';
 import { electors } from '../../replica/elections.ts';
 import { parsed } from '../../replica/records.ts';
-import type { View } from '../../replica/runnable.ts';
 import { type LogFormats, UnreadableError } from './application.ts';
 import type { Envelope } from './envelope.ts';
 import type { Admission } from './gateway.ts';

@@ -1,6 +1,6 @@
 /** The protocols that a server can run, by name. */
 import type { Tagged } from '../../core/index.ts';
-import type { Runnable } from '../runnable.ts';
+import type { Runnable } from '../contract/runnable.ts';
 import { tracedMultiPaxos } from '../trace/multi-paxos.ts';
 import { tracedPullRaft } from '../trace/pull-raft.ts';
 import { tracedRaft } from '../trace/raft.ts';

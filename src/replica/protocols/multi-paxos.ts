@@ -1,5 +1,5 @@
 import { asRecord } from '../../core/assert.ts';
-import { compare, none, type Taken } from '../../core/index.ts';
+import { compare, none, notCaughtUp, type Taken, whyNoSuccessor } from '../../core/index.ts';
 import {
   Base,
   decodeDurable,
@@ -16,7 +16,7 @@ import {
 } from '../../multi-paxos/index.ts';
 import { whyNotNow } from '../../multi-paxos/proposals.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
-import type { NewVoters, ReplicaEvent, Role, Runnable, View, Weight } from '../runnable.ts';
+import type { NewVoters, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
 
 /** MultiPaxos as the shell runs it: src/multi-paxos/members.ts. */
 
@@ -91,10 +91,7 @@ function step(
 }
 
 function whyRefused(c: MultiPaxosConfig, self: string, s: MultiPaxosState, change: members.Change): string {
-  if (change.type === 'TransferLeadership') {
-    if (change.j === self) return `${self} leads already`;
-    return Newest(c, s).voters.includes(change.j) ? `${change.j} has not caught up` : `${change.j} has no vote`;
-  }
+  if (change.type === 'TransferLeadership') return whyNoSuccessor(self, Newest(c, s).voters, change.j) ?? notCaughtUp(change.j);
   const wanted = members.changed(c, self, s, change);
   return typeof wanted === 'string' ? wanted : 'too much is under way';
 }

@@ -1,4 +1,4 @@
-import { none, read } from '../../core/index.ts';
+import { none, notCaughtUp, read, whyNoSuccessor } from '../../core/index.ts';
 import {
   Base,
   ConfigOf,
@@ -15,7 +15,7 @@ import {
   Writable,
 } from '../../pull-raft/index.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
-import type { Role, Runnable, View } from '../runnable.ts';
+import type { Role, Runnable, View } from '../contract/runnable.ts';
 
 /** Pull-based Raft as the shell runs it: src/pull-raft/step.ts, initial-sync.ts and members-step.ts. */
 
@@ -56,9 +56,7 @@ function leavesEarly(m: members.Message, written: RunningMember | undefined, s: 
 
 /** Why a primary does not hand over now. */
 function whyNoTransfer(c: PullRaftConfig, self: string, s: RunningMember, j: string): string {
-  if (j === self) return `${j} leads already`;
-  if (!ConfigOf(c, s).voters.includes(j)) return `${j} has no vote`;
-  return `${j} has not caught up: it has ${s.lastPosition[j]?.index ?? 0} of ${LastIndex(s)} entries`;
+  return whyNoSuccessor(self, ConfigOf(c, s).voters, j) ?? notCaughtUp(j, { has: s.lastPosition[j]?.index ?? 0, needs: LastIndex(s) });
 }
 
 /** Who the members are, and while a change goes on, who they shall be. */

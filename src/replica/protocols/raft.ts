@@ -1,4 +1,4 @@
-import { assert, none } from '../../core/index.ts';
+import { assert, changeMembers, none, notCaughtUp, whyNoSuccessor } from '../../core/index.ts';
 import {
   Base,
   Config,
@@ -23,7 +23,7 @@ import {
 } from '../../raft/index.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
 
-import type { NewVoters, ReplicaEvent, Role, Runnable } from '../runnable.ts';
+import type { NewVoters, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
 
 /** Raft as the shell runs it: src/raft/step.ts, with PreVote, and with the no-op that reads and changes of membership need. */
 
@@ -85,34 +85,19 @@ function whyNotNow(s: RaftState): string | undefined {
   return HasCommittedInTerm(s) ? undefined : 'it has committed nothing in its term yet';
 }
 
-/** The same for several voters at once. */
-function whyNotAtOnce(s: RaftState, { voters }: NewVoters): string {
+/** Says which guard of an operator's action failed. */
+function whyRefused(self: string, s: RaftState, event: ReplicaEvent<RaftMessage> | NewVoters, c: RaftConfig): string {
+  if (!('j' in event || 'voters' in event)) return 'it makes no sense';
+  const { voters } = Config(s);
   const why = whyNotNow(s);
+  if (event.type === 'TransferLeadership')
+    return (s.transferee === undefined ? whyNoSuccessor(self, voters, event.j) : why) ?? 'it makes no sense';
   if (why !== undefined) return why;
-  const strange = voters.find((j) => !Members(s).includes(j));
-  const behind = voters.find((j) => !Config(s).voters.includes(j) && (s.matchIndex[j] ?? 0) < s.commitIndex);
-  if (voters.length === 0) return 'there must be at least one voter';
-  if (strange !== undefined) return `add ${strange} as a learner first`;
-  return behind === undefined ? 'they are the voters already' : whyBehind(s, behind);
-}
-
-function whyBehind(s: RaftState, j: string): string {
-  return `${j} has not caught up: it has ${s.matchIndex[j] ?? 0} of ${s.commitIndex} entries`;
-}
-
-/** The guards of the actions for operators, in their order, as sentences. */
-function whyRefused(self: string, s: RaftState, event: ReplicaEvent<never>): string {
-  if (!('j' in event)) return 'it makes no sense';
-  const { type, j } = event;
-  const { voters, learners } = Config(s);
-  if (type === 'TransferLeadership' && s.transferee === undefined) return j === self ? `${j} leads already` : `${j} has no vote`;
-  const why = whyNotNow(s);
-  if (why !== undefined) return why;
-  if (type === 'AddLearner') return Members(s).includes(j) ? `${j} is a member already` : `it does not know a server ${j}`;
-  if (type === 'RemoveServer') return voters.includes(j) ? `${j} is the only one with a vote` : `${j} is not a member`;
-  if (voters.includes(j)) return `${j} has a vote already`;
-  if (!learners.includes(j)) return `add ${j} as a learner first`;
-  return whyBehind(s, j);
+  if (event.type === 'RemoveServer' && voters.includes(event.j)) return `${event.j} is the only one with a vote`;
+  const members = changeMembers(Config(s), event, c.servers);
+  if (typeof members === 'string') return members;
+  const behind = members.voters.find((j) => !voters.includes(j) && (s.matchIndex[j] ?? 0) < s.commitIndex);
+  return behind === undefined ? 'it makes no sense' : notCaughtUp(behind, { has: s.matchIndex[behind] ?? 0, needs: s.commitIndex });
 }
 
 export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | TimedInput, RaftDurable> = {
@@ -135,7 +120,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | Ti
   act: (c, self, s, input) =>
     input.type === 'LeaseRead' || input.type === 'Elapse' ? timedStep(s, input) : joint.protocol.step(c, self, s, input),
   step,
-  newVoters: { step, whyRefused: whyNotAtOnce },
+  newVoters: { step, whyRefused: (s, change, c, self) => whyRefused(self, s, change, c) },
   timed: (_, __, state, event) => {
     const outcome = timedStep(state, event);
     // Where nothing is left to be counted down, it makes no difference that time passes.

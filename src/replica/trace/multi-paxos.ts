@@ -12,7 +12,7 @@ import {
   sender,
   type Vote,
 } from '../../multi-paxos/index.ts';
-import type { ReplicaEvent } from '../runnable.ts';
+import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
 /** Who takes part, as a value of the specification: each voter between commas, and each learner between semicolons. */

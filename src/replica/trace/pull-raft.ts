@@ -11,7 +11,7 @@ import {
   type PullRaftConfig,
   type PullRaftState,
 } from '../../pull-raft/index.ts';
-import type { ReplicaEvent } from '../runnable.ts';
+import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
 function shortEntry(e: Entry): unknown {

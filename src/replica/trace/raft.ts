@@ -14,7 +14,7 @@ import {
   sender,
   type TimedInput,
 } from '../../raft/index.ts';
-import type { ReplicaEvent } from '../runnable.ts';
+import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
 function shortEntry(e: Entry): Entry {

@@ -8,7 +8,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { compare, type Outcome, type Tagged, type Taken } from '../../core/index.ts';
-import type { NewVoters, ReplicaEvent } from '../runnable.ts';
+import type { NewVoters, ReplicaEvent } from '../contract/runnable.ts';
 
 /** A constant that bounds something, where a run has no bound. */
 export const NO_LIMIT: number = 2 ** 31 - 1;

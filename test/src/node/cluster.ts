@@ -5,7 +5,7 @@ import { type Cutting, createServer } from '../../../src/node/server/create-serv
 import type { Envelope } from '../../../src/node/server/envelope.ts';
 import type { Result, Server, Settings } from '../../../src/node/server/server.ts';
 import type { Change, Key, World } from '../../../src/node/server/world.ts';
-import type { Runnable } from '../../../src/replica/runnable.ts';
+import type { Runnable } from '../../../src/replica/contract/runnable.ts';
 
 /** Adds to counters: the least that shows whether something was done twice. */
 export interface Add {

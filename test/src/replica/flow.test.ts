@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Follower } from '../../../src/replica/contract/runnable.ts';
 import { Flow } from '../../../src/replica/flow.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
-import type { Follower } from '../../../src/replica/runnable.ts';
 import { type TestCluster, threeServers } from '../node/cluster.ts';
 
 describe('what a leader sends before it has an answer', () => {

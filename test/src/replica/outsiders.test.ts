@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { View } from '../../../src/replica/contract/runnable.ts';
 import { Outsiders } from '../../../src/replica/outsiders.ts';
-import type { View } from '../../../src/replica/runnable.ts';
 
 it('a leader tells a server that it is out once that is committed, and it still leads', () => {
   let view: View = { role: 'leader', term: 2, leader: 'n1', commit: 4, first: 1, last: 5, voters: ['n1', 'n2'], learners: [] };

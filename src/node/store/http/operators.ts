@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { asRecord } from '../../../core/assert.ts';
-import type { NewVoters, Role } from '../../../replica/runnable.ts';
+import type { NewVoters, Role } from '../../../replica/contract/runnable.ts';
 import type { Cutting } from '../../server/create-server.ts';
 import type { GroupStatus, Result, Server, Status, Change as Wanted } from '../../server/server.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Result } from '../../../../src/node/server/server.ts';
+import type { View } from '../../../../src/replica/contract/runnable.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
-import type { View } from '../../../../src/replica/runnable.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 
 /** A client of a server that adds one. */

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Tagged } from '../../../../src/core/index.ts';
+import type { Runnable, View } from '../../../../src/replica/contract/runnable.ts';
 import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
-import type { Runnable, View } from '../../../../src/replica/runnable.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];

@@ -1,9 +1,9 @@
 /** Clusters whose members change, with each protocol that has that. */
 import { describe, expect, it } from 'vitest';
 import type { Change } from '../../../../src/node/server/server.ts';
+import type { NewVoters } from '../../../../src/replica/contract/runnable.ts';
 import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
-import type { NewVoters } from '../../../../src/replica/runnable.ts';
 import { ask, NAMES, type TestCluster, threeServers, total } from '../cluster.ts';
 
 describe.each(PROTOCOLS)('three servers of %s, which has changes of membership', (protocol) => {

@@ -1,4 +1,4 @@
-import type { List, Outcome, Tagged, Taken } from '../core/index.ts';
+import type { List, Outcome, Tagged, Taken } from '../../core/index.ts';
 
 /**
  * A protocol as the shell runs it. The shell is the same for all of them: it knows events, messages without their meaning, what of a
@@ -14,7 +14,8 @@ export type ReplicaEvent<M> =
   | { readonly type: 'TakeSnapshot' | 'AbortTransfer'; readonly machine?: readonly string[] }
   | { readonly type: 'ClientRequest'; readonly v: string }
   | { readonly type: 'ClientRead'; readonly r: string }
-  | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer' | 'TransferLeadership'; readonly j: string };
+  | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
+  | { readonly type: 'TransferLeadership'; readonly j: string };
 
 /** What happens to a replica of a protocol that looks at a clock: so many milliseconds have passed, or a read comes that a leader with a lease answers at once. */
 export type TimedEvent = { readonly type: 'Elapse'; readonly d: number } | { readonly type: 'LeaseRead'; readonly r: string };
