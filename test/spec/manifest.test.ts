@@ -3,7 +3,7 @@
  * out, and that each property has a model that violates it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { folders, modelsOf, root } from './manifest.ts';
 
@@ -60,7 +60,7 @@ describe.each(folders)('spec/%s', (folder) => {
   it('has a README that gives the counts of the manifest', () => {
     const readme = readFileSync(join(root, folder, 'README.md'), 'utf8');
     for (const model of models) {
-      expect(readme).toContain(`\`${model.config}\``);
+      expect(readme).toContain(`\`${basename(model.config)}\``);
       if (model.result === 'ok' && model.distinct !== undefined) expect(readme).toContain(model.distinct.toLocaleString('en-US'));
     }
   });

@@ -64,7 +64,7 @@ describe('the commands of docs/notes', () => {
     for (const [, { argv }] of all) {
       const [kind = '', protocol = ''] = argv;
       expect(['check', 'conform', 'mutate']).toContain(kind);
-      if (kind !== 'check') expect(existsSync(join(root, 'conformance/bindings', `${protocol}.ts`)), protocol).toBe(true);
+      if (kind !== 'check') expect(existsSync(join(root, 'conformance/bindings', protocol)), protocol).toBe(true);
     }
     expect(checks.length).toBeGreaterThan(15);
   });

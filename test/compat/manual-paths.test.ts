@@ -1,0 +1,24 @@
+/** manual-paths.txt lists the files that commands in the manuals of the releases name. Those commands must still find them. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { movedConfig } from '../../conformance/engines/config-files.ts';
+import { Folder } from '../conformance/cli/support.ts';
+
+const root = fileURLToPath(new URL('../../', import.meta.url));
+
+it('every file is found', () => {
+  const paths = readFileSync(new URL('manual-paths.txt', import.meta.url), 'utf8').split('\n');
+  expect(paths.length).toBeGreaterThan(50);
+  expect(paths.filter((path) => !existsSync(join(root, movedConfig(root, path))))).toEqual([]);
+});
+
+it.each([
+  [12, 'check spec/paxos/MCPaxosBug.tla --config spec/paxos/Paxos_TypeOK_bug.cfg'],
+  [0, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_handover'],
+  [0, 'tlc -config MCRaft_handover.cfg spec/raft/MCRaft.tla'],
+  [1, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_missing.cfg'],
+])('exit %i: %s', async (code, command) => {
+  expect(await new Folder(root).run(command.split(' '))).toMatchObject({ code });
+});
