@@ -6,6 +6,7 @@ export * from './bindings/index.ts';
 export { withProgram } from './checker/internal.ts';
 export * from './lockstep/index.ts';
 export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
+export { failureText } from './replay/text.ts';
 export * from './report/index.ts';
 export { rememberingModel } from './system/model.ts';
 export { decodeTrace, type OpenTrace, openTraces, type RecordedTrace } from './traces/index.ts';

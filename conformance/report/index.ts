@@ -1,4 +1,4 @@
-/** Reports: what differs, as deep as it goes, where to look, and how to see it again. */
+/** Reports that show what differs, where to look in the source, and how to reproduce it. */
 export { type Difference, differences, messageText, stateDifferences } from './diff.ts';
 export { type Arrow, type Moment, type SpaceTime, type SpaceTimeStep, spaceTime } from './space-time.ts';
 export {
@@ -6,7 +6,6 @@ export {
   differenceText,
   divergenceText,
   divergenceTrace,
-  failureText,
   PLAIN,
   pathTrace,
   type ReportModel,

@@ -1,13 +1,12 @@
-/** Reports of what went wrong: how one gets there, what differs, where to look, and how to see it again; as text, and as a trace for other tools. */
+/** Formats a divergence as a text report, or as a trace for other tools. */
 
 import type { ActionLabel, Heap } from '../checker/index.ts';
 import { K_SET } from '../checker/internal.ts';
 import type { ItfState, ItfTrace } from '../itf/trace.ts';
 import type { Divergence, OmittedStep, PathStep } from '../lockstep/result.ts';
-import type { TraceResult } from '../replay/index.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 
-/** How parts of a report are set off; by default they are not. */
+/** Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds no styling. */
 export interface ReportStyle {
   readonly heading: (text: string) => string;
   readonly label: (text: string) => string;
@@ -16,27 +15,27 @@ export interface ReportStyle {
 
 export const PLAIN: ReportStyle = { heading: (t) => t, label: (t) => t, minor: (t) => t };
 
-/** The model that a report speaks of. */
+/** The parts of a model that are needed to print its states. */
 export interface ReportModel {
   readonly heap: Heap;
   readonly variables: readonly string[];
 }
 
-/** What a report says besides the divergence itself. */
+/** Source locations and other context for the report of a divergence. */
 export interface ReportPlaces {
   /** `file:line` of the code's action. */
   readonly code: string | undefined;
-  /** Commands that show it again, and files that were written. */
+  /** Extra lines, such as commands that reproduce the divergence and the names of files that were written. */
   readonly notes: readonly string[];
-  /** The guards of the specification that are false there, where it does not take a step of the code: each with its place. */
+  /** The specification's false guards, with their locations, if it refuses a step that the code takes. */
   readonly guards?: readonly string[];
-  /** The guard of the code that refuses a step of the specification, with its place. */
+  /** The code's false guard, with its location, if it refuses a step that the specification takes. */
   readonly codeGuard?: string | undefined;
-  /** Is the path a shortest one? */
+  /** True if no shorter path leads to the divergence. */
   readonly shortest: boolean;
 }
 
-/** The report of a divergence. */
+/** Formats the report of a divergence. */
 export function divergenceText(model: ReportModel, divergence: Divergence, places: ReportPlaces, style: ReportStyle = PLAIN): string {
   const parts = [
     style.heading(sentence(divergence.message)),
@@ -52,49 +51,11 @@ export function divergenceText(model: ReportModel, divergence: Divergence, place
   return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
 }
 
-/** So many lines of a list of differences are shown. */
-const MAX_LINES = 20;
-
-/** The report of a trace that could not be replayed. @param reasons lines that say why, if more is known than the result has */
-export function failureText(model: ReportModel, result: TraceResult, style: ReportStyle = PLAIN, reasons: readonly string[] = []): string {
-  const { failure } = result;
-  const parts = [`${style.heading(result.name)}: ${result.message ?? ''}`, ...reasons];
-  if (failure !== undefined) {
-    const { path, expected, nearest } = failure;
-    const last = path.at(-1);
-    const section = (title: string, lines: readonly string[]): void => {
-      if (lines.length > 0) parts.push([style.label(title), ...shortened(lines)].join('\n'));
-    };
-    const from = (to: readonly number[]): readonly string[] => {
-      if (last === undefined || to.length === 0) return [];
-      const found = differenceLines(model, stateDifferences(model.heap, model.variables, last.values, to));
-      return found.length === 0 ? ['  (nothing changes)'] : found.map((l) => `  ${l}`);
-    };
-    const name = nearest?.label ?? 'the nearest initial state';
-    section('What changes there according to the trace:', from(expected));
-    if (nearest !== undefined) {
-      section(`What ${name} changes:`, from(nearest.values));
-      const found = stateDifferences(model.heap, model.variables, expected, nearest.values);
-      section(
-        `What differs between the trace and ${name}:`,
-        found.map((d) => `  ${differenceText(model.heap, d, 'the trace', name)}`),
-      );
-    }
-    parts.push(style.minor('Specification and code take the same steps up to there.'));
-  }
-  return `${parts.join('\n')}\n`;
-}
-
-function shortened(lines: readonly string[]): readonly string[] {
-  const more = lines.length - MAX_LINES;
-  return more > 0 ? [...lines.slice(0, MAX_LINES), `  and ${more} more`] : lines;
-}
-
 function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-/** The steps, each with what it changes. */
+/** Lists the steps of a path with the changes that each makes. */
 function pathText(model: ReportModel, path: readonly PathStep[], shortest: boolean, style: ReportStyle): string {
   const [first, ...steps] = path;
   if (first === undefined) return '';
@@ -102,27 +63,22 @@ function pathText(model: ReportModel, path: readonly PathStep[], shortest: boole
   const title = `${shortest ? 'A shortest path there' : 'The path there'}, ${steps.length} step${steps.length === 1 ? '' : 's'}:`;
   const width = String(steps.length).length;
   const lines = steps.flatMap((step, i) => {
-    const before = path[i]?.values ?? [];
-    const found = differenceLines(
-      model,
-      stateDifferences(model.heap, model.variables, before, step.values),
-      step.action?.parameters[0]?.value,
-    );
+    const changes = changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
     const name = `${String(i + 1).padStart(width + 2)}  ${step.label ?? 'a step of the code alone'}`;
-    return [name, ...(found.length === 0 ? ['(nothing changes)'] : found).map((l) => style.minor(`${' '.repeat(width + 4)}${l}`))];
+    return [name, ...changes.map((l) => style.minor(`${' '.repeat(width + 2)}${l}`))];
   });
   return [style.label(title), ...lines].join('\n');
 }
 
-/** The state at the end of the path. */
+/** Prints the state at the end of the path. */
 function stateText(model: ReportModel, last: PathStep | undefined, style: ReportStyle): string {
   if (last === undefined) return '';
   const width = Math.max(...model.variables.map((v) => v.length));
-  const lines = model.variables.map((v, i) => `  ${v.padEnd(width)} = ${brokenText(model.heap, last.values[i], width + 5)}`);
+  const lines = model.variables.map((v, i) => `  ${v.padEnd(width)} = ${wrappedText(model.heap, last.values[i], width + 5)}`);
   return [style.label('The state there:'), ...lines].join('\n');
 }
 
-/** The steps that a step of the code was said to be, and how far the specification can take them. */
+/** Lists the steps that the binding maps the code's step to, and marks which of them the specification can take. */
 function sequenceText(model: ReportModel, divergence: Divergence, style: ReportStyle): string {
   const { sequence, path } = divergence;
   if (sequence === undefined) return '';
@@ -134,15 +90,14 @@ function sequenceText(model: ReportModel, divergence: Divergence, style: ReportS
   const [before, after] = [path.at(-1)?.values, reached[0]];
   if (at > 0 && before !== undefined && after !== undefined) {
     const several = reached.length > 1 ? `, to one of ${reached.length} states` : '';
-    const found = differenceLines(model, stateDifferences(model.heap, model.variables, before, after)).map((l) => `  ${l}`);
     const taken = at === 1 ? 'the first step' : `the first ${at} steps`;
     const title = style.label(`${at === steps.length ? 'After all steps' : `With ${taken}`}${several}:`);
-    parts.push('', title, ...(found.length === 0 ? ['  (nothing changes)'] : found));
+    parts.push('', title, ...changeLines(model, before, after));
   }
   return parts.join('\n');
 }
 
-/** What the code did, and what it left out. */
+/** Shows the steps that the code took and the required step that it skipped. */
 function omittedText(
   model: ReportModel,
   divergence: Divergence,
@@ -150,15 +105,13 @@ function omittedText(
   style: ReportStyle,
 ): readonly string[] {
   const { path, spec, code } = divergence;
-  const changes = (title: string, from: readonly number[] = [], to: readonly number[] = []): string => {
-    const found = differenceLines(model, stateDifferences(model.heap, model.variables, from, to)).map((l) => `  ${l}`);
-    return [style.label(title), ...(found.length === 0 ? ['  (nothing changes)'] : found)].join('\n');
-  };
+  const changes = (title: string, from: readonly number[] = [], to: readonly number[] = []): string =>
+    [style.label(title), ...changeLines(model, from, to)].join('\n');
   const did = taken.length === 0 ? 'no step of the specification' : taken.join('; ');
   return [changes(`The code takes ${did}:`, path.at(-1)?.values, reached), changes(`It skips ${step}:`, code[0], spec[0])];
 }
 
-/** What the two sides say of the step. */
+/** Compares the states that the step leads to in the specification and in the code. */
 function outcomeText(model: ReportModel, divergence: Divergence, style: ReportStyle): string {
   const { spec, code, kind, path } = divergence;
   const [a] = spec;
@@ -180,8 +133,7 @@ function outcomeText(model: ReportModel, divergence: Divergence, style: ReportSt
       'The state there',
       `The state of the ${side}`,
     );
-  const found = differenceLines(model, stateDifferences(model.heap, model.variables, last.values, only)).map((l) => `  ${l}`);
-  return [style.label(`${step}, only in the ${side}:`), ...(found.length === 0 ? ['  (nothing changes)'] : found)].join('\n');
+  return [style.label(`${step}, only in the ${side}:`), ...changeLines(model, last.values, only)].join('\n');
 }
 
 function nearestTo(
@@ -190,11 +142,11 @@ function nearestTo(
   states: readonly (readonly number[])[],
 ): readonly number[] | undefined {
   if (to === undefined) return states[0];
-  const far = (s: readonly number[]): number => stateDifferences(model.heap, model.variables, to, s).length;
-  return [...states].sort((a, b) => far(a) - far(b))[0];
+  const distance = (s: readonly number[]): number => stateDifferences(model.heap, model.variables, to, s).length;
+  return [...states].sort((a, b) => distance(a) - distance(b))[0];
 }
 
-/** The definition in which the difference arises. */
+/** Names the helper definition whose result differs between specification and code. */
 function helperText({ heap }: ReportModel, { helper }: Divergence, style: ReportStyle): string {
   if (helper === undefined) return '';
   const { name, call, spec, code, source } = helper;
@@ -219,17 +171,23 @@ function placesText(divergence: Divergence, places: ReportPlaces): string {
   return lines.join('\n');
 }
 
-/** Changes from one state to the next, a line for each; messages as arrows. @param actor who took the step */
+/** Formats differences one per line, with messages as arrows. @param actor the process that took the step */
 export function differenceLines({ heap }: ReportModel, found: readonly Difference[], actor?: number): readonly string[] {
   return found.map(({ path, left, right, element }) => {
-    const told = (value: number | undefined): string =>
+    const format = (value: number | undefined): string =>
       (value === undefined ? undefined : messageText(heap, value, actor)) ?? textOf(heap, value);
-    if (element) return left === undefined ? `${path}: + ${told(right)}` : `${path}: - ${told(left)}`;
+    if (element) return left === undefined ? `${path}: + ${format(right)}` : `${path}: - ${format(left)}`;
     return `${path}: ${textOf(heap, left)} -> ${textOf(heap, right)}`;
   });
 }
 
-/** `maxBal[a1]: spec 2, code 1`. */
+/** Lists the changes from one state to another as indented lines, or says that nothing changes. */
+export function changeLines(model: ReportModel, from: readonly number[], to: readonly number[], actor?: number): readonly string[] {
+  const lines = differenceLines(model, stateDifferences(model.heap, model.variables, from, to), actor);
+  return (lines.length === 0 ? ['(nothing changes)'] : lines).map((line) => `  ${line}`);
+}
+
+/** Formats one difference, for example `maxBal[a1]: spec 2, code 1`. */
 export function differenceText(heap: Heap, difference: Difference, left: string, right: string): string {
   const { path, element } = difference;
   if (!element) return `${path}: ${left} ${textOf(heap, difference.left)}, ${right} ${textOf(heap, difference.right)}`;
@@ -238,10 +196,10 @@ export function differenceText(heap: Heap, difference: Difference, left: string,
     : `${path}: only in ${left}: ${textOf(heap, difference.left)}`;
 }
 
-/** Longer values are broken between their elements. */
+/** A set that would extend past this column is printed with one element per line. */
 const WIDTH = 100;
 
-function brokenText(heap: Heap, value: number | undefined, column: number): string {
+function wrappedText(heap: Heap, value: number | undefined, column: number): string {
   const text = textOf(heap, value);
   if (value === undefined || column + text.length <= WIDTH || heap.kind(value) !== K_SET || heap.size(value) < 2) return text;
   const elements = Array.from({ length: heap.size(value) }, (_, i) => heap.toText(heap.elem(value, i)));
@@ -253,8 +211,8 @@ function textOf(heap: Heap, value: number | undefined): string {
 }
 
 /**
- * The path to the state where the two sides differ; then, if the spec goes on from there with the step in question, its next state.
- * The replay compares both sides in full at every state, so the path alone shows the divergence.
+ * Converts a divergence to a trace: the path to the state where the sides differ, followed by the specification's next state if it
+ * takes the disputed step. The path alone reproduces the divergence, because a replay compares all successors in every state.
  */
 export function divergenceTrace(variables: readonly string[], divergence: Divergence): ItfTrace {
   const { kind, path, spec, code, step, message } = divergence;
@@ -264,13 +222,13 @@ export function divergenceTrace(variables: readonly string[], divergence: Diverg
   return { vars: variables, states, loop: undefined, description: message };
 }
 
-/** An initial state that only one side has. */
+/** Returns an initial state that only one side has. */
 function initialState(spec: Divergence['spec'], code: Divergence['code']): readonly number[] | undefined {
   const has = (states: Divergence['spec'], s: readonly number[]): boolean => states.some((other) => other.every((x, i) => x === s[i]));
   return code.find((s) => !has(spec, s)) ?? spec.find((s) => !has(code, s)) ?? spec[0];
 }
 
-/** A path as a trace. */
+/** Converts a path to a trace. */
 export function pathTrace(variables: readonly string[], path: readonly PathStep[], description: string | undefined): ItfTrace {
   return { vars: variables, states: path.map((p, i) => itfState(i, p.action, p.values)), loop: undefined, description };
 }
@@ -283,10 +241,10 @@ function itfState(index: number, action: ActionLabel | undefined, values: readon
   };
 }
 
-/** Reads a file by the path that a binding names; undefined where there is none. */
+/** Reads a source file by the path given in a binding. Returns undefined if the file does not exist. */
 export type SourceReader = (file: string) => string | undefined;
 
-/** `src/paxos/actions.ts:42`, or the file alone where the function is not found in it. */
+/** Returns a function's location, such as `src/paxos/actions.ts:42`, or only the file name if the function is not found. */
 export function codePlace(source: { readonly file: string; readonly name: string }, read: SourceReader): string {
   const text = read(source.file);
   if (text === undefined) return source.file;
@@ -294,7 +252,7 @@ export function codePlace(source: { readonly file: string; readonly name: string
   return start === undefined ? source.file : `${source.file}:${text.slice(0, start).split('\n').length}`;
 }
 
-/** The offset of the line that defines a function or a method. An exported definition comes first. */
+/** Returns the offset of the line that defines a function or method. An exported definition is preferred. */
 export function functionStart(text: string, name: string): number | undefined {
   const word = `${name.replace(/[^\w]/g, '\\$&')}(?![\\w$])`;
   const declared = `(async )?(function\\*?|class|const|let|var) ${word}`;

@@ -15,7 +15,7 @@ export {
   type Storage,
   storageModel,
   write,
-} from './disk.ts';
+} from './disk/index.ts';
 export * as logFile from './log-file/index.ts';
 export * as pageStore from './page-store/index.ts';
 export * as raftOnDisk from './raft-on-disk/index.ts';

@@ -1,5 +1,5 @@
 import { compare } from '../../core/index.ts';
-import { blockOf, fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../disk.ts';
+import { blockOf, fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../disk/index.ts';
 import {
   Behind,
   CanRot,

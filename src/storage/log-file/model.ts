@@ -1,5 +1,5 @@
 import { compare, none, unreachable } from '../../core/index.ts';
-import { blockOf, clean, lefts, type Storage } from '../disk.ts';
+import { blockOf, clean, lefts, type Storage } from '../disk/index.ts';
 import { Ack, Apply, Crash, Recover, Refuse, Rot, Save, Sync, SyncFails, WriteBack, WriteRecord } from './actions.ts';
 import {
   type Content,

@@ -1,4 +1,4 @@
-import { type Blocks, blockOf, type Disk } from '../disk.ts';
+import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 
 /**
  * The data of a log file: what spec/storage/LogFile.tla declares, with its names. How the state of the code corresponds to the variables of

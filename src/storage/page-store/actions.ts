@@ -1,4 +1,4 @@
-import { fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../disk.ts';
+import { fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../disk/index.ts';
 import { CanRot, DataPage, MetaPage, Newest, NOTHING, type PageStoreConfig, type PageStoreState, type Phase } from './types.ts';
 
 /**

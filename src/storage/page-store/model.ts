@@ -1,5 +1,5 @@
 import { unreachable } from '../../core/index.ts';
-import { blockOf, clean, lefts, type Storage } from '../disk.ts';
+import { blockOf, clean, lefts, type Storage } from '../disk/index.ts';
 import { Ack, Crash, Recover, Refuse, Rot, SyncData, SyncFails, SyncMeta, WriteBack, WriteData, WriteMeta } from './actions.ts';
 import { DataPage, MetaPage, Newest, NOTHING, type PageStoreAction, type PageStoreConfig, type PageStoreState, type Txn } from './types.ts';
 

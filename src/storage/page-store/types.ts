@@ -1,4 +1,4 @@
-import { type Blocks, blockOf, type Disk } from '../disk.ts';
+import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 
 /**
  * The data of a page store: what spec/storage/PageStore.tla declares, with its names. Where `s` is a `PageStoreState`, the variables `cache`,

@@ -1,5 +1,5 @@
 import { compare, mapOf, none, unreachable } from '../../core/index.ts';
-import { type Storage, subsets } from '../disk.ts';
+import { type Storage, subsets } from '../disk/index.ts';
 import {
   Acknowledge,
   AppendEntries,

@@ -5,7 +5,8 @@ import { withProgram } from '../../../conformance/checker/internal.ts';
 import { readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
 import type { Divergence } from '../../../conformance/lockstep/index.ts';
 import { type ReplayResult, replay } from '../../../conformance/replay/index.ts';
-import { codePlace, differences, differenceText, divergenceText, divergenceTrace, failureText } from '../../../conformance/report/index.ts';
+import { failureText } from '../../../conformance/replay/text.ts';
+import { codePlace, differences, differenceText, divergenceText, divergenceTrace } from '../../../conformance/report/index.ts';
 import { fnOf, recOf, seqOf, setOf } from '../checker/values/support.ts';
 import { divergenceIn, next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../lockstep/toy.ts';
 

@@ -1,4 +1,4 @@
-import { assert, insert, type Model, none, type Tagged } from '../core/index.ts';
+import { assert, insert, type Model, none, type Tagged } from '../../core/index.ts';
 
 /**
  * A file on a disk behind the cache of the operating system, as in spec/storage/Disk.tla: pure, so that a checker can try all that a crash

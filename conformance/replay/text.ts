@@ -1,0 +1,35 @@
+/** The report for a trace that could not be replayed. */
+import { stateDifferences } from '../report/diff.ts';
+import { changeLines, differenceText, PLAIN, type ReportModel, type ReportStyle } from '../report/text.ts';
+import type { TraceResult } from './index.ts';
+
+/** The most differences that one section shows. */
+const MAX_LINES = 20;
+
+/** Formats the report for a trace that could not be replayed. @param reasons extra lines that explain the failure */
+export function failureText(model: ReportModel, result: TraceResult, style: ReportStyle = PLAIN, reasons: readonly string[] = []): string {
+  const { failure } = result;
+  const parts = [`${style.heading(result.name)}: ${result.message ?? ''}`, ...reasons];
+  if (failure !== undefined) {
+    const { path, expected, nearest } = failure;
+    const last = path.at(-1);
+    const section = (title: string, lines: readonly string[]): void => {
+      if (lines.length > 0) parts.push([style.label(title), ...lines.slice(0, MAX_LINES)].join('\n'));
+      if (lines.length > MAX_LINES) parts.push(`  and ${lines.length - MAX_LINES} more`);
+    };
+    const changesTo = (to: readonly number[]): readonly string[] =>
+      last === undefined || to.length === 0 ? [] : changeLines(model, last.values, to);
+    const name = nearest?.label ?? 'the nearest initial state';
+    section('What changes there according to the trace:', changesTo(expected));
+    if (nearest !== undefined) {
+      section(`What ${name} changes:`, changesTo(nearest.values));
+      const found = stateDifferences(model.heap, model.variables, expected, nearest.values);
+      section(
+        `What differs between the trace and ${name}:`,
+        found.map((d) => `  ${differenceText(model.heap, d, 'the trace', name)}`),
+      );
+    }
+    parts.push(style.minor('Specification and code take the same steps up to there.'));
+  }
+  return `${parts.join('\n')}\n`;
+}
