@@ -1,4 +1,7 @@
-/** Follows a trace in the specification alone, to find out which model wrote it. The code has no say in that, so a bug in it cannot be hidden. */
+/**
+ * Follows a trace in the specification alone, to find out which model produced it. The code is not consulted, so a bug in the code
+ * cannot influence the choice of model.
+ */
 
 import { orUndefined } from '../checker/common/errors.ts';
 import type { ActionLabel } from '../checker/index.ts';
@@ -7,25 +10,29 @@ import type { RecordedTrace } from '../traces/trace.ts';
 
 /** How well a trace fits a model. */
 export interface Fit {
-  /** For each state that the specification reaches, the step to it. The first state and repeated states have none. */
+  /** The step that leads to each state that the specification reaches. It is undefined for the first state and repeated states. */
   readonly steps: readonly (ActionLabel | undefined)[];
-  /** The specification reaches every state. */
+  /** True if the specification reaches every state of the trace. */
   readonly isWhole: boolean;
-  /** Every state that has a successor in the trace satisfies the model's constraints, as in a trace that TLC wrote. */
+  /** True if every state that was stepped from satisfies the model's constraints, as in a trace from TLC. */
   readonly isWithin: boolean;
 }
 
 type Values = readonly number[];
 
-/** @param start a program that needs no actions @param stepping is only asked for if the first state fits, because compiling takes time */
+/**
+ * Measures how well a trace fits a model.
+ * @param start a program that only needs to compute initial states
+ * @param stepping returns the full program. It is called only if the first state fits, because compiling is slow.
+ */
 export function follow(start: Program, stepping: () => Program, trace: RecordedTrace): Fit {
   const order = start.model.module.variables.map(({ name }) => trace.vars.indexOf(name));
-  const matches = (told: number, value: number): boolean => trace.notation?.matches(told, value) ?? told === value;
+  const matches = (recorded: number, value: number): boolean => trace.notation?.matches(recorded, value) ?? recorded === value;
   const steps: (ActionLabel | undefined)[] = [];
   let isWithin = true;
   let from: Values | undefined;
-  for (const { values: told } of trace.states) {
-    const isAt = (values: Values): boolean => order.every((i, v) => matches(told[i] ?? -1, values[v] ?? -1));
+  for (const { values: recorded } of trace.states) {
+    const isAt = (values: Values): boolean => order.every((i, v) => matches(recorded[i] ?? -1, values[v] ?? -1));
     // An evaluation error ends the fit here. The replay reports it if this model is chosen.
     const next = orUndefined(() => {
       if (from === undefined) return { label: undefined, values: initialStatesOf(start).find(isAt) };

@@ -1,4 +1,4 @@
-/** Why the specification does not take a step: the guards that are false, and the constants that the step depends on. */
+/** Explains why the specification does not take a step, by listing the false guards and the constants that the step reads. */
 
 import { type ActionLabel, formatLoc, type Model } from '../checker/index.ts';
 import { type Callee, compileProgram, forEachChild, loadValues, plainLayout, withoutProperties, type X } from '../checker/internal.ts';
@@ -9,7 +9,7 @@ export interface Guard {
   readonly line: number;
   /** The source text, on one line. */
   readonly text: string;
-  /** If the condition is inside a definition that the action uses: the action's own conjunct, as `file:line`. */
+  /** If the condition is in a definition that the action calls, this is the `file:line` of that call. */
   readonly usedAt?: string;
 }
 
@@ -17,7 +17,7 @@ export function guardText({ file, line, text, usedAt }: Guard): string {
   return `${file}:${line}: ${text}${usedAt === undefined ? '' : ` (used at ${usedAt})`}`;
 }
 
-/** The guards of a step that were reached in a state and never held, in the order of the text. `at` is `file:line:column`. */
+/** Returns the guards of a step that were evaluated in a state and were never true, in source order. `at` is `file:line:column`. */
 export function falseGuards(model: Model, values: readonly number[], step: ActionLabel): readonly (Guard & { readonly at: string })[] {
   const program = compileProgram(withoutProperties(model), plainLayout(model.module), { coverage: true });
   program.setSink({ action: -1, steps: false, offer: () => false, take() {} });
@@ -27,7 +27,7 @@ export function falseGuards(model: Model, values: readonly number[], step: Actio
   });
   const guards = program.coverage()?.find(({ name }) => name === step.name)?.guards ?? [];
   const failed = guards.filter((guard) => guard.true === 0 && guard.false > 0);
-  // A false condition of IF only chooses the other branch, unless there is no other reason.
+  // A false IF condition only selects the other branch, so it is reported only if no real guard failed.
   const refusing = failed.some(({ kind }) => kind === 'guard') ? failed.filter(({ kind }) => kind === 'guard') : failed;
   return refusing.map(({ at, text, via: [call] = [] }) => {
     const [, file = at, line] = /^(.*):(\d+):\d+$/.exec(at) ?? [];
@@ -36,8 +36,8 @@ export function falseGuards(model: Model, values: readonly number[], step: Actio
 }
 
 /**
- * The constants that a formula reads, as the configuration sets them: `N = 3`, `Quorum <- Majorities`.
- * @param only the place of a part of the formula, as `file:line:column`, if only that part counts
+ * Lists the constants that a formula reads, with their configured values: `N = 3`, `Quorum <- Majorities`.
+ * @param only restricts the search to the subformula at this `file:line:column`
  */
 export function constantsIn(model: Model, formula: X, only?: string): readonly string[] {
   const found = new Set<string>();
@@ -58,7 +58,7 @@ export function constantsIn(model: Model, formula: X, only?: string): readonly s
   return [...found];
 }
 
-/** Undefined if the configuration does not set the symbol, or only declares a model value, as in `a1 = a1`. */
+/** Formats a symbol's setting. Returns undefined if the symbol is not set, or is only declared as a model value (`a1 = a1`). */
 export function settingOf({ values, replaced, heap }: Model, symbol: Callee): string | undefined {
   const [value, by] = [values.get(symbol), replaced.get(symbol)];
   if (by !== undefined) return `${symbol.name} <- ${by.name}`;

@@ -1,4 +1,7 @@
-/** Replay of recorded behaviours on the specification and on the code. */
+/**
+ * Replays recorded traces on the specification and the code. A trace contains only the specification's variables, so the replay
+ * follows every state of the code that matches it, and compares all successors of both sides in each of these states.
+ */
 
 import type { Tagged } from '../../src/core/index.ts';
 import type { ActionLabel, Heap } from '../checker/index.ts';
@@ -13,21 +16,19 @@ import { type CodeSuccessor, callText, type Pair, pairA, pairB, Sides, STUTTER }
 import { stateDifferences } from '../report/diff.ts';
 import type { Notation, RecordedTrace } from '../traces/trace.ts';
 
-// What the replay of traces reports.
-
-/** Why a trace is no behaviour of the two sides, where these agree with one another. */
+/** Describes where a trace goes wrong when the specification and the code agree with each other but cannot follow it. */
 export interface ReplayFailure {
-  /** The position of the state that cannot be reached, from 0. Messages count from 1, as TLC does. */
+  /** The 0-based position of the unreachable state. Messages count from 1, as TLC does. */
   readonly state: number;
-  /** The step to it, if the trace names one. */
+  /** The step to that state, if the trace names it. */
   readonly action: string | undefined;
-  /** The path up to the state before. */
+  /** The path up to the previous state. */
   readonly path: readonly PathStep[];
-  /** What the trace says of the variables, in the order of the spec; nothing where that is not known, as there is nothing to compare it with. */
+  /** The trace's values for that state, in the specification's order. Empty if there is no state to compare them with. */
   readonly expected: readonly number[];
-  /** Where the nearest enabled step leads. */
+  /** The enabled step whose result is closest to the trace's state. */
   readonly nearest: PathStep | undefined;
-  /** The step of the specification that the trace takes there, if it is known. If it is enabled, it leads to another state. */
+  /** The specification's step that the trace takes here, if known. If the step is enabled, its result differs from the trace. */
   readonly step?: { readonly label: string; readonly action: ActionLabel; readonly enabled: boolean };
   /** The state of the code at the end of the path. */
   readonly codeState?: unknown;
@@ -36,12 +37,12 @@ export interface ReplayFailure {
 /** The outcome for one trace. */
 export interface TraceOutcome {
   readonly verdict: LockstepResult['verdict'];
-  /** Steps that both sides took as the trace says. */
+  /** The number of steps in which both sides followed the trace. */
   readonly steps: number;
   readonly message: string | undefined;
   readonly failure: ReplayFailure | undefined;
   readonly divergence: Divergence | undefined;
-  /** The state that cannot be reached, or in which the two sides differ: its number, from 1 as in TLC, and its line in the file. */
+  /** The 1-based number of the state where the replay failed. `line` is its line in the trace file. */
   readonly stateNumber?: number;
   readonly line?: number;
 }
@@ -50,24 +51,24 @@ export interface TraceResult extends TraceOutcome {
   readonly name: string;
 }
 
-/** The outcome for all traces. `states`, `transitions` and `actions` count what the traces took. */
+/** The outcome for all traces. `states`, `transitions` and `actions` count only what the traces visited. */
 export interface ReplayResult extends LockstepResult {
   readonly traces: readonly TraceResult[];
 }
 
-/** A trace with the name that reports use, its values in the heap of the model. */
+/** A trace and its name in reports. Its values must be in the model's heap. */
 export interface NamedTrace {
   readonly name: string;
   readonly trace: RecordedTrace;
-  /** ITF counts states from 0, so messages give that index too. */
+  /** ITF numbers states from 0, so messages about an ITF trace also give that index. */
   readonly isItf?: boolean;
-  /** For a trace of a changed specification: our action for one of its actions, or undefined if any action may take the step. */
+  /** Maps an action name of a modified specification to ours. Returns undefined if any action may take the step. */
   readonly actionFor?: (name: string) => string | undefined;
-  /** Finds the step that should lead to a position, if the trace does not name it in full. Only used to explain a failure. */
+  /** Finds the step that should lead to a position when the trace omits its name or parameters. Only used to explain a failure. */
   readonly stepTo?: (position: number) => ActionLabel | undefined;
 }
 
-/** Replays one trace after another on a model; what it finds out about the states of one serves the others. */
+/** Replays traces on one model. Comparisons are cached, so a state that several traces visit is compared once. */
 export class Replayer<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
   private readonly initial: Initial<S>;
@@ -82,17 +83,17 @@ export class Replayer<S, A extends Tagged> {
     this.names = this.sides.relation === 'refines' ? this.sides.actionTypes : program.instances.map((inst) => inst.name);
   }
 
-  /** Replays traces, as many as there are; they may be read one at a time. @throws LayoutMismatch, TlaError */
+  /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
   run(traces: Iterable<NamedTrace>): ReplayResult {
     const started = performance.now();
     const taken = new Map<string, number>(this.names.map((name) => [name, 0]));
     const results: TraceResult[] = [];
-    for (const trace of traces) results.push({ name: trace.name, ...this.one(trace, taken) });
+    for (const trace of traces) results.push({ name: trace.name, ...this.replayOne(trace, taken) });
     const limits = this.sides.isOneWay ? ({ oneWay: true } as const) : {};
     return { ...summary(results), ...limits, actions: taken, seconds: (performance.now() - started) / 1000 };
   }
 
-  private one(trace: NamedTrace, taken: Map<string, number>): TraceOutcome {
+  private replayOne(trace: NamedTrace, taken: Map<string, number>): TraceOutcome {
     const { initial } = this;
     if ('pairs' in initial) return new Replay(this.sides, initial.pairs, this.comparisons, taken, trace).run();
     const { divergence } = initial;
@@ -105,7 +106,7 @@ export function replay<S, A extends Tagged>(program: Program, binding: Binding<S
   return new Replayer(program, binding).run(traces);
 }
 
-/** What the outcomes are together. A divergence of the two sides counts more than a trace that is wrong. */
+/** Combines the outcomes. A divergence between specification and code takes priority over a trace that neither can follow. */
 function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' | 'seconds'> {
   const worst =
     results.find((r) => r.divergence !== undefined) ??
@@ -113,7 +114,7 @@ function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' 
     results.find((r) => r.verdict === 'incomplete');
   return {
     verdict: results.length === 0 ? 'incomplete' : (worst?.verdict ?? 'identical'),
-    // However many behaviours were replayed: there are others.
+    // A replay never covers all behaviours.
     complete: false,
     states: results.reduce((sum, r) => sum + r.steps + 1, 0),
     transitions: results.reduce((sum, r) => sum + r.steps, 0),
@@ -124,25 +125,26 @@ function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' 
   };
 }
 
-// Replay: is a trace a behaviour of the specification and of the code, both? A trace tells the variables of the spec only, so all
-// states of the code that it can stand for are followed; at each of them the two sides are compared in full, as everywhere.
-
-/** More states of the code than this for one state of the trace are not followed. */
+/** The replay gives up if more states of the code than this match one state of the trace. */
 const MAX_CANDIDATES = 10_000;
 
-/** One state of the trace, with its values in the order of the spec's variables, in the notation of the trace. */
+/** One state of the trace. Its values are in the trace's notation, in the order of the specification's variables. */
 interface Target {
   readonly position: number;
   readonly action: ItfAction | undefined;
   readonly values: readonly number[];
 }
 
-/** Values that are those of the heap. */
-function exactly(heap: Heap): Notation {
-  return { matches: (told, value) => told === value, valueLike: (told) => told, toText: (told) => heap.toText(told) };
+/** The notation of a trace whose values are ordinary heap values. */
+function exactNotation(heap: Heap): Notation {
+  return {
+    matches: (recorded, value) => recorded === value,
+    valueLike: (recorded) => recorded,
+    toText: (recorded) => heap.toText(recorded),
+  };
 }
 
-/** A state of the code that the trace's state can stand for, and how it was reached. */
+/** A state of the code that matches a state of the trace, with the step that reached it. */
 type Reached<S, A> = Pair<S> | CodeSuccessor<S, A>;
 
 /** The next candidates, or the end of the replay. */
@@ -153,7 +155,7 @@ class Replay<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
   private readonly initial: readonly Pair<S>[];
   private readonly comparisons: Comparisons<S, A>;
-  /** How often the trace took each action. */
+  /** How often the traces took each action. */
   private readonly taken: Map<string, number>;
   private readonly passed: Reached<S, A>[] = [];
   private readonly named: NamedTrace;
@@ -172,13 +174,13 @@ class Replay<S, A extends Tagged> {
     this.taken = taken;
     this.comparisons = comparisons;
     this.named = named;
-    this.notation = named.trace.notation ?? exactly(sides.program.model.heap);
+    this.notation = named.trace.notation ?? exactNotation(sides.program.model.heap);
   }
 
   run(): TraceOutcome {
     const { trace } = this.named;
-    const unsuitable = this.unsuitable(trace);
-    if (unsuitable !== undefined) return this.outcome('divergent', unsuitable);
+    const shapeError = this.shapeError(trace);
+    if (shapeError !== undefined) return this.outcome('divergent', shapeError);
     let candidates: readonly Reached<S, A>[] = [];
     for (const target of this.targets(trace)) {
       const progress = target.position === 0 ? this.begin(target) : this.step(candidates, target);
@@ -187,15 +189,15 @@ class Replay<S, A extends Tagged> {
       const [first] = candidates;
       if (first !== undefined) this.passed.push(first);
     }
-    // The last state has successors, too; a trace of a divergence ends where the two sides differ.
+    // The last state's successors are compared too, because the trace of a divergence ends just before the step that differs.
     const last = this.closure(candidates);
     if ('outcome' in last) return last.outcome;
     if (this.steps === 0) return this.outcome('incomplete', 'the trace has no step, so nothing was compared');
     return this.outcome('identical', undefined);
   }
 
-  /** Why the trace cannot be one of this spec. */
-  private unsuitable(trace: RecordedTrace): string | undefined {
+  /** Returns an error message if the trace has the wrong variables or skips a state. */
+  private shapeError(trace: RecordedTrace): string | undefined {
     const { variables } = this.sides;
     const missing = variables.filter((v) => !trace.vars.includes(v));
     if (missing.length > 0) return `the trace lacks the variables ${missing.join(', ')}`;
@@ -234,14 +236,14 @@ class Replay<S, A extends Tagged> {
       if (name !== undefined) this.taken.set(name, (this.taken.get(name) ?? 0) + 1);
       this.steps += 1;
     }
-    // A trace that names no action may stutter, as every behaviour of a specification may.
+    // A step without an action name may be a stuttering step, which every specification allows.
     const stays = this.actionOf(target) === undefined ? reached.filter((c) => this.isAt(c, target)) : [];
     const candidates = this.distinct([...wanted, ...stays]);
     if (candidates.length > 0) return { candidates };
     return { outcome: this.stuck(successors, target) };
   }
 
-  /** Compares the candidates and all that the code reaches from them without a step of the spec. */
+  /** Compares both sides in each candidate, and in every state that the code reaches from there by stuttering steps. */
   private closure(
     from: readonly Reached<S, A>[],
   ):
@@ -280,25 +282,25 @@ class Replay<S, A extends Tagged> {
     return pairs.length < 2 ? pairs : [...new Map(pairs.map((p) => [pairKey(p), p])).values()];
   }
 
-  /** Where the trace was followed to, by one of the ways that it can stand for. */
+  /** Returns the path so far, through the first candidate for each state of the trace. */
   private path(): readonly PathStep[] {
     return this.passed.map((c) => pathStep(this.sides, c));
   }
 
-  /** Could the trace's state be this one? */
+  /** Returns true if the pair matches the trace's state. */
   private isAt(pair: Pair<S>, { values }: Target): boolean {
     const own = pair.values;
-    return own.length === values.length && values.every((told, i) => this.notation.matches(told, own[i] ?? -1));
+    return own.length === values.length && values.every((recorded, i) => this.notation.matches(recorded, own[i] ?? -1));
   }
 
-  /** The action of the specification that the trace names. */
+  /** Returns the specification's action for the step that the trace names. */
   private actionOf({ action }: Target): ItfAction | undefined {
     if (action === undefined || this.taken.has(action.name) || this.named.actionFor === undefined) return action;
     const name = this.named.actionFor(action.name);
     return name === undefined ? undefined : { ...action, name };
   }
 
-  /** Is this the label of the step that the trace names? Parameters that it does not name may be any. */
+  /** Returns true if the label matches the step that the trace names. If the trace gives no parameters, any parameters match. */
   private fits(label: number, target: Target): boolean {
     const action = this.actionOf(target);
     if (action === undefined) return true;
@@ -311,7 +313,7 @@ class Replay<S, A extends Tagged> {
     );
   }
 
-  /** The label of the one step that the trace means, enabled or not. */
+  /** Returns the label of the step that the trace intends, whether or not it is enabled. */
   private labelOf(target: Target): number | undefined {
     const { sides } = this;
     const labels = [...sides.instanceOfLabel.keys()].filter((label) => this.fits(label, target));
@@ -321,12 +323,12 @@ class Replay<S, A extends Tagged> {
     return labels.find((label) => key(sides.action(label)) === key(meant));
   }
 
-  /** Neither side goes where the trace goes. */
+  /** Builds the outcome for a state of the trace that neither side can reach. */
   private stuck(successors: readonly CodeSuccessor<S, A>[], target: Target): TraceOutcome {
     const label = this.labelOf(target);
     const action = label === undefined ? undefined : this.sides.action(label);
     const enabled = successors.filter((c) => (label === undefined ? this.fits(c.label, target) : c.label === label));
-    // If the trace names a step that is refused, another step only matters if it leads to the same state.
+    // If the trace names a disabled step, another step is suggested only if it leads to the same state.
     const others = successors.filter((c) => this.isAt(c, target));
     const nearest = this.nearest(enabled.length > 0 ? enabled : label === undefined ? successors : others, target);
     const failure = this.failure(target, nearest);
@@ -347,7 +349,7 @@ class Replay<S, A extends Tagged> {
     return `the step to ${state} is ${step}; ${this.sides.program.model.module.name} has no such action`;
   }
 
-  /** A state as TLC numbers it, with its place in the file. */
+  /** Names a state in a message, with its 1-based number and its location in the file. */
   private stateText(position: number): string {
     const { trace, isItf } = this.named;
     const { line } = this.placeOf(position);
@@ -383,17 +385,19 @@ class Replay<S, A extends Tagged> {
     };
   }
 
-  private valuesLike(told: readonly number[], like: readonly number[]): readonly number[] {
-    return told.map((t, i) => this.notation.valueLike(t, like[i] ?? t));
+  private valuesLike(recorded: readonly number[], like: readonly number[]): readonly number[] {
+    return recorded.map((t, i) => this.notation.valueLike(t, like[i] ?? t));
   }
 
-  /** The one whose state differs least from the trace's. */
+  /** Returns the pair whose state differs least from the trace's state. */
   private nearest(pairs: readonly Reached<S, A>[], target: Target): PathStep | undefined {
     const { program, variables } = this.sides;
-    const far = ({ values }: Pair<S>): number =>
+    const distance = ({ values }: Pair<S>): number =>
       stateDifferences(program.model.heap, variables, this.valuesLike(target.values, values), values).length;
     const other = (p: Reached<S, A>): number => ('label' in p && this.sides.action(p.label)?.name === target.action?.name ? 0 : 1);
-    const ranked = pairs.map((p) => ({ p, far: far(p), other: other(p) })).sort((a, b) => a.far - b.far || a.other - b.other);
+    const ranked = pairs
+      .map((p) => ({ p, distance: distance(p), other: other(p) }))
+      .sort((a, b) => a.distance - b.distance || a.other - b.other);
     return ranked[0] === undefined ? undefined : pathStep(this.sides, ranked[0].p);
   }
 
@@ -406,31 +410,29 @@ class Replay<S, A extends Tagged> {
   }
 }
 
-/** What a step is counted as. */
+/** Returns the action name under which a step is counted. */
 function nameOf<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): string | undefined {
   return sides.relation === 'refines' ? c.action.type : sides.action(c.label)?.name;
 }
 
-// The comparison of pairs, each of them once as long as there is room: thousands of traces pass through the same states.
+/** The cache is limited by its number of successors, because they use most of the memory. */
+const MAX_CACHED = 1 << 19;
 
-/** So many successors are kept; they are what takes the room. */
-const MAX_KEPT = 1 << 19;
-
-/** Compares pairs, and remembers those on which the two sides agree. */
+/** Compares pairs and caches the successors of pairs that agree, because thousands of traces pass through the same states. */
 class Comparisons<S, A extends Tagged> {
-  /** The comparison of the last pair on which the sides differed. */
+  /** After a failed comparison, this holds the mismatches. */
   readonly check: PairCheck<S, A>;
   private readonly known: Map<string, readonly CodeSuccessor<S, A>[]> = new Map();
   private readonly remember: boolean;
-  private kept = 0;
+  private cachedCount = 0;
 
-  /** `remember`: not where it is counted how often what is evaluated. */
+  /** @param remember false while coverage is measured, because a cache hit would skip evaluations that must be counted */
   constructor(sides: Sides<S, A>, remember: boolean) {
     this.check = pairCheck(sides);
     this.remember = remember;
   }
 
-  /** The successors of a pair; undefined where the two sides differ. @throws TlaError where the spec cannot be evaluated */
+  /** Returns a pair's successors, or undefined if the two sides differ. @throws TlaError if the specification cannot be evaluated */
   successors(pair: Pair<S>): readonly CodeSuccessor<S, A>[] | undefined {
     const key = pairKey(pair);
     const known = this.known.get(key);
@@ -442,16 +444,16 @@ class Comparisons<S, A extends Tagged> {
   }
 
   private keep(key: string, successors: readonly CodeSuccessor<S, A>[]): void {
-    if (this.kept > MAX_KEPT) {
+    if (this.cachedCount > MAX_CACHED) {
       this.known.clear();
-      this.kept = 0;
+      this.cachedCount = 0;
     }
     this.known.set(key, successors);
-    this.kept += successors.length;
+    this.cachedCount += successors.length;
   }
 }
 
-/** By what a pair is known: the fingerprint of both sides. */
+/** A pair's fingerprint as a map key. */
 function pairKey(pair: Pair<unknown>): string {
   return `${pairA(pair)},${pairB(pair)}`;
 }

@@ -1,19 +1,19 @@
-/** Where two values differ: paths into them, as deep as both have the same shape. */
+/** A structural diff of TLA+ values. It descends into two values for as long as they have the same shape. */
 
 import type { Heap } from '../checker/index.ts';
 import { isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../checker/internal.ts';
 
-/** One difference. A side is undefined where it has nothing at this path. Values are ids of the heap. */
+/** One difference. `left` and `right` are heap ids; a side that has no value at this path is undefined. */
 export interface Difference {
-  /** `maxBal[a1]`, `log[2].term`; for elements of a set the path of the set. */
+  /** For example `maxBal[a1]` or `log[2].term`. For an element of a set, this is the path of the set. */
   readonly path: string;
   readonly left: number | undefined;
   readonly right: number | undefined;
-  /** The path leads to a set, of which one side has this element and the other has not. */
+  /** True if the difference is a set element that only one side contains. */
   readonly element: boolean;
 }
 
-/** Differences beyond this are not told apart any further: nobody reads them. */
+/** The diff stops descending after this many differences, because nobody reads more. */
 const MAX_DIFFERENCES = 1000;
 
 /** All differences between two states, variable by variable. */
@@ -73,7 +73,7 @@ function collectItems(heap: Heap, path: string, left: number, right: number, out
   }
 }
 
-/** Functions on different domains, such as a bag that gets another element. */
+/** Compares functions with different domains, such as a bag before and after it gains an element. */
 function collectKeys(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {
   const entries = (f: number): ReadonlyMap<number, number> =>
     new Map(heap.shapeFields(heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)]));
@@ -93,25 +93,28 @@ function collectEntries(heap: Heap, path: string, left: number, right: number, o
   });
 }
 
-/** Fields by which specifications name the ends and the type of a message. */
+/** Field names that specifications commonly use for a message's receiver, sender and type. */
 const RECEIVER = /^m?(to|dest|dst|destination|receiver)$/i;
 const SENDER = /^m?(from|src|source|sender|candidateid|leaderid)$/i;
 const TYPE = /^m?(type|kind)$/i;
 
-/** Whom a record names as its receiver; undefined where it is no message. */
+/** Returns the receiver of a message, or undefined if the value is not a record with a receiver field. */
 export function receiverOf(heap: Heap, message: number): number | undefined {
   if (heap.kind(message) !== K_REC) return undefined;
   const at = heap.shapeFields(heap.domain(message)).findIndex((field) => RECEIVER.test(heap.strVal(field)));
   return at < 0 ? undefined : heap.fnValue(message, at);
 }
 
-/** A string, without quotes where it is one word. */
+/** Formats a string, without quotes if it is a single word. */
 function nameText(heap: Heap, string: number): string {
   const text = heap.strVal(string);
   return isPlainName(text.replaceAll('-', '')) ? text : heap.toText(string);
 }
 
-/** `s1 -> s2 Vote [term |-> 1]`; undefined where it is no message, or nobody knows who sent it. @param actor who took the step that did */
+/**
+ * Formats a message as `s1 -> s2 Vote [term |-> 1]`. Returns undefined if the value is not a message or its sender is unknown.
+ * @param actor the process that took the step, used as the sender if the message names none
+ */
 export function messageText(heap: Heap, message: number, actor: number | undefined): string | undefined {
   const to = receiverOf(heap, message);
   if (to === undefined) return undefined;
@@ -123,7 +126,7 @@ export function messageText(heap: Heap, message: number, actor: number | undefin
   const sender = from?.value ?? actor;
   if (sender === undefined) return undefined;
   const rest = fields.filter((field) => field !== from && field !== type && !RECEIVER.test(field.name));
-  const said = rest.map(({ name, value }) => `${name} |-> ${heap.toText(value)}`).join(', ');
+  const body = rest.map(({ name, value }) => `${name} |-> ${heap.toText(value)}`).join(', ');
   const head = `${heap.toText(sender)} -> ${heap.toText(to)}`;
-  return [head, ...(type === undefined ? [] : [nameText(heap, type.value)]), ...(said === '' ? [] : [`[${said}]`])].join(' ');
+  return [head, ...(type === undefined ? [] : [nameText(heap, type.value)]), ...(body === '' ? [] : [`[${body}]`])].join(' ');
 }

@@ -1,4 +1,4 @@
-/** A behaviour as a space-time diagram: who took each step, and which message led from one step to another. */
+/** Converts a behaviour to a space-time diagram, which shows the process that took each step and the messages between steps. */
 import type { ActionLabel, Heap } from '../checker/index.ts';
 import { K_FN, K_MODEL, K_SET, K_STR } from '../checker/internal.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
@@ -6,20 +6,20 @@ import { differenceLines } from './text.ts';
 
 export interface SpaceTimeStep {
   readonly label: string;
-  /** The position of the process that took it, among the lanes; undefined where it is not known. */
+  /** The index in `lanes` of the process that took the step, if known. */
   readonly lane: number | undefined;
-  /** What it changed, a line for each difference. */
+  /** The step's changes, one per line. */
   readonly changes: readonly string[];
 }
 
-/** A message, from the step that sent it to the one that took it from the network. Steps count from 0. */
+/** A message, drawn from the step that sent it to the step that received it. Steps count from 0. */
 export interface Arrow {
   readonly from: number;
   readonly to: number;
   readonly text: string;
 }
 
-/** The processes that take part, and what they do; plain data. */
+/** A space-time diagram as plain data, with one lane per process. */
 export interface SpaceTime {
   readonly lanes: readonly string[];
   readonly steps: readonly SpaceTimeStep[];
@@ -33,11 +33,14 @@ export interface Moment {
   readonly values: readonly number[];
 }
 
-/** A behaviour from its initial state on. A step is of the first of its parameters that a variable of the specification is indexed by. */
+/**
+ * Builds the diagram of a behaviour that starts at its initial state. A step belongs to the process named by its first parameter that
+ * is also an index of some variable.
+ */
 export function spaceTime(heap: Heap, variables: readonly string[], behaviour: readonly Moment[]): SpaceTime {
   const [first, ...moments] = behaviour;
   if (first === undefined) return { lanes: [], steps: [], messages: [] };
-  const processes = indices(heap, first.values);
+  const processes = processNames(heap, first.values);
   const actors = moments.map(({ action }) => action?.parameters.find((p) => processes.has(p.value))?.value);
   const messages = arrows(heap, behaviour, actors, processes);
   const lanes = [...new Set(actors.filter((a) => a !== undefined))].sort((a, b) => [...processes].indexOf(a) - [...processes].indexOf(b));
@@ -53,8 +56,8 @@ export function spaceTime(heap: Heap, variables: readonly string[], behaviour: r
   return { lanes: lanes.map((id) => heap.toText(id)), steps, messages };
 }
 
-/** The names by which variables that are functions are indexed: `p` in `state[p]`. */
-function indices(heap: Heap, values: readonly number[]): ReadonlySet<number> {
+/** Guesses the process names from the domains of variables that are functions, such as `p` in `state[p]`. */
+function processNames(heap: Heap, values: readonly number[]): ReadonlySet<number> {
   const found = new Set<number>();
   for (const value of values) {
     if (heap.kind(value) !== K_FN) continue;
@@ -67,7 +70,7 @@ function indices(heap: Heap, values: readonly number[]): ReadonlySet<number> {
   return found;
 }
 
-/** What is in flight in a state: the records in sets, and those in the domains of functions (bags), that name a process as their receiver. */
+/** Maps each message in flight to its receiver. A message is a record in a set or a bag that names a process as its receiver. */
 function inFlight(heap: Heap, values: readonly number[], processes: ReadonlySet<number>): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
   for (const value of values) {
@@ -83,15 +86,16 @@ function inFlight(heap: Heap, values: readonly number[], processes: ReadonlySet<
   return found;
 }
 
-/** A message that was sent on the way: by which step, and to whom. */
+/** The step that sent a message, and the message's receiver. */
 interface Sent {
   readonly from: number;
   readonly receiver: number;
 }
 
 /**
- * The messages that were sent on the way and received on the way. A message is received by the step of its receiver that takes it from the
- * network; where the network keeps what was received, by the step that names its sender and its type, if there is but one such message.
+ * Finds the messages that were both sent and received in the behaviour. A step of the receiver receives a message if it removes the
+ * message from the network. Some networks keep delivered messages; there, a step receives the only message whose type appears in the
+ * action's name and whose sender is one of its parameters.
  */
 function arrows(
   heap: Heap,
@@ -119,7 +123,7 @@ function arrows(
   return found;
 }
 
-/** The type of a message, where it has one; otherwise all of it. */
+/** Returns the type of a message, or the whole message as text if it has no type field. */
 function nameOf(heap: Heap, message: number): string {
   const at = heap.shapeFields(heap.domain(message)).findIndex((field) => /^m?type$/.test(heap.strVal(field)));
   const type = at < 0 ? undefined : heap.fnValue(message, at);

@@ -1,29 +1,29 @@
 /**
- * What the compiler cannot know. Assertions say what must hold for the code to mean anything: a failed one is a defect of the program, never of its
- * input. All casts of src/ are here, each with its reason.
+ * Assertions and casts. A failed assertion is always a bug in the program, never bad input. Every cast in src/ is in this file, with
+ * the reason why it is safe.
  */
 
-/** Stops where a condition does not hold that every caller has to ensure. */
+/** Throws if a condition that callers must guarantee is false. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: ${message}`);
 }
 
-/** Ends an exhaustive switch: that this compiles proves that no case is forgotten. */
+/** Call this in the default case of a switch. It compiles only if the switch handles every case. */
 export function unreachable(value: never): never {
   throw new Error(`unreachable: ${JSON.stringify(value)}`);
 }
 
-/** Every object can be read by key; the values are unknown, so that reading one proves nothing about it. */
+/** Lets any object be read by key. This is safe because the values have the type `unknown`. */
 export function asRecord(value: object): Readonly<Record<string, unknown>> {
   return value as Readonly<Record<string, unknown>>;
 }
 
-/** A reader has given each field of `T` its value, one after another. */
+/** Casts the object that a reader built. The reader has already checked every field of `T`. */
 export function asRead<T>(value: object): T {
   return value as T;
 }
 
-/** An application gave this value as a `T`, before JSON or the library lost that type. Only the application could check it. */
+/** Restores the type of an application's value after it passed through JSON or the library. Only the application could check that type. */
 export function asGiven<T>(value: unknown): T {
   return value as T;
 }

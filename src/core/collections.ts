@@ -1,13 +1,13 @@
 import { asRecord, assert } from './assert.ts';
 
 /**
- * One total order on plain data, so that a set has one representation as a sorted array and equality needs no list of fields.
- * Objects are compared as sequences of their keys and values: data of one type is made by one function, in one order of keys.
+ * Immutable collections as plain data. A helper that changes nothing returns its argument, so a checker can see by identity which
+ * parts of a state a step left alone.
  */
 
 const RANK: readonly string[] = ['undefined', 'null', 'boolean', 'number', 'string', 'array', 'object'];
 
-/** Data of different kinds is ordered by kind. */
+/** Values of different types are ordered by type. */
 function rank(value: unknown): number {
   return RANK.indexOf(value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value);
 }
@@ -28,7 +28,10 @@ function compareObjects(a: object, b: object): number {
   return leftKeys.length - rightKeys.length;
 }
 
-/** Negative, zero or positive, as `Array.prototype.sort` wants it. Zero means equal as data. */
+/**
+ * A total order on plain data, for `Array.prototype.sort`. Zero means deeply equal, so a set can be stored as a sorted array. Objects
+ * are compared key by key in insertion order, so all objects of one type must list their keys in the same order.
+ */
 export function compare(a: unknown, b: unknown): number {
   if (a === b) return 0;
   if (typeof a === 'number' && typeof b === 'number') return a - b;
@@ -39,15 +42,10 @@ export function compare(a: unknown, b: unknown): number {
   return compareObjects(a, b);
 }
 
-/**
- * Immutable collections as plain data. Every helper returns its argument itself where nothing changes: a checker that looks at
- * millions of states then sees by identity what a step left alone.
- */
-
-/** The one empty list, so that to become empty again is to become the same object. */
+/** All empty lists are this one object, so they are equal by identity. */
 const EMPTY: readonly never[] = [];
 
-/** An empty list. */
+/** Returns the shared empty list. */
 export function none<T>(): readonly T[] {
   return EMPTY;
 }
@@ -62,7 +60,7 @@ export function mapValues<T, U>(map: Readonly<Record<string, T>>, f: (value: T) 
   return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, f(value)]));
 }
 
-/** `map[key]` where the key must be there: names come from the configuration, so a missing one is a defect. */
+/** `map[key]`, which must exist. Keys come from the configuration, so a missing key is a bug. */
 export function at<V>(map: Readonly<Record<string, V>>, key: string): V {
   const value = map[key];
   assert(value !== undefined, `no entry for ${key}`);
@@ -72,13 +70,13 @@ export function at<V>(map: Readonly<Record<string, V>>, key: string): V {
 /** `[map EXCEPT ![key] = value]`. */
 export function except<V>(map: Readonly<Record<string, V>>, key: string, value: V): Readonly<Record<string, V>> {
   if (map[key] === value) return map;
-  // Two statements, because a computed key in a literal after a spread is several times slower, and this stands in every step.
+  // This runs in every step, and `{ ...map, [key]: value }` is several times slower.
   const copy: Record<string, V> = { ...map };
   copy[key] = value;
   return copy;
 }
 
-/** Where `value` stands in a sorted list, or would have to: the first position whose element is not less. */
+/** Binary search: returns the index of the first element that is not less than `value`. */
 function position<T>(sorted: readonly T[], value: T): number {
   let low = 0;
   let high = sorted.length;
@@ -90,7 +88,7 @@ function position<T>(sorted: readonly T[], value: T): number {
   return low;
 }
 
-/** The element of a sorted list that is equal to `value` as data. */
+/** Returns the element of a sorted list that is deeply equal to `value`. */
 export function find<T>(sorted: readonly T[], value: T): T | undefined {
   const found = sorted[position(sorted, value)];
   return found !== undefined && compare(found, value) === 0 ? found : undefined;
@@ -103,30 +101,30 @@ export function insert<T>(sorted: readonly T[], value: T): readonly T[] {
   return isMember ? sorted : sorted.toSpliced(index, 0, value);
 }
 
-/** `Cardinality(S \cap T)`: how many of a set's elements stand in the other one. `S` holds none twice. */
+/** `Cardinality(S \cap T)`. `S` must not contain duplicates. */
 export function countIn<X>(S: readonly X[], T: readonly X[]): number {
   let count = 0;
   for (const value of S) if (T.includes(value)) count += 1;
   return count;
 }
 
-/** Is it within a bound that this is done? Without a bound everything is. */
+/** Returns true if `bound` contains `value`. An undefined bound allows every value. */
 export function within<T>(bound: readonly T[] | undefined, value: T): boolean {
   return bound === undefined || bound.includes(value);
 }
 
-/** One more copy of `value`, for a bag that is kept as a sorted list. */
+/** Adds one copy of `value` to a bag that is stored as a sorted list. */
 export function insertCopy<T>(sorted: readonly T[], value: T): readonly T[] {
   return sorted.toSpliced(position(sorted, value), 0, value);
 }
 
-/** One copy less; the list itself where there is none. */
+/** Removes one copy of `value`, compared by identity. Returns the same list if it contains no copy. */
 export function removeCopy<T>(sorted: readonly T[], value: T): readonly T[] {
   const index = sorted.indexOf(value);
   return index < 0 ? sorted : sorted.toSpliced(index, 1);
 }
 
-/** `before` itself if `after` has the same fields with the same values: what is equal stays the same object. */
+/** Returns `before` if the two objects are shallowly equal, and `after` otherwise. Unchanged data thus keeps its identity. */
 export function same<T extends object>(before: T, after: T): T {
   const left = asRecord(before);
   const right = asRecord(after);
@@ -135,7 +133,7 @@ export function same<T extends object>(before: T, after: T): T {
   return before;
 }
 
-/** `{ ...before, ...changes }`, and `before` itself if the changes change nothing. */
+/** Returns `{ ...before, ...changes }`, or `before` itself if no field changes. */
 export function update<T extends object>(before: T, changes: Partial<T>): T {
   const left = asRecord(before);
   const right = asRecord(changes);
@@ -143,7 +141,7 @@ export function update<T extends object>(before: T, changes: Partial<T>): T {
   return before;
 }
 
-/** `f` with its answers kept for as long as there is the object. */
+/** Memoizes `f` by the identity of its argument. A cached result lives as long as the argument does. */
 export function kept<K extends object, V extends object>(f: (x: K) => V): (x: K) => V {
   const known = new WeakMap<K, V>();
   return (x) => {

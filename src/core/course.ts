@@ -1,18 +1,18 @@
 /**
- * What a running process does at once: an event from outside, and then all that follows from it without another one. It is made of the
- * actions of a specification and of nothing else, so that whatever holds of those holds of it.
+ * Combinators for handling an event. A running process reacts to one event with a sequence of actions. Each of them is an action of
+ * the specification, so the specification's properties also hold for the whole sequence.
  */
 import type { Outcome, Step } from './types.ts';
 
-/** The state after an event, the messages to send, and the actions that were taken, in order: none if the event was refused. */
+/** The result of an event: the new state, the messages to send, and the actions taken, in order. A refused event takes no actions. */
 export interface Taken<S, M, I> extends Step<S, M> {
   readonly taken: readonly I[];
 }
 
-/** One process in the course of an event. */
+/** One stage of handling an event. It takes the result so far and may extend it with more actions. */
 export type Course<S, M, I> = (run: Taken<S, M, I>) => Taken<S, M, I>;
 
-/** Takes an action if it is enabled. `step`: what an action does in a state. */
+/** Takes an action if it is enabled. @param step applies an action to a state */
 export function take<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, input: I): Course<S, M, I> {
   return (run) => {
     const outcome = step(run.state, input);
@@ -21,7 +21,7 @@ export function take<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, input
   };
 }
 
-/** Takes an action as often as it is enabled, in time that grows with how often that is. */
+/** Repeats an action until it is no longer enabled. The time is linear in the number of repetitions. */
 export function takeAll<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, input: I): Course<S, M, I> {
   return (run) => {
     const send = [...run.send];
@@ -36,12 +36,12 @@ export function takeAll<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, in
   };
 }
 
-/** One after another. */
+/** Runs the stages in order. */
 export function inTurn<S, M, I>(...courses: readonly Course<S, M, I>[]): Course<S, M, I> {
   return (run) => courses.reduce((r, course) => course(r), run);
 }
 
-/** The second, if the first one did something. */
+/** Runs `first`, and then `second` only if `first` took an action. */
 export function andThen<S, M, I>(first: Course<S, M, I>, second: Course<S, M, I>): Course<S, M, I> {
   return (run) => {
     const after = first(run);
@@ -49,12 +49,12 @@ export function andThen<S, M, I>(first: Course<S, M, I>, second: Course<S, M, I>
   };
 }
 
-/** An event that led to no action was refused, unless it changed what only a running process has. */
+/** Returns `undefined` (refused) if the event took no action and left the state unchanged. */
 export function unlessIdle<S, T extends { readonly state: S; readonly taken: readonly unknown[] }>(before: S, result: T): T | undefined {
   return result.taken.length === 0 && result.state === before ? undefined : result;
 }
 
-/** An event that led to nothing was refused. */
+/** Returns `undefined` (refused) if the event took no action. */
 export function unlessRefused<T extends { readonly taken: readonly unknown[] }>(result: T): T | undefined {
   return result.taken.length === 0 ? undefined : result;
 }

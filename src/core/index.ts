@@ -1,4 +1,4 @@
-/** What every protocol and every system stands on: their types, assertions, and immutable collections. */
+/** The types, assertions and immutable collections that all protocols share. */
 export { assert, unreachable } from './assert.ts';
 export {
   at,

@@ -1,15 +1,15 @@
-/** History variables of whole systems, from what one action of one process adds to them. */
+/** Builds the observers that maintain a system's history variables. */
 import { at } from './collections.ts';
 import { type ActionOf, isRestart } from './move.ts';
 import type { Observer, Outcome, System, Tagged } from './types.ts';
 
 /**
- * What one action of process i, from `before` to `after`, adds to the history; `undefined` where the history is such that the world outside
- * does not ask for it.
+ * Returns the history after process `i` has moved from `before` to `after`. Returns `undefined` if the history rules out the input,
+ * such as a request that a client makes only once.
  */
 export type Remember<S, I, H> = (history: H, i: string, input: I, before: S, after: S) => H | undefined;
 
-/** An observer of a system whose steps are actions. */
+/** Builds an observer for a system in which each step is one action. */
 export function observerOfActions<S, M, I extends Tagged, H>(
   init: () => H,
   remember: Remember<S, I, H>,
@@ -22,9 +22,9 @@ export function observerOfActions<S, M, I extends Tagged, H>(
 }
 
 /**
- * An observer of a system whose steps are events: what each of the actions that an event leads to adds.
- * @param plan the actions that an event leads to, in order
- * @param step what one of them does
+ * Builds an observer for a system in which each step is an event. It records every action that the event causes.
+ * @param plan returns the actions that an event causes, in order
+ * @param step applies one action
  */
 export function observerOfEvents<S, M, I extends Tagged, E extends Tagged, H>(
   init: () => H,

@@ -3,21 +3,21 @@ import { compare } from './collections.ts';
 import type { Tagged } from './types.ts';
 
 /**
- * Reading data of unknown origin. Each reader returns what it read as data of its own, which shares nothing with what came in, or
- * `undefined` where that is not exactly what is wanted. It never runs code of the data: no getter, nothing inherited.
+ * Validators for untrusted data. Each reader returns a deep copy of its input, or `undefined` if the input does not have exactly the
+ * expected shape. Readers never call getters or read inherited properties.
  */
 
-/** Reads one value, or says `undefined`. */
+/** Validates and copies one value. Returns `undefined` if the value is invalid. */
 export type Reader<T> = (x: unknown) => T | undefined;
 
-/** Is it a plain object? It may come from another realm, as the result of `structuredClone` does in a test runner's sandbox. */
+/** Tests for a plain object. It may come from another realm, as the result of `structuredClone` does in a test runner's sandbox. */
 function isPlain(x: unknown): x is object {
   if (typeof x !== 'object' || x === null || Array.isArray(x)) return false;
   const prototype: unknown = Object.getPrototypeOf(x);
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** The values of an object that has just these fields, as data of its own: no getters, nothing inherited. */
+/** Returns the values of the named fields, or `undefined` unless the object has exactly these own data properties. */
 export function fieldsOf(x: unknown, names: readonly string[]): readonly unknown[] | undefined {
   if (!isPlain(x)) return undefined;
   if (Reflect.ownKeys(x).length !== names.length) return undefined;
@@ -30,7 +30,7 @@ export function fieldsOf(x: unknown, names: readonly string[]): readonly unknown
   return values;
 }
 
-/** The value of one field, if it is there as data. */
+/** Returns the value of an own data property, without calling a getter. */
 export function peek(x: unknown, name: string): unknown {
   return typeof x === 'object' && x !== null ? Object.getOwnPropertyDescriptor(x, name)?.value : undefined;
 }
@@ -40,35 +40,35 @@ export const text: Reader<string> = (x) => (typeof x === 'string' ? x : undefine
 export const name: Reader<string> = (x) => (typeof x === 'string' && x !== '' ? x : undefined);
 export const flag: Reader<boolean> = (x) => (typeof x === 'boolean' ? x : undefined);
 
-/** Just this value. */
+/** Accepts only the given value. */
 export function is<T extends string | number | boolean>(value: T): Reader<T> {
   return (x) => (x === value ? value : undefined);
 }
 
-/** The readers that `maybe` has made. */
+/** The readers that `maybe` has created. */
 const maybes = new WeakSet<Reader<unknown>>();
 
-/** What `element` reads, or `undefined`, for a field of an object that is there in any case. */
+/** Allows a field's value to be `undefined`. The field itself must still be present. */
 export function maybe<T>(element: Reader<T>): Reader<T | undefined> {
   const reader: Reader<T> = (x) => (x === undefined ? undefined : element(x));
   maybes.add(reader);
   return reader;
 }
 
-/** The readers of an object's fields, by name, in the order that the fields get. */
+/** A reader for each field of an object. The copy gets its fields in this order. */
 type Fields<T> = { readonly [K in keyof T]: Reader<T[K]> };
 
-/** Reads the fields of `x` into a copy of `start`. There must be just these, and `known` others. */
+/** Reads the fields of an object into a copy of `start`. The object must have exactly these fields and `known` additional ones. */
 function fieldReader<T extends object>(fields: Fields<T>, known: number, start: object): Reader<T> {
   const readers = Object.entries<Reader<unknown>>(fields).map(([key, reader]) => ({ key, reader, isMaybe: maybes.has(reader) }));
   const count = readers.length + known;
-  // Fields that are there already take less time to set than new ones.
+  // The template has every field, because overwriting a property is faster than adding one.
   const all = { ...start, ...Object.fromEntries(readers.map(({ key }) => [key, undefined])) };
   return (x) => {
     if (!isPlain(x) || Reflect.ownKeys(x).length !== count) return undefined;
     const result: Record<string, unknown> = { ...all };
     for (const { key, reader, isMaybe } of readers) {
-      // One by one, as this is done for every message: `fieldsOf` would make a list first.
+      // This runs for every message, so it avoids the array that `fieldsOf` allocates.
       const property = Object.getOwnPropertyDescriptor(x, key);
       if (property === undefined || !('value' in property)) return undefined;
       const value = reader(property.value);
@@ -79,12 +79,12 @@ function fieldReader<T extends object>(fields: Fields<T>, known: number, start: 
   };
 }
 
-/** An object that has just these fields. */
+/** Reads an object with exactly these fields. */
 export function object<T extends object>(fields: Fields<T>): Reader<T> {
   return fieldReader(fields, 0, {});
 }
 
-/** One of several kinds of object, each with its field `type` first and then just these. */
+/** Reads a tagged union. The field `type` selects which other fields the object must have. */
 export function tagged<T extends Tagged>(
   kinds: {
     readonly [K in T['type']]: Fields<Omit<Extract<T, { readonly type: K }>, 'type'>>;
@@ -105,7 +105,7 @@ export function omittable<T>(key: string, reader: Reader<T>): Reader<T> {
   };
 }
 
-/** What the first of these reads that can. */
+/** Tries the readers in order and returns the first result. */
 export function either<T>(...readers: readonly Reader<T>[]): Reader<T> {
   return (x) => {
     for (const reader of readers) {
@@ -116,7 +116,7 @@ export function either<T>(...readers: readonly Reader<T>[]): Reader<T> {
   };
 }
 
-/** What `element` reads, if it is such as is wanted. */
+/** Like `element`, but also rejects values that do not satisfy `isWanted`. */
 export function where<T>(element: Reader<T>, isWanted: (value: T) => boolean): Reader<T> {
   return (x) => {
     const value = element(x);
@@ -124,7 +124,7 @@ export function where<T>(element: Reader<T>, isWanted: (value: T) => boolean): R
   };
 }
 
-/** A dense array of what `element` reads. */
+/** Reads an array without holes, using `element` for each item. */
 export function list<T>(element: Reader<T>): Reader<readonly T[]> {
   return (x) => {
     if (!Array.isArray(x) || Reflect.ownKeys(x).length !== x.length + 1) return undefined;
@@ -138,14 +138,14 @@ export function list<T>(element: Reader<T>): Reader<readonly T[]> {
   };
 }
 
-/** A set, as it is kept here: sorted, and nothing twice. */
+/** Reads a set of names, which must be sorted and free of duplicates. */
 export const names: Reader<readonly string[]> = (x) => {
   const found = list(name)(x);
   const inOrder = found?.every((value, n) => n === 0 || compare(found[n - 1], value) < 0);
   return inOrder === true ? found : undefined;
 };
 
-/** An object of what `element` reads, by names. */
+/** Reads an object with arbitrary non-empty string keys, using `element` for each value. */
 export function record<T>(element: Reader<T>): Reader<Readonly<Record<string, T>>> {
   return (x) => {
     const keys = typeof x === 'object' && x !== null ? Reflect.ownKeys(x) : [];
@@ -163,7 +163,7 @@ export function record<T>(element: Reader<T>): Reader<Readonly<Record<string, T>
   };
 }
 
-/** Are all of these there? */
+/** Returns true if no value is `undefined`. */
 export function all<T extends readonly unknown[]>(values: T): values is T & { readonly [K in keyof T]: Exclude<T[K], undefined> } {
   return !values.includes(undefined);
 }

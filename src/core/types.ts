@@ -1,28 +1,29 @@
 /**
- * The shape of every protocol in this package, and of the whole systems that are made of them. A protocol is a handful of pure
- * functions from a state and an input to the next state and the messages to send; nondeterminism is data, in the inputs.
+ * The types that all protocols share. A protocol is a few pure functions from a state and an input to the next state and the messages
+ * to send. All nondeterminism comes from the inputs.
  */
 
-/** Whatever has a `type`: inputs of one process, and actions of the whole system, named as the specification names them. */
+/** An input of a process or an action of a system. Its `type` is the name that the specification uses. */
 export interface Tagged {
   readonly type: string;
 }
 
-/** What a process does with one input. */
+/** The result of one input: the next state and the messages to send. */
 export interface Step<S, M> {
   readonly state: S;
   readonly send: readonly M[];
-  /** The received message stays in flight: the step was taken because of the message, and did not use it up. */
+  /** If set, the received message stays in flight, because the step reacted to it without consuming it. */
   readonly keep?: true;
 }
 
-/** `undefined` says that the action is not enabled: one of its guards does not hold. */
+/** A step, or `undefined` if a guard is false and the action is therefore not enabled. */
 export type Outcome<S, M> = Step<S, M> | undefined;
 
 /**
- * One kind of process, or several that talk to each other; then `S` is the union of their states. The driver writes
- * `durable(state)` when it has changed and releases `send` only after that; so a crash before the write is a step that never
- * happened, and no action decides for itself what to persist.
+ * The code of a protocol's processes. If there are several kinds of process, `S` is the union of their states.
+ *
+ * The driver writes `durable(state)` to disk whenever it changes, and only then sends the messages in `send`. A crash before the
+ * write therefore undoes the whole step, and no action has to decide what to persist.
  */
 export interface Protocol<C, S, I extends Tagged, M, D> {
   init(config: C, self: string): S;
@@ -36,65 +37,67 @@ export interface Protocol<C, S, I extends Tagged, M, D> {
   restart(config: C, self: string, durable: D): S;
 }
 
-/** A whole system as a checker sees it: where it starts, every action there can be, and what each does. */
+/** A system as a model checker sees it: the initial states, the possible actions, and the effect of each action. */
 export interface Model<S, A extends Tagged> {
   init(): readonly S[];
-  /** Every instance in the domain of the specification's Next, enabled or not: that is for the guards to decide, in `next`. */
+  /** Returns every action instance that the specification's Next ranges over, enabled or not. `next` checks the guards. */
   actions(state: S): Iterable<A>;
   next(state: S, action: A): S | undefined;
 }
 
-/** Messages in flight, each as often as it can still be delivered, sorted: two networks that hold the same are equal as data. */
+/** The messages in flight, with one element per copy. They are sorted, so networks with the same messages are deeply equal. */
 export type Network<M> = readonly M[];
 
-/** The state of a whole system: every process by its name, and the network between them. */
+/** The state of a system: the state of each process, by name, and the network. */
 export interface System<S, M> {
   readonly processes: Readonly<Record<string, S>>;
   readonly network: Network<M>;
 }
 
-/** How one action of the specification is made of the inputs of one process and the messages in flight. */
+/** Describes how to perform one action of the specification: which process gets which input, or what the network does. */
 export type Move<I, M> =
-  /** The process acts of itself: a timeout, a request of a client. */
+  /** The process acts without receiving a message, for example on a timeout or a client request. */
   | { readonly kind: 'act'; readonly at: string; readonly input: I }
-  /** The process receives the message that `input` accepts; where none is in flight, the action is not enabled. */
+  /** The process receives the first message that `input` accepts. The action is disabled if no such message is in flight. */
   | { readonly kind: 'receive'; readonly at: string; readonly input: (message: M) => I | undefined }
-  /** The process receives just this message; where it is not in flight, the action is not enabled. */
+  /** The process receives exactly this message. The action is disabled if the message is not in flight. */
   | { readonly kind: 'deliver'; readonly at: string; readonly message: M; readonly input: I }
-  /** The process acts on everything that can have reached it. The messages stay in flight. */
+  /** The process reads all messages in flight without consuming them. */
   | { readonly kind: 'gather'; readonly at: string; readonly input: (inFlight: Network<M>) => I }
-  /** The process crashes, and comes back with what is durable. */
+  /** The process crashes and restarts from its durable state. */
   | { readonly kind: 'restart'; readonly at: string }
-  /** The network loses a message, or one copy of it. */
+  /** The network loses one copy of a message. */
   | { readonly kind: 'lose'; readonly message: (message: M) => boolean }
-  /** The network makes another copy of a message. */
+  /** The network duplicates a message. */
   | { readonly kind: 'duplicate'; readonly message: (message: M) => boolean };
 
 /**
- * A protocol with the domains of its Next: all that is needed to make a whole system of it. In a network that is a `set` a
- * message is delivered as often as one likes, or never; from a `bag` each delivery takes a copy away, unless the step keeps it; where it is
- * there `once`, a delivery takes it away, and to send it again meanwhile adds nothing.
+ * Everything needed to build a system from a protocol: its processes, its actions and its kind of network.
+ *
+ * - `set`: a message stays in flight and can be delivered any number of times.
+ * - `bag`: each delivery removes one copy, unless the step sets `keep`.
+ * - `once`: like `bag`, but sending a message that is already in flight adds no copy.
  */
 export interface Assembly<C, S, I extends Tagged, M, D, A extends Tagged> {
   readonly protocol: Protocol<C, S, I, M, D>;
   readonly network: 'set' | 'bag' | 'once';
   processes(config: C): readonly string[];
-  /** The actions whose domains are constants. */
+  /** Returns the actions whose parameters depend only on the configuration. */
   actions(config: C): readonly A[];
-  /** The actions that there are because this message is in flight, where a protocol has such. Several messages may give rise to equal ones. */
+  /** Returns the actions that a message in flight makes possible. Different messages may yield equal actions. */
   deliveries?(config: C, message: M): readonly A[];
   move(config: C, action: A): Move<I, M>;
 }
 
-/** A state of a system together with what an observer has seen of the steps that led to it. */
+/** A system's state together with its history variables. */
 export type Observed<S, H> = S & { readonly history: H };
 
 /**
- * History variables: what properties speak of, and no process knows. They follow the steps of a system without a part in them, but
- * for what the world outside does not do twice.
+ * Maintains history variables, which properties refer to but no process can read. An observer affects the system in only one way: it
+ * can rule out a step, such as a request that a client makes only once.
  */
 export interface Observer<S, A extends Tagged, H> {
   init(): H;
-  /** The history after a step, or `undefined` where the history is such that the world outside does not ask for this step. */
+  /** Returns the history after a step, or `undefined` to rule the step out. */
   next(history: H, before: S, action: A, after: S): H | undefined;
 }

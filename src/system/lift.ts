@@ -19,11 +19,11 @@ import {
 import { delivered, duplicate, emptyNetwork, inFlight, lose, type NetworkKind, send } from './network.ts';
 
 /**
- * Lifts a protocol to a whole system: processes by name, the network between them, crash and restart. All that can happen to
- * the system is an action with its parameters; what the action does is one step of one process, or one of the network.
+ * Turns a protocol into a model of a system, with named processes, a network, and restarts. Each action of the system is one step of
+ * one process or of the network.
  */
 
-/** The system after a step of one process; the system itself where the step changed nothing, as a duplicate often does. */
+/** Applies the outcome of one process's step to the system. Returns the same object if nothing changed. */
 function after<S, M>(
   kind: NetworkKind,
   system: System<S, M>,
@@ -41,7 +41,7 @@ function update<S, M>(system: System<S, M>, name: string, state: S, network: Net
   return processes === system.processes && network === system.network ? system : { processes, network };
 }
 
-/** The process that goes on from what was on disk; the same object where nothing was lost. */
+/** Returns the state of a process after it restarts from its durable state. This is the same object if nothing was lost. */
 export function restarted<C, S extends object, I extends Tagged, M, D>(
   protocol: Protocol<C, S, I, M, D>,
   config: C,
@@ -52,8 +52,8 @@ export function restarted<C, S extends object, I extends Tagged, M, D>(
 }
 
 /**
- * A crash and the restart after it, as one step: between the two a process does nothing, which no other can tell from being slow.
- * The state goes through what is durable; everything that does not is gone.
+ * Crashes and restarts a process, which loses everything but its durable state. One step is enough for both, because other processes
+ * cannot tell a crashed process from a slow one.
  */
 export function restart<C, S extends object, I extends Tagged, M, D>(
   protocol: Protocol<C, S, I, M, D>,
@@ -65,7 +65,7 @@ export function restart<C, S extends object, I extends Tagged, M, D>(
   return update(system, name, restarted(protocol, config, name, before), system.network);
 }
 
-/** One move of the system, or `undefined` where it is not enabled. */
+/** Performs one move. Returns `undefined` if the move is not enabled. */
 export function perform<C, S extends object, I extends Tagged, M, D, A extends Tagged>(
   assembly: Assembly<C, S, I, M, D, A>,
   config: C,
@@ -107,12 +107,12 @@ export function perform<C, S extends object, I extends Tagged, M, D, A extends T
   }
 }
 
-/** The state of a system in which nothing has happened. */
+/** Returns the initial state of a system. */
 export function initial<C, S, I extends Tagged, M, D, A extends Tagged>(assembly: Assembly<C, S, I, M, D, A>, config: C): System<S, M> {
   return { processes: mapOf(assembly.processes(config), (name) => assembly.protocol.init(config, name)), network: emptyNetwork() };
 }
 
-/** `f` with its answers kept for as long as there is the object: a message stays in flight for many steps. */
+/** Memoizes `f` for arguments that are objects. This pays off because a message stays in flight for many steps. */
 function perObject<X, Y>(f: (x: X) => Y): (x: X) => Y {
   const known = new WeakMap<object, Y>();
   return (x) => {
@@ -123,7 +123,7 @@ function perObject<X, Y>(f: (x: X) => Y): (x: X) => Y {
   };
 }
 
-/** A protocol as a model: every action of Next's domains, each tried by `perform`. */
+/** Builds the model of a protocol for one configuration. */
 export function systemModel<C, S extends object, I extends Tagged, M, D, A extends Tagged>(
   assembly: Assembly<C, S, I, M, D, A>,
   config: C,
@@ -134,16 +134,13 @@ export function systemModel<C, S extends object, I extends Tagged, M, D, A exten
   );
   return {
     init: () => [initial(assembly, config)],
-    // Several messages may give rise to the same action.
+    // The map removes duplicates, because several messages may yield the same action.
     actions: ({ network }) => [...constant, ...new Map(network.flatMap(arrivals)).values()],
     next: (system, action) => perform(assembly, config, system, assembly.move(config, action)),
   };
 }
 
-/**
- * A model of a system together with history variables: its states carry what the observer has seen. A step that changes neither the
- * system nor the history returns its argument, as everywhere.
- */
+/** Adds history variables to a model. A step that changes neither the system nor the history returns the same state object. */
 export function observed<S, M, A extends Tagged, H>(
   model: Model<System<S, M>, A>,
   observer: Observer<System<S, M>, A, H>,
@@ -156,7 +153,7 @@ export function observed<S, M, A extends Tagged, H>(
       if (after === undefined) return undefined;
       const history = observer.next(state.history, state, action, after);
       if (history === undefined) return undefined;
-      // Field by field: a spread costs as much as all the rest, and this stands in every step.
+      // The fields are listed because a spread would cost as much as the rest of the step.
       return after === state && history === state.history ? state : { processes: after.processes, network: after.network, history };
     },
   };

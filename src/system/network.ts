@@ -1,44 +1,47 @@
 import { find, insert, insertCopy, type Network, none, removeCopy } from '../core/index.ts';
 
 /**
- * The network, as the specifications have it: messages in flight, in no order. It never changes a message, and never makes one
- * up; it may lose, duplicate, delay and reorder.
+ * The network of the specifications: an unordered collection of messages in flight. It may lose, duplicate, delay and reorder
+ * messages, but it never corrupts or invents one.
  */
 
 /**
- * A `set` delivers a message as often as one likes, or never; from a `bag` each delivery takes one copy; where each is there `once`, a
- * delivery takes it, and to send it again meanwhile adds nothing.
+ * How the network treats copies of a message.
+ *
+ * - `set`: a message stays in flight and can be delivered any number of times.
+ * - `bag`: each delivery removes one copy.
+ * - `once`: like `bag`, but sending a message that is already in flight adds no copy.
  */
 export type NetworkKind = 'set' | 'bag' | 'once';
 
-/** Nothing in flight. */
+/** Returns a network without messages. */
 export function emptyNetwork<M>(): Network<M> {
   return none();
 }
 
-/** Puts messages in flight. Where nothing is there twice, a message that is there already adds nothing: the network itself is returned. */
+/** Puts messages in flight. Only a `bag` gains a copy of a message that is already there. */
 export function send<M>(kind: NetworkKind, network: Network<M>, messages: readonly M[]): Network<M> {
   let result = network;
   for (const message of messages) result = kind === 'bag' ? insertCopy(result, message) : insert(result, message);
   return result;
 }
 
-/** What is left after a delivery. A set keeps everything, which is how it duplicates and delays; the others keep what they are told to. */
+/** Returns the network after a delivery. One copy of the message is removed, unless the network is a `set` or `keep` is true. */
 export function delivered<M>(kind: NetworkKind, network: Network<M>, message: M, keep: boolean): Network<M> {
   return kind === 'set' || keep ? network : removeCopy(network, message);
 }
 
-/** One copy is lost. A set has no such step, as there a message that is never received is lost already. */
+/** Loses one copy of a message. A `set` does not need this step, because it can simply never deliver the message. */
 export function lose<M>(network: Network<M>, message: M): Network<M> {
   return removeCopy(network, message);
 }
 
-/** One more copy of a message in flight, to be delivered again, at any time. */
+/** Adds another copy of a message in flight. */
 export function duplicate<M>(network: Network<M>, message: M): Network<M> {
   return insertCopy(network, message);
 }
 
-/** The message in flight that is equal to this one, and mostly is this one. */
+/** Finds the message in flight that is deeply equal to `message`. Identity is tried first, because it usually matches. */
 export function inFlight<M>(network: Network<M>, message: M): M | undefined {
   return network.includes(message) ? message : find(network, message);
 }
