@@ -4,17 +4,7 @@
  */
 import type { Tagged } from '../../src/core/index.ts';
 import type { Binding, BoundModel, Plain } from '../lockstep/binding.ts';
-
-/** One change in one place of the source. */
-export interface Edit {
-  /** The source file, from the root of the package. */
-  readonly file: string;
-  /** The text that is replaced; it must stand in the file exactly once, unless `at` says where. */
-  readonly find: string;
-  readonly replace: string;
-  /** The place of the text in the file, for changes that were made from the file as it is now. */
-  readonly at?: number;
-}
+import type { Edit } from './edit.ts';
 
 /** A bounded model, by its specification and its configuration, from the root of the package. */
 export interface Story {
@@ -22,8 +12,11 @@ export interface Story {
   readonly config: string;
 }
 
-/** One bug. */
-export interface Mutant extends Edit {
+/** A bug, and the edit that puts it into the source. */
+export type Mutant = Bug & Edit;
+
+/** The description of a mutant. */
+export interface Bug {
   readonly id: string;
   /** The bug in a few words, as the catalogue of `lockstep mutate` lists it. */
   readonly title: string;
@@ -127,11 +120,6 @@ export interface Catalogue extends Bound {
 /** Gives a variant of a module; it has the original's types, as far as anybody can say. */
 export type LoadModule = <M>() => Promise<M>;
 
-/** All the changes that a mutant is. */
-export function editsOf(mutant: Mutant): readonly Edit[] {
-  return [mutant, ...(mutant.also ?? [])];
-}
-
 /**
  * The models that a mutant is checked on, in their order: `models` says which, the cheapest first, where the mutant has none of
  * its own.
@@ -140,28 +128,4 @@ export function modelsFor(mutant: Mutant, models: readonly string[]): readonly s
   const { model } = mutant;
   if (model === undefined) return models;
   return mutant.control === true ? [model] : [model, ...models.filter((name) => name !== model)];
-}
-
-/** A mutant that does not fit the source any more: what it stood for is not tested, whatever a run would say. */
-export class StaleMutant extends Error {
-  constructor(mutant: Mutant, file: string, reason: string) {
-    super(`The mutant ${mutant.id} (${mutant.title}) does not fit ${file}: ${reason}`);
-    this.name = 'StaleMutant';
-  }
-}
-
-/** The text of a file with one of the mutant's changes. @throws StaleMutant unless the text to be replaced stands in it as the edit says */
-export function applyEdit(mutant: Mutant, edit: Edit, text: string): string {
-  const { file, find, replace, at } = edit;
-  if (at !== undefined) {
-    if (!text.startsWith(find, at)) throw new StaleMutant(mutant, file, `the text that it replaces is no longer at ${at}`);
-    return `${text.slice(0, at)}${replace}${text.slice(at + find.length)}`;
-  }
-  const parts = find === '' ? [] : text.split(find);
-  if (parts.length !== 2) {
-    const count = Math.max(0, parts.length - 1);
-    throw new StaleMutant(mutant, file, `the text that it replaces must occur once, but occurs ${count} times: ${JSON.stringify(find)}`);
-  }
-  if (find === replace) throw new StaleMutant(mutant, file, 'it changes nothing');
-  return parts.join(replace);
 }

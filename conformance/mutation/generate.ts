@@ -1,5 +1,6 @@
 /** Mutants that nobody has thought of: every small change that can be made to the code of a protocol, from its syntax trees. */
-import type { Catalogue, Edit, Mutant } from './catalogue.ts';
+import type { Bug, Catalogue } from './catalogue.ts';
+import type { Span, TextEdit } from './edit.ts';
 import type {
   BinaryExpression,
   CallExpression,
@@ -12,8 +13,7 @@ import type {
 } from './sources-node.ts';
 
 /** A mutant with what it was made from. */
-export interface GeneratedMutant extends Mutant {
-  readonly at: number;
+export interface GeneratedMutant extends Bug, TextEdit {
   /** The outermost declaration that it is in. */
   readonly within: string;
   readonly line: number;
@@ -24,11 +24,6 @@ export interface GeneratedMutant extends Mutant {
   readonly reason?: string;
   /** Where the expression stands that is evaluated whenever the change can matter. */
   readonly site: Span;
-}
-
-interface Span {
-  readonly start: number;
-  readonly end: number;
 }
 
 /** History variables are the specification's: properties speak of them, and no server has them. */
@@ -219,7 +214,7 @@ export const SWITCH = 'lockstepMutants';
 
 /** The copy, and for each mutant the number of its site: several may be made at one. */
 interface Schemata {
-  readonly copy: Pick<Mutant, keyof Edit | 'also'>;
+  readonly copy: TextEdit & { readonly also: readonly TextEdit[] };
   readonly sites: readonly number[];
   /** Mutants of what is done with a memory, which the copy does not have. */
   readonly ofMemory: readonly number[];
@@ -245,7 +240,7 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
   // What others remember for the protocol is as old as what it remembers itself.
   const remembering = [...sources.texts].filter(([, text]) => text.includes('new WeakMap')).map(([file]) => file);
   const files = [...new Set([...mutants.map((m) => m.file), ...remembering])];
-  const [first, ...also] = files.map((file): Edit => {
+  const [first, ...also] = files.map((file): TextEdit => {
     const find = sources.texts.get(file) ?? '';
     const here = [...found.values()].filter((s) => s.file === file).map((s) => s.site);
     return { file, find, at: 0, replace: `const ${SWITCH} = globalThis.${SWITCH};\n${NO_MEMORY}\n${written(ts, file, find, here)}` };

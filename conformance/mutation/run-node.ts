@@ -37,7 +37,7 @@ export async function runMutants(catalogue: Catalogue, options: MutationOptions)
   const { mutants, signal } = options;
   const sources = await readSources(options.root, catalogue);
   // What was made from the sources fits them.
-  for (const mutant of mutants) if (mutant.at === undefined) compileMutant(sources, mutant);
+  for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
   const reports = new Map<string, MutantReport>();
   const waiting = [...mutants];
   const lane = async (): Promise<void> => {
@@ -72,13 +72,13 @@ async function runMutant(
     const { url, folder } = copy;
     const models = options.models(mutant);
     const together = options.together?.();
-    const more = { ...(story && { story }), ...(together && { together }), ...(mutant.at === undefined && { id: mutant.id }) };
+    const more = { ...(story && { story }), ...(together && { together }), ...(!('at' in mutant) && { id: mutant.id }) };
     const job = { protocol: catalogue.protocol, url, folder, models, breaks, root, ...more };
     const { findings, failure, unloadable, refused } = await child.run(job, signal, (p) => options.onProgress?.(mutant, p));
     const report = reportOf(mutant, findings, (performance.now() - started) / 1000, failure);
     if (unloadable) return { ...report, unloadable };
     // The code as it is has passed before its mutants are made: what the check cannot read is the doing of the mutant.
-    const isNoticed = refused && mutant.at !== undefined;
+    const isNoticed = refused && 'at' in mutant;
     return isNoticed ? { ...report, verdict: 'killed', by: 'lockstep: the states of the code cannot be read' } : report;
   } finally {
     copy.remove();

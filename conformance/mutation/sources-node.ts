@@ -6,7 +6,8 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { applyEdit, type Catalogue, editsOf, type Mutant, StaleMutant } from './catalogue.ts';
+import type { Catalogue } from './catalogue.ts';
+import { type Edits, filesOf, mutate, StaleMutant } from './edit.ts';
 
 /** What syntax trees consist of. */
 export type {
@@ -57,7 +58,7 @@ export async function loadCompiler(): Promise<Compiler> {
 }
 
 /** Reads and compiles everything that the catalogue's entry module imports. @throws MutationSetupError */
-export async function readSources(root: string, catalogue: Catalogue): Promise<Sources> {
+export async function readSources(root: string, catalogue: Pick<Catalogue, 'entry'>): Promise<Sources> {
   const ts = await loadCompiler();
   const texts = new Map<string, string>();
   const compiled = new Map<string, string>();
@@ -116,14 +117,14 @@ export function transpile(ts: Compiler, path: string, text: string): string {
 }
 
 /** The mutated files, compiled, by path. @throws StaleMutant, MutationSetupError */
-export function compileMutant(sources: Sources, mutant: Mutant): ReadonlyMap<string, string> {
-  const texts = new Map<string, string>();
-  for (const edit of editsOf(mutant)) {
-    const text = texts.get(edit.file) ?? sources.texts.get(edit.file);
-    if (text === undefined) throw new StaleMutant(mutant, edit.file, `${sources.entry} does not import it`);
-    texts.set(edit.file, applyEdit(mutant, edit, text));
-  }
-  return new Map([...texts].map(([path, text]) => [path, sources.compile(path, text)]));
+export function compileMutant(sources: Sources, mutant: Edits): ReadonlyMap<string, string> {
+  return new Map(
+    filesOf(mutant).map((file) => {
+      const text = sources.texts.get(file);
+      if (text === undefined) throw new StaleMutant(mutant, file, `${sources.entry} does not import it`);
+      return [file, sources.compile(file, mutate(mutant, file, text))];
+    }),
+  );
 }
 
 /** A mutated copy of the sources, on disk. */
@@ -135,7 +136,7 @@ interface Copy {
 }
 
 /** Writes the copy to a temporary folder, where Node can load it. @throws StaleMutant, MutationSetupError */
-export function writeCopy(sources: Sources, mutant: Mutant): Copy {
+export function writeCopy(sources: Sources, mutant: Edits): Copy {
   const mutated = compileMutant(sources, mutant);
   const folder = mkdtempSync(join(tmpdir(), `lockstep-mutant-${mutant.id}-`));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });

@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { catalogues } from '../../bindings/mutants.ts';
-import { StaleMutant } from '../../mutation/catalogue.ts';
+import { locate, StaleMutant } from '../../mutation/edit.ts';
 import { runMutants } from '../../mutation/run-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
@@ -229,7 +229,7 @@ function placeOf(selections: readonly Selection[], id: string): Place | undefine
   if (mutant === undefined) return undefined;
   const file = join(packageRoot(), mutant.file);
   const text = readFileSync(file, 'utf8');
-  const before = text.slice(0, mutant.at ?? text.indexOf(mutant.find));
+  const before = text.slice(0, locate(mutant, mutant, text).start);
   return { file, line: before.split('\n').length };
 }
 

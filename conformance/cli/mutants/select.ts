@@ -1,7 +1,7 @@
 /** Which mutants `lockstep mutate` is asked about: known bugs, generated ones, or guards that are deleted from specifications. */
 import { basename, relative } from 'node:path';
 import type { Equivalent } from '../../bindings/common/known.ts';
-import { catalogues, equivalents, implied, survivors, unnoticed } from '../../bindings/mutants.ts';
+import { catalogues, known } from '../../bindings/mutants.ts';
 import type { Model } from '../../checker/index.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import { type Bound, type Catalogue, type Mutant, modelsFor } from '../../mutation/catalogue.ts';
@@ -102,11 +102,16 @@ export async function selectGenerated(
     const { protocol, beside } = catalogue;
     if (beside !== undefined) continue;
     const generated = await generateAll(packageRoot(), catalogue);
-    const mutants = withReasons(generated.mutants, equivalents[protocol] ?? [], survivors[protocol] ?? [], 'mutants of the code');
+    const mutants = withReasons(
+      generated.mutants,
+      known[protocol]?.equivalent ?? [],
+      known[protocol]?.surviving ?? [],
+      'mutants of the code',
+    );
     made.push({ catalogue, generated: { ...generated, mutants }, asked: askedOf(catalogue, flags.model) });
   }
-  const known = new Set(made.flatMap(({ generated }) => generated.mutants.map((m) => m.id)));
-  const unknown = flags.only?.filter((id) => !known.has(id)) ?? [];
+  const ids = new Set(made.flatMap(({ generated }) => generated.mutants.map((m) => m.id)));
+  const unknown = flags.only?.filter((id) => !ids.has(id)) ?? [];
   if (unknown.length > 0) throw usageError(`No mutant ${unknown.join(', ')} can be made from the code as it is now`);
   const changed = flags.since === undefined ? undefined : changedLines(packageRoot(), flags.since);
   const isWanted = (m: GeneratedMutant): boolean => (flags.only?.includes(m.id) ?? true) && (changed?.(m.file, m.line, m.lastLine) ?? true);
@@ -174,11 +179,11 @@ export async function selectDeletions(
     if (first === undefined) continue;
     const { protocol } = catalogue;
     const found = deletedGuards(await first.load(), moduleOf(catalogue));
-    const guards = withReasons(found, implied[protocol] ?? [], unnoticed[protocol] ?? [], 'guards');
+    const guards = withReasons(found, known[protocol]?.implied ?? [], known[protocol]?.unnoticed ?? [], 'guards');
     all.push({ protocol, models, guards });
   }
-  const known = new Set(all.flatMap(({ guards }) => guards.map((guard) => guard.id)));
-  const unknown = flags.only?.filter((id) => !known.has(id)) ?? [];
+  const ids = new Set(all.flatMap(({ guards }) => guards.map((guard) => guard.id)));
+  const unknown = flags.only?.filter((id) => !ids.has(id)) ?? [];
   if (unknown.length > 0) throw usageError(`The specifications have no guard ${unknown.join(', ')} as they are now`);
   const changed = flags.since === undefined ? undefined : changedLines(packageRoot(), flags.since);
   const isChosen = ({ id, file, line, lastLine }: DeletedGuard): boolean =>

@@ -1,7 +1,7 @@
 /** Would anybody notice? Small slips in the lines that a change has touched, and for each the model that shows it. */
 import { dirname, join } from 'node:path';
 import type { Tagged } from '../../../src/core/index.ts';
-import { equivalents, survivors } from '../../bindings/mutants.ts';
+import { known } from '../../bindings/mutants.ts';
 import { KeptProgram, withoutProperties } from '../../checker/internal.ts';
 import { type Workplace, workInThreads } from '../../engines/threads.ts';
 import type { Binding } from '../../lockstep/binding.ts';
@@ -155,7 +155,7 @@ export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: r
   const mutants = spreadOut(all, MOST);
   if (mutants.length === 0 || bindings.size === 0) return { slips: [], others: 0 };
   const { copy, sites, ofMemory } = schemataOf(compiler, version, mutants);
-  const texts = new Map([...version.texts, ...[copy, ...(copy.also ?? [])].map(({ file, replace }) => [file, replace] as const)]);
+  const texts = new Map([...version.texts, ...[copy, ...copy.also].map(({ file, replace }) => [file, replace] as const)]);
   const url = await writeModules({ ...version, texts }, options.packages, join(folder, 'slips'));
   const parts = Array.from({ length: Math.min(workers, mutants.length) }, (_, part) =>
     mutants.flatMap((_, n) => (n % workers === part ? [n] : [])),
@@ -193,5 +193,7 @@ function slipOf({ id, title, file, line }: GeneratedMutant, shown: Shown | undef
 
 /** Of the protocols here: why nobody can notice a slip, or why no model is wide enough. */
 const KNOWN: ReadonlyMap<string, string> = new Map(
-  [equivalents, survivors].flatMap((lists) => Object.values(lists).flat()).map(({ id, reason }) => [id, reason]),
+  Object.values(known)
+    .flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving])
+    .map(({ id, reason }) => [id, reason]),
 );

@@ -1,7 +1,8 @@
 /** Makes the texts from which a page loads the code of the protocols and their mutants. Needs the compiler; runs when the page is built. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { applyEdit, type Catalogue, editsOf, type Mutant, StaleMutant } from '../../mutation/catalogue.ts';
+import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
+import { filesOf, mutate, StaleMutant } from '../../mutation/edit.ts';
 import { type Compiler, importsOf, loadCompiler } from '../../mutation/sources-node.ts';
 import type { Texts } from '../session/host.ts';
 import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
@@ -15,7 +16,7 @@ export async function codeTexts(root: string, catalogues: readonly Catalogue[]):
     const text = readFileSync(join(root, path), 'utf8');
     texts.set(path, text);
     texts.set(compiledPath(path), compiled(ts, path, text));
-    for (const name of importsOf(ts, text)) visit(posix.join(posix.dirname(path), name));
+    for (const name of importsOf(ts, text)) if (name.startsWith('.')) visit(posix.join(posix.dirname(path), name));
   };
   for (const { protocol, entry, mutants } of catalogues) {
     visit(entry);
@@ -36,9 +37,9 @@ function patchesIfAny(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patc
 
 /** What a mutant changes in the compiled texts. */
 function patchesOf(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[] {
-  const mutated = new Map<string, string>();
-  for (const edit of editsOf(mutant)) mutated.set(edit.file, applyEdit(mutant, edit, mutated.get(edit.file) ?? texts.get(edit.file) ?? ''));
-  return [...mutated].map(([path, text]) => patchBetween(path, texts.get(compiledPath(path)) ?? '', compiled(ts, path, text)));
+  return filesOf(mutant).map((path) =>
+    patchBetween(path, texts.get(compiledPath(path)) ?? '', compiled(ts, path, mutate(mutant, path, texts.get(path) ?? ''))),
+  );
 }
 
 /** From the first difference to the last one. */

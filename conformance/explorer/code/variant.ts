@@ -2,9 +2,11 @@
  * The code of a protocol as texts, from which it is loaded in a page: as it is, or with the changes of a mutant. Each guard of an
  * action (an early `return undefined`) tells what it is found to be, so that nobody has to guess.
  */
+import * as pattern from 'ts-pattern';
 import * as core from '../../../src/core/index.ts';
 import { exportsOf } from '../../lockstep/cast.ts';
-import { applyEdit, editsOf, type Mutant } from '../../mutation/catalogue.ts';
+import type { Mutant } from '../../mutation/catalogue.ts';
+import { filesOf, mutate } from '../../mutation/edit.ts';
 import { folderOf, joined, type Texts } from '../session/host.ts';
 import type { Change } from '../session/types.ts';
 
@@ -84,15 +86,13 @@ export class Variant {
 
   /** The TypeScript of a file, with the changes of the mutant. */
   source(path: string): string {
-    const { mutant } = this;
-    const edits = mutant === undefined ? [] : editsOf(mutant).filter((e) => e.file === path);
-    return edits.reduce((text, edit) => (mutant === undefined ? text : applyEdit(mutant, edit, text)), this.need(path));
+    return this.mutant === undefined ? this.need(path) : mutate(this.mutant, path, this.need(path));
   }
 
   /** What the mutant changes, line by line. */
   changes(): readonly Change[] {
-    const files = new Set(this.mutant === undefined ? [] : editsOf(this.mutant).map(({ file }) => file));
-    return [...files].flatMap((path) => changed(path, this.need(path).split('\n'), this.source(path).split('\n')));
+    const files = this.mutant === undefined ? [] : filesOf(this.mutant);
+    return files.flatMap((path) => changed(path, this.need(path).split('\n'), this.source(path).split('\n')));
   }
 
   /** The guards of an action. */
@@ -128,6 +128,7 @@ export class Variant {
     const exports = {};
     this.modules.set(path, exports);
     const require = (name: string): object => {
+      if (name === 'ts-pattern') return pattern;
       const wanted = joined(folderOf(path), compiledPath(name)).replace(/\.js$/, '.ts');
       return wanted === CORE ? core : this.module(wanted);
     };

@@ -2,8 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { raftMutants } from '../../../conformance/bindings/raft/mutants.ts';
-import type { Mutant } from '../../../conformance/mutation/catalogue.ts';
+import type { Edits } from '../../../conformance/mutation/edit.ts';
 import { readSources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { corrupt } from '../faults/disks.ts';
 import type { Fault, Witness } from '../faults/fault.ts';
@@ -13,12 +12,13 @@ import { nemesis, type RunOptions } from '../run.ts';
 
 /** Bugs of servers, not of protocols: each is put into a copy of the sources, and real clusters are to show it. */
 
-export interface Planted extends Omit<Mutant, 'breaks'> {
+export type Planted = Edits & {
+  readonly why: string;
   /** With which faults it can show. */
   readonly faults: readonly Fault[];
   /** Who has to see it; absent where it need not show here at all. */
   readonly by?: Witness;
-}
+};
 
 export const planted: readonly Planted[] = [
   {
@@ -26,16 +26,18 @@ export const planted: readonly Planted[] = [
     title: 'a write is acknowledged, and made 100 ms later',
     why: 'What is on its way within the process is gone with the process.',
     file: 'src/node/server/world.ts',
-    find: '    disk,\n',
-    // What is late is written together, as a disk makes one write at a time.
-    replace: `    disk: ((late: Parameters<Disk['write']>[0][number][]) => ({
+    in: 'realWorld',
+    find: 'send, disk',
+    // Late writes are batched, because a disk makes one write at a time.
+    replace: `send,
+    disk: ((late: Parameters<Disk['write']>[0][number][]) => ({
       read: () => disk.read(),
       close: () => disk.close(),
       write: (changes: (typeof late), done: () => void) => {
         setImmediate(done);
         if (late.push(...changes) === changes.length) setTimeout(() => disk.write(late.splice(0), () => {}), 100);
       },
-    }))([]),\n`,
+    }))([])`,
     faults: [kill],
     by: 'clients',
   },
@@ -44,9 +46,9 @@ export const planted: readonly Planted[] = [
     title: 'a leader answers reads at once, without asking the others whether it still leads',
     why: 'Another leader may have been elected, and have written since.',
     file: 'src/replica/loop.ts',
-    find: "    const { taken } = this.handle({ type: 'ClientRead', r: name });",
-    replace: `    this.reads.confirmed(name, 0);
-    const taken = name !== '';`,
+    in: 'Loop',
+    find: "const { taken } = this.handle({ type: 'ClientRead', r: name })",
+    replace: "this.reads.confirmed(name, 0);\n    const taken = name !== ''",
     faults: [pause, partition],
     by: 'clients',
   },
@@ -55,8 +57,9 @@ export const planted: readonly Planted[] = [
     title: 'the lease of a leader does not end',
     why: 'To its clock no time passes, which is more than any clock may be wrong by. The others elect another leader.',
     file: 'src/raft/lease.ts',
-    find: 'left: After(lease.left, d)',
-    replace: 'left: lease.left',
+    in: 'Elapse',
+    find: 'After(lease.left, d)',
+    replace: 'lease.left',
     faults: [drift],
     by: 'clients',
   },
@@ -65,6 +68,7 @@ export const planted: readonly Planted[] = [
     title: 'a command that is asked for again is executed again',
     why: 'Whoever asks again does so because an answer was lost, and the command may have been executed.',
     file: 'src/node/server/state-machine.ts',
+    in: 'configOf',
     find: 'filters: true',
     replace: 'filters: false',
     faults: [kill, partition],
@@ -75,6 +79,7 @@ export const planted: readonly Planted[] = [
     title: 'a server forgets its vote when it starts again',
     why: 'It may vote once more in the same term, and two leaders are elected.',
     file: 'src/replica/replica.ts',
+    in: 'ProtocolReplica',
     find: 'runnable.restored(config, stored)',
     replace: 'runnable.restored(config, { ...stored, meta: { ...Object(stored.meta), votedFor: undefined } })',
     faults: [kill],
@@ -84,8 +89,9 @@ export const planted: readonly Planted[] = [
     title: 'a server does not miss the end of its log',
     why: 'Records that a disk has lost look like records that were never written.',
     file: 'src/node/server/disk/log-disk.ts',
-    find: 'mark?.log === number && mark.count > count',
-    replace: 'mark?.log === number && mark.count < 0',
+    in: 'LogDisk',
+    find: 'mark.count > count',
+    replace: 'mark.count < 0',
     faults: [corrupt],
     by: 'servers',
   },
@@ -116,9 +122,9 @@ export async function runPlanted(
   ids: readonly string[],
   onReport: (report: PlantedReport) => void,
 ): Promise<void> {
-  const sources = await readSources(ROOT, { ...raftMutants, entry: 'scripts/nemesis/planted/server.ts' });
+  const sources = await readSources(ROOT, { entry: 'scripts/nemesis/planted/server.ts' });
   for (const bug of planted.filter(({ id }) => ids.length === 0 || ids.includes(id))) {
-    const copy = writeCopy(sources, { ...bug, breaks: '' });
+    const copy = writeCopy(sources, bug);
     const seen: { [W in Witness]?: number } = {};
     let rounds = 0;
     try {

@@ -11,7 +11,8 @@ import { withProgram } from '../../../conformance/checker/internal.ts';
 import { helperDifference } from '../../../conformance/lockstep/divergence.ts';
 import { anyBinding, type Binding, lockstep } from '../../../conformance/lockstep/index.ts';
 import { Sides } from '../../../conformance/lockstep/sides.ts';
-import type { Catalogue, Edit } from '../../../conformance/mutation/catalogue.ts';
+import type { Catalogue } from '../../../conformance/mutation/catalogue.ts';
+import type { Edit } from '../../../conformance/mutation/edit.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { ballotBinding, ballotSpec, checkBallot, type Plant } from './ballot.ts';
 import { type Bind, Variants } from './variant.ts';
@@ -41,7 +42,7 @@ const bugs: readonly Bug[] = [
     'Raft',
     raftMutants,
     raft,
-    { file: 'src/raft/log.ts', find: 'return TermAt(s, LastIndex(s)) ?? 0;', replace: 'return TermAt(s, LastIndex(s) - 1) ?? 0;' },
+    { file: 'src/raft/log.ts', in: 'LastTerm', find: 'LastIndex(s)', replace: 'LastIndex(s) - 1' },
     'MCRaft_terms',
     'LastTerm',
     'LastTerm(s1)',
@@ -50,7 +51,7 @@ const bugs: readonly Bug[] = [
     'a running Raft',
     raftMutants,
     runningRaft,
-    { file: 'src/raft/log.ts', find: 'return 2 * count > voters.length;', replace: 'return 2 * count > voters.length + 1;' },
+    { file: 'src/raft/log.ts', in: 'IsQuorum', find: '> voters.length', replace: '> voters.length + 1' },
     'MCRaft_step',
     'IsQuorum',
     'IsQuorum({s2, s3}, {s1, s2, s3})',
@@ -59,7 +60,12 @@ const bugs: readonly Bug[] = [
     'pull-based Raft',
     pullRaftMutants,
     pullRaft,
-    { file: 'src/pull-raft/log.ts', find: 'm.exclusive || m.index === 0 ? 0 : 1', replace: 'm.exclusive || m.index === 0 ? 1 : 1' },
+    {
+      file: 'src/pull-raft/log.ts',
+      in: 'Appended',
+      find: 'm.exclusive || m.index === 0 ? 0 : 1',
+      replace: 'm.exclusive || m.index === 0 ? 1 : 1',
+    },
     'MCPullRaft_pair',
     'Appended',
     'Appended',
@@ -68,7 +74,7 @@ const bugs: readonly Bug[] = [
     'MultiPaxos',
     multiPaxosMutants,
     multiPaxos,
-    { file: 'src/multi-paxos/log.ts', find: 'return y.bal > x.bal ? y : x;', replace: 'return y.bal < x.bal ? y : x;' },
+    { file: 'src/multi-paxos/log.ts', in: 'Higher', find: 'y.bal > x.bal', replace: 'y.bal < x.bal' },
     'MCMultiPaxos_pair',
     'Higher',
     'Higher',

@@ -10,8 +10,8 @@ import { anyBinding } from '../../../conformance/lockstep/index.ts';
 import type { Catalogue } from '../../../conformance/mutation/catalogue.ts';
 import { type Bind, Variants } from './variant.ts';
 
-/** Part of a running server's code, and the step that it owes where that is gone. */
-type Bug = readonly [name: string, gone: string, owed: string, model: string];
+/** A piece of a function of step.ts, and the step that the server omits if that piece is deleted. */
+type Bug = readonly [name: string, within: string, gone: string, owed: string, model: string];
 
 interface Running {
   readonly catalogue: Catalogue;
@@ -41,9 +41,9 @@ const running: Readonly<Record<string, Running>> = {
     },
     changed: twoServers,
     bugs: [
-      ['commits', "take(c, i, { type: 'AdvanceCommitIndex' })", 'AdvanceCommitIndex(s1)', 'MCRaft_step_reads'],
-      ['answers a read', "take(c, i, { type: 'AnswerReads' }),\n    retire(c, i)", 'AnswerReads(s1)', 'MCRaft_step_reads'],
-      ['replies', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
+      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitIndex' })", 'AdvanceCommitIndex(s1)', 'MCRaft_step_reads'],
+      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCRaft_step_reads'],
+      ['replies', 'receive', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
     ],
   },
   'pull-based Raft': {
@@ -53,9 +53,9 @@ const running: Readonly<Record<string, Running>> = {
       return anyBinding(pullRaftStepBinding(own.pullRaftStep, own));
     },
     bugs: [
-      ['commits', "take(c, i, { type: 'AdvanceCommitPoint' })", 'AdvanceCommitPoint(s1)', 'MCPullRaft_step_reads'],
-      ['answers a read', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCPullRaft_step_reads'],
-      ['replies', 'take(c, i, input)', 'HandleRequestVoteRequest(s2, s1)', 'MCPullRaft_step_reads'],
+      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitPoint' })", 'AdvanceCommitPoint(s1)', 'MCPullRaft_step_reads'],
+      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCPullRaft_step_reads'],
+      ['replies', 'handle', 'take(c, i, input)', 'HandleRequestVoteRequest(s2, s1)', 'MCPullRaft_step_reads'],
     ],
   },
   MultiPaxos: {
@@ -65,9 +65,9 @@ const running: Readonly<Record<string, Running>> = {
       return anyBinding(multiPaxosStepBinding(own.multiPaxosStep, own));
     },
     bugs: [
-      ['commits', "take(c, i, { type: 'Commit' })", 'Commit(r1)', 'MCMultiPaxos_step'],
-      ['answers a read', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(r1)', 'MCMultiPaxos_step'],
-      ['replies', 'take(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
+      ['commits', 'settle', "take(c, i, { type: 'Commit' })", 'Commit(r1)', 'MCMultiPaxos_step'],
+      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(r1)', 'MCMultiPaxos_step'],
+      ['replies', 'receive', 'take(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
     ],
   },
 };
@@ -75,21 +75,21 @@ const running: Readonly<Record<string, Running>> = {
 describe.each(Object.entries(running))('a running server of %s', (_, { catalogue, bind, changed, bugs }) => {
   const variants = new Variants(catalogue, bind, changed);
   // What the models of spec/ say as they are, continuous integration asks.
-  const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , model]) => model))];
+  const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
   test.each(models)('as it is owes nothing in %s', async (model) => {
     expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
   });
 
-  test.each(bugs)('that never %s is told what it owes', async (_name, find, owed, model) => {
+  test.each(bugs)('that never %s is told what it owes', async (_name, within, find, owed, model) => {
     const file = catalogue.entry.replace('index', 'step');
-    const { divergence } = await variants.with({ file, find, replace: '(run) => run' }, model);
+    const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);
     expect(divergence?.omitted?.step).toBe(owed);
   });
 
   test('that listens to strangers is told so', async () => {
     const file = catalogue.entry.replace('index', 'step');
-    const [, , , model = ''] = bugs[0] ?? [];
-    const { divergence } = await variants.with({ file, find: ' || m.to !== i) return', replace: ' && m.to !== i) return' }, model);
+    const [, , , , model = ''] = bugs[0] ?? [];
+    const { divergence } = await variants.with({ file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' }, model);
     expect(divergence?.rule).toBe('strangers');
   });
 });

@@ -4,7 +4,8 @@ import { loadModel } from '../../../conformance/checker/index.ts';
 import { KeptProgram, withoutProperties } from '../../../conformance/checker/internal.ts';
 import { findSpec } from '../../../conformance/cli/files.ts';
 import { type AnyBinding, type LockstepResult, lockstep } from '../../../conformance/lockstep/index.ts';
-import type { Catalogue, Edit } from '../../../conformance/mutation/catalogue.ts';
+import type { Catalogue } from '../../../conformance/mutation/catalogue.ts';
+import type { Edit } from '../../../conformance/mutation/edit.ts';
 import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { root } from '../replay/missing-term.ts';
 
@@ -34,7 +35,7 @@ export class Variants {
   /** Checks the code with a change. */
   async with(edit: Edit, model: string): Promise<LockstepResult> {
     this.sources ??= await readSources(root, this.catalogue);
-    const copy = writeCopy(this.sources, { id: 'variant', title: '', why: '', breaks: '', ...edit });
+    const copy = writeCopy(this.sources, { id: 'variant', title: '', ...edit });
     try {
       return await this.check(copy.url, model);
     } finally {

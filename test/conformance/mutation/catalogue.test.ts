@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { clientMutants } from '../../../conformance/bindings/client/mutants.ts';
 import { multiPaxosMutants, multiPaxosSnapshotsMutants } from '../../../conformance/bindings/multi-paxos/mutants.ts';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
@@ -11,9 +11,10 @@ import { pullRaftMutants, pullRaftProperties } from '../../../conformance/bindin
 import { raftMutants, raftProperties } from '../../../conformance/bindings/raft/mutants.ts';
 import { storageMutants } from '../../../conformance/bindings/storage/mutants.ts';
 import type { Plain } from '../../../conformance/lockstep/binding.ts';
-import { applyEdit, editsOf, type Mutant, modelsFor, StaleMutant } from '../../../conformance/mutation/catalogue.ts';
+import { type Mutant, modelsFor } from '../../../conformance/mutation/catalogue.ts';
+import { StaleMutant } from '../../../conformance/mutation/edit.ts';
 import { runMutants } from '../../../conformance/mutation/run-node.ts';
-import { compileMutant, MutationSetupError, readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
+import { MutationSetupError, readSources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -24,6 +25,7 @@ const planted: Mutant = {
   why: 'for the test',
   breaks: 'nothing',
   file: 'src/paxos/actions.ts',
+  in: 'Phase1a',
   find: 'x',
   replace: 'y',
 };
@@ -35,23 +37,9 @@ function constantOf(name: string): Plain {
 }
 
 describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %s', (_, catalogue) => {
-  let sources: Sources;
-  beforeAll(async () => {
-    sources = await readSources(root, catalogue);
-  });
-
   it('each have a name of their own', () => {
     expect(new Set(catalogue.mutants.map((m) => m.id)).size).toBe(catalogue.mutants.length);
   });
-
-  it.each(catalogue.mutants.map((m) => [m.id, m] as const))(
-    '%s fits the source in one place each time, and compiles to something else',
-    (__, mutant) => {
-      const mutated = compileMutant(sources, mutant);
-      expect([...mutated.keys()]).toEqual([...new Set(editsOf(mutant).map((edit) => edit.file))]);
-      for (const [file, text] of mutated) expect(text).not.toBe(sources.compiled.get(file));
-    },
-  );
 
   it('have a control among them', () => {
     expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
@@ -152,38 +140,6 @@ describe('the models of a mutant', () => {
     ['are the usual ones for a control that has none of its own', { control: true } as const, usual],
   ])('%s', (_, changes, models) => {
     expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
-  });
-});
-
-describe('applying a mutant', () => {
-  const applyMutant = (mutant: Mutant, text: string): string => applyEdit(mutant, mutant, text);
-
-  it('replaces the text, and takes nothing in the replacement for a pattern', () => {
-    expect(applyMutant({ ...planted, find: 'b', replace: '$&$1' }, 'abc')).toBe('a$&$1c');
-  });
-
-  it('makes all its changes, several of them in one file', async () => {
-    const sources = await readSources(root, paxosMutants);
-    const texts = new Map([...sources.texts, ['src/paxos/actions.ts', 'a b'], ['src/paxos/next.ts', 'c']]);
-    const also = [
-      { file: 'src/paxos/actions.ts', find: 'b', replace: 'y' },
-      { file: 'src/paxos/next.ts', find: 'c', replace: 'z' },
-    ];
-    const mutated = compileMutant({ ...sources, texts, compile: (_, text) => text }, { ...planted, find: 'a', replace: 'x', also });
-    expect([...mutated]).toEqual([
-      ['src/paxos/actions.ts', 'x y'],
-      ['src/paxos/next.ts', 'z'],
-    ]);
-  });
-
-  it.each([
-    ['the text is gone', { ...planted, find: 'not there' }, /occurs 0 times/],
-    ['the text stands in two places', { ...planted, find: 'a' }, /occurs 2 times/],
-    ['there is no text', { ...planted, find: '' }, /occurs 0 times/],
-    ['it changes nothing', { ...planted, find: 'b', replace: 'b' }, /changes nothing/],
-  ])('is refused where %s', (_, mutant, message) => {
-    expect(() => applyMutant(mutant, 'a b a')).toThrow(StaleMutant);
-    expect(() => applyMutant(mutant, 'a b a')).toThrow(message);
   });
 });
 

@@ -182,7 +182,7 @@ describe('what a bug leads to', () => {
 });
 
 describe('the verdict', () => {
-  const bug = { id: 'B', title: 'a bug', why: '', breaks: '', file: '', find: '', replace: '' };
+  const bug = { id: 'B', title: 'a bug', why: '', breaks: '', file: '', in: '', find: '', replace: '' };
   const control = { ...bug, id: 'C', control: true } as const;
   const said = (verdict: Finding['verdict'], name = 'small') => ({
     model: name,

@@ -56,7 +56,14 @@ describe('each half of a mutant is caught by itself', () => {
   it('P8: the commit point is learned from the sync source alone', async () => {
     const learned = 'commitPoint: MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)))';
     const file = 'src/pull-raft/actions.ts';
-    const half: Mutant = { ...known('P8'), breaks: 'LearnsByHeartbeat', file, find: learned, replace: 'commitPoint: s.commitPoint' };
+    const half: Mutant = {
+      ...known('P8'),
+      breaks: 'LearnsByHeartbeat',
+      file,
+      in: 'LearnByHeartbeat',
+      find: learned,
+      replace: 'commitPoint: s.commitPoint',
+    };
     expect(await found(half, await oneHeartbeat())).toMatchObject({
       verdict: 'killed',
       by: 'lockstep: HandleHeartbeatRequest(s3, s1) leads elsewhere',

@@ -18,6 +18,7 @@ const none: Mutant = {
   why: 'The order of two tests does not matter.',
   breaks: 'nothing',
   file: 'src/paxos/actions.ts',
+  in: 'ReceivePromise',
   find: "  if (s.phase !== 'prepare') return undefined;\n  if (m.bal !== s.bal) return undefined;\n",
   replace: "  if (m.bal !== s.bal) return undefined;\n  if (s.phase !== 'prepare') return undefined;\n",
 };

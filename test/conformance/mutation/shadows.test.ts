@@ -49,7 +49,7 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
   const sources: Sources = { root: '', entry: FILE, texts: new Map([[FILE, CODE]]), compiled: new Map(), packages: [], compile };
   const { copy, sites, ofMemory } = schemataOf(ts, sources, mutants);
   loaded += 1;
-  const text = `${compileMutant(sources, { ...copy, id: 'all', title: '', why: '', breaks: '' }).get(FILE)}\n// ${loaded}`;
+  const text = `${compileMutant(sources, { ...copy, id: 'all', title: '' }).get(FILE)}\n// ${loaded}`;
   const shadows = new Shadows({ sites, ofMemory, alive: [...mutants.keys()] });
   Reflect.set(globalThis, SWITCH, shadows.switch);
   const code: Code = shadows.module(await import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`));
@@ -110,7 +110,7 @@ it('is the original again after it was a mutant, whatever the code remembers', a
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants);
   const shadows = new Shadows({ sites, ofMemory, alive: [] });
   Reflect.set(globalThis, SWITCH, shadows.switch);
-  const written = writeCopy(sources, { ...copy, id: 'all', title: '', why: '', breaks: '' });
+  const written = writeCopy(sources, { ...copy, id: 'all', title: '' });
   try {
     const code: typeof multiPaxos = await import(written.url);
     const members = { voters: ['n2'], learners: [] };

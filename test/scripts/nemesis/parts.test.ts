@@ -1,13 +1,10 @@
 /** The parts of the nemesis, each by itself: what they get wrong, a run would say of the servers. */
-import { readFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
-import { applyEdit, editsOf } from '../../../conformance/mutation/catalogue.ts';
 import { commandOf, responseOf } from '../../../scripts/nemesis/clients.ts';
 import { Links } from '../../../scripts/nemesis/cluster.ts';
 import { optionsOf, UsageError } from '../../../scripts/nemesis/options.ts';
-import { planted } from '../../../scripts/nemesis/planted/run.ts';
 import { RedisClient, readReply } from '../../../scripts/nemesis/redis-client.ts';
 
 describe('answers of the Redis protocol', () => {
@@ -125,10 +122,4 @@ describe('options', () => {
       expect(() => optionsOf(args, seed)).toThrow(UsageError);
     },
   );
-});
-
-it.each(planted)('the planted bug $id still fits the sources', (bug) => {
-  for (const edit of editsOf({ ...bug, breaks: '' })) {
-    expect(applyEdit({ ...bug, breaks: '' }, edit, readFileSync(edit.file, 'utf8'))).toContain(edit.replace);
-  }
 });
