@@ -16,8 +16,8 @@ it('every file is found', () => {
 
 it.each([
   [12, 'check spec/paxos/MCPaxosBug.tla --config spec/paxos/Paxos_TypeOK_bug.cfg'],
-  [0, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_handover'],
-  [0, 'tlc -config MCRaft_handover.cfg spec/raft/MCRaft.tla'],
+  [0, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_joint_transfer'],
+  [0, 'tlc -config MCRaft_joint_transfer.cfg spec/raft/MCRaft.tla'],
   [1, 'check spec/raft/MCRaft.tla --config spec/raft/MCRaft_missing.cfg'],
 ])('exit %i: %s', async (code, command) => {
   expect(await new Folder(root).run(command.split(' '))).toMatchObject({ code });
