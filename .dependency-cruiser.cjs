@@ -81,7 +81,7 @@ module.exports = {
       comment: 'The connections and the disk of a server know neither each other nor the server.',
       severity: 'error',
       from: { path: '^src/node/server/(tcp|disk)/' },
-      to: { path: '^src/node/', pathNot: ['^src/node/server/$1/', '^src/node/server/(world|envelope)\\.ts$'] },
+      to: { path: '^src/node/', pathNot: ['^src/node/server/$1/', '^src/node/server/world/'] },
     },
     {
       name: 'src-imports-few-packages',
@@ -201,7 +201,7 @@ module.exports = {
         'The page of the explorer knows the interface of a session, and neither the engine nor a protocol; nothing imports the page.',
       severity: 'error',
       from: { path: '^conformance/explorer/page/' },
-      to: { path: '^(src|conformance)/', pathNot: '^conformance/(text/|explorer/(page/|session/(types|library|host|link)\\.ts$))' },
+      to: { path: '^(src|conformance)/', pathNot: '^conformance/(text/|explorer/(page/|api/|session/library\\.ts$))' },
     },
     {
       name: 'page-is-an-end',

@@ -15,7 +15,8 @@ import {
   type ResolvedModule,
 } from '../checker/internal.ts';
 import { configsIn, movedConfig } from '../engines/config-files.ts';
-import { type ModelSources, makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
+import { makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
+import type { ModelSources } from '../engines/engine.ts';
 import { isFile, isFolder } from '../engines/files.ts';
 import { isPipe, readText } from '../engines/read.ts';
 import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';

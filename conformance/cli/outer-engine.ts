@@ -6,7 +6,7 @@ import { type Loc, TlaError } from '../checker/index.ts';
 import { parseConfig } from '../checker/internal.ts';
 import { amended } from '../engines/apalache/engine.ts';
 import type { Answer, ByName, Engine, EngineFailure, Question } from '../engines/engine.ts';
-import { openEngine } from '../engines/open.ts';
+import { openEngine } from '../engines/launch/open.ts';
 import { namedSubject } from './check/subject.ts';
 import type { CheckFlags, Task } from './check/task.ts';
 import { configurationFile, findModel, manifestLibraries, type Parts, type SpecFiles } from './files.ts';

@@ -2,9 +2,9 @@
 
 import type { Model } from '../checker/index.ts';
 import { initialStatesOf, type Program, successorsOf, withoutProperties, withProgram } from '../checker/internal.ts';
-import { type Engine, EngineFailure, type EngineName, type Question } from '../engines/engine.ts';
+import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../engines/engine.ts';
 import { ownModel } from '../engines/tlc/answer.ts';
-import { readState, type StateGraph } from '../engines/tlc/trace.ts';
+import { readState } from '../engines/tlc/trace.ts';
 import { type Comparison, compare, compareRun, type Expected, type Outcome, outcomeOf, type Run } from './compare.ts';
 
 /** One model. */

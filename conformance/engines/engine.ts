@@ -3,11 +3,9 @@
  * tells it and answers can be compared. The capabilities of an engine say beforehand what it cannot do.
  */
 
-import type { CheckResult, Heap, Model, Progress, TlaError } from '../checker/index.ts';
+import type { CheckResult, Heap, Model, Progress, Source, TlaError } from '../checker/index.ts';
 import type { Counted, InParts, Reason } from '../checker/internal.ts';
 import type { ItfAction, ItfTrace } from '../itf/index.ts';
-import type { ModelSources } from './embedded/load.ts';
-import type { StateGraph } from './tlc/trace.ts';
 
 /** In the order in which tables name them. */
 export const ENGINE_NAMES = ['embedded', 'tlc', 'apalache'] as const;
@@ -39,6 +37,18 @@ export interface ByName {
   readonly inv?: readonly string[];
   /** Experimental features, such as `no-rows`. */
   readonly features?: readonly string[];
+}
+
+/** The texts that a model was made from; another thread makes it again. */
+export interface ModelSources {
+  /** The folder that paths in the specification start from. */
+  readonly cwd: string;
+  /** Which of TLC's polynomials makes the fingerprints that operators show. */
+  readonly polynomial?: number;
+  readonly spec: Source;
+  readonly config: Source;
+  /** What was found for each name, by the path of the module that asked. */
+  readonly modules: ReadonlyMap<string, Source | undefined>;
 }
 
 /** A model that the embedded engine has read, and the texts that it was made from. */
@@ -99,6 +109,25 @@ export interface Question {
 
 /** What only a search in this process tells of itself. */
 export type SearchDetails = Pick<CheckResult, 'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous'>;
+
+export interface DotNode {
+  readonly fingerprint: string;
+  /** The state as TLA+ text. */
+  readonly state: string;
+  readonly initial: boolean;
+}
+
+export interface DotEdge {
+  readonly from: string;
+  readonly to: string;
+  /** `Step(p1,2)`; undefined without `actionlabels`. */
+  readonly action: string | undefined;
+}
+
+export interface StateGraph {
+  readonly nodes: ReadonlyMap<string, DotNode>;
+  readonly edges: readonly DotEdge[];
+}
 
 /** An engine's answer; what it does not tell is undefined, never a guess. */
 export interface Answer {

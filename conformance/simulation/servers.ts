@@ -2,7 +2,7 @@ import type { Tagged, Taken } from '../../src/core/index.ts';
 import type { Application } from '../../src/node/server/application.ts';
 import { createServer, leaseTimesFor } from '../../src/node/server/create-server.ts';
 import type { Settings } from '../../src/node/server/server.ts';
-import type { World } from '../../src/node/server/world.ts';
+import type { World } from '../../src/node/server/world/world.ts';
 import { keyStore } from '../../src/node/store/kv/key-store.ts';
 import type { ReplicaEvent, Runnable } from '../../src/replica/contract/runnable.ts';
 import { createTracer, type Traced, type Tracer } from '../../src/replica/trace/tracer.ts';

@@ -5,12 +5,12 @@ export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols
 export type { Application, LogFormats } from './server/application.ts';
 export { createServer } from './server/create-server.ts';
 export { StoreError } from './server/disk/identity.ts';
-export type { Envelope } from './server/envelope.ts';
 export { OptionError, type ServerOptions } from './server/options.ts';
 export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server/server.ts';
 export { type RunningServer, startServer } from './server/start.ts';
 export type { Certificates } from './server/tcp/peers.ts';
-export type { Disk, World } from './server/world.ts';
+export type { Envelope } from './server/world/envelope.ts';
+export type { Disk, World } from './server/world/world.ts';
 export { keyValue } from './store/kv/key-value.ts';
 export type { KvOp, KvResponse } from './store/kv/operations.ts';
 export { type NodeOptions, type RunningNode, startNode } from './store/start-node.ts';

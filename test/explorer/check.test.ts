@@ -1,7 +1,7 @@
 /** What the page says of a specification that somebody types is what `lockstep check` says. */
 import { describe, expect, it } from 'vitest';
+import type { Checked } from '../../conformance/explorer/api/types.ts';
 import { check, errorText } from '../../conformance/explorer/session/check.ts';
-import type { Checked } from '../../conformance/explorer/session/types.ts';
 
 const checked = (module: string, config: string): Checked =>
   check(

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { catalogues } from '../../conformance/bindings/mutants.ts';
+import type { Host, Texts } from '../../conformance/explorer/api/host.ts';
 import { codeTexts } from '../../conformance/explorer/code/texts-node.ts';
-import type { Host, Texts } from '../../conformance/explorer/session/host.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 let code: Promise<Texts> | undefined;

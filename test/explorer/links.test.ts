@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { wordsFor } from '../../conformance/cli/explorer-link.ts';
+import { parseLink, parseSubject } from '../../conformance/explorer/api/link.ts';
+import type { View } from '../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
-import { parseLink, parseSubject } from '../../conformance/explorer/session/link.ts';
-import type { View } from '../../conformance/explorer/session/types.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { nodeHost } from './host.ts';
 

@@ -1,7 +1,7 @@
 /** What the explorer says of the logs of a running cluster. */
 import { describe, expect, it } from 'vitest';
+import type { Path, Session, TextFile } from '../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
-import type { Path, Session, TextFile } from '../../conformance/explorer/session/types.ts';
 import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { tracedRun } from '../conformance/validate/traced-run.ts';
 import { nodeHost } from './host.ts';

@@ -1,7 +1,7 @@
 /** What the explorer says of a model with its code, and of a specification alone. */
 import { describe, expect, it } from 'vitest';
+import type { Path, Place, Session, Step } from '../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
-import type { Path, Place, Session, Step } from '../../conformance/explorer/session/types.ts';
 import { nodeHost } from './host.ts';
 
 const library = await createLibrary(nodeHost);

@@ -1,7 +1,7 @@
 /** Each story is a behaviour, ends as it says, and its texts speak of what is there. */
 import { describe, expect, it } from 'vitest';
+import type { View } from '../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
-import type { View } from '../../conformance/explorer/session/types.ts';
 import { nodeHost } from './host.ts';
 
 const library = await createLibrary(nodeHost);

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
-import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/store/backup.ts';
+import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/store/backup/backup.ts';
 import { reason } from '../../engines/files.ts';
 import { readDataFile } from '../../engines/read.ts';
 import { Interrupted, type Io, shellLine, usageError } from '../host.ts';

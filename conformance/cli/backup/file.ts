@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { BackupError } from '../../../src/node/store/backup.ts';
+import { BackupError } from '../../../src/node/store/backup/backup.ts';
 import { isPipe, readPieces } from '../../engines/read.ts';
 import { hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../text/decode.ts';
 

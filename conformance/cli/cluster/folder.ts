@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asRecord } from '../../../src/core/assert.ts';
 import { read } from '../../../src/core/index.ts';
-import { foreignFiles } from '../../../src/node/server/disk/foreign.ts';
+import { foreignFiles } from '../../../src/node/server/disk/foreign-files.ts';
 import { type ProtocolName, protocolName } from '../../../src/replica/protocols/index.ts';
 import { readTextFile } from '../../engines/read.ts';
 import { usageError } from '../host.ts';

@@ -1,7 +1,7 @@
 /** What the nodes of a cluster say of themselves, over HTTP, and what that comes to. */
 import { get as httpGet } from 'node:http';
 import { read } from '../../../src/core/index.ts';
-import { quantile } from '../../../src/node/store/latency.ts';
+import { quantile } from '../../../src/node/store/http/latency.ts';
 
 const { index, list, peek, text } = read;
 
@@ -33,7 +33,7 @@ interface Group {
 /** What a node has said. */
 export interface Said {
   readonly groups: readonly Group[];
-  /** Operations of clients since its start, by how long they took; see src/node/store/latency.ts. */
+  /** Operations of clients since its start, by how long they took; see src/node/store/http/latency.ts. */
   readonly counts: readonly number[];
   /** When it was asked, in milliseconds. */
   readonly at: number;

@@ -7,7 +7,7 @@ import { PassThrough, pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGzip } from 'node:zlib';
 import type { Command } from 'commander';
-import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup.ts';
+import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
 import { checkOutput, reason } from '../../engines/files.ts';
 import { commandLine, nodeAt, Writer, withNode } from '../backup/client.ts';
 import { contents } from '../backup/file.ts';

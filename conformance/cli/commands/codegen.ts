@@ -8,7 +8,7 @@ import { refusalError } from '../../engines/apalache/engine.ts';
 import { declaredTypes } from '../../engines/apalache/types.ts';
 import { EngineFailure } from '../../engines/engine.ts';
 import { checkOutput, writeWhole } from '../../engines/files.ts';
-import { openApalache } from '../../engines/open.ts';
+import { openApalache } from '../../engines/launch/open.ts';
 import { readTextFile } from '../../engines/read.ts';
 import { generateTypes, typesFromApalache } from '../../tla-to-ts/emit.ts';
 import { appended, findModule, loadSpec, type SpecOptions } from '../files.ts';

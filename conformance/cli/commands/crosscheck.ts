@@ -4,7 +4,7 @@ import type { Difference, Field, Outcome } from '../../crosscheck/compare.ts';
 import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../crosscheck/run.ts';
 import { unsoundness } from '../../engines/apalache/version.ts';
 import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/engine.ts';
-import { openEngine } from '../../engines/open.ts';
+import { openEngine } from '../../engines/launch/open.ts';
 import { isUserProject } from '../conform/project.ts';
 import { modelsNamed, repeatArguments, SIZES, type Size } from '../crosscheck/models.ts';
 import { appended } from '../files.ts';

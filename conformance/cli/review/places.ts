@@ -5,7 +5,7 @@ import { dirname, join, posix } from 'node:path';
 import { loadModule } from '../../checker/index.ts';
 import { type CfgValue, type Config, forEachChild, type OpSym, parseConfig, type ResolvedModule, type X } from '../../checker/internal.ts';
 import { readTextFile } from '../../engines/read.ts';
-import { definitionPlace } from '../../explorer/session/host.ts';
+import { definitionPlace } from '../../explorer/api/host.ts';
 import { type AnyBinding, titleOf } from '../../lockstep/binding.ts';
 import type { Changed } from '../../mutation/sources-node.ts';
 import type { Declaration } from '../../review/declarations-node.ts';

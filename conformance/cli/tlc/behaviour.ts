@@ -15,7 +15,7 @@ import {
   Steps,
   type X,
 } from '../../checker/internal.ts';
-import type { ModelSources } from '../../engines/embedded/load.ts';
+import type { ModelSources } from '../../engines/engine.ts';
 import { Evaluator, type State } from './evaluate.ts';
 import type { Messages } from './messages.ts';
 import { asValue, hasForm, idOf } from './operators.ts';

@@ -13,7 +13,7 @@ import {
   tokensOf,
   translationState,
 } from '../../checker/internal.ts';
-import type { ModelSources } from '../../engines/embedded/load.ts';
+import type { ModelSources } from '../../engines/engine.ts';
 import { placeInStandard, placeOf } from './wording.ts';
 
 /** Thrown where SANY reads no further. */

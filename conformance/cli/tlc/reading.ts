@@ -5,8 +5,8 @@ import { type Loc, type ModuleReader, type Source, TlaError } from '../../checke
 import { type Config, cfgTokens, drawConstants, parseConfig } from '../../checker/internal.ts';
 import { movedConfig } from '../../engines/config-files.ts';
 import { allowEffects } from '../../engines/embedded/effects.ts';
-import { type ModelSources, makeModel, remembering, translationFaults } from '../../engines/embedded/load.ts';
-import type { ReadModel } from '../../engines/engine.ts';
+import { makeModel, remembering, translationFaults } from '../../engines/embedded/load.ts';
+import type { ModelSources, ReadModel } from '../../engines/engine.ts';
 import { isFile, isFolder } from '../../engines/files.ts';
 import { isPipe, readText } from '../../engines/read.ts';
 import { configWithin, findModule } from '../files.ts';

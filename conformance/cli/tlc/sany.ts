@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { allOf, orUndefined, TlaError } from '../../checker/common/errors.ts';
 import type { Loc, Source } from '../../checker/index.ts';
 import { LevelError, operatorOfSymbol, type parseModule, parseModules, Redefinition, type Token } from '../../checker/internal.ts';
-import type { ModelSources } from '../../engines/embedded/load.ts';
+import type { ModelSources } from '../../engines/engine.ts';
 import { Duplicates, extendedOf, Reader, tokensIn, translatorLines, type Unit, Unreadable, warnings } from './modules.ts';
 import { addedModules, type TlcCommand } from './options.ts';
 import { placeInStandard, placeOf } from './wording.ts';

@@ -5,9 +5,9 @@ import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { type CheckOptions, type CheckResult, checkModel, type Model, TlaError, usesChance, usesRegisters } from '../../checker/index.ts';
 import { hasEffects } from '../../checker/internal.ts';
+import type { ModelSources } from '../engine.ts';
 import { ALONE } from '../threads.ts';
 import { type CheckpointHead, digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
-import type { ModelSources } from './load.ts';
 import { type Budget, ParallelSearch } from './search.ts';
 
 export interface ParallelOptions extends CheckOptions {

@@ -29,8 +29,8 @@ import {
   type Tally,
   type ValuesImage,
 } from '../../checker/internal.ts';
+import type { ModelSources } from '../engine.ts';
 import { readAll, writeAll } from './bytes.ts';
-import type { ModelSources } from './load.ts';
 import type { WorkQueue } from './queue.ts';
 import type { KnownStates } from './states.ts';
 

@@ -14,13 +14,13 @@ import {
 } from '../../checker/index.ts';
 import { aliased, checkInParts, hasBehaviour, type InParts, reasonsOf, whole } from '../../checker/internal.ts';
 import { type ItfAction, type ItfTrace, writeItfTrace } from '../../itf/index.ts';
-import { type Answer, type Engine, EngineFailure, type Question, type ReadModel } from '../engine.ts';
+import { type Answer, type Engine, EngineFailure, type ModelSources, type Question, type ReadModel } from '../engine.ts';
 import { writeWhole } from '../files.ts';
 import { packageOf } from '../package.ts';
 import { readText } from '../read.ts';
 import { outOfMemory, stackOverflow } from '../threads.ts';
 import { checkInParallel } from './check.ts';
-import { type ModelSources, makeModel, moduleReader } from './load.ts';
+import { makeModel, moduleReader } from './load.ts';
 import { simulateInParallel } from './simulate.ts';
 
 export function embeddedEngine(): Engine {

@@ -6,6 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { allOf, withOthers } from '../../checker/common/errors.ts';
 import { type Heap, loadModel, type Model, type ModuleReader, type Source, TlaError } from '../../checker/index.ts';
 import { algorithmWarnings, translationState, warningText } from '../../checker/internal.ts';
+import type { ModelSources } from '../engine.ts';
 import { isFile, reason } from '../files.ts';
 import { isPipe, readBytes, readDataFile, readText } from '../read.ts';
 
@@ -150,18 +151,6 @@ export function modelAgain({ spec, config, modules, cwd, polynomial = 0 }: Model
   model.run.outside = outsideOf(cwd);
   model.run.polynomial = polynomial;
   return model;
-}
-
-/** The texts that a model was made from; another thread makes it again. */
-export interface ModelSources {
-  /** The folder that paths in the specification start from. */
-  readonly cwd: string;
-  /** Which of TLC's polynomials makes the fingerprints that operators show. */
-  readonly polynomial?: number;
-  readonly spec: Source;
-  readonly config: Source;
-  /** What was found for each name, by the path of the module that asked. */
-  readonly modules: ReadonlyMap<string, Source | undefined>;
 }
 
 // What a specification may see of the machine: IOEnv, and the files that it names.

@@ -16,8 +16,8 @@ import {
   type Walker,
   type WalkOptions,
 } from '../../checker/internal.ts';
+import type { ModelSources } from '../engine.ts';
 import { type PackedError, packError, unpackError } from '../threads.ts';
-import type { ModelSources } from './load.ts';
 
 /** What a thread is started with. */
 export interface WalkStart {

@@ -2,10 +2,10 @@
 import { mkdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
-import { type Answer, type Engine, EngineFailure, type Question } from '../engine.ts';
+import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
 import { CannotStart, runProgram, type Scratch, withScratch } from '../process/guarded.ts';
 import { answerOf, ownModel, type Run } from './answer.ts';
-import { readDot, type StateGraph } from './trace.ts';
+import { readDot } from './trace.ts';
 import { MessageReader, Transcript } from './transcript.ts';
 
 export interface TlcOptions {

@@ -8,6 +8,7 @@ import type { Id } from '../../checker/internal.ts';
 import type { ItfAction, ItfState, ItfTrace } from '../../itf/index.ts';
 import { printedAction, printedState } from '../../traces/tlc-text.ts';
 import { decodeTla, type TlaNode, type ValueContext, ValueReader } from '../../traces/value.ts';
+import type { DotEdge, DotNode, StateGraph } from '../engine.ts';
 import type { Ending, PrintedState } from './transcript.ts';
 
 interface TraceReading {
@@ -69,25 +70,6 @@ function sameNames(a: readonly string[], b: readonly string[]): boolean {
  * The state graph that TLC writes with `-dump dot,actionlabels`: read line by line, as such files are larger than a text can be.
  * Fingerprints are signed integers of 64 bits, which numbers of JavaScript cannot hold; they stay texts.
  */
-interface DotNode {
-  readonly fingerprint: string;
-  /** The state as TLA+ text. */
-  readonly state: string;
-  readonly initial: boolean;
-}
-
-export interface DotEdge {
-  readonly from: string;
-  readonly to: string;
-  /** `Step(p1,2)`; undefined without `actionlabels`. */
-  readonly action: string | undefined;
-}
-
-export interface StateGraph {
-  readonly nodes: ReadonlyMap<string, DotNode>;
-  readonly edges: readonly DotEdge[];
-}
-
 const FINGERPRINT = String.raw`(-?\d{1,20})`;
 const TEXT = String.raw`"((?:[^"\\]|\\.)*)"`;
 /** Filled are initial states, and those beyond a constraint, which have a colour. */

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
 import { filesOf, mutate, StaleMutant } from '../../mutation/edit.ts';
 import { type Compiler, importsOf, loadCompiler } from '../../mutation/sources-node.ts';
-import type { Texts } from '../session/host.ts';
+import type { Texts } from '../api/host.ts';
 import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
 
 /** TypeScript and JavaScript by path from the root of the package, and the changes of the mutants. @throws MutationSetupError */

@@ -7,8 +7,8 @@ import * as core from '../../../src/core/index.ts';
 import { exportsOf } from '../../lockstep/cast.ts';
 import type { Mutant } from '../../mutation/catalogue.ts';
 import { filesOf, mutate } from '../../mutation/edit.ts';
-import { folderOf, joined, type Texts } from '../session/host.ts';
-import type { Change } from '../session/types.ts';
+import { folderOf, joined, type Texts } from '../api/host.ts';
+import type { Change } from '../api/types.ts';
 
 /** A guard in the text of an action. */
 export interface CodeGuard {

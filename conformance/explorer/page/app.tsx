@@ -1,8 +1,8 @@
 /** The page: the start, or what is open, as the address says it. */
 import type { JSX } from 'preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
-import { type Link, parseLink } from '../session/link.ts';
-import type { Library, Subject, TextFile } from '../session/types.ts';
+import { type Link, parseLink } from '../api/link.ts';
+import type { Library, Subject, TextFile } from '../api/types.ts';
 import { Explorer, type Opened } from './explorer.tsx';
 import { openFiles, openLink, openTyped } from './open.ts';
 import { Start, TypingScreen } from './start.tsx';

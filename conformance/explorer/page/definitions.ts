@@ -1,5 +1,5 @@
 /** Reads the texts of specifications and code: which words have which colour, and what a name stands for, so that definitions can be opened where they are used. */
-import type { Place } from '../session/types.ts';
+import type { Place } from '../api/types.ts';
 
 /** A line is read by itself, which is enough to see what is what. */
 export interface Token {

@@ -1,5 +1,5 @@
 /** What a step changed within a value. */
-import type { Value } from '../session/types.ts';
+import type { Value } from '../api/types.ts';
 
 /** A value, with what it was before where that differs. */
 export type Changed =

@@ -1,8 +1,8 @@
 /** One subject, open: all panels, and what the keys and buttons do. */
 import type { JSX } from 'preact';
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { formatLink, parseLink, type Trail } from '../session/link.ts';
-import type { About, Library, Path, Rule, Session, Step, Story as StoryData, View } from '../session/types.ts';
+import { formatLink, parseLink, type Trail } from '../api/link.ts';
+import type { About, Library, Path, Rule, Session, Step, Story as StoryData, View } from '../api/types.ts';
 import { Initials } from './initials.tsx';
 import { type Command, Help, useKeys } from './keys.tsx';
 import { Player, type Playing, usePlaying } from './player.tsx';

@@ -1,7 +1,7 @@
 /** A specification may begin in several states: this chooses one. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Session, View } from '../session/types.ts';
+import type { Session, View } from '../api/types.ts';
 import { textOf } from './difference.ts';
 
 /** More are not listed; a search finds the others. */

@@ -1,5 +1,5 @@
 /** The page's side of the worker: the same interface as if everything were here. */
-import type { About, Checked, Guard, Library, Path, SearchResult, Session, Subject, TextFile, View } from '../session/types.ts';
+import type { About, Checked, Guard, Library, Path, SearchResult, Session, Subject, TextFile, View } from '../api/types.ts';
 
 type Ask = <K extends Call['to']>(call: Extract<Call, { readonly to: K }>, progress?: (count: number) => boolean) => Promise<Results[K]>;
 

@@ -1,8 +1,8 @@
 /** From an address to what is open. */
 
 import { decodeText } from '../../text/decode.ts';
-import { formatSubject, type Link, parseSubject, type Trail } from '../session/link.ts';
-import type { Chapter, Library, Recording, Session, Subject, TextFile } from '../session/types.ts';
+import { formatSubject, type Link, parseSubject, type Trail } from '../api/link.ts';
+import type { Chapter, Library, Recording, Session, Subject, TextFile } from '../api/types.ts';
 import type { Opened } from './explorer.tsx';
 import { usualFirst } from './start.tsx';
 import { pathTo, START } from './trail.ts';

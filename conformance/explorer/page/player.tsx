@@ -1,8 +1,8 @@
 /** Goes through a path by itself, and shows all of it as one line: its terms, and where leaders were elected, entries committed and properties violated. */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Trail } from '../session/link.ts';
-import type { View } from '../session/types.ts';
+import type { Trail } from '../api/link.ts';
+import type { View } from '../api/types.ts';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
 import { isLeader } from './stage.tsx';

@@ -1,6 +1,6 @@
 /** The invariants of the model, and its properties of steps: each with whether it holds here. */
 import type { JSX } from 'preact';
-import type { View } from '../session/types.ts';
+import type { View } from '../api/types.ts';
 import { Icon, Scroll } from './parts.tsx';
 
 export function Properties({ view }: { readonly view: View }): JSX.Element {

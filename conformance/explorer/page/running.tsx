@@ -1,7 +1,7 @@
 /** A cluster at work, as a picture that moves: for the start page. */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Library, View } from '../session/types.ts';
+import type { Library, View } from '../api/types.ts';
 import { columnsOf, Stage } from './stage.tsx';
 import { carried, pathTo, START } from './trail.ts';
 

@@ -1,7 +1,7 @@
 /** Searches for a state: a question that is ready, or any expression of TLA+. */
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { Path, Session } from '../session/types.ts';
+import type { Path, Session } from '../api/types.ts';
 import { Dialog } from './parts.tsx';
 import { questionsFor } from './questions.ts';
 

@@ -1,7 +1,7 @@
 /** An action in the specification and in the code, side by side, with the guards that hold and that fail. The definitions that it uses open in place. */
 import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
-import type { About, Change, Guard, Path, Place, Rule, Session } from '../session/types.ts';
+import type { About, Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
 import { definitionOf, languageOf, linesOf, neighbours, type Texts, type Token, tokens, wayTo } from './definitions.ts';
 import { Icon, Scroll } from './parts.tsx';
 

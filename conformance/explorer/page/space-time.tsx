@@ -1,8 +1,8 @@
 /** The path so far as a space-time diagram: time runs down, each server has a lane, and an arrow goes from where a message was sent to where it was handled. */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import type { Trail } from '../session/link.ts';
-import type { View } from '../session/types.ts';
+import type { Trail } from '../api/link.ts';
+import type { View } from '../api/types.ts';
 import { Icon, Scroll } from './parts.tsx';
 
 const ROW = 24;

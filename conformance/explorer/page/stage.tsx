@@ -5,7 +5,7 @@
  */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { MessageScene, Scene, ServerScene, View } from '../session/types.ts';
+import type { MessageScene, Scene, ServerScene, View } from '../api/types.ts';
 import { Icon } from './parts.tsx';
 import type { Carried } from './trail.ts';
 

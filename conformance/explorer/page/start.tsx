@@ -1,7 +1,7 @@
 /** Open something else. */
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
-import type { Library } from '../session/types.ts';
+import type { Library } from '../api/types.ts';
 import { Running } from './running.tsx';
 import type { Theme } from './theme.ts';
 import { ThemeButton } from './toolbar.tsx';

@@ -1,7 +1,7 @@
 /** What can be done now: one list of the steps of the specification and of the code. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { About, Scene, Step, View } from '../session/types.ts';
+import type { About, Scene, Step, View } from '../api/types.ts';
 import { Icon, Scroll } from './parts.tsx';
 
 interface Props {

@@ -1,7 +1,7 @@
 /** What a story says at the state that is shown. */
 import type { JSX } from 'preact';
-import type { Trail } from '../session/link.ts';
-import type { Chapter, Story as StoryData } from '../session/types.ts';
+import type { Trail } from '../api/link.ts';
+import type { Chapter, Story as StoryData } from '../api/types.ts';
 import { Icon } from './parts.tsx';
 import { keyOf, pathTo } from './trail.ts';
 

@@ -1,6 +1,6 @@
 /** The head of the page: what is open, and what can be done with it. */
 import type { JSX } from 'preact';
-import type { About, Library } from '../session/types.ts';
+import type { About, Library } from '../api/types.ts';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
 import type { Theme } from './theme.ts';

@@ -1,8 +1,8 @@
 /** Where someone is: the path so far, how much of it is taken, and what the network did to messages on the way. Nothing here changes a value. */
 
 import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { Mark, Trail } from '../session/link.ts';
-import type { MessageScene, Path, Session, View } from '../session/types.ts';
+import type { Mark, Trail } from '../api/link.ts';
+import type { MessageScene, Path, Session, View } from '../api/types.ts';
 
 export const START: Trail = { path: { initial: 0, steps: [] }, at: 0, marks: [] };
 

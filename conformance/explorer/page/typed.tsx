@@ -1,7 +1,7 @@
 /** A page on which one types a specification and has it checked, without installing anything. */
 import type { JSX } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
-import type { Checked, Library, Subject, TextFile } from '../session/types.ts';
+import type { Checked, Library, Subject, TextFile } from '../api/types.ts';
 
 /** Two processes and a lock, with the mistake that everybody makes once. */
 const EXAMPLE: readonly [module: string, config: string] = [

@@ -1,7 +1,7 @@
 /** The variables of the specification, and what the last step changed in them. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Value, View } from '../session/types.ts';
+import type { Value, View } from '../api/types.ts';
 import { type Changed, type ChangedPart, difference, textOf } from './difference.ts';
 import { Scroll } from './parts.tsx';
 

@@ -1,7 +1,7 @@
 /** The engine and the cores, in a thread of their own: the page goes on to answer while they compute. */
-import type { Host } from '../session/host.ts';
+import type { Host } from '../api/host.ts';
+import type { Library, Session, Subject } from '../api/types.ts';
 import { check, createLibrary, errorText } from '../session/library.ts';
-import type { Library, Session, Subject } from '../session/types.ts';
 import type { Answer, Call, Results } from './library.ts';
 
 const sessions: Session[] = [];

@@ -6,7 +6,7 @@ import type { Variable as PaxosVariable } from '../../bindings/generated/paxos.t
 import type { Variable as PullRaftVariable } from '../../bindings/generated/pull-raft.ts';
 import type { Variable as RaftVariable } from '../../bindings/generated/raft.ts';
 import type { Variable as RaftOnDiskVariable } from '../../bindings/generated/raft-on-disk.ts';
-import type { Scene, ServerScene, Value } from '../session/types.ts';
+import type { Scene, ServerScene, Value } from '../api/types.ts';
 import { at, type Get, itemsOf, keysOf, numberOf, type Picture, picture, type SceneTable, textOf, told, unless } from './table.ts';
 
 /** Paxos.tla as a picture: proposers, acceptors and learners. A ballot stands where other protocols have a term; there is no log, but what was accepted. */

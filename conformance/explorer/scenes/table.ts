@@ -1,5 +1,5 @@
 /** How the state of a protocol is made into a picture: a table for each protocol, read by functions that know none. */
-import type { MessageScene, Scene, ServerScene, Value } from '../session/types.ts';
+import type { MessageScene, Scene, ServerScene, Value } from '../api/types.ts';
 
 /** Reads a variable of the specification in a state, or one of its constants. */
 export type Get<N extends string> = (name: N) => Value;

@@ -4,8 +4,8 @@ import { catalogues } from '../../bindings/mutants.ts';
 import { type JsonNode, parseJson } from '../../itf/json.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../../lockstep/binding.ts';
 import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
-import { folderOf, joined, type Texts } from './host.ts';
-import type { AboutMutant, Library } from './types.ts';
+import { folderOf, joined, type Texts } from '../api/host.ts';
+import type { AboutMutant, Library } from '../api/types.ts';
 
 const TITLES: Readonly<Record<string, string>> = {
   paxos: 'Paxos',

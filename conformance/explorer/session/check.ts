@@ -3,8 +3,8 @@
 import { type CheckResult, checkModel, Heap, loadModel, TlaError, type Trace } from '../../checker/index.ts';
 import { parseConfig } from '../../checker/internal.ts';
 import { writeItfTrace } from '../../itf/index.ts';
-import { folderOf, readerOf, sourceOf, type Texts } from './host.ts';
-import type { Checked, Subject } from './types.ts';
+import { folderOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
+import type { Checked, Subject } from '../api/types.ts';
 
 /** So many states a page keeps in memory. More are for the command line. */
 const MAX_STATES = 3_000_000;

@@ -12,17 +12,17 @@ import {
   type ResolvedModule,
 } from '../../checker/internal.ts';
 import type { Subject as Mutated } from '../../mutation/catalogue.ts';
+import { definitionPlace, folderOf, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
+import type { About, AboutAction, Library, Place, Session, Subject } from '../api/types.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
 import { running, stories } from '../stories/index.ts';
 import { filesOf, librariesOf, listed, mutantOf, protocolOf, purposeOf } from './catalogue.ts';
 import { check, errorText } from './check.ts';
-import { definitionPlace, folderOf, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from './host.ts';
 import { behaviourOf, LogSession, protocolOfLogs } from './log-session.ts';
 import { type Machine, SpecMachine, type State } from './machine.ts';
 import { CodeMachine } from './machine-code.ts';
 import { OpenSession } from './session.ts';
-import type { About, AboutAction, Library, Place, Session, Subject } from './types.ts';
 
 export { check, errorText };
 

@@ -6,10 +6,7 @@ import { commonHeader, type Event, ProcessLog } from '../../validate/log.ts';
 import type { Unexplained, ValidationResult } from '../../validate/result.ts';
 import { Specification, type SpecificationFiles } from '../../validate/specification.ts';
 import { type ExplainedEvent, Validator } from '../../validate/validator.ts';
-import { arrowsOf, type Picture } from '../scenes/table.ts';
-import { definitionPlace } from './host.ts';
-import { placeAt, resultOf, treeOf } from './machine.ts';
-import { predicateOf } from './search.ts';
+import { definitionPlace } from '../api/host.ts';
 import type {
   About,
   AboutAction,
@@ -25,7 +22,10 @@ import type {
   TextFile,
   Value,
   View,
-} from './types.ts';
+} from '../api/types.ts';
+import { arrowsOf, type Picture } from '../scenes/table.ts';
+import { placeAt, resultOf, treeOf } from './machine.ts';
+import { predicateOf } from './search.ts';
 
 /** A message that nobody has handled is taken for lost after so many lines. */
 const LOST = 50;

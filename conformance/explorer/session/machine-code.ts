@@ -9,10 +9,10 @@ import { initialPairs } from '../../lockstep/initial.ts';
 import { type PairCheck, pairCheck } from '../../lockstep/pair.ts';
 import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, Sides, STUTTER } from '../../lockstep/sides.ts';
 import { stateDifferences } from '../../report/diff.ts';
+import { functionPlace } from '../api/host.ts';
+import type { Guard, Place } from '../api/types.ts';
 import type { Variant } from '../code/variant.ts';
-import { functionPlace } from './host.ts';
 import { type Machine, type Move, resultOf } from './machine.ts';
-import type { Guard, Place } from './types.ts';
 
 /** A step with its label in the specification. */
 type Labelled<S> = Move<Pair<S>> & { readonly label: number };

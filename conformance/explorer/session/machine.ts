@@ -18,7 +18,7 @@ import {
   type Sink,
   withoutProperties,
 } from '../../checker/internal.ts';
-import type { Guard, Place, Step, Value } from './types.ts';
+import type { Guard, Place, Step, Value } from '../api/types.ts';
 
 /** A state of the specification; a machine with code knows that of the code, too. */
 export interface State {

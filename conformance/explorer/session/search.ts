@@ -5,8 +5,8 @@ import { loadModule, type Model, type ModuleReader, TlaError } from '../../check
 import { buildModel, type Config, compileProgram, plainLayout } from '../../checker/internal.ts';
 import { KnownTexts } from '../../itf/trace.ts';
 import { openTraces } from '../../traces/index.ts';
+import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
-import type { Path, TextFile } from './types.ts';
 
 /** What a model was made of; needed to evaluate something new in its words. */
 export interface ModelFiles {

@@ -1,11 +1,11 @@
 /** One subject, open: answers what the page asks, from a machine that takes the steps. */
 import type { Model } from '../../checker/index.ts';
 import { constantValue, type Predicate, Random } from '../../checker/internal.ts';
+import type { About, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
 import { genericScene } from '../scenes/index.ts';
 import { arrowsOf, type Picture } from '../scenes/table.ts';
 import { handledMessages, isWithin, loadState, type Machine, type Move, SpecGuards, type State, treeOf } from './machine.ts';
 import { type ModelFiles, predicateOf, recordedWay, search } from './search.ts';
-import type { About, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from './types.ts';
 
 /** What a state is known to lead to, with the path that leads to it. */
 interface Known<T extends State> {

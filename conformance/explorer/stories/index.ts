@@ -1,5 +1,5 @@
 /** The guided counterexamples, and what saves a protocol from each. */
-import type { Cure, Story } from '../session/types.ts';
+import type { Cure, Story } from '../api/types.ts';
 
 /** A story as it is written down: a text for the initial state, and then for each step which one it is and what is said after it. */
 interface Written extends Omit<Story, 'path' | 'texts' | 'cure'> {

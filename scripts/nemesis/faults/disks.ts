@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MARK, MarkFile } from '../../../src/node/server/disk/mark.ts';
+import { MARK, MarkFile } from '../../../src/node/server/disk/high-water-mark.ts';
 import { BLOCK, encodeRecord, HEAD, headOf, seedOf, spaceFor } from '../../../src/node/server/disk/records.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from '../cluster.ts';

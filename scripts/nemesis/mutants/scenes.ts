@@ -1,6 +1,6 @@
 import type { Change, Server } from '../../../src/node/server/server.ts';
 import type { Machines } from '../../../src/node/server/simulation/machines.ts';
-import type { World } from '../../../src/node/server/world.ts';
+import type { World } from '../../../src/node/server/world/world.ts';
 import type { NewVoters, View } from '../../../src/replica/contract/runnable.ts';
 import { MAX_ENTRIES } from '../../../src/replica/protocols/raft.ts';
 

@@ -9,7 +9,7 @@ import { createServer } from '../../../src/node/server/create-server.ts';
 import type { Change, Result, Server, Settings } from '../../../src/node/server/server.ts';
 import { Faults, type Plan, planOf } from '../../../src/node/server/simulation/faults.ts';
 import { CALM, Machines } from '../../../src/node/server/simulation/machines.ts';
-import type { World } from '../../../src/node/server/world.ts';
+import type { World } from '../../../src/node/server/world/world.ts';
 import { keyStore } from '../../../src/node/store/kv/key-store.ts';
 import type { KeyOp, KeyResponse, KvOp, KvResponse } from '../../../src/node/store/kv/operations.ts';
 import type { Runnable } from '../../../src/replica/contract/runnable.ts';

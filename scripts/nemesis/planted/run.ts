@@ -25,7 +25,7 @@ export const planted: readonly Planted[] = [
     id: 'late-write',
     title: 'a write is acknowledged, and made 100 ms later',
     why: 'What is on its way within the process is gone with the process.',
-    file: 'src/node/server/world.ts',
+    file: 'src/node/server/world/world.ts',
     in: 'realWorld',
     find: 'send, disk',
     // Late writes are batched, because a disk makes one write at a time.

@@ -5,7 +5,7 @@ import { whyNoName } from '../../replica/names.ts';
 import type { Embedded } from '../server/create-server.ts';
 import type { Goal } from '../server/membership.ts';
 import { OptionError } from '../server/options.ts';
-import type { Cancel } from '../server/world.ts';
+import type { Cancel } from '../server/world/world.ts';
 import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
 import { type Batch, type Box, encoded, type Outcome, type Prepared, resultOf, tooLong } from './machine.ts';

@@ -5,7 +5,7 @@ import { createEmbedded } from '../server/create-server.ts';
 import { firstDifference } from '../server/json.ts';
 import { OptionError, settingsFor } from '../server/options.ts';
 import { Machines } from '../server/simulation/machines.ts';
-import type { World } from '../server/world.ts';
+import type { World } from '../server/world/world.ts';
 import { InvalidValueError } from './errors.ts';
 import { type Apply, encoded, type Inferred, type Machine, type Next, prepare, type ResultOf } from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';

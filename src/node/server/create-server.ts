@@ -5,15 +5,15 @@ import type { LeaseTimes, NewVoters, Runnable, View } from '../../replica/contra
 import { openReplica } from '../../replica/replica.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
 import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
-import { Cuts } from './cuts.ts';
-import type { Envelope } from './envelope.ts';
+import { Cuts } from './consistent-cuts.ts';
 import type { Withdraw } from './gateway.ts';
 import { Group, type Parts } from './group.ts';
 import { type Goal, Membership, type Progress } from './membership.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, replicated } from './state-machine.ts';
 import { isFormatRecord, Versions } from './versions.ts';
-import type { Cancel, Change, World } from './world.ts';
+import type { Envelope } from './world/envelope.ts';
+import type { Cancel, Change, World } from './world/world.ts';
 
 /** What a server can say of all of its groups at once. */
 export interface Cutting<V> {

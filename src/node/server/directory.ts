@@ -1,7 +1,7 @@
 import { read } from '../../core/index.ts';
 import { whyNoName } from '../../replica/names.ts';
+import type { DataFolder } from './disk/data-folder.ts';
 import { type Listed, readAddresses, StoreError } from './disk/identity.ts';
-import type { Store } from './disk/store.ts';
 import { addressOf } from './options.ts';
 import { FrameError } from './tcp/frames.ts';
 import type { Visitor } from './tcp/handshake.ts';
@@ -36,7 +36,7 @@ function isAddress(text: string): boolean {
 
 export class Directory {
   readonly isOpen: boolean;
-  private readonly store: Store;
+  private readonly store: DataFolder;
   /** The addresses in the options. They count more than those that were learned. */
   private readonly given: Readonly<Record<string, string>>;
   /** The folder that each connected server has named. */
@@ -45,7 +45,7 @@ export class Directory {
   /** A reason to stop that came before there was a server. */
   private fatal: Error | undefined;
 
-  constructor(store: Store, given: Readonly<Record<string, string>>, isOpen: boolean) {
+  constructor(store: DataFolder, given: Readonly<Record<string, string>>, isOpen: boolean) {
     [this.store, this.given, this.isOpen] = [store, given, isOpen];
   }
 

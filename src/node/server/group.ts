@@ -4,13 +4,14 @@ import type { View } from '../../replica/contract/runnable.ts';
 import { type Body, type ClusterChange, Loop, type Message, type Turn } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { type Application, encodeBatch, encodeEntry } from './application.ts';
-import type { ProtocolEnvelope, RefusalEnvelope, ReplyEnvelope, RequestEnvelope } from './envelope.ts';
+import type { Application } from './application.ts';
+import { encodeBatch, encodeEntry } from './batch.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
 import { Commands, LogClock, Origins, Pace } from './leader.ts';
 import type { Result, Settings } from './server.ts';
 import type { Replicated } from './state-machine.ts';
-import type { Change, World } from './world.ts';
+import type { ProtocolEnvelope, RefusalEnvelope, ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
+import type { Change, World } from './world/world.ts';
 
 /**
  * One group on one server: the loop of a replica (src/replica/loop.ts), with clients on one side and the state machine on the other. A request passes

@@ -1,4 +1,4 @@
-import type { World } from './world.ts';
+import type { World } from './world/world.ts';
 
 /** What a leader keeps for its clients: commands until they are in the log, where their answers go, and the time of the log. */
 

@@ -4,10 +4,10 @@ import type { View } from '../../replica/contract/runnable.ts';
 import { electors } from '../../replica/elections.ts';
 import type { ClusterChange } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
-import type { ReplyEnvelope, RequestEnvelope } from './envelope.ts';
 import type { Group } from './group.ts';
 import type { Settings } from './server.ts';
-import type { Cancel, World } from './world.ts';
+import type { ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
+import type { Cancel, World } from './world/world.ts';
 
 /**
  * Changes of the members and of the leader, asked for at any server. That server repeats its goal until a leader reports that it is reached. The leader

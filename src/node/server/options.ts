@@ -77,7 +77,7 @@ export function addressOf(text: string): Address {
   return { host, port };
 }
 
-function isOfThisMachine(host: string): boolean {
+export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
 }
 
@@ -132,18 +132,8 @@ export function checkOptions(options: ServerOptions): void {
   if (!(clockDrift >= 0 && clockDrift < 100)) refuse('clocks drift by 0 percent or more, and less than 100');
   if (insecure) return;
   const forPeers = addressOf(options.listen ?? own).host;
-  if (!isOfThisMachine(forPeers) && key === undefined && tls === undefined)
+  if (!isLoopback(forPeers) && key === undefined && tls === undefined)
     refuse(`servers would connect on ${forPeers} without authentication: give them a key or certificates, or allow that (insecure)`);
-}
-
-/**
- * Clients are served on this machine alone, unless it is said that others may come: nothing that they say is encrypted. @throws OptionError
- * @param hasUsers clients have to show who they are
- */
-export function checkHost(host: string, insecure: boolean, hasUsers = false): void {
-  if (insecure || isOfThisMachine(host)) return;
-  const why = hasUsers ? 'where others could read their passwords in transit' : 'without authentication';
-  throw new OptionError(`clients would be served on ${host}, ${why}: allow that (insecure)`);
 }
 
 /** The settings of a server. @param client a name that no client had before */

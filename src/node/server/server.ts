@@ -1,6 +1,6 @@
 import type { Reply, Serial } from '../../client/index.ts';
 import type { NewVoters, View } from '../../replica/contract/runnable.ts';
-import type { Envelope } from './envelope.ts';
+import type { Envelope } from './world/envelope.ts';
 
 /** Settings of the client that a server is itself. */
 export interface GatewaySettings {

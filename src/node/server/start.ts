@@ -6,15 +6,15 @@ import { createTracer } from '../../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
 import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './create-server.ts';
 import { Directory } from './directory.ts';
+import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
 import { type Identity, StoreError } from './disk/identity.ts';
-import { openStore, type Store } from './disk/store.ts';
 import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
 import type { Server, Settings } from './server.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
 import { Peers, RefusedError } from './tcp/peers.ts';
 import { openTraceFile, type TraceFile } from './trace-file.ts';
-import { realWorld, type World } from './world.ts';
+import { realWorld, type World } from './world/world.ts';
 
 /** Starts a server with a folder and TCP connections. */
 
@@ -95,7 +95,12 @@ function connect(
 }
 
 /** Waits until all others have said that this server may take part: one that has lost its folder must not begin anew under its old name. */
-async function join({ isNew = false, log = () => {}, signal }: ServerOptions, store: Store, party: Party, peers: Peers): Promise<void> {
+async function join(
+  { isNew = false, log = () => {}, signal }: ServerOptions,
+  store: DataFolder,
+  party: Party,
+  peers: Peers,
+): Promise<void> {
   if (store.identity.joined) return;
   if (!isNew) {
     const asked = peers.ask({ ...party, joined: false }, signal);
@@ -121,7 +126,7 @@ function create<V, O, R>(
   app: Application<V, O, R>,
   options: ServerOptions,
   settings: Settings,
-  store: Store,
+  store: DataFolder,
   world: World,
   trace?: TraceFile,
 ): Embedded<V, O, R> {
@@ -213,7 +218,7 @@ export async function startEmbedded<V, O, R>(
   try {
     const { asked, defaults } = agreement(options);
     const first = firstMembers && { members: firstMembers.toSorted().join(',') };
-    const store = await openStore(
+    const store = await openDataFolder(
       options.data,
       { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
       log,

@@ -8,9 +8,10 @@ import {
   TableReplies,
 } from '../../client/index.ts';
 import type { Condense, MachineAt } from '../../replica/contract/runnable.ts';
-import { type Application, ApplyError, decodeBatch, UnreadableError } from './application.ts';
+import { type Application, ApplyError, UnreadableError } from './application.ts';
+import { decodeBatch } from './batch.ts';
 import type { Settings } from './server.ts';
-import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-texts.ts';
+import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-format.ts';
 
 /** After how much that was applied a snapshot is due. */
 type SnapshotSizes = Pick<Settings, 'snapshotSize' | 'leastSnapshotSize'>;

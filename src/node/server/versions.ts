@@ -4,10 +4,10 @@ import type { View } from '../../replica/contract/runnable.ts';
 import { electors } from '../../replica/elections.ts';
 import { parsed } from '../../replica/records.ts';
 import { type LogFormats, UnreadableError } from './application.ts';
-import type { Envelope } from './envelope.ts';
 import type { Admission } from './gateway.ts';
 import type { FormatStatus, Settings } from './server.ts';
-import type { Change, Key, World } from './world.ts';
+import type { Envelope } from './world/envelope.ts';
+import type { Change, Key, World } from './world/world.ts';
 
 /**
  * Keeps servers of different versions from getting commands that they cannot execute (docs/adr/0029-log-formats.md).

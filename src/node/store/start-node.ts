@@ -1,12 +1,13 @@
-import type { Listening } from '../server/listening.ts';
-import { checkHost, OptionError, type ServerOptions } from '../server/options.ts';
+import { OptionError, type ServerOptions } from '../server/options.ts';
 import { type RunningServer, startServer } from '../server/start.ts';
+import type { Listening } from './access/port.ts';
+import { checkHost } from './access/port.ts';
 import { type Access, accessBy, accessOf } from './access/users.ts';
 import { serveHttp } from './http/index.ts';
+import { measured } from './http/latency.ts';
 import { keyStore } from './kv/key-store.ts';
 import type { KvOp, KvResponse } from './kv/operations.ts';
-import { measured } from './latency.ts';
-import { serveResp } from './resp/index.ts';
+import { serveResp } from './serve-resp.ts';
 
 /** Starts a server of the key-value store, with its ports for clients of Redis and HTTP. */
 

@@ -6,10 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { Listening } from '../../../src/node/server/listening.ts';
+import type { Listening } from '../../../src/node/store/access/port.ts';
 import { accessOf } from '../../../src/node/store/access/users.ts';
 import { serveHttp } from '../../../src/node/store/http/index.ts';
-import { Store } from '../../../src/node/store/kv/store.ts';
+import { Store } from '../../../src/node/store/kv/data/store.ts';
 import { StubServer } from '../../src/node/store/kv/stub.ts';
 import { Folder } from './support.ts';
 

@@ -2,13 +2,13 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { TlaError } from '../../../conformance/checker/index.ts';
 import type { EngineName, Question } from '../../../conformance/engines/engine.ts';
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
-import type { Opened } from '../../../conformance/engines/open.ts';
+import type { Opened } from '../../../conformance/engines/launch/open.ts';
 import { fake, violation, type Words } from '../crosscheck/fakes.ts';
 import { Folder, spec } from './support.ts';
 
 /** What is on this machine, for the time of a test. */
 const machine = vi.hoisted(() => ({ open: (_: EngineName): Opened => ({ why: 'no test has put it there' }) }));
-vi.mock('../../../conformance/engines/open.ts', () => ({ openEngine: async (name: EngineName) => machine.open(name) }));
+vi.mock('../../../conformance/engines/launch/open.ts', () => ({ openEngine: async (name: EngineName) => machine.open(name) }));
 
 let folder: Folder;
 beforeEach(() => {

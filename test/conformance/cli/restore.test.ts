@@ -1,12 +1,12 @@
 /** Stores with every type and feature come back whole from a backup, and a restore that fails says how far it got. */
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { Listening } from '../../../src/node/server/listening.ts';
+import type { Listening } from '../../../src/node/store/access/port.ts';
 import { serveHttp } from '../../../src/node/store/http/index.ts';
+import { partsOf } from '../../../src/node/store/kv/commands/serialize.ts';
+import { Store } from '../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../src/node/store/kv/key-store.ts';
 import type { StoreOp } from '../../../src/node/store/kv/operations.ts';
-import { Store } from '../../../src/node/store/kv/store.ts';
-import { partsOf } from '../../../src/node/store/kv/structures/saved.ts';
 import { keyCommands } from '../../../src/node/store/resp/key-commands.ts';
 import '../../seed.ts';
 import { StubServer } from '../../src/node/store/kv/stub.ts';

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parseLink, parseSubject } from '../../../conformance/explorer/api/link.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
-import { parseLink, parseSubject } from '../../../conformance/explorer/session/link.ts';
 import { nodeHost } from '../../explorer/host.ts';
 import { Folder, type Ran } from './support.ts';
 

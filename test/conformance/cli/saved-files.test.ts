@@ -8,7 +8,7 @@ import { contents } from '../../../conformance/cli/backup/file.ts';
 import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { findTraces } from '../../../conformance/engines/trace-files.ts';
 import { openTraces } from '../../../conformance/traces/index.ts';
-import { backupOf, type Row, readBackup } from '../../../src/node/store/backup.ts';
+import { backupOf, type Row, readBackup } from '../../../src/node/store/backup/backup.ts';
 import { SAVED } from '../text/saved.ts';
 import { Folder, spec } from './support.ts';
 

@@ -3,8 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { Model } from '../../../conformance/checker/index.ts';
 import { compareGraph, crosscheck, graphObstacle } from '../../../conformance/crosscheck/run.ts';
 import { embeddedEngine } from '../../../conformance/engines/embedded/engine.ts';
+import type { DotEdge, StateGraph } from '../../../conformance/engines/engine.ts';
 import { ownModel } from '../../../conformance/engines/tlc/answer.ts';
-import { type DotEdge, readDot, type StateGraph } from '../../../conformance/engines/tlc/trace.ts';
+import { readDot } from '../../../conformance/engines/tlc/trace.ts';
 import { GRAPH, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
 import { fake } from './fakes.ts';
 

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { TestContext } from 'vitest';
 import type { Engine } from '../../../conformance/engines/engine.ts';
-import { openEngine } from '../../../conformance/engines/open.ts';
+import { openEngine } from '../../../conformance/engines/launch/open.ts';
 
 declare module 'vitest' {
   interface TaskMeta {

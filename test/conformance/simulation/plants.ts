@@ -1,6 +1,6 @@
 /** Bugs of shells, as they were in real systems, each put between a server and what it stands on. */
 import type { Plant } from '../../../conformance/simulation/servers.ts';
-import type { Envelope } from '../../../src/node/server/envelope.ts';
+import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 
 /** The disk says that a write is made before it is: messages leave, and clients are answered, of what a crash undoes. */
 export const earlyRelease: Plant = {

@@ -2,9 +2,9 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/application.ts';
 import { type Cutting, createServer } from '../../../src/node/server/create-server.ts';
-import type { Envelope } from '../../../src/node/server/envelope.ts';
 import type { Result, Server, Settings } from '../../../src/node/server/server.ts';
-import type { Change, Key, World } from '../../../src/node/server/world.ts';
+import type { Envelope } from '../../../src/node/server/world/envelope.ts';
+import type { Change, Key, World } from '../../../src/node/server/world/world.ts';
 import type { Runnable } from '../../../src/replica/contract/runnable.ts';
 
 /** Adds to counters: the least that shows whether something was done twice. */

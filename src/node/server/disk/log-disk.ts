@@ -2,11 +2,11 @@ import { closeSync, fstatSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
-import type { Change, Disk, Key } from '../world.ts';
-import { Contents, makeBase } from './contents.ts';
+import type { Change, Disk, Key } from '../world/world.ts';
+import { Contents, makeBase } from './compaction.ts';
 import { makeFile, openDurably, roundUp, syncFolder, Writer, writeAtOnce } from './files.ts';
+import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
-import { MARK, type Mark, MarkFile } from './mark.ts';
 import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, seedOf } from './records.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { assert } from '../../../core/index.ts';
-import type { Key } from '../world.ts';
+import type { Key } from '../world/world.ts';
 
 /**
  * The records of a file, as bytes. Each begins at a block of its own, so that one that is torn spoils no other, and has a checksum that is

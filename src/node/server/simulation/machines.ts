@@ -1,6 +1,6 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
-import type { Envelope } from '../envelope.ts';
-import type { Cancel, Change, Key, World } from '../world.ts';
+import type { Envelope } from '../world/envelope.ts';
+import type { Cancel, Change, Key, World } from '../world/world.ts';
 
 /**
  * Machines on a clock, a network and disks that a program has: what runs on them cannot tell, but everything follows from a seed. One event

@@ -3,6 +3,7 @@ import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
 import { Connection } from './connection.ts';
 import { Acceptor, type Party, type Visitor } from './handshake.ts';
 import { type Address, TIMES } from './link.ts';
+import { listen } from './listen.ts';
 
 /** The most connections at once that have not said whose they are. One more ends the oldest. */
 export const MAX_STRANGERS = 256;
@@ -51,16 +52,7 @@ export class Listener {
 
   /** @returns the port, also where any was asked for (0). @throws Error where it is taken */
   listen({ host, port }: Address): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.server.once('error', reject);
-      this.server.listen({ host, port }, () => {
-        this.server.off('error', reject);
-        // Too many open files, for one: the connections that there are go on.
-        this.server.on('error', (error) => this.options.broken('the port for other servers', error.message));
-        const address = this.server.address();
-        resolve(typeof address === 'object' && address !== null ? address.port : port);
-      });
-    });
+    return listen(this.server, host, port, (error) => this.options.broken('the port for other servers', error.message));
   }
 
   beat(): void {

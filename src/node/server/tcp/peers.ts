@@ -1,6 +1,6 @@
 import { createSecureContext } from 'node:tls';
 import { parsed } from '../../../replica/records.ts';
-import { decodeEnvelopes, type Envelope } from '../envelope.ts';
+import { decodeEnvelopes, type Envelope } from '../world/envelope.ts';
 import { FrameError } from './frames.ts';
 import type { Party, Visitor } from './handshake.ts';
 import { type Address, Link, TIMES } from './link.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLong, lengthOf } from '../../../replica/length.ts';
-import type { Envelope } from '../envelope.ts';
+import type { Envelope } from '../world/envelope.ts';
 import { MAX_WAITING } from './connection.ts';
 import type { Link } from './link.ts';
 

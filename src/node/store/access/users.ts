@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { OptionError } from '../../server/options.ts';
-import { matcher } from '../kv/pattern.ts';
+import { matcher } from '../parsing/pattern.ts';
 import { CATEGORIES, categoriesOf } from './categories.ts';
 
 /** Who may connect as a client, and what each may do: a file of access control lists as Redis has it (`aclfile`), as far as its rules have a meaning here. */

@@ -1,14 +1,15 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Cutting } from '../../server/create-server.ts';
-import { type Listening, listen } from '../../server/listening.ts';
 import type { Server } from '../../server/server.ts';
+import { listen } from '../../server/tcp/listen.ts';
+import type { Listening } from '../access/port.ts';
 import type { Access } from '../access/users.ts';
-import { LONGEST_LINE } from '../backup.ts';
+import { LONGEST_LINE } from '../backup/backup.ts';
+import type { Store } from '../kv/data/store.ts';
 import type { KvResponse, StoreOp } from '../kv/operations.ts';
-import type { Store } from '../kv/store.ts';
-import type { Latencies } from '../latency.ts';
 import { Health } from './health.ts';
 import { keyIn, operate, putOf } from './keys.ts';
+import type { Latencies } from './latency.ts';
 import { backup, change, METRICS_TYPE, membershipIn, metricsOf, pour, restore } from './operators.ts';
 import { type Answer, bodyOf, checkOrigin, checkUser, HttpError } from './requests.ts';
 

@@ -4,11 +4,11 @@ import { asRecord } from '../../../core/assert.ts';
 import type { NewVoters, Role } from '../../../replica/contract/runnable.ts';
 import type { Cutting } from '../../server/create-server.ts';
 import type { GroupStatus, Result, Server, Status, Change as Wanted } from '../../server/server.ts';
-import { backupOf, keyText, type Row, rowIn } from '../backup.ts';
+import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
+import { partsOf } from '../kv/commands/serialize.ts';
+import { NEVER, type Store } from '../kv/data/store.ts';
 import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
-import { NEVER, type Store } from '../kv/store.ts';
-import { partsOf } from '../kv/structures/saved.ts';
-import { BOUNDS, type Latencies } from '../latency.ts';
+import { BOUNDS, type Latencies } from './latency.ts';
 import { type Answer, HttpError } from './requests.ts';
 
 /** What operators and their monitors ask of a node: who takes part, who leads, and its figures. */

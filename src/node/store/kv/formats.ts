@@ -1,6 +1,6 @@
 import type { LogFormats } from '../../server/application.ts';
+import type { Store } from './data/store.ts';
 import { decode, type StoreOp } from './operations.ts';
-import type { Store } from './store.ts';
 
 /**
  * The log formats of the store. A new operation, option or command, and any change in what one does to the data, needs a new format here.

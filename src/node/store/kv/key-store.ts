@@ -1,5 +1,11 @@
 import { asRecord } from '../../../core/assert.ts';
 import type { Application } from '../../server/application.ts';
+import { matcher } from '../parsing/pattern.ts';
+import { TOO_LONG } from './commands/call.ts';
+import { Keys, Refusal } from './commands/keys.ts';
+import { decodePart, partsOf, withPart } from './commands/serialize.ts';
+import { calls } from './commands/table.ts';
+import { NEVER, Store, type Value, WrongType } from './data/store.ts';
 import { formats } from './formats.ts';
 import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './key-value.ts';
 import {
@@ -20,12 +26,6 @@ import {
   type StoreTransaction,
   type TransactionResponse,
 } from './operations.ts';
-import { matcher } from './pattern.ts';
-import { NEVER, Store, type Value, WrongType } from './store.ts';
-import { TOO_LONG } from './structures/call.ts';
-import { calls } from './structures/calls.ts';
-import { Keys, Refusal } from './structures/keys.ts';
-import { decodePart, partsOf, withPart } from './structures/saved.ts';
 
 type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
 

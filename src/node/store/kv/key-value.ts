@@ -1,6 +1,7 @@
 import { Map as ImmutableMap } from 'immutable';
 import type { Application } from '../../server/application.ts';
-import { integerOf, NO_INTEGER } from './numbers.ts';
+import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
+import { TOO_LONG } from './commands/call.ts';
 import {
   decode,
   decodeResponse,
@@ -16,7 +17,6 @@ import {
   type Transaction,
   type TransactionResponse,
 } from './operations.ts';
-import { TOO_LONG } from './structures/call.ts';
 
 /** What operations do to keys and values, whatever those are kept in; and a store for programs that run servers of their own. */
 

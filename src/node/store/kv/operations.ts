@@ -1,9 +1,9 @@
 import { asRecord } from '../../../core/assert.ts';
 import { parsed } from '../../../replica/records.ts';
-import { NO_INTEGER } from './numbers.ts';
-import { keysIn } from './structures/call.ts';
-import { calls } from './structures/calls.ts';
-import { all, decodePart, type Part } from './structures/saved.ts';
+import { NO_INTEGER } from '../parsing/numbers.ts';
+import { keysIn } from './commands/call.ts';
+import { all, decodePart, type Part } from './commands/serialize.ts';
+import { calls } from './commands/table.ts';
 
 /**
  * What clients may ask of the key-value store, and what it says. Keys and values are bytes: text each of whose characters is one byte
@@ -72,7 +72,7 @@ export function isWrongType(response: KvResponse): boolean {
 export const MAX_KEY = 4096;
 /** The longest value, in bytes. */
 export const MAX_VALUE = 1_048_576;
-export { MAX_ANSWER } from './structures/call.ts';
+export { MAX_ANSWER } from './commands/call.ts';
 
 /** Is there a character that is no byte? */
 const NO_BYTES = /[^\0-\xff]/;

@@ -1,5 +1,5 @@
 import type { Access, User } from '../access/users.ts';
-import { type KeyPlaces, keysIn } from '../kv/structures/call.ts';
+import { type KeyPlaces, keysIn } from '../kv/commands/call.ts';
 import { keyCommands } from './key-commands.ts';
 import { type Client, type Plan, refuse, say } from './plan.ts';
 import * as reply from './replies.ts';

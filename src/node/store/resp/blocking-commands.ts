@@ -1,9 +1,9 @@
+import { isList, type KeyPlaces, keysIn, type Said, SYNTAX } from '../kv/commands/call.ts';
+import { idText } from '../kv/commands/stream-ids.ts';
+import { readRequest, type StreamRequest } from '../kv/commands/stream-request.ts';
+import type { Store } from '../kv/data/store.ts';
+import type { StructureType } from '../kv/data/types.ts';
 import type { StoreKeyOp } from '../kv/operations.ts';
-import type { Store } from '../kv/store.ts';
-import { isList, type KeyPlaces, keysIn, type Said, SYNTAX } from '../kv/structures/call.ts';
-import { idText } from '../kv/structures/stream-ids.ts';
-import { readRequest, type StreamRequest } from '../kv/structures/stream-request.ts';
-import type { StructureType } from '../kv/structures/types.ts';
 import { type KeyCommand, one, type Plan, type Read, refuse, told } from './plan.ts';
 import type { Awaited, Patience } from './waits.ts';
 

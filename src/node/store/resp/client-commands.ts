@@ -1,4 +1,4 @@
-import { NO_INTEGER } from '../kv/numbers.ts';
+import { NO_INTEGER } from '../parsing/numbers.ts';
 import { auth, enter } from './access.ts';
 import { description, type Shape, shapeOf } from './command-info.ts';
 import { keyCommands, scanCommands } from './key-commands.ts';

@@ -1,5 +1,5 @@
 import { categoriesOf } from '../access/categories.ts';
-import type { KeyPlaces, Said } from '../kv/structures/call.ts';
+import type { KeyPlaces, Said } from '../kv/commands/call.ts';
 import { placesOf } from './access.ts';
 import type { KeyCommand, ServerCommand } from './plan.ts';
 

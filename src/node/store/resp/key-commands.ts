@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { integerOf, NO_INTEGER } from '../kv/numbers.ts';
+import { type Call, keysIn } from '../kv/commands/call.ts';
+import { calls } from '../kv/commands/table.ts';
 import {
   type Due,
   type DueCondition,
@@ -13,8 +14,7 @@ import {
   type Scan,
   type StoreKeyOp,
 } from '../kv/operations.ts';
-import { type Call, keysIn } from '../kv/structures/call.ts';
-import { calls } from '../kv/structures/calls.ts';
+import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
 import { blockingCommands, patient } from './blocking-commands.ts';
 import {
   count,

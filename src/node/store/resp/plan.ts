@@ -1,8 +1,8 @@
 import type { Access, User } from '../access/users.ts';
+import { decodeSaid, type KeyPlaces, type Said } from '../kv/commands/call.ts';
 import { type KeyResponse, keysOf, MAX_KEY, refusalOf, type StoreKeyOp } from '../kv/operations.ts';
-import { decodeSaid, type KeyPlaces, type Said } from '../kv/structures/call.ts';
 import * as reply from './replies.ts';
-import type { ScriptStep, Scripts } from './script/whole.ts';
+import type { ScriptStep, Scripts } from './script-transaction.ts';
 import type { Patience, Waits } from './waits.ts';
 
 /** What commands come to: what is asked of the store, and how its responses read. */

@@ -1,4 +1,4 @@
-import { isList, type Said } from '../kv/structures/call.ts';
+import { isList, type Said } from '../kv/commands/call.ts';
 
 /** What clients of Redis are told: RESP2, or RESP3 where they have asked for it. All of it is text whose characters are bytes (latin1). */
 

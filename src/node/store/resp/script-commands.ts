@@ -1,4 +1,4 @@
-import { integerOf, NO_INTEGER } from '../kv/numbers.ts';
+import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
 import { type Client, type Host, type Plan, parted, type Run, refuse, type Script, type ServerCommand, say } from './plan.ts';
 import * as reply from './replies.ts';
 import { wholeOf } from './transaction.ts';

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cutting } from '../../server/create-server.ts';
 import type { Result, Server } from '../../server/server.ts';
+import { decodeSaid } from '../kv/commands/call.ts';
+import { NEVER, type Store, type Value } from '../kv/data/store.ts';
+import type { StructureType } from '../kv/data/types.ts';
 import { isWrongType, type KvResponse, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
-import { NEVER, type Store, type Value } from '../kv/store.ts';
-import { decodeSaid } from '../kv/structures/call.ts';
-import type { StructureType } from '../kv/structures/types.ts';
 
 /** The server, and what it knows of the states of its groups. */
 export type Serving = Server<StoreOp, KvResponse> & Pick<Cutting<Store>, 'look' | 'watch'>;

@@ -3,7 +3,8 @@
 import { Heap, type Model } from '../../../../conformance/checker/index.ts';
 import type { ResolvedModule } from '../../../../conformance/checker/semantics/ir.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
-import { type ModelSources, modelAgain } from '../../../../conformance/engines/embedded/load.ts';
+import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';
+import type { ModelSources } from '../../../../conformance/engines/engine.ts';
 import type { Reading } from './evaluate.ts';
 import { ActionInterpreter, type Answer, explore, OracleSteps } from './explore.ts';
 import { PROCESSES, type Specification } from './specs.ts';

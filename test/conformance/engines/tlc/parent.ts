@@ -1,5 +1,5 @@
 /** Started by live.test.ts: asks TLC about a model without end. */
-import { openEngine } from '../../../../conformance/engines/open.ts';
+import { openEngine } from '../../../../conformance/engines/launch/open.ts';
 
 const [spec = '', config = ''] = process.argv.slice(2);
 const opened = await openEngine('tlc', process.env);

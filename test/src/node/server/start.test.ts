@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Ports } from '../../../../conformance/cli/cluster/nodes.ts';
-import { boundariesFor, checkHost, checkOptions } from '../../../../src/node/server/options.ts';
+import { boundariesFor, checkOptions } from '../../../../src/node/server/options.ts';
+import { checkHost } from '../../../../src/node/store/access/port.ts';
 import type { KvOp, KvResponse } from '../../../../src/node/store/kv/operations.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../src/client/index.ts';
-import { decodeBatch, encodeBatch, encodeEntry } from '../../../../src/node/server/application.ts';
+import { decodeBatch, encodeBatch, encodeEntry } from '../../../../src/node/server/batch.ts';
 import { condenser, type Replicated, replicated } from '../../../../src/node/server/state-machine.ts';
 import { type Add, type Counters, counters } from '../cluster.ts';
 

@@ -17,7 +17,7 @@ const LIBRARIES = [
   new URL('./msgpack.lua', import.meta.url),
   new URL('./json.lua', import.meta.url),
 ];
-const HASTE = new URL('./haste.lua', import.meta.url);
+const BUDGET = new URL('./budget.lua', import.meta.url);
 const REDIS = new URL('./redis.lua', import.meta.url);
 
 /** What Lua cannot do with integers of 32 bits. */
@@ -79,7 +79,7 @@ export class Interpreter {
    * @param isHasty does somebody wait? Then a script ends after some milliseconds, and what would take long in one step does at once
    */
   constructor(call: (words: readonly string[], version: Version) => string, isHasty: boolean) {
-    const chunks = [...LIBRARIES, ...(isHasty ? [HASTE] : []), REDIS];
+    const chunks = [...LIBRARIES, ...(isHasty ? [BUDGET] : []), REDIS];
     this.lua = new Lua(
       PROGRAM,
       chunks.map((url): Chunk => ['@redis', readFileSync(url, 'latin1')]),

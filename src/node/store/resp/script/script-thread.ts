@@ -33,7 +33,7 @@ interface Waiting {
 
 /** The module of the thread: as it was built, or from the source with the loader that it needs. */
 function program(): URL {
-  const source = new URL('./thread.ts', import.meta.url);
+  const source = new URL('./worker.ts', import.meta.url);
   if (!import.meta.url.endsWith('.ts')) return new URL(source.href.replace(/\.ts$/, '.js'));
   const loader = new URL('./esm/api/index.mjs', pathToFileURL(createRequire(import.meta.url).resolve('tsx')));
   const text = `import { register } from '${loader}'; register(); await import('${source}');`;

@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Result as Submitted } from '../../../server/server.ts';
+import { Store } from '../../kv/data/store.ts';
 import { type KeyResponse, type KvResponse, lengthOf, type StoreKeyOp, type StoreOp } from '../../kv/operations.ts';
-import { Store } from '../../kv/store.ts';
 import * as reply from '../replies.ts';
+import type { Result, ScriptStep, Scripts, Whole } from '../script-transaction.ts';
 import type { Serving } from '../waits.ts';
+import { boundsOf, Elsewhere, Trial } from './dry-run.ts';
 import { Interpreter, TooSlow } from './interpreter.ts';
 import { ScriptThread } from './script-thread.ts';
-import { boundsOf, Elsewhere, Trial } from './trial.ts';
-import type { Result, ScriptStep, Scripts, Whole } from './whole.ts';
 
 /** Scripts on the server's side: those that are kept for its clients, and those that run. */
 

@@ -21,7 +21,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
 import { BLOCK, encodeRecord, type FileContents, type Kind, readRecords, seedOf } from '../../../../../src/node/server/disk/records.ts';
-import type { Change } from '../../../../../src/node/server/world.ts';
+import type { Change } from '../../../../../src/node/server/world/world.ts';
 
 const STORE = 'a store';
 /** So small that a few writes fill a file. */

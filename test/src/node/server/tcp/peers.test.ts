@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Envelope } from '../../../../../src/node/server/envelope.ts';
 import { checksum, encodeFrame, keyFrom } from '../../../../../src/node/server/tcp/frames.ts';
 import type { Party } from '../../../../../src/node/server/tcp/handshake.ts';
 import { TIMES } from '../../../../../src/node/server/tcp/link.ts';
 import { MAX_STRANGERS } from '../../../../../src/node/server/tcp/listener.ts';
 import { type Certificates, Peers } from '../../../../../src/node/server/tcp/peers.ts';
+import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 
 const HOST = '127.0.0.1';
 const closing: (() => Promise<void> | void)[] = [];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { accessBy, accessOf } from '../../../../../src/node/store/access/users.ts';
 import { serveHttp } from '../../../../../src/node/store/http/index.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { StubServer } from '../kv/stub.ts';
 import { RawClient } from '../resp/client.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { backupOf, type Head, headLine, type Row, readBackup, readHead } from '../../../../../src/node/store/backup.ts';
+import { backupOf, type Head, headLine, type Row, readBackup, readHead } from '../../../../../src/node/store/backup/backup.ts';
 import '../../../../seed.ts';
 
 const HEAD: Head = { keys: 3, protocol: 'raft', groups: 1, time: '2026-12-21T17:00:00.000Z' };

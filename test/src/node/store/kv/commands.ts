@@ -1,5 +1,5 @@
+import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import type { Store } from '../../../../../src/node/store/kv/store.ts';
 
 /** A store that is told commands in their words. */
 export class Told {

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { NEVER, type Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import { keyValue } from '../../../../../src/node/store/kv/key-value.ts';
 import type { Due, DueCondition, Expected, StoreKeyOp, StoreOp } from '../../../../../src/node/store/kv/operations.ts';
-import { NEVER, type Store } from '../../../../../src/node/store/kv/store.ts';
 import { op as knownOp } from './operations.ts';
 
 const { machine, decode, isEarly = () => false, isRead, save, load } = keyStore;

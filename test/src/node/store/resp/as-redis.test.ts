@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it, type TestContext } from 'vitest';
-import type { Listening } from '../../../../../src/node/server/listening.ts';
+import type { Listening } from '../../../../../src/node/store/access/port.ts';
 import { clientCommands } from '../../../../../src/node/store/resp/client-commands.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
 import { keyCommands } from '../../../../../src/node/store/resp/key-commands.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { realRedis } from '../../../../conformance/engines/real.ts';
 import { StubServer } from '../kv/stub.ts';
 import { CONVERSATIONS, INTENDED } from './as-redis.ts';

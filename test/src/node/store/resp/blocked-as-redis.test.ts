@@ -1,7 +1,7 @@
 /** One client blocks while another changes its keys. A node must answer as Redis 7.0 does. */
 import { afterAll, describe, expect, it } from 'vitest';
 import type { StoreOp } from '../../../../../src/node/store/kv/operations.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { realRedis } from '../../../../conformance/engines/real.ts';
 import { StubServer } from '../kv/stub.ts';
 import { command, RawClient } from './client.ts';

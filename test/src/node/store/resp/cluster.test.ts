@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Listening } from '../../../../../src/node/server/listening.ts';
+import type { Listening } from '../../../../../src/node/store/access/port.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { PROTOCOLS, withProtocol } from '../../../../../src/replica/protocols/index.ts';
 import { threeServersOf } from '../../cluster.ts';
 import { command, RawClient } from './client.ts';

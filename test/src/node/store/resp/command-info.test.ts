@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { afterAll, expect, it, type TestContext } from 'vitest';
 import { CATEGORIES } from '../../../../../src/node/store/access/categories.ts';
 import { accessOf } from '../../../../../src/node/store/access/users.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { realRedis } from '../../../../conformance/engines/real.ts';
 import '../../../../seed.ts';
 import { StubServer } from '../kv/stub.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Listening } from '../../../../../src/node/server/listening.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import type { Listening } from '../../../../../src/node/store/access/port.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { StubServer } from '../kv/stub.ts';
 import { command, RawClient } from './client.ts';
 

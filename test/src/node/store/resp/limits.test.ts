@@ -1,6 +1,6 @@
 /** At a limit, a client gets the right answer or an error that names the limit. */
 import { beforeEach, expect, it } from 'vitest';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { StubServer } from '../kv/stub.ts';
 import { command, RawClient } from './client.ts';
 

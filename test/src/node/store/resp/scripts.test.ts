@@ -1,8 +1,8 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { Listening } from '../../../../../src/node/server/listening.ts';
+import type { Listening } from '../../../../../src/node/store/access/port.ts';
 import { accessOf } from '../../../../../src/node/store/access/users.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { StubServer } from '../kv/stub.ts';
 import { command, RawClient } from './client.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { afterAll, describe, expect, it, type TestContext } from 'vitest';
-import type { Listening } from '../../../../../src/node/server/listening.ts';
-import { serveResp } from '../../../../../src/node/store/resp/index.ts';
+import type { Listening } from '../../../../../src/node/store/access/port.ts';
+import { serveResp } from '../../../../../src/node/store/serve-resp.ts';
 import { realRedis } from '../../../../conformance/engines/real.ts';
 import { StubServer } from '../kv/stub.ts';
 import { command, RawClient } from './client.ts';

@@ -1,0 +1,253 @@
+import { isUtf8 } from 'node:buffer';
+import { createHash, type Hash } from 'node:crypto';
+import { read } from '../../../core/index.ts';
+import { parsed } from '../../../replica/records.ts';
+import { decodePart, type Part } from '../kv/commands/serialize.ts';
+
+/**
+ * A backup: lines of JSON, of which the first says what it is, and the last how many keys there are and the checksum of all bytes before it.
+ * docs/operating.md describes it. Every later version has to read what this one writes: whoever adds a field that matters, or changes the meaning
+ * of one, raises the version.
+ */
+
+const FORMAT = 'lockstep-backup';
+/** The first version has texts alone, and is still what is written where there is nothing else. */
+const VERSION = { texts: 1, structures: 2 } as const;
+
+/** What the first line says of the cluster, beside the format and its version. */
+export interface Head {
+  /** So many keys follow. */
+  readonly keys: number;
+  readonly protocol: string;
+  readonly groups: number;
+  /** When the backup was made. */
+  readonly time: string;
+  /** Is there more than text? */
+  readonly hasStructures?: boolean;
+}
+
+/** A key with its value: bytes, each of which is a character (src/node/store/kv/operations.ts); or with a part of a structure, those before it being in the rows before. */
+export type Row = {
+  readonly key: string;
+  /** Milliseconds since 1970 after which the key is gone; absent: it stays. */
+  readonly expires?: number;
+} & ({ readonly value: string } | { readonly part: Part });
+
+/** Does a key begin with this row? */
+export const isFirst = (row: Row): boolean => !('part' in row) || row.part.from === 0;
+
+/** A key for a message: quoted, and cut if it is long. */
+export function keyText(key: string): string {
+  return `${JSON.stringify(Buffer.from(key.slice(0, 100), 'latin1').toString())}${key.length > 100 ? '...' : ''}`;
+}
+
+/** The last line. */
+interface End {
+  readonly keys: number;
+  readonly sha256: string;
+}
+
+/** What should be a backup is none, or not as it was written. */
+export class BackupError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = 'BackupError';
+  }
+}
+
+/** Is it the same in UTF-8? This takes a tenth of the time that a regular expression does. */
+function isAscii(bytes: string): boolean {
+  return Buffer.byteLength(bytes) === bytes.length;
+}
+
+/** Bytes as a field of JSON: text where they are UTF-8, otherwise base64, under another name. */
+function fieldOf(name: string, bytes: string): string {
+  if (isAscii(bytes)) return `"${name}":${JSON.stringify(bytes)}`;
+  const buffer = Buffer.from(bytes, 'latin1');
+  return isUtf8(buffer) ? `"${name}":${JSON.stringify(buffer.toString())}` : `"${name}Base64":"${buffer.toString('base64')}"`;
+}
+
+export function headLine({ hasStructures = false, ...head }: Head): string {
+  return `${JSON.stringify({ format: FORMAT, version: hasStructures ? VERSION.structures : VERSION.texts, ...head })}\n`;
+}
+
+/**
+ * Encodes the strings in an item of a structure as text or base64. The items of consumer groups are objects, which are written as they are: their names
+ * have one character per byte.
+ */
+function shown(x: unknown): unknown {
+  if (Array.isArray(x)) return x.map(shown);
+  if (typeof x !== 'string' || isAscii(x)) return x;
+  const buffer = Buffer.from(x, 'latin1');
+  return isUtf8(buffer) ? buffer.toString() : { base64: buffer.toString('base64') };
+}
+
+/** The inverse of `shown`. It checks nothing, because the store refuses invalid items. */
+function unshown(x: unknown): unknown {
+  if (Array.isArray(x)) return x.map(unshown);
+  if (typeof x === 'string') return bytesIn(x, undefined);
+  const base64 = read.peek(x, 'base64');
+  return base64 === undefined ? x : bytesIn(undefined, base64);
+}
+
+/** A row as JSON. */
+export function rowText(row: Row): string {
+  const { key, expires } = row;
+  const content = 'part' in row ? JSON.stringify({ ...row.part, items: shown(row.part.items) }).slice(1, -1) : fieldOf('value', row.value);
+  return `{${fieldOf('key', key)},${content}${expires === undefined ? '' : `,"expires":${expires}`}}`;
+}
+
+function endLine({ keys, sha256 }: End): string {
+  return `${JSON.stringify({ end: true, keys, sha256 })}\n`;
+}
+
+/** The first line. @throws BackupError where it is none, or of a later version */
+function headIn(line: unknown): Head {
+  const { peek, index, text } = read;
+  const version = index(peek(line, 'version'));
+  if (peek(line, 'format') !== FORMAT || version === undefined) throw new BackupError('it is not a lockstep backup');
+  if (version > VERSION.structures)
+    throw new BackupError(
+      `it was written by a newer version of lockstep (it has format ${version}, but this version reads up to ${VERSION.structures})`,
+    );
+  const found = [index(peek(line, 'keys')), text(peek(line, 'protocol')), index(peek(line, 'groups')), text(peek(line, 'time'))] as const;
+  if (!read.all(found)) throw new BackupError('its first line is damaged');
+  const [keys, protocol, groups, time] = found;
+  return { keys, protocol, groups, time };
+}
+
+function bytesIn(text: unknown, base64: unknown): string | undefined {
+  if (typeof text === 'string' && base64 === undefined) return isAscii(text) ? text : Buffer.from(text).toString('latin1');
+  if (text !== undefined || typeof base64 !== 'string' || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64) || base64.length % 4 > 0) return undefined;
+  return Buffer.from(base64, 'base64').toString('latin1');
+}
+
+const FIELDS: ReadonlySet<string> = new Set(['key', 'keyBase64', 'value', 'valueBase64', 'expires', 'type', 'from', 'items', 'head']);
+
+function contentIn(x: object): { readonly value: string } | { readonly part: Part } | undefined {
+  const { peek } = read;
+  const value = bytesIn(peek(x, 'value'), peek(x, 'valueBase64'));
+  if (peek(x, 'type') === undefined) return value === undefined ? undefined : { value };
+  const part = decodePart({ ...x, items: unshown(peek(x, 'items')) });
+  return part === undefined || value !== undefined ? undefined : { part };
+}
+
+/** A row; `undefined` where it is none. */
+export function rowIn(x: unknown): Row | undefined {
+  const { peek } = read;
+  if (typeof x !== 'object' || x === null || !Object.keys(x).every((name) => FIELDS.has(name))) return undefined;
+  const key = bytesIn(peek(x, 'key'), peek(x, 'keyBase64'));
+  const expires = peek(x, 'expires');
+  const content = contentIn(x);
+  if (key === undefined || content === undefined) return undefined;
+  if (expires === undefined) return { key, ...content };
+  return typeof expires === 'number' && Number.isSafeInteger(expires) ? { key, ...content, expires } : undefined;
+}
+
+/** The last line; `undefined` where it is another one. */
+function endIn(x: unknown): End | undefined {
+  const [end, keys, sha256] = read.fieldsOf(x, ['end', 'keys', 'sha256']) ?? [];
+  const found = [read.index(keys), read.text(sha256)] as const;
+  return end === true && read.all(found) ? { keys: found[0], sha256: found[1] } : undefined;
+}
+
+/** So many characters go into a piece, or one row that is longer: between two pieces a server does what else it has to do. */
+const PIECE = 65_536;
+
+/** A backup as bytes. Each piece is made when it is asked for, so that there is never more than one of them in memory. */
+export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
+  const hash = createHash('sha256');
+  let [text, keys] = [headLine(head), 0];
+  const piece = (): Buffer => {
+    const bytes = Buffer.from(text);
+    hash.update(bytes);
+    text = '';
+    return bytes;
+  };
+  // The first line by itself: it may be all that somebody wants to know.
+  yield piece();
+  for (const row of rows) {
+    text += `${rowText(row)}\n`;
+    if (isFirst(row)) keys += 1;
+    if (text.length >= PIECE) yield piece();
+  }
+  if (text !== '') yield piece();
+  yield Buffer.from(endLine({ keys, sha256: hash.digest('hex') }));
+}
+
+/** The longest row is a stream entry that fills a request of 8 MiB, and JSON takes up to 6 characters for a byte. */
+export const LONGEST_LINE = 67_108_864;
+const NEWLINE = 10;
+
+/** What is known of a backup so far. */
+interface Progress {
+  readonly hash: Hash;
+  head: Head | undefined;
+  keys: number;
+  end: End | undefined;
+}
+
+/** Reads whole lines. @returns the rows in them */
+function readLines(bytes: Buffer, at: Progress): readonly Row[] {
+  const lines = bytes.toString().split('\n').slice(0, -1);
+  const rows: Row[] = [];
+  let hashed = bytes;
+  for (const [n, line] of lines.entries()) {
+    const x = parsed(line);
+    if (at.end !== undefined) throw new BackupError('there is data after its end');
+    if (at.head === undefined) {
+      at.head = headIn(x);
+      continue;
+    }
+    const row = rowIn(x);
+    if (row === undefined) {
+      at.end = endIn(x);
+      if (at.end === undefined) throw new BackupError(`it is damaged after ${at.keys} keys`);
+      hashed = bytes.subarray(0, bytes.length - lines.slice(n).reduce((sum, l) => sum + Buffer.byteLength(l) + 1, 0));
+    } else {
+      rows.push(row);
+      if (isFirst(row)) at.keys += 1;
+    }
+  }
+  if (hashed.length > 0) at.hash.update(hashed);
+  return rows;
+}
+
+/**
+ * Reads a backup, and hands over its rows as they come.
+ * @throws BackupError where it is none, or was cut off or changed: which shows at the end alone, so read it once before anything is done with it
+ */
+export async function readBackup(
+  source: AsyncIterable<Buffer>,
+  take: (rows: readonly Row[], head: Head) => void | Promise<void>,
+): Promise<Head> {
+  const at: Progress = { hash: createHash('sha256'), head: undefined, keys: 0, end: undefined };
+  let [begun, length]: [Buffer[], number] = [[], 0];
+  for await (const chunk of source) {
+    const next = chunk.lastIndexOf(NEWLINE) + 1;
+    if (next > 0) {
+      const rows = readLines(Buffer.concat([...begun, chunk.subarray(0, next)]), at);
+      [begun, length] = [[], 0];
+      if (at.head !== undefined) await take(rows, at.head);
+    }
+    begun.push(chunk.subarray(next));
+    length += chunk.length - next;
+    if (length > LONGEST_LINE)
+      throw new BackupError(at.head === undefined ? 'it is not a lockstep backup' : 'one of its lines is too long');
+  }
+  const { head, end, keys, hash } = at;
+  if (head === undefined) throw new BackupError('it is not a lockstep backup');
+  if (end === undefined || length > 0) throw new BackupError(`it is truncated after ${keys} of ${head.keys} keys`);
+  if (end.keys !== keys || end.sha256 !== hash.digest('hex')) throw new BackupError('it was changed: its checksum does not match');
+  return head;
+}
+
+/** The first line alone, of a backup whose source is then left. @throws BackupError */
+export async function readHead(source: AsyncIterable<Buffer>): Promise<Head> {
+  let text = '';
+  for await (const chunk of source) {
+    text += chunk.toString('latin1');
+    if (text.includes('\n') || text.length > LONGEST_LINE) break;
+  }
+  return headIn(parsed(text.split('\n', 1)[0] ?? ''));
+}

@@ -1,0 +1,238 @@
+import { asRecord } from '../../../../core/assert.ts';
+import { concat, itemsOf, type Sequence, sequenceOf, slice } from '../data/sequence.ts';
+import { entriesOf } from '../data/trie.ts';
+import {
+  type Group,
+  type Hash,
+  isOf,
+  type Members,
+  type Of,
+  type Pending,
+  type SortedSet,
+  type Stream,
+  type StreamEntry,
+  type StreamId,
+  type Structure,
+  type StructureType,
+} from '../data/types.ts';
+import { withField } from './hash.ts';
+import { withMember } from './set.ts';
+import { withScore } from './sorted-set.ts';
+import { groupOf, owed, pendingAt, seen, withGroup } from './stream-groups.ts';
+
+/**
+ * Structures as plain data: for snapshots, for backups, and for who restores one. A long one is several parts, of which each says how many items are
+ * before it: so to write one again changes nothing.
+ */
+export interface Part {
+  readonly type: StructureType;
+  readonly from: number;
+  readonly items: readonly unknown[];
+  /** What a stream knows beside its entries. */
+  readonly head?: unknown;
+}
+
+/** How a type is written, and read: from data of unknown origin, so `undefined` says that it is none. */
+interface Form<T> {
+  items(value: T): Iterable<unknown>;
+  head?(value: T): unknown;
+  /** @param before what the parts before have */
+  add(before: T | undefined, part: Part): T | undefined;
+}
+
+const isText = (x: unknown): x is string => typeof x === 'string';
+
+function entryIn(x: unknown): StreamEntry | undefined {
+  const [id, ...fields]: readonly unknown[] = Array.isArray(x) ? x : [];
+  const found = idIn(id);
+  return found !== undefined && fields.length > 0 && fields.length % 2 === 0 && fields.every(isText) ? { id: found, fields } : undefined;
+}
+
+/** All items; `undefined` where one of them is none. */
+export function all<T>(items: readonly unknown[], read: (x: unknown) => T | undefined): readonly T[] | undefined {
+  const found: T[] = [];
+  for (const x of items) {
+    const item = read(x);
+    if (item === undefined) return undefined;
+    found.push(item);
+  }
+  return found;
+}
+
+/** Those that were there before a part, and the new ones. */
+const extended = <T>(before: Sequence<T>, from: number, items: readonly T[]): Sequence<T> =>
+  concat(slice(before, 0, from), sequenceOf(items));
+
+const textIn = (x: unknown): string | undefined => (isText(x) ? x : undefined);
+const fieldIn = (x: unknown): readonly [string, string] | undefined =>
+  Array.isArray(x) && x.length === 2 && isText(x[0]) && isText(x[1]) ? [x[0], x[1]] : undefined;
+
+/** JSON has no numbers without end. */
+const scoreOut = (score: number): number | string => (Number.isFinite(score) ? score : score > 0 ? 'inf' : '-inf');
+
+function scoredIn(x: unknown): readonly [string, number] | undefined {
+  const [key, text, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
+  const score = text === 'inf' ? Number.POSITIVE_INFINITY : text === '-inf' ? Number.NEGATIVE_INFINITY : text;
+  return isText(key) && typeof score === 'number' && more.length === 0 ? [key, score] : undefined;
+}
+
+const FORMS: { readonly [T in StructureType]: Form<Of<T>> } = {
+  list: {
+    items: ({ items }) => itemsOf(items),
+    add: (before, { from, items }) => {
+      const found = all(items, textIn);
+      return found && { type: 'list', items: extended(before?.items, from, found) };
+    },
+  },
+  hash: {
+    *items({ fields }) {
+      for (const { key, value } of entriesOf(fields)) yield [key, value];
+    },
+    add: (before, { items }) => all(items, fieldIn)?.reduce<Hash | undefined>((hash, [key, value]) => withField(hash, key, value), before),
+  },
+  set: {
+    *items({ members }) {
+      for (const { key } of entriesOf(members)) yield key;
+    },
+    add: (before, { items }) => all(items, textIn)?.reduce<Members | undefined>(withMember, before),
+  },
+  zset: {
+    *items({ order }) {
+      for (const { key, score } of itemsOf(order)) yield [key, scoreOut(score)];
+    },
+    add: (before, { items }) =>
+      all(items, scoredIn)?.reduce<SortedSet | undefined>((set, [key, score]) => withScore(set, key, score), before),
+  },
+  stream: {
+    *items(stream) {
+      for (const { id, fields } of itemsOf(stream.entries)) yield [id, ...fields];
+      yield* groupItems(stream);
+    },
+    head: ({ last, removed, added }) => [last, removed, added],
+    add: (before, { from, items, head }) => {
+      const [last, removed, added]: readonly unknown[] = Array.isArray(head) ? head : [before?.last, before?.removed, before?.added];
+      const [end, gone, own] = [idIn(last), idIn(removed), items.filter((x) => !isGroupItem(x))];
+      const entries = all(own, entryIn);
+      if (end === undefined || gone === undefined || !isCount(added) || entries === undefined) return undefined;
+      const longer = extended(before?.entries, from, entries);
+      const stream: Stream = { ...before, type: 'stream', entries: longer, last: end, removed: gone, added };
+      return items.filter(isGroupItem).reduce<Stream | undefined>((one, item) => one && withGroupItem(one, item), stream);
+    },
+  },
+};
+
+function sizeOf(x: unknown): number {
+  if (typeof x === 'object' && x !== null) return Object.values(x).reduce<number>((sum, one) => sum + sizeOf(one), 0);
+  return isText(x) ? x.length : 8;
+}
+
+function* partsIn<T extends Structure>(value: T, { items, head }: Form<T>, length: number): Generator<Part> {
+  let [part, from, size]: [unknown[], number, number] = [[], 0, 0];
+  const about = head === undefined ? {} : { head: head(value) };
+  for (const item of items(value)) {
+    if (size >= length) {
+      yield { type: value.type, from, items: part, ...about };
+      [part, from, size] = [[], from + part.length, 0];
+    }
+    part.push(item);
+    size += sizeOf(item);
+  }
+  yield { type: value.type, from, items: part, ...about };
+}
+
+/** @param length of a part: so many characters, or a little more */
+export function partsOf(value: Structure, length: number): Generator<Part> {
+  switch (value.type) {
+    case 'list':
+      return partsIn(value, FORMS.list, length);
+    case 'hash':
+      return partsIn(value, FORMS.hash, length);
+    case 'set':
+      return partsIn(value, FORMS.set, length);
+    case 'zset':
+      return partsIn(value, FORMS.zset, length);
+    case 'stream':
+      return partsIn(value, FORMS.stream, length);
+  }
+}
+
+const isType = (x: unknown): x is StructureType => isText(x) && Object.hasOwn(FORMS, x);
+
+/** A part, from data of unknown origin. What its items are is seen when they are added. */
+export function decodePart(x: unknown): Part | undefined {
+  const { type, from, items, head } = asRecord(Object(x));
+  if (!isType(type) || !isCount(from) || !Array.isArray(items)) return undefined;
+  return { type, from, items, ...(head !== undefined && { head }) };
+}
+
+function added<T extends StructureType>(type: T, before: Structure | undefined, part: Part): Structure | undefined {
+  const form: Form<Of<T>> = FORMS[type];
+  const own = part.from > 0 && before !== undefined && isOf(before, type) ? before : undefined;
+  return part.from > 0 && own === undefined ? undefined : form.add(own, part);
+}
+
+/** A structure with one part more; `undefined` where its items are none, or a part before it is missing. */
+export function withPart(before: Structure | undefined, part: Part): Structure | undefined {
+  return added(part.type, before, part);
+}
+
+// The groups of a stream as plain data. They follow its entries: a group, and then each of its consumers, with what is pending for it.
+
+/** A consumer for whom more than that is pending is there several times, so that no item is long. */
+const SOME = 100;
+
+function* groupItems({ groups }: Stream): Generator<unknown> {
+  for (const group of itemsOf(groups)) {
+    const { name, last, read, consumers } = group;
+    yield { group: name, last, ...(read !== undefined && { read }) };
+    for (const consumer of itemsOf(consumers)) {
+      const about = { group: name, consumer: consumer.name, seen: consumer.seen };
+      let pending: unknown[] = [];
+      for (const { id } of itemsOf(consumer.pending)) {
+        const one = pendingAt(group, id);
+        if (one !== undefined) pending.push([id, one.at, one.count]);
+        if (pending.length < SOME) continue;
+        yield { ...about, pending };
+        pending = [];
+      }
+      yield { ...about, pending };
+    }
+  }
+}
+
+/** Is it one of these, and no entry? */
+const isGroupItem = (x: unknown): boolean => !Array.isArray(x);
+
+/** A number of things, or milliseconds. */
+const isCount = (x: unknown): x is number => typeof x === 'number' && Number.isSafeInteger(x) && x >= 0;
+
+export function idIn(x: unknown): StreamId | undefined {
+  const [time, n, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
+  return isCount(time) && isCount(n) && more.length === 0 ? [time, n] : undefined;
+}
+
+function pendingIn(x: unknown, consumer: string): Pending | undefined {
+  const [first, at, count, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
+  const id = idIn(first);
+  return id !== undefined && isCount(at) && isCount(count) && more.length === 0 ? { id, consumer, at, count } : undefined;
+}
+
+/** A stream with what an item says, which is of unknown origin; `undefined`: it is none. */
+function withGroupItem(stream: Stream, x: unknown): Stream | undefined {
+  const { group: name, last, read, consumer, seen: time, pending } = asRecord(Object(x));
+  if (typeof name !== 'string') return undefined;
+  const before = groupOf(stream, name);
+  if (consumer === undefined) {
+    const id = idIn(last);
+    if (id === undefined || (read !== undefined && !isCount(read))) return undefined;
+    return withGroup(stream, { name, last: id, read, pending: before?.pending, consumers: before?.consumers });
+  }
+  if (before === undefined || typeof consumer !== 'string' || !isCount(time) || !Array.isArray(pending)) return undefined;
+  let group: Group = seen(before, consumer, time);
+  for (const item of pending) {
+    const one = pendingIn(item, consumer);
+    if (one === undefined) return undefined;
+    group = owed(group, one);
+  }
+  return withGroup(stream, group);
+}

@@ -1,0 +1,170 @@
+import { entriesOf, find, withEntry, withoutEntry } from '../data/trie.ts';
+import type { Member, Members } from '../data/types.ts';
+import { type Call, draws, integer, type KeyPlaces, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import { type Keys, Refusal } from './keys.ts';
+import { drawn } from './random.ts';
+import { scanElements, scans } from './scan.ts';
+
+/** The commands of Redis on sets. */
+
+const has = (set: Members | undefined, member: string): boolean => find(set?.members, member) !== undefined;
+
+export function withMember(set: Members | undefined, key: string): Members {
+  if (set !== undefined && has(set, key)) return set;
+  return { type: 'set', members: withEntry(set?.members, key, (next) => ({ key, next })), size: (set?.size ?? 0) + 1 };
+}
+
+function withoutMember(set: Members | undefined, key: string): Members | undefined {
+  if (set === undefined || !has(set, key)) return set;
+  return set.size === 1 ? undefined : { type: 'set', members: withoutEntry(set.members, key), size: set.size - 1 };
+}
+
+const nameOf = ({ key }: Member): readonly string[] => [key];
+
+function* namesIn(set: Members | undefined): Generator<string> {
+  for (const { key } of entriesOf(set?.members)) yield key;
+}
+
+/** @returns how many members it has more, or less */
+function changed(
+  keys: Keys,
+  key: string,
+  members: readonly string[],
+  change: (set: Members | undefined, member: string) => Members | undefined,
+): number {
+  const before = keys.get(key, 'set');
+  const set = members.reduce(change, before);
+  if (set !== before) keys.put(key, set);
+  return Math.abs((set?.size ?? 0) - (before?.size ?? 0));
+}
+
+function areMembers(keys: Keys, [key = '', ...members]: readonly string[]): Said {
+  const set = keys.get(key, 'set');
+  return members.map((member) => (has(set, member) ? 1 : 0));
+}
+
+function move(keys: Keys, [from = '', to = '', member = '']: readonly string[]): Said {
+  const source = keys.get(from, 'set');
+  if (source === undefined) return 0;
+  const target = keys.get(to, 'set');
+  if (!has(source, member)) return 0;
+  if (from === to) return 1;
+  keys.put(from, withoutMember(source, member));
+  keys.put(to, withMember(target, member));
+  return 1;
+}
+
+function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
+  if (more.length > 0) throw new Refusal(SYNTAX);
+  const n = count === undefined ? 1 : integer(count, MUST_BE_POSITIVE);
+  if (n < 0) throw new Refusal(MUST_BE_POSITIVE);
+  const set = keys.get(key, 'set');
+  const members = set === undefined ? [] : drawn(set.members, set.size, n, keys.seed, nameOf);
+  if (members.length > 0) keys.put(key, members.length === set?.size ? undefined : members.reduce(withoutMember, set));
+  return count === undefined ? (members[0] ?? null) : { set: members };
+}
+
+const MUST_BE_POSITIVE = 'value is out of range, must be positive';
+
+function draw(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
+  if (more.length > 0) throw new Refusal(SYNTAX);
+  const n = count === undefined ? 1 : integer(count);
+  const set = keys.get(key, 'set');
+  const members = set === undefined ? [] : drawn(set.members, set.size, n, keys.seed, nameOf);
+  return count === undefined ? (members[0] ?? null) : members;
+}
+
+type Sets = readonly (Members | undefined)[];
+
+const setsAt = (keys: Keys, names: readonly string[]): Sets => names.map((key) => keys.get(key, 'set'));
+const bySize = (sets: Sets): Sets => sets.toSorted((a, b) => (a?.size ?? 0) - (b?.size ?? 0));
+
+/** What all of the sets have: the members of the smallest that are in the others. */
+function* common(sets: Sets): Generator<string> {
+  const [least, ...others] = bySize(sets);
+  for (const name of namesIn(least)) if (others.every((set) => has(set, name))) yield name;
+}
+
+const intersection = (sets: Sets): Members | undefined => withAll(undefined, common(sets));
+
+function withAll(set: Members | undefined, names: Iterable<string>): Members | undefined {
+  let all = set;
+  for (const name of names) all = withMember(all, name);
+  return all;
+}
+
+/** The largest, with what the others have. */
+function union(sets: Sets): Members | undefined {
+  const [largest, ...others] = bySize(sets).toReversed();
+  return others.reduce((all, set) => withAll(all, namesIn(set)), largest);
+}
+
+/** What only the first has. One goes through it, or through the others, whatever is less. */
+function difference([first, ...others]: Sets): Members | undefined {
+  const size = others.reduce((sum, set) => sum + (set?.size ?? 0), 0);
+  if (first === undefined || size === 0) return first;
+  let rest: Members | undefined = first;
+  if (size < first.size) {
+    for (const set of others) for (const name of namesIn(set)) rest = withoutMember(rest, name);
+    return rest;
+  }
+  rest = undefined;
+  for (const name of namesIn(first)) if (!others.some((set) => has(set, name))) rest = withMember(rest, name);
+  return rest;
+}
+
+const ALL: KeyPlaces = [1, -1, 1];
+
+function told(combine: (sets: Sets) => Members | undefined): Call {
+  return reads(-2, (keys, names) => ({ set: [...namesIn(combine(setsAt(keys, names)))] }), ALL);
+}
+
+function stored(combine: (sets: Sets) => Members | undefined): Call {
+  const store = (keys: Keys, [to = '', ...names]: readonly string[]): Said => {
+    const set = combine(setsAt(keys, names));
+    keys.replace(to, set);
+    return set?.size ?? 0;
+  };
+  return writes(-3, store, ALL);
+}
+
+function countCommon(keys: Keys, [count = '', ...words]: readonly string[]): Said {
+  const wrong = 'numkeys should be greater than 0';
+  const n = integer(count, wrong);
+  if (n < 1) throw new Refusal(wrong);
+  if (n > words.length) throw new Refusal("Number of keys can't be greater than number of args");
+  let limit = 0;
+  for (let at = n; at < words.length; at += 2) {
+    const value = words[at + 1];
+    if (words[at]?.toUpperCase() !== 'LIMIT' || value === undefined) throw new Refusal(SYNTAX);
+    limit = integer(value, "LIMIT can't be negative");
+    if (limit < 0) throw new Refusal("LIMIT can't be negative");
+  }
+  let found = 0;
+  for (const _ of common(setsAt(keys, words.slice(0, n)))) {
+    found += 1;
+    if (found === limit) break;
+  }
+  return found;
+}
+
+/** By name. */
+export const setCalls: readonly (readonly [name: string, call: Call])[] = [
+  ['sadd', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withMember))],
+  ['srem', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withoutMember))],
+  ['sismember', reads(3, (keys, [key = '', member = '']) => (has(keys.get(key, 'set'), member) ? 1 : 0))],
+  ['smismember', reads(-3, areMembers)],
+  ['scard', reads(2, (keys, [key = '']) => keys.get(key, 'set')?.size ?? 0)],
+  ['smembers', reads(2, (keys, [key = '']) => ({ set: [...namesIn(keys.get(key, 'set'))] }))],
+  ['spop', draws(writes(-2, pop))],
+  ['srandmember', draws(reads(-2, draw))],
+  ['smove', writes(4, move, TWO)],
+  ['sinter', reads(-2, (keys, names) => ({ set: [...common(setsAt(keys, names))] }), ALL)],
+  ['sintercard', reads(-3, countCommon, { count: 1 })],
+  ['sinterstore', stored(intersection)],
+  ['sunion', told(union)],
+  ['sunionstore', stored(union)],
+  ['sdiff', told(difference)],
+  ['sdiffstore', stored(difference)],
+  ['sscan', scans('set', ({ members, size }, words) => scanElements(members, size, words, nameOf))],
+];

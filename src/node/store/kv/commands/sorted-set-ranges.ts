@@ -1,0 +1,205 @@
+import { nearestDoubleOf } from '../../parsing/numbers.ts';
+import { countWhile, itemAt, itemsOf, lengthOf, type Sequence, slice } from '../data/sequence.ts';
+import { withEntry } from '../data/trie.ts';
+import type { Scored, SortedSet } from '../data/types.ts';
+import { type Call, integer, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import { type Keys, Refusal } from './keys.ts';
+import { rangeOf } from './list.ts';
+import { show, withoutPlaces } from './sorted-set.ts';
+
+/** The commands of Redis on ranges of sorted sets: by place, by score, and by name. */
+
+type Order = Sequence<Scored>;
+type By = 'place' | 'score' | 'name';
+
+/** Which places a range has in an order: from the first up to, but without, the second. */
+type Range = (order: Order, isBackwards?: boolean) => readonly [from: number, to: number];
+
+/** Where a range begins or ends. */
+interface Bound {
+  isBelow(one: Scored): boolean;
+  isAbove(one: Scored): boolean;
+}
+
+const NO_SCORES = 'min or max is not a float';
+const NO_NAMES = 'min or max not valid string range item';
+
+/** A score, without that itself after `(`. */
+function scoreBound(word: string): Bound {
+  const isOpen = word.startsWith('(');
+  // As in Redis, what follows a zero byte does not count, and nothing is 0.
+  const [text = ''] = word.slice(isOpen ? 1 : 0).split('\0', 1);
+  const bound = text === '' ? 0 : nearestDoubleOf(text.replace(/^[ \t-\r]+/, ''));
+  if (bound === undefined) throw new Refusal(NO_SCORES);
+  return {
+    isBelow: ({ score }) => score < bound || (isOpen && score === bound),
+    isAbove: ({ score }) => score > bound || (isOpen && score === bound),
+  };
+}
+
+/** A name, without that itself after `(`, and with it after `[`; or one of the ends. */
+function nameBound(word: string): Bound {
+  if (word === '-') return { isBelow: () => false, isAbove: () => true };
+  if (word === '+') return { isBelow: () => true, isAbove: () => false };
+  const [isOpen, name] = [word.startsWith('('), word.slice(1)];
+  if (!isOpen && !word.startsWith('[')) throw new Refusal(NO_NAMES);
+  return {
+    isBelow: ({ key }) => key < name || (isOpen && key === name),
+    isAbove: ({ key }) => key > name || (isOpen && key === name),
+  };
+}
+
+function between(min: Bound, max: Bound): Range {
+  return (order) => {
+    const from = countWhile(order, (one) => min.isBelow(one));
+    return [
+      from,
+      Math.max(
+        from,
+        countWhile(order, (one) => !max.isAbove(one)),
+      ),
+    ];
+  };
+}
+
+/** In so many items, from the first on, something is so. */
+function leading(items: Iterable<Scored>, isSo: (one: Scored) => boolean): number {
+  let count = 0;
+  for (const one of items) {
+    if (!isSo(one)) break;
+    count += 1;
+  }
+  return count;
+}
+
+/**
+ * Names are in order only where all scores are the same. As Redis does with small sets, one by one is looked at elsewhere, from the end from which the
+ * range is read, so that nothing outside of the bounds is taken for a member of the range.
+ */
+function betweenNames(min: Bound, max: Bound): Range {
+  return (order, isBackwards = false) => {
+    const end = lengthOf(order) - 1;
+    const [first, last] = [itemAt(order, 0), itemAt(order, end)];
+    if (first === undefined || last === undefined || first.score === last.score) return between(min, max)(order);
+    if (min.isBelow(last) || max.isAbove(first)) return [0, 0];
+    if (isBackwards) {
+      const to = end + 1 - leading(itemsOf(order, end, true), (one) => max.isAbove(one));
+      return [to - leading(itemsOf(order, to - 1, true), (one) => !min.isBelow(one)), to];
+    }
+    const from = leading(itemsOf(order), (one) => min.isBelow(one));
+    return [from, from + leading(itemsOf(order, from), (one) => !max.isAbove(one))];
+  };
+}
+
+/** @throws Refusal where the words are no bounds */
+function parsedRange(by: By, min: string, max: string): Range {
+  if (by === 'score') return between(scoreBound(min), scoreBound(max));
+  if (by === 'name') return betweenNames(nameBound(min), nameBound(max));
+  rangeOf(min, max, 0);
+  return (order) => rangeOf(min, max, lengthOf(order));
+}
+
+const count = (by: By): Call =>
+  reads(4, (keys, [key = '', min = '', max = '']) => {
+    const range = parsedRange(by, min, max);
+    const [from, to] = range(keys.get(key, 'zset')?.order);
+    return to - from;
+  });
+
+const remove = (by: By): Call =>
+  writes(4, (keys, [key = '', min = '', max = '']) => {
+    const range = parsedRange(by, min, max);
+    const set = keys.get(key, 'zset');
+    const [from, to] = range(set?.order);
+    if (set !== undefined && from < to) keys.put(key, withoutPlaces(set, from, to));
+    return to - from;
+  });
+
+/** What a command has decided by its name, and what words may decide. */
+interface Ranging {
+  readonly by?: By;
+  readonly isBackwards?: boolean;
+  readonly isStored?: true;
+}
+
+interface Options {
+  readonly by: By;
+  readonly isBackwards: boolean;
+  readonly hasScores: boolean;
+  readonly offset: number;
+  /** Negative: all. */
+  readonly limit: number;
+}
+
+function optionsOf(words: readonly string[], own: Ranging): Options {
+  let { by, isBackwards } = own;
+  let [hasScores, offset, limit] = [false, 0, -1];
+  for (let n = 0; n < words.length; n++) {
+    const option = words[n]?.toUpperCase();
+    if (option === 'WITHSCORES' && !own.isStored) hasScores = true;
+    else if (option === 'LIMIT' && n + 2 < words.length) [offset, limit] = [integer(words[++n] ?? ''), integer(words[++n] ?? '')];
+    else if (option === 'REV' && isBackwards === undefined) isBackwards = true;
+    else if (option === 'BYLEX' && by === undefined) by = 'name';
+    else if (option === 'BYSCORE' && by === undefined) by = 'score';
+    else throw new Refusal(SYNTAX);
+  }
+  if (limit !== -1 && (by ?? 'place') === 'place')
+    throw new Refusal('syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX');
+  if (hasScores && by === 'name') throw new Refusal('syntax error, WITHSCORES not supported in combination with BYLEX');
+  return { by: by ?? 'place', isBackwards: isBackwards ?? false, hasScores, offset, limit };
+}
+
+/** The part of a range that a limit leaves, counted from the end where the range is read from there. */
+function limited([from, to]: readonly [from: number, to: number], { by, isBackwards, offset, limit }: Options): readonly [number, number] {
+  if (by === 'place') return [from, to];
+  if (offset < 0) return [0, 0];
+  const most = limit < 0 ? Number.POSITIVE_INFINITY : limit;
+  if (isBackwards) return [Math.max(from, to - offset - most), Math.max(from, to - offset)];
+  return [Math.min(to, from + offset), Math.min(to, from + offset + most)];
+}
+
+/** The members of a range in their order, and how they are to be said. */
+function membersIn(keys: Keys, [key = '', first = '', last = '', ...words]: readonly string[], own: Ranging): readonly [Order, Options] {
+  const options = optionsOf(words, own);
+  const { by, isBackwards } = options;
+  const range = isBackwards && by !== 'place' ? parsedRange(by, last, first) : parsedRange(by, first, last);
+  const order = keys.get(key, 'zset')?.order;
+  const [from, to] = limited(range(order, isBackwards), options);
+  const length = lengthOf(order);
+  return [isBackwards && by === 'place' ? slice(order, length - to, length - from) : slice(order, from, to), options];
+}
+
+const range = (own: Ranging): Call =>
+  reads(-4, (keys, args) => {
+    const [members, { isBackwards, hasScores }] = membersIn(keys, args, own);
+    return show(itemsOf(members, isBackwards ? lengthOf(members) - 1 : 0, isBackwards), hasScores);
+  });
+
+/** A set of members that are in their order. */
+export function sortedSetOf(order: Order): SortedSet | undefined {
+  let members: SortedSet['members'];
+  for (const one of itemsOf(order)) members = withEntry(members, one.key, (next) => ({ ...one, next }));
+  return order && { type: 'zset', members, order };
+}
+
+function store(keys: Keys, [to = '', ...args]: readonly string[]): Said {
+  const [members] = membersIn(keys, args, { isStored: true });
+  keys.replace(to, sortedSetOf(members));
+  return lengthOf(members);
+}
+
+/** By name. */
+export const sortedSetRangeCalls: readonly (readonly [name: string, call: Call])[] = [
+  ['zcount', count('score')],
+  ['zlexcount', count('name')],
+  ['zremrangebyrank', remove('place')],
+  ['zremrangebyscore', remove('score')],
+  ['zremrangebylex', remove('name')],
+  ['zrange', range({})],
+  ['zrevrange', range({ by: 'place', isBackwards: true })],
+  ['zrangebyscore', range({ by: 'score', isBackwards: false })],
+  ['zrevrangebyscore', range({ by: 'score', isBackwards: true })],
+  ['zrangebylex', range({ by: 'name', isBackwards: false })],
+  ['zrevrangebylex', range({ by: 'name', isBackwards: true })],
+  ['zrangestore', writes(-5, store, TWO)],
+];

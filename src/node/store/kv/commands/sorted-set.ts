@@ -1,0 +1,229 @@
+import { doubleOf, doubleText, NO_DOUBLE } from '../../parsing/numbers.ts';
+import { countWhile, itemsOf, lengthOf, type Sequence, slice, withItem, without } from '../data/sequence.ts';
+import { find, withEntry, withoutEntry } from '../data/trie.ts';
+import type { Scored, SortedSet } from '../data/types.ts';
+import { type Call, draws, integer, reads, type Said, SYNTAX, writes } from './call.ts';
+import { type Keys, Refusal } from './keys.ts';
+import { drawn } from './random.ts';
+import { scanElements, scans } from './scan.ts';
+
+/** Sorted sets, and the commands of Redis on their members. */
+
+/** Members stand in the order of their scores, and those of one score in that of their bytes. */
+export function isBefore(a: Pick<Scored, 'key' | 'score'>, b: Pick<Scored, 'key' | 'score'>): boolean {
+  return a.score < b.score || (a.score === b.score && a.key < b.key);
+}
+
+/** How many members stand before this one. */
+function placeOf(order: Sequence<Scored>, one: Scored): number {
+  return countWhile(order, (other) => isBefore(other, one));
+}
+
+export function withScore(set: SortedSet | undefined, key: string, score: number): SortedSet {
+  const old = find(set?.members, key);
+  if (set !== undefined && old?.score === score) return set;
+  // A zero that is kept has no sign.
+  const one: Scored = { key, score: score + 0, next: undefined };
+  const rest = old === undefined ? set?.order : without(set?.order, placeOf(set?.order, old));
+  return {
+    type: 'zset',
+    members: withEntry(set?.members, key, (next) => ({ ...one, next })),
+    order: withItem(rest, placeOf(rest, one), one),
+  };
+}
+
+/** The set without the members from one place up to, but without, another; `undefined`: none is left. */
+export function withoutPlaces(set: SortedSet, from: number, to: number): SortedSet | undefined {
+  const order = without(set.order, from, to);
+  if (order === undefined) return undefined;
+  let { members } = set;
+  for (const { key } of itemsOf(slice(set.order, from, to))) members = withoutEntry(members, key);
+  return { type: 'zset', members, order };
+}
+
+/** What is said of members: their names, or with each its score. */
+export function show(members: Iterable<Pick<Scored, 'key' | 'score'>>, hasScores: boolean): Said {
+  const shown: Said[] = [];
+  for (const { key, score } of members) {
+    shown.push(key);
+    if (hasScores) shown.push(said(score));
+  }
+  return hasScores ? { pairs: shown } : shown;
+}
+
+const shownInScan = ({ key, score }: Scored): readonly string[] => [key, doubleText(score)];
+
+const said = (score: number): Said => ({ double: doubleText(score) });
+
+/** @throws Refusal where the text is no number */
+export function double(text: string, otherwise: string = NO_DOUBLE): number {
+  const n = doubleOf(text);
+  if (n === undefined) throw new Refusal(otherwise);
+  return n;
+}
+
+const OPTIONS = ['NX', 'XX', 'GT', 'LT', 'CH', 'INCR'] as const;
+type Option = (typeof OPTIONS)[number];
+type Options = ReadonlySet<Option>;
+
+/** The options at the beginning of words. */
+function optionsOf(words: readonly string[]): readonly Option[] {
+  const found: Option[] = [];
+  for (const word of words) {
+    const option = OPTIONS.find((name) => name === word.toUpperCase());
+    if (option === undefined) break;
+    found.push(option);
+  }
+  return found;
+}
+
+function check(options: Options, count: number): void {
+  const [isNew, isGreater, isLess] = [options.has('NX'), options.has('GT'), options.has('LT')];
+  if (isNew && options.has('XX')) throw new Refusal('XX and NX options at the same time are not compatible');
+  if ((isNew && (isGreater || isLess)) || (isGreater && isLess))
+    throw new Refusal('GT, LT, and/or NX options at the same time are not compatible');
+  if (options.has('INCR') && count > 1) throw new Refusal('INCR option supports a single increment-element pair');
+}
+
+/** The score that a member is to have; `undefined`: the options leave it as it is. */
+function scoreOf(old: number | undefined, given: number, options: Options): number | undefined {
+  if (old === undefined) return options.has('XX') ? undefined : given;
+  if (options.has('NX')) return undefined;
+  const score = options.has('INCR') ? old + given : given;
+  if (Number.isNaN(score)) throw new Refusal('resulting score is not a number (NaN)');
+  return (options.has('LT') && score >= old) || (options.has('GT') && score <= old) ? undefined : score;
+}
+
+function add(keys: Keys, [key = '', ...words]: readonly string[], own: readonly Option[] = []): Said {
+  const found = optionsOf(words);
+  const pairs = words.slice(found.length);
+  if (pairs.length === 0 || pairs.length % 2 === 1) throw new Refusal(SYNTAX);
+  const options: Options = new Set([...own, ...found]);
+  check(options, pairs.length / 2);
+  const scores = pairs.filter((_, n) => n % 2 === 0).map((text) => double(text));
+  const before = keys.get(key, 'zset');
+  let [set, changed, last]: [SortedSet | undefined, number, number | undefined] = [before, 0, undefined];
+  for (const [n, given] of scores.entries()) {
+    const member = pairs[2 * n + 1] ?? '';
+    const score = scoreOf(find(set?.members, member)?.score, given, options);
+    if (score === undefined) continue;
+    const next = withScore(set, member, score);
+    if (next !== set) changed += 1;
+    [set, last] = [next, score];
+  }
+  if (set !== before) keys.put(key, set);
+  if (options.has('INCR')) return last === undefined ? null : said(last);
+  return options.has('CH') ? changed : lengthOf(set?.order) - lengthOf(before?.order);
+}
+
+function remove(keys: Keys, [key = '', ...members]: readonly string[]): Said {
+  const before = keys.get(key, 'zset');
+  let set = before;
+  for (const member of members) {
+    const old = find(set?.members, member);
+    if (set === undefined || old === undefined) continue;
+    const place = placeOf(set.order, old);
+    set = withoutPlaces(set, place, place + 1);
+  }
+  if (set !== before) keys.put(key, set);
+  return lengthOf(before?.order) - lengthOf(set?.order);
+}
+
+function score(keys: Keys, key: string, members: readonly string[]): readonly Said[] {
+  const set = keys.get(key, 'zset');
+  return members.map((member) => {
+    const found = find(set?.members, member);
+    return found === undefined ? null : said(found.score);
+  });
+}
+
+function rank(keys: Keys, [key = '', member = '']: readonly string[], isBackwards: boolean): Said {
+  const set = keys.get(key, 'zset');
+  const found = find(set?.members, member);
+  if (set === undefined || found === undefined) return null;
+  const place = placeOf(set.order, found);
+  return isBackwards ? lengthOf(set.order) - 1 - place : place;
+}
+
+type End = 'min' | 'max';
+
+/** Takes members from one end, the outermost first. */
+function take(keys: Keys, key: string, end: End, count: number): readonly Scored[] {
+  const set = keys.get(key, 'zset');
+  const length = lengthOf(set?.order);
+  const n = Math.min(count, length);
+  if (set === undefined || n === 0) return [];
+  const [from, to] = end === 'min' ? [0, n] : [length - n, length];
+  keys.put(key, withoutPlaces(set, from, to));
+  const taken = [...itemsOf(slice(set.order, from, to))];
+  return end === 'min' ? taken : taken.toReversed();
+}
+
+const OUT_OF_RANGE = 'value is out of range, must be positive';
+
+function pop(end: End): Call['run'] {
+  return (keys, [key = '', count, ...more]) => {
+    if (more.length > 0) throw new Refusal(SYNTAX);
+    if (count === undefined) return take(keys, key, end, 1).flatMap((one) => [one.key, said(one.score)]);
+    const n = integer(count, OUT_OF_RANGE);
+    if (n < 0) throw new Refusal(OUT_OF_RANGE);
+    return show(take(keys, key, end, n), true);
+  };
+}
+
+function endOf(word: string): End {
+  const end = word.toLowerCase();
+  if (end !== 'min' && end !== 'max') throw new Refusal(SYNTAX);
+  return end;
+}
+
+/** At least 1. */
+function positive(text: string, what: string): number {
+  const message = `${what} should be greater than 0`;
+  const n = integer(text, message);
+  if (n < 1) throw new Refusal(message);
+  return n;
+}
+
+/** Takes members from the first sorted set that has some. */
+function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
+  const n = positive(count, 'numkeys');
+  const [where, option, wanted, ...more] = words.slice(n);
+  if (where === undefined) throw new Refusal(SYNTAX);
+  const end = endOf(where);
+  if (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined)) throw new Refusal(SYNTAX);
+  const most = wanted === undefined ? 1 : positive(wanted, 'count');
+  if (more.length > 0) throw new Refusal(SYNTAX);
+  const key = words.slice(0, n).find((one) => keys.get(one, 'zset') !== undefined);
+  if (key === undefined) return { none: 'list' };
+  return [key, take(keys, key, end, most).map((one) => [one.key, said(one.score)])];
+}
+
+function draw(keys: Keys, [key = '', count, option, ...more]: readonly string[]): Said {
+  const n = count === undefined ? 1 : integer(count);
+  if (more.length > 0 || (option !== undefined && option.toUpperCase() !== 'WITHSCORES')) throw new Refusal(SYNTAX);
+  const set = keys.get(key, 'zset');
+  const names = set === undefined ? [] : drawn(set.members, lengthOf(set.order), n, keys.seed, (one) => [one.key]);
+  if (count === undefined) return names[0] ?? null;
+  return show(
+    names.flatMap((name) => find(set?.members, name) ?? []),
+    option !== undefined,
+  );
+}
+
+/** By name. */
+export const sortedSetCalls: readonly (readonly [name: string, call: Call])[] = [
+  ['zadd', writes(-4, (keys, args) => add(keys, args))],
+  ['zincrby', writes(4, (keys, args) => add(keys, args, ['INCR']))],
+  ['zrem', writes(-3, remove)],
+  ['zcard', reads(2, (keys, [key = '']) => lengthOf(keys.get(key, 'zset')?.order))],
+  ['zscore', reads(3, (keys, [key = '', member = '']) => score(keys, key, [member])[0] ?? null)],
+  ['zmscore', reads(-3, (keys, [key = '', ...members]) => score(keys, key, members))],
+  ['zrank', reads(3, (keys, args) => rank(keys, args, false))],
+  ['zrevrank', reads(3, (keys, args) => rank(keys, args, true))],
+  ['zpopmin', writes(-2, pop('min'))],
+  ['zpopmax', writes(-2, pop('max'))],
+  ['zmpop', writes(-4, popFirst, { count: 1 })],
+  ['zrandmember', draws(reads(-2, draw))],
+  ['zscan', scans('zset', ({ members, order }, words) => scanElements(members, lengthOf(order), words, shownInScan))],
+];

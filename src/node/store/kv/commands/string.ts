@@ -1,0 +1,40 @@
+import { type LongDouble, longDoubleOf, longDoubleText, sum } from '../../parsing/long-double.ts';
+import { NO_DOUBLE } from '../../parsing/numbers.ts';
+import { type Call, type Said, writes } from './call.ts';
+import { type Keys, Refusal } from './keys.ts';
+
+/** Commands of Redis on texts that no operation of their own stands for. */
+
+/** @throws Refusal where the text is no number */
+export function longDouble(text: string, otherwise: string = NO_DOUBLE): LongDouble {
+  const n = longDoubleOf(text);
+  if (n === undefined) throw new Refusal(otherwise);
+  return n;
+}
+
+/** @throws Refusal where there is no such number */
+export function summed(a: LongDouble, b: LongDouble): string {
+  const value = sum(a, b);
+  if (value === undefined) throw new Refusal('increment would produce NaN or Infinity');
+  return longDoubleText(value);
+}
+
+function incrementFloat(keys: Keys, [key = '', by = '']: readonly string[]): Said {
+  const { store } = keys;
+  const value = summed(longDouble(store.get(key) ?? '0'), longDouble(by));
+  keys.replace(key, value, store.due(key));
+  return value;
+}
+
+function setNew(keys: Keys, words: readonly string[]): Said {
+  if (words.length % 2 === 1) throw new Refusal("wrong number of arguments for 'msetnx' command");
+  if (words.some((key, n) => n % 2 === 0 && keys.store.has(key))) return 0;
+  for (let n = 0; n < words.length; n += 2) keys.replace(words[n] ?? '', words[n + 1] ?? '');
+  return 1;
+}
+
+/** By name. */
+export const textCalls: readonly (readonly [name: string, call: Call])[] = [
+  ['incrbyfloat', writes(3, incrementFloat)],
+  ['msetnx', writes(-3, setNew, [1, -1, 2])],
+];

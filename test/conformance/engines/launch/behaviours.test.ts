@@ -1,0 +1,95 @@
+/** Each engine generates behaviours of the requested number and length. The tests of TLC and Apalache need the real programs. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { EngineName } from '../../../../conformance/engines/engine.ts';
+import { type BehaviourRequest, generateBehaviours } from '../../../../conformance/engines/launch/behaviours.ts';
+import { readTextFile } from '../../../../conformance/engines/read.ts';
+import { readTraces } from '../../../../conformance/engines/trace-files.ts';
+import { temporaryFolder } from '../apalache/support.ts';
+import { realApalache, realTlc } from '../real.ts';
+
+const slow = { timeout: 300_000 };
+
+/** Apalache needs its older record types for `r`, and a type for the empty set of the configuration. */
+const MODULE = `---- MODULE Climb ----
+EXTENDS Integers
+CONSTANTS
+  \\* @type: Set(Int);
+  Banned,
+  \\* @type: Int;
+  Top
+VARIABLE
+  \\* @type: [x: Int];
+  r
+Init == r = [x |-> 0]
+Next == r.x < Top /\\ \\E d \\in {1, 2, 3} \\ Banned : r' = [x |-> r.x + d]
+Low == r.x < 4
+====
+`;
+
+function request(engine: EngineName, config = 'CONSTANT Top = 99', module = MODULE): BehaviourRequest {
+  const home = temporaryFolder();
+  const [spec, cfg] = [join(home, 'Climb.tla'), join(home, 'Climb.cfg')];
+  writeFileSync(spec, module);
+  writeFileSync(cfg, `INIT Init NEXT Next CONSTANT Banned = {} ${config}`);
+  return { engine, spec, config: cfg, libraries: [], runs: 3, depth: 6, seed: 1, folder: join(home, 'out'), env: process.env };
+}
+
+async function lengths(asked: BehaviourRequest): Promise<readonly number[]> {
+  const { files } = await generateBehaviours(asked);
+  return readTraces(files).traces.map(({ trace }) => trace.lines.length - 1);
+}
+
+describe.each(['embedded', 'tlc'] as const)('%s', (engine) => {
+  it('generates behaviours that depend on the seed alone', slow, async (ctx) => {
+    if (engine === 'tlc') await realTlc(ctx);
+    const values = async (seed: number): Promise<string> => {
+      const { files } = await generateBehaviours({ ...request(engine), seed });
+      expect(readTraces(files).traces.map(({ trace }) => trace.lines.length - 1)).toEqual([6, 6, 6]);
+      return files.flatMap((file) => readTextFile(file).match(/x \|-> \d+|bigint":"\d+/g)).join();
+    };
+    const first = await values(1);
+    expect(await values(1)).toBe(first);
+    expect(await values(2)).not.toBe(first);
+  });
+
+  it('ends a behaviour at a deadlock, and goes on with the next', slow, async (ctx) => {
+    if (engine === 'tlc') await realTlc(ctx);
+    expect(await lengths(request(engine, 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
+  });
+
+  it('keeps the counterexample of a violation', slow, async (ctx) => {
+    if (engine === 'tlc') await realTlc(ctx);
+    const { files, answer } = await generateBehaviours(request(engine, 'CONSTANT Top = 99 INVARIANT Low'));
+    expect(answer.property).toBe('Low');
+    expect(readTraces(files).traces.map(({ trace }) => trace.lines.length)).toEqual([answer.trace?.itf.states.length]);
+  });
+});
+
+describe('apalache', () => {
+  it('generates behaviours, whatever the invariants say', slow, async (ctx) => {
+    realApalache(ctx);
+    expect(await lengths(request('apalache', 'CONSTANT Top = 99 INVARIANT Low'))).toEqual([6, 6, 6]);
+  });
+
+  it('ends a behaviour at a deadlock', slow, async (ctx) => {
+    realApalache(ctx);
+    expect(await lengths(request('apalache', 'CONSTANT Top = 1'))).toEqual([1, 1, 1]);
+  });
+
+  it('names the other engines for a module without types', slow, async (ctx) => {
+    realApalache(ctx);
+    const untyped = request('apalache', undefined, MODULE.replace(/.*@type.*\n/g, ''));
+    await expect(generateBehaviours(untyped)).rejects.toThrow(/^Apalache cannot run Climb\.tla; use --engine tlc or --engine embedded/);
+  });
+});
+
+it.each(['tlc', 'apalache'] as const)('says how to install %s', async (engine) => {
+  const env = { HOME: temporaryFolder(), PATH: '' };
+  await expect(generateBehaviours({ ...request(engine), env })).rejects.toThrow(`is not available: run lockstep engines install ${engine}`);
+});
+
+it('reports an error of the model', async () => {
+  await expect(generateBehaviours(request('embedded', ''))).rejects.toThrow(/Top/);
+});
