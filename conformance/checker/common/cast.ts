@@ -1,16 +1,16 @@
 /** The engine's one place for what the type system cannot see. Every function says why it is safe. */
 
-/** An element that is known to be there: the caller has checked the index, or counted the elements itself. */
+/** Reads an element without a bounds check, because the caller has already checked the index. */
 export function nth<T>(xs: ArrayLike<T>, i: number): T {
   return xs[i] as T;
 }
 
-/** What `new Function` made: its type is what the generator wrote, which tests compare with the answers of TLC. */
+/** Gives a type to generated code from `new Function`. The compiler cannot check that type, so tests compare the code's results with TLC's. */
 export function linked<T>(f: unknown): T {
   return f as T;
 }
 
-/** The handler for a node, out of a table that has one of the right type for each kind. */
+/** Looks up the handler for a node in a table that has one handler for each kind of node. */
 export function handlerFor<X extends { readonly k: string }, F>(table: { readonly [K in X['k']]: unknown }, x: X): F {
   return table[x.k as X['k']] as F;
 }

@@ -3,7 +3,7 @@
  * an evaluation that TLC would refuse as well. Everything else that escapes is a defect of the engine.
  */
 
-/** A text that places point into. `path` is what the user sees; `text` is kept for the caret line. */
+/** A source file. `path` is shown to the user, and `text` is kept so that errors can quote the line. */
 export interface Source {
   readonly path: string;
   readonly text: string;
@@ -20,7 +20,7 @@ export interface Loc {
 
 const TAB = 8;
 
-/** The same place with the columns that SANY gives it: a tab goes to the next multiple of eight. */
+/** Converts a location to SANY's columns, in which a tab advances to the next multiple of eight. */
 export function withTabs(loc: Loc): Loc {
   const { text } = loc.source;
   if (!text.includes('\t')) return loc;
@@ -31,16 +31,13 @@ export function withTabs(loc: Loc): Loc {
 }
 
 /**
- * What went wrong, in the classes that decide the exit code (TLC's codes, see `exitCodeOf`):
- * - `usage`: a file is not there, an option makes no sense
- * - `parse`: syntax, unknown names, arities, levels: what SANY reports
- * - `config`: the `.cfg` names what does not exist, or does not fit the module
- * - `evaluation`: what TLC reports while it evaluates (overflow, 1 = "a", a function outside its domain, ...)
- * - `unsupported`: a construct that this engine does not do yet; always named, never answered wrongly
+ * The class of an error, which decides the exit code (see `exitCodeOf`). `usage` is a missing file or a wrong option. `parse` is a wrong
+ * syntax, name, arity or level. `config` is a configuration that does not fit the module. `evaluation` is a failure at run time, such as an
+ * overflow or 1 = "a". `unsupported` is a construct that the engine does not implement.
  */
 export type ErrorClass = 'usage' | 'parse' | 'config' | 'evaluation' | 'unsupported';
 
-/** An error with its place. `message` is one sentence without the place; `render()` adds place, source line and caret. */
+/** An error with its location. `message` is one sentence, and `render()` adds the location, the source line and a caret. */
 export class TlaError extends Error {
   readonly errorClass: ErrorClass;
   /** The place; evaluation errors get it from the innermost expression that knows one. */
@@ -66,23 +63,23 @@ export class TlaError extends Error {
 
 const together = new WeakMap<TlaError, readonly TlaError[]>();
 
-/** The first of several mistakes, which knows the others. */
+/** Attaches further errors to the first one, so that `allOf` can report them together. */
 export function withOthers(first: TlaError, others: readonly TlaError[]): TlaError {
   together.set(first, [first, ...others]);
   return first;
 }
 
-/** All mistakes that were found together with an error, itself among them. */
+/** Returns an error and all the errors that `withOthers` attached to it. */
 export function allOf(error: TlaError): readonly TlaError[] {
   return together.get(error) ?? [error];
 }
 
-/** `path:line:col`. */
+/** Formats a location as `path:line:col`. */
 export function formatLoc(loc: Loc): string {
   return `${loc.source.path}:${loc.line}:${loc.col}`;
 }
 
-/** Runs, and gives an error that has no place of its own the one that is known. */
+/** Runs `f`. If it throws an evaluation error without a location, the error gets the location from `place`. */
 export function withPlace<T>(f: () => T, place: () => Loc | undefined): T {
   try {
     return f();
@@ -94,7 +91,7 @@ export function withPlace<T>(f: () => T, place: () => Loc | undefined): T {
   }
 }
 
-/** Runs; undefined where something is refused, and that is all that matters of it. */
+/** Runs `f`, and returns undefined if it throws a `TlaError`. */
 export function orUndefined<T>(f: () => T): T | undefined {
   try {
     return f();
@@ -108,7 +105,7 @@ export function isStackOverflow(e: unknown): boolean {
   return e instanceof RangeError && /call stack/.test(e.message);
 }
 
-/** Runs a pass over a text or its expressions, and refuses the text if it is too deep for the stack. */
+/** Runs a pass over a module, and turns a stack overflow into an error that says the module is nested too deeply. */
 export function withinStack<T>(pass: () => T, place: () => Loc | undefined): T {
   try {
     return pass();
@@ -121,7 +118,7 @@ export function withinStack<T>(pass: () => T, place: () => Loc | undefined): T {
   }
 }
 
-/** The user's error behind what evaluation threw: also where a definition calls itself without end. */
+/** Converts an exception from evaluation into an error for the user. A stack overflow counts as endless recursion; other exceptions give undefined. */
 export function evaluationError(e: unknown): TlaError | undefined {
   if (e instanceof TlaError) return e;
   if (!isStackOverflow(e)) return undefined;
@@ -133,7 +130,7 @@ export function evaluationError(e: unknown): TlaError | undefined {
 /** Of a longer line, only the part around the place is shown. */
 const MAX_LINE = 400;
 
-/** The source line of a place and, under it, a caret line that marks the region (to the end of its first line). */
+/** Returns the first source line of a location, with a line of carets under it that marks the region. */
 export function caretLines(loc: Loc): string {
   const whole = loc.source.text.split(/\r?\n/)[loc.line - 1] ?? '';
   const from = whole.length > MAX_LINE ? Math.max(0, loc.col - 1 - MAX_LINE / 4) : 0;

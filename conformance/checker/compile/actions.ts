@@ -21,7 +21,7 @@ import { onlyOf } from './segment-index.ts';
 import { bindElement, forEach, forEachBinding, memberOf } from './sets.ts';
 import { genStore, genStoreCode, type Region } from './store.ts';
 
-/** A control-flow description of one predicate: `init` assigns unprimed variables, otherwise primed ones. */
+/** Compiles an action or an initial predicate to control flow. With `init` it assigns unprimed variables, and otherwise primed ones. */
 export class ActionCompiler {
   private readonly g: Gen;
   private readonly init: boolean;
@@ -492,5 +492,5 @@ export class ActionCompiler {
   }
 }
 
-/** Compiles an action whose steps are not those of the search. */
+/** Compiles an action outside the next-state relation, such as one inside ENABLED. */
 export const compileAction: CompileAction = (g, action, ctx, emit) => new ActionCompiler(g, false, emit).compile(action, ctx);

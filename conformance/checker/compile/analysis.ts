@@ -419,19 +419,19 @@ function calledBy(x: X): readonly Callee[] {
 }
 
 /**
- * Does it set registers, or read them, or the counts of the search? Such expressions depend on the order in which states are met, so the
- * search has to stay on one thread. TLCGet("level") alone does not count: the level belongs to the state.
+ * Whether the model uses TLC's registers or the search's counters. Such a model depends on the order of the states, so it must run on one
+ * thread. TLCGet("level") does not count, because the level belongs to the state.
  */
 export function usesRegisters(model: Model): boolean {
   return uses(model, (x, native) => native === 'TLC!TLCSet' || (READS_RUN.has(native) && !(native === 'TLC!TLCGet' && isLevel(x))));
 }
 
-/** Does chance decide anything? Then a run is repeated only with the same seed. */
+/** Whether the model uses random operators. If so, a run can be repeated only with the same seed. */
 export function usesChance(model: Model): boolean {
   return uses(model, (_x, native) => CHANCE.has(native));
 }
 
-/** Does it write files or start programs? Then it matters what is evaluated, and when. */
+/** Whether the model writes files or starts programs. If so, the engine must not skip, repeat or reorder evaluations. */
 export function hasEffects(model: Model): boolean {
   // Where it is not allowed, it is refused.
   if (model.run.outside?.effects === undefined) return false;
@@ -440,7 +440,7 @@ export function hasEffects(model: Model): boolean {
   return known;
 }
 
-/** Does it show how often a constraint is evaluated: in registers, in files, in what is printed? */
+/** Whether evaluating a constraint has a visible effect on registers, files or printed output. */
 export function constraintsShow(model: Model): boolean {
   const constraints = [...model.constraints, ...model.actionConstraints, ...(model.possible ?? [])];
   const analysis = new Analysis(model);

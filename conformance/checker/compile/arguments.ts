@@ -26,16 +26,16 @@ function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) =>
 
 const or = (a: boolean, b: boolean): boolean => a || b;
 
-/** Does it contain a prime? */
+/** Whether an expression contains a prime. */
 export const primed: Question<boolean> = question((analysis, x) => analysis.hasPrime(x), or);
 
-/** Does it read a variable? */
+/** Whether an expression reads a variable. */
 export const readsState: Question<boolean> = question((analysis, x) => analysis.varies(x), or);
 
-/** Could it lead to more than one state as a conjunct? False only where that is certain. */
+/** Whether a conjunct may lead to more than one state. If in doubt, the answer is true. */
 export const branches: Question<boolean> = question((analysis, x) => analysis.recurses(x) || analysis.hasChoice(x), or);
 
-/** The indices of the variables that it reads. */
+/** The indexes of the variables that an expression reads. */
 export const variablesRead: Question<readonly number[]> = question<readonly number[]>(
   (analysis, x) => analysis.variables(x),
   (a, b) => [...new Set([...a, ...b])],

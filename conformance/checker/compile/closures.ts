@@ -5,7 +5,7 @@ import type { Block, Closure, Code, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 import { forceLarge } from './large.ts';
 
-/** The value of a closure at a place: computed at most once on each path where that is possible, and never too early. */
+/** Compiles the use of a closure. The closure is evaluated only when needed and, where possible, at most once on each path. */
 export function force(g: Gen, c: Closure, ctx: Ctx): Code {
   const { x } = c;
   const inner: Ctx = { ...ctx, env: c.env };

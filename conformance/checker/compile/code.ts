@@ -4,12 +4,12 @@ import type { Callee, OpSym, ParamSym, X } from '../semantics/ir.ts';
 import type { GrowingMap } from './growing-map.ts';
 
 /**
- * How a compiled expression is held in JavaScript: `id` an interned value of the heap, `int` a plain number (a TLA+ integer in
- * 32 bits), `bool` a JavaScript boolean. Conversions are made where a consumer wants another one.
+ * The JavaScript representation of a compiled expression: `id` is a value in the heap, `int` a 32-bit number, and `bool` a boolean. The
+ * compiler converts between them as needed.
  */
 export type Rep = 'id' | 'int' | 'bool';
 
-/** A compiled expression: JavaScript without side effects (statements that it needs were written before it). */
+/** A compiled expression. Its JavaScript has no side effects, because any statements that it needs were emitted before it. */
 export interface Code {
   readonly js: string;
   readonly rep: Rep;
@@ -49,12 +49,12 @@ export interface Instances {
   readonly head: Out;
 }
 
-/** A place in the output that is filled later (declarations that turn out to be needed). */
+/** A gap in the output that is filled later, for declarations that turn out to be needed. */
 export interface Placeholder {
   text: string;
 }
 
-/** A place in generated code where functions can be declared that use the names bound there. */
+/** A point in the generated code at which functions can be declared, so that they see the names in scope there. */
 export interface Home {
   readonly slot: Placeholder;
   /** Grows with each new home, so of two homes in scope the later one sees the names of both. */
@@ -94,8 +94,8 @@ export class Out {
 }
 
 /**
- * A JavaScript block under construction. `memo` holds values of closures that were computed in it and are visible from
- * here on; `region` changes with every loop or function around: code in another region may run any number of times.
+ * A JavaScript block under construction. `memo` caches the closures that have been evaluated in it. Each loop or function starts a new
+ * `region`, because its code may run any number of times.
  */
 export interface Block {
   readonly out: Out;
@@ -104,7 +104,7 @@ export interface Block {
   readonly memo: Map<Closure, Map<string, Code>>;
 }
 
-/** An expression that waits in an environment: an argument or a LET definition, evaluated where it is used. */
+/** An unevaluated argument or LET definition with its environment. It is evaluated where it is used. */
 export interface Closure extends Home {
   readonly k: 'closure';
   readonly x: X;
@@ -134,7 +134,7 @@ export interface FunctionBinding {
 
 export type Binding = { readonly k: 'code'; readonly code: Code } | Closure | OperatorBinding | FunctionBinding;
 
-/** What parameters and bound variables mean: a linked list, the innermost first. */
+/** The bindings of parameters and bound variables, as a linked list that starts with the innermost. */
 export interface Env {
   readonly sym: ParamSym | OpSym;
   readonly binding: Binding;
@@ -152,13 +152,13 @@ export function lookup(env: Env | undefined, sym: ParamSym | OpSym): { binding: 
   return undefined;
 }
 
-/** Which buffer a variable of the state is read from: S the current state, T the next one. */
+/** The buffer from which a variable is read: S is the current state, and T the next one. */
 export type Mode = 'S' | 'T';
 
-/** The variables that have their value in the state that is being built, and the buffer that holds it. */
+/** The variables that are already assigned in the state being built, each with the buffer that holds its value. */
 export type Assigned = GrowingMap<number, Mode>;
 
-/** How an expression is reached from its action, where guards are counted. */
+/** The calls that lead from an action to an expression. Guard coverage uses it to tell guards apart. */
 export interface GuardPath {
   /** The calls on the way, the outermost first. */
   readonly calls: readonly Loc[];
@@ -192,12 +192,12 @@ export function konst(id: number): Code {
   return { js: String(id), rep: 'id', konst: id };
 }
 
-/** Can the text be repeated without cost? */
+/** Whether the JavaScript is a single name or number, which is cheap to repeat. */
 export function isSimple(js: string): boolean {
   return /^-?[\w$]+$/.test(js);
 }
 
-/** Which variables are assigned, and where. @param from the number of first assignments to leave out */
+/** A key that identifies the assigned variables and their buffers. @param from how many of the earliest assignments to leave out */
 export function assignedKey({ assigned }: Pick<Ctx, 'assigned'>, from = 0): string {
   return assigned
     .list(from)

@@ -30,7 +30,7 @@ interface Outcome {
   readonly found: readonly (readonly number[])[];
 }
 
-/** Compiles an action into the block of a context (actions.ts); `emit` is called where a step is complete. */
+/** Compiles an action into the block of `ctx` (see actions.ts). `emit` is called wherever a step is complete. */
 export type CompileAction = (g: Gen, action: X, ctx: Ctx, emit: (ctx: Ctx) => void) => void;
 
 type Load = (row: Int32Array, offset: number, fpA: number, fpB: number) => number;
@@ -134,7 +134,7 @@ function half(g: Gen, ctx: Ctx, parameters: number): Half {
   return linked<() => Half>(link(g, body, () => {}).run)();
 }
 
-/** A \cdot B of a step whose two states are complete. */
+/** Compiles `A \cdot B` as a predicate, for a step whose two states are both known. */
 export function genComposed(g: Gen, x: XOf<'prim'>, ctx: Ctx, compile: CompileAction): { readonly js: string; readonly rep: 'bool' } {
   const { js, fixes } = genComposition(g, x, ctx, compile);
   const values = fixes.map((v) => g.tmpJs(ctx, g.toId(readVariable(g, v, { ...ctx, mode: 'T' }, v.loc))));
@@ -143,8 +143,8 @@ export function genComposed(g: Gen, x: XOf<'prim'>, ctx: Ctx, compile: CompileAc
 }
 
 /**
- * A loop over the outcomes of a composition. `each` writes what is done with one of them: there are the values of the variables that had none,
- * and a test of the others, which have one already. `counts`: do the states in between count as generated?
+ * Emits a loop over the outcomes of `A \cdot B`. `each` emits the body: it gets the values of the unassigned variables, and a test that the
+ * assigned ones match. `counts` says whether the intermediate states count as generated.
  */
 export function overOutcomes(
   g: Gen,
@@ -171,9 +171,9 @@ export function overOutcomes(
 }
 
 /**
- * Writes functions that go through the elements of a set by calling themselves, so that each way to satisfy the body for one element goes on to the next.
- * There is one for each set of variables that may have been assigned by then. `each` writes the body, and asks `next` for the call that goes on; `done`
- * writes what follows the last element.
+ * Emits recursive functions that iterate over a set, so that every way to satisfy the body for one element continues with the next element.
+ * There is one function for each set of assigned variables. `each` emits the body and gets the continuing call from `next`; `done` emits
+ * the code after the last element.
  */
 export function overElements(
   g: Gen,
@@ -212,13 +212,13 @@ export function overElements(
  * where a parameter stands for an expression about the state: `A'` is its next value, so the expression itself has to be in the action.
  */
 
-/** An action, and where the values of what is still free in it are found. */
+/** An action with the context that binds its free names. */
 export interface Enclosed {
   readonly x: X;
   readonly ctx: Ctx;
 }
 
-/** Puts definitions and arguments around an action that it needs. `everywhere`: also those that are not read in the next state. */
+/** Wraps an action in the definitions and arguments that it needs. With `everywhere`, that includes the ones that are not read in the next state. */
 export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): Enclosed {
   let { env } = ctx;
   const keep = (sym: ParamSym, from: Env | undefined): void => {

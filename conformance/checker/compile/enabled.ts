@@ -20,7 +20,7 @@ interface Finder {
   readonly find: (...parameters: readonly number[]) => boolean;
 }
 
-/** Compiles ENABLED A; what A needs of its surroundings is passed to it. */
+/** Compiles `ENABLED A`. The parameters and bound variables that A uses are passed to it as arguments. */
 export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const [given] = x.args;
   const isOpen = from.mode === 'T' && !from.frozen;
@@ -49,7 +49,7 @@ function isComplete(g: Gen, { assigned }: Ctx): boolean {
   return g.model.module.variables.every((v) => assigned.get(v.index) === 'T');
 }
 
-/** ENABLED of an action of an instance whose variables are replaced: they are a state of their own. */
+/** Compiles ENABLED for an action of an instance whose variables are substituted. Those variables get a separate state. */
 export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code {
   const { variables, sub } = own;
   const action: X = sub === undefined ? own.action : { k: 'angleAction', action: own.action, sub, loc: own.action.loc };
@@ -87,7 +87,8 @@ function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['fr
 }
 
 /**
- * An action may read a next value that it fixes later, or never. There may be a step nevertheless, but the engine does not look for it, and refuses.
+ * Runs the search for an ENABLED step, and refuses an action that reads a primed variable before assigning it. Such a step may exist, but
+ * the engine cannot find it.
  * @throws TlaError `unsupported`
  */
 export function orRefused(find: () => boolean, loc: Loc): boolean {
@@ -106,8 +107,8 @@ export function orRefused(find: () => boolean, loc: Loc): boolean {
 }
 
 /**
- * Looks for a step that satisfies `action`, and, if there is a `sub`, changes that; the next state's buffers are written to. @returns the
- * name of a variable that tells whether there is one
+ * Emits a search for a step that satisfies `action` and changes `sub`, if given. The search overwrites the next state's buffers.
+ * @returns the name of a boolean variable that holds the result
  */
 export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx): string {
   const flag = g.name('en');

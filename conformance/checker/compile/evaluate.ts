@@ -256,8 +256,8 @@ type Bind = (g: Gen, ctx: Ctx) => Env | undefined;
 const discard: Print = () => {};
 
 /**
- * The value of a constant expression under constant bindings, or undefined where evaluating it fails: then the error is
- * raised again by the code that needs the value, if it is ever reached.
+ * Evaluates a constant expression at compile time. Returns undefined if that fails, so that the error is raised only if the generated code
+ * reaches the expression.
  */
 export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: Print = discard): number | undefined {
   const inner = g.fork();
@@ -278,7 +278,7 @@ export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: 
   }
 }
 
-/** Evaluates, in their order, the definitions without parameters that print something or are a matter of chance, as TLC does when it starts. */
+/** Evaluates, in order, the parameterless definitions that print or use random operators. TLC does the same at start-up. */
 export function drawConstants(model: Model, onPrint: Print, what: 'all' | 'without chance' = 'all'): void {
   const g = createGen(model, plainLayout(model.module), onPrint);
   const { replaced, module } = model;

@@ -113,7 +113,7 @@ function samePaths(g: Gen, a: X, b: X, ctx: Ctx): Code | undefined {
   return p.v === q.v ? bool(p.buffer === q.buffer ? 'true' : `same${p.v.index}()`) : undefined;
 }
 
-/** `a = b`, with TLC's error where the two cannot be compared. */
+/** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
 export function genEq(g: Gen, a: X, b: X, ctx: Ctx): Code {
   const paths = samePaths(g, a, b, ctx);
   if (paths !== undefined) return paths;
@@ -139,7 +139,7 @@ export function genNot(g: Gen, x: X, ctx: Ctx): Code {
   return bool(c === 'true' ? 'false' : c === 'false' ? 'true' : `!${c}`);
 }
 
-/** The operators of logic, `'` and the temporal ones (refused here: they never occur in what is evaluated). */
+/** The handlers for the logical operators and `'`. Temporal operators are refused here, because they cannot be evaluated on a state or step. */
 export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code>> = {
   '/\\': (g, x, ctx) => genChain(g, x.args, ctx, true),
   '\\/': (g, x, ctx) => genChain(g, x.args, ctx, false),
@@ -173,7 +173,7 @@ export function arg(x: XOf<'prim'>, i: number): X {
   return nth(x.args, i);
 }
 
-/** A name: a constant's value, a variable, a parameter. */
+/** Compiles a reference to a constant, a variable or a parameter. */
 export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
   const { sym } = x;
   if (sym.k === 'var') return readVariable(g, sym, ctx, x.loc);
@@ -232,7 +232,7 @@ function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | unde
   return g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) });
 }
 
-/** The value that chance gave to a definition without parameters, as in TLC once for the whole run; undefined where it has none. */
+/** The value of a parameterless definition that uses random operators, or undefined for other definitions. As in TLC, it is drawn once per run. */
 export function drawn(g: Gen, op: OpSym): number | undefined {
   return g.analysis.isDrawn(op) ? g.drawn(op, bodyOf(op)) : undefined;
 }
@@ -270,7 +270,7 @@ export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {
   return g.gen(x.body, bindLet(g, x, ctx));
 }
 
-/** Binds the definitions of a LET; each sees those before it, recursive ones themselves and all. */
+/** Binds the definitions of a LET. Each sees the earlier ones, and a recursive definition sees all of them. */
 export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
   let { env } = ctx;
   const definitions = new Map<OpSym, Env>();

@@ -5,7 +5,7 @@ import type { Gen } from './gen.ts';
 
 export type Arms = Pick<XOf<'case'>, 'arms' | 'other'>;
 
-/** An IF with the IFs that follow its ELSE, as the arms of a CASE. */
+/** Flattens a chain of IF ... ELSE IF into the arms of a CASE. */
 export function armsOf(x: XOf<'if'>, most: number = Infinity): Arms {
   const arms: { guard: X; value: X }[] = [];
   let other: X = x;
@@ -13,7 +13,7 @@ export function armsOf(x: XOf<'if'>, most: number = Infinity): Arms {
   return { arms, other };
 }
 
-/** Writes a block that runs the first arm whose guard holds. `write` is given undefined where no arm applies. */
+/** Emits a block that runs the first arm whose guard holds. `write` gets undefined for the case that no arm applies. */
 export function overArms(g: Gen, { arms, other }: Arms, ctx: Ctx, write: (value: X | undefined, ctx: Ctx) => void): void {
   const label = g.name('L');
   const scope = g.branch(ctx);
@@ -34,7 +34,7 @@ export function overArms(g: Gen, { arms, other }: Arms, ctx: Ctx, write: (value:
 /** The blocks that hold nothing but the rest of an action after a guard: how many guards lead to each, and the label that leaves it. */
 const guarded = new WeakMap<Block, { readonly depth: number; readonly label: string }>();
 
-/** Writes the rest of an action, to be run only where a guard holds. Nothing may be written to the block of `ctx` afterwards. */
+/** Emits the rest of an action so that it runs only if a guard holds. The caller must not write to the block of `ctx` afterwards. */
 export function underGuard(g: Gen, js: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
   const { out } = ctx.block;
   const { depth = 0, label = '' } = guarded.get(ctx.block) ?? {};

@@ -25,7 +25,7 @@ const BEGUN = -4;
 /** So many results are kept of one operator: they take little memory. */
 const ENTRIES = 1 << 14;
 
-/** The latest results of one operator, by its arguments. */
+/** A cache of one operator's recent results, keyed by its arguments. */
 export class CallCache {
   private readonly width: number;
   /** Entries of `width` words: the arguments, and the result. */
@@ -133,7 +133,7 @@ function unfoldToCall(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } {
   return found?.binding.k === 'closure' ? unfoldToCall(g, found.binding.x, { ...ctx, env: found.binding.env }) : { x, ctx };
 }
 
-/** A recursive function: applied to `argument`, or (undefined) as a value, which tabulates it. */
+/** Compiles the application of a recursive function to `argument`. Without an argument, it computes the whole function as a value. */
 export function genFcnCall(g: Gen, op: OpSym, argument: X | undefined, env: Env | undefined, ctx: Ctx, loc: Loc): Code {
   const fn = functionOf(op);
   const found = op.captures ? lookup(env, op) : undefined;
@@ -203,7 +203,7 @@ function functionMode(g: Gen, op: OpSym, ctx: Ctx, loc: Loc): Pick<Ctx, 'mode' |
   return { mode: ctx.mode, frozen: ctx.frozen };
 }
 
-/** A call of a RECURSIVE operator, or (`define`) the emission of one of a LET into its block. */
+/** Compiles a call of a RECURSIVE operator. With `'define'`, it emits the definition of a recursive LET operator instead. */
 export function genRecursiveCall(g: Gen, op: OpSym, args: readonly Arg[] | 'define', env: Env | undefined, ctx: Ctx, x: X): Code {
   const found = op.captures ? lookup(env, op) : undefined;
   const local = found?.binding.k === 'function' ? found.binding : undefined;
@@ -302,7 +302,7 @@ function defineLocal(g: Gen, op: OpSym, name: string, isFcn: boolean, env: Env |
   out.line('}');
 }
 
-/** `[x \in S, y \in T |-> e]`: the values in the order of the domain. */
+/** Compiles `[x \in S, y \in T |-> e]`, computing the values in the order of the domain. */
 export function tabulate(g: Gen, bounds: readonly Binder[], ctx: Ctx, value: (ctx: Ctx, argument: string) => string): Code {
   const { out } = ctx.block;
   const names = bounds.flatMap((b) => (b.tuple ? [b] : b.syms.map((s) => ({ ...b, syms: [s] }))));
@@ -367,7 +367,7 @@ function keyOf(g: Gen, selector: ExceptUpdate['path'][number], ctx: Ctx): string
   return g.tmpJs(ctx, selector.k === 'field' ? String(g.heap.str(selector.name)) : g.id(selector.arg, ctx));
 }
 
-/** One update of the value `f`, from the `from`-th selector of its path on. As in TLC, a key outside of the domain changes nothing. */
+/** Compiles one EXCEPT update of `f`, starting at selector `from` of its path. As in TLC, a key outside the domain changes nothing. */
 export function genUpdate(g: Gen, f: string, u: ExceptUpdate, from: number, ctx: Ctx, lazy = false): string {
   const selector = u.path[from];
   if (selector === undefined) {
@@ -418,7 +418,7 @@ export const FUNCTIONS: Handlers<'fcn' | 'fcnApply' | 'dot' | 'except' | 'record
 
 /** Functions and sets over what cannot be listed, as values: `[x \\in Nat |-> x + 1]` and `{x \\in Nat : x > 5}` are asked element by element. */
 
-/** Is one of the sets known to be infinite? */
+/** Whether one of the bound sets is known to be infinite. */
 export function isEndless(g: Gen, bounds: readonly Binder[]): boolean {
   return bounds.some(({ set }) => {
     const known = g.constantOf(set);
@@ -426,7 +426,7 @@ export function isEndless(g: Gen, bounds: readonly Binder[]): boolean {
   });
 }
 
-/** The value of the function is computed for each argument that it is applied to. */
+/** Compiles a function with an infinite domain. Its body is evaluated at each application. */
 export function genEndlessFunction(g: Gen, fn: XOf<'fcn'>, ctx: Ctx): Code {
   const [a, name] = [g.name('a'), g.name('l')];
   const inner = g.loop(ctx);
@@ -449,7 +449,7 @@ function deferFunction(g: Gen, bounds: readonly Binder[], name: string, ctx: Ctx
   return g.tmp(ctx, { js: `H.defer(${L_FUNCTION}, H.prod(${base}), ${name})`, rep: 'id', lazy: true });
 }
 
-/** The predicate of the set is evaluated for each value that may be an element. */
+/** Compiles a subset of an infinite set. Its predicate is evaluated at each membership test. */
 export function genEndlessSet(g: Gen, x: XOf<'setFilter'>, ctx: Ctx): Code {
   const { bound, body } = x;
   const constant = g.analysis.isClosedConstant(x) ? g.ref('kept', {}) : '{}';
@@ -463,7 +463,7 @@ export function genEndlessSet(g: Gen, x: XOf<'setFilter'>, ctx: Ctx): Code {
   return g.tmp(ctx, { js: `H.defer(${L_FILTER}, ${g.any(bound.set, ctx)}, ${name}, ${constant})`, rep: 'id', lazy: true });
 }
 
-/** Binds the names of a function to its argument `a`, once that is known to be in the domain. */
+/** Binds a function's bound variables to the argument `a`, after a check that it is in the domain. */
 export function withArgument(g: Gen, bounds: readonly Binder[], a: string, inner: Ctx, loc: Loc): Ctx {
   const { out } = inner.block;
   const names = bounds.flatMap((b) => (b.tuple ? [{ ...b }] : b.syms.map((s) => ({ ...b, syms: [s] }))));

@@ -31,15 +31,15 @@ export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
 /** Handlers for some kinds of nodes; evaluate.ts puts the whole table together. */
 export type Handlers<K extends X['k'] = X['k']> = { readonly [J in K]: Handler<J> };
 
-/** What is said of a variable that an action reads before it assigns it. */
+/** Part of the error message for a primed variable that an action reads before assigning it. */
 export const NO_VALUE_YET = 'has no value in the next state yet';
 
-/** Says that a variable has no value in the state that is being built. */
+/** The error message for a variable that has no value yet in the state being built. */
 export function unset({ name }: VarSym, { initial }: Ctx): string {
   return `The variable ${name} ${initial === true ? 'has no value yet in the initial state' : NO_VALUE_YET}`;
 }
 
-/** What generated code is given when it is linked. */
+/** The data that generated code receives when it is linked. */
 export interface Linkage {
   /** Top-level functions and constants of the generated program. */
   readonly globals: Out;

@@ -14,15 +14,18 @@ import type { Ctx, GuardPath, Out } from './code.ts';
 import type { Gen } from './gen.ts';
 
 /**
- * What a guard prevented where it was false and everything else that the action asks was true. `alone`: at least once a step. `error`: never a step, but
- * an error of evaluation further on. `never`: nothing, so the action would have been the same without it.
+ * What a guard prevented when it was the only false conjunct of its action. `alone`: it prevented a step at least once. `error`: it
+ * prevented only evaluation errors. `never`: it prevented nothing, so the action would behave the same without it.
  */
 export type Decides = 'alone' | 'error' | 'never';
 
-/** What to count: nothing; how often each guard was true and false; or also whether it ever decides alone, which takes about twice as long. */
+/**
+ * Which coverage to collect. `true` counts how often each guard was true and false. `'decisive'` also finds whether a guard was ever the
+ * only false one, which takes about twice as long.
+ */
 export type Counted = boolean | 'decisive';
 
-/** One guard of an action. Plain data: it may be sent to another thread. */
+/** The coverage of one guard. It is plain data, so it can be sent to another thread. */
 export interface GuardCoverage {
   /** `file:line:col`. */
   readonly at: string;
@@ -41,7 +44,7 @@ export interface GuardCoverage {
   readonly decides?: Decides;
 }
 
-/** An action of the next-state relation, all its instances together. Plain data. */
+/** The coverage of one action of the next-state relation, summed over its instances. */
 export interface ActionCoverage {
   readonly name: string;
   /** The successors that it generated, known states included. */
@@ -61,7 +64,7 @@ interface Entry {
   readonly tries: boolean;
 }
 
-/** The counters of a program. */
+/** The coverage counters of a program. */
 export class GuardTable {
   private readonly actions: Map<string, { readonly fired: number; readonly guards: Map<string, Entry> }> = new Map();
   private readonly common: Counting;
@@ -131,7 +134,7 @@ export class GuardTable {
   }
 }
 
-/** What the compiler of an action asks for. */
+/** The coverage counters that the action compiler uses for one action. */
 export class ActionCounters {
   /** Counts a successor, which `write` writes. */
   readonly step: (out: Out, write: () => void) => void;
@@ -172,7 +175,7 @@ function neverDecides(x: X): boolean {
   return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
 }
 
-/** Is it one guard, whatever the compiler of an action does with its parts? */
+/** Whether coverage counts an expression as a single guard, even if the compiler splits it into parts. */
 export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
   if (ctx.path?.whole === true) return false;
   switch (x.k) {
@@ -282,7 +285,7 @@ function countStep(common: Counting, index: number, out: Out, step: () => void):
   out.line('}');
 }
 
-/** Counts one guard: at `index` how often it was true, then how often false, how often alone, and how often only an error followed. */
+/** The four counters of one guard, starting at `index`: true, false, the only false guard, and false where only an error would have followed. */
 export class Counter {
   /** Statements that count it as true and as false. */
   readonly yes: string;

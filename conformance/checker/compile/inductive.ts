@@ -11,16 +11,17 @@ import { bindArgs, follow, unfold } from './names.ts';
 import { bindElement, forEach, memberOf, memberOfSegment } from './sets.ts';
 import { isOld, type Path, pathOf } from './state.ts';
 
-/** Is any variable changed that the expression reads, in itself or through what its parameters stand for? JavaScript. */
+/** Returns JavaScript that tests whether the step changed a variable that the expression reads, directly or through its parameters. */
 export function anyChanged(g: Gen, x: X, env?: Env): string {
   const deps = [...variablesRead(g.analysis, x, env)].sort((p, q) => p - q);
   return deps.length === 0 ? 'false' : deps.map((v) => `C${v}`).join(' || ');
 }
 
 /**
- * Writes a function that evaluates the invariant `x`. Every expanded state satisfies it, so all of it is needed only where there is no predecessor.
- * @param pred the function that evaluates all of it
- * @returns its name
+ * Emits a function that checks the invariant `x` incrementally. The predecessor satisfied it, so only the changed parts are checked, except
+ * in a state without a predecessor.
+ * @param pred the function that checks the whole invariant
+ * @returns the name of the new function
  */
 export function inductive(g: Gen, pred: string, x: X): string {
   if (g.analysis.dependsOnRun(x)) return pred;

@@ -24,7 +24,10 @@ interface Scoped {
 /** Expressions that one question may visit. Beyond them the form is unknown. */
 const MAX_VISITS = 2000;
 
-/** @param fallback the text of a set of consecutive integers whose form is unknown @returns a function that writes values of `x` */
+/**
+ * Returns a function that formats values of `x`, writing a set as `a..b` where the expression does.
+ * @param fallback formats a set of consecutive integers whose written form is unknown
+ */
 export function textWriter(g: Gen, x: X, env: Env | undefined, fallback: (heap: Heap, set: number) => string): (value: number) => string {
   const { heap } = g;
   const write = (v: number, path: readonly Step[]): string => {
@@ -53,7 +56,7 @@ function intervalText(heap: Heap, set: number): string {
 /** A longer list of consecutive integers would flood a log. */
 const MAX_LISTED = 100;
 
-/** The fallback for printing, where either form is the same value. */
+/** Formats a set of consecutive integers for printing: as an interval if it is large, and otherwise as a list. */
 export function shortText(heap: Heap, set: number): string {
   return heap.size(set) > MAX_LISTED ? intervalText(heap, set) : heap.toText(set);
 }

@@ -63,7 +63,7 @@ export function toJavaBytes(heap: Heap, value: number): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** @throws TlaError where these are not the bytes of a value */
+/** Decodes a value in TLC's binary format. @throws TlaError if the bytes are not a valid value */
 export function fromJavaBytes(heap: Heap, bytes: Uint8Array): number {
   try {
     return new Reader(heap, bytes).value();
@@ -239,7 +239,7 @@ function restsOf(which: number): Rests {
   return rests;
 }
 
-/** One of TLC's polynomials, by the number that its option -fp takes. */
+/** The fingerprint polynomial that TLC's option `-fp` selects with this number. */
 export function polynomialOf(which: number): bigint {
   const polynomial = POLYNOMIALS[which];
   if (polynomial === undefined) throw new TlaError('usage', `There is no polynomial ${which} for fingerprints: the last one is 130`);
@@ -316,7 +316,7 @@ export function stateFingerprint(heap: Heap, values: readonly number[], which: n
   return stateOf(heap, values, which).whole;
 }
 
-/** The lower half of the fingerprint of a state, by which TLC finds its place in a hash table. */
+/** The lower half of a state's fingerprint, which TLC uses as the index into its hash table. */
 export function stateHash(heap: Heap, values: readonly number[], which: number): number {
   return stateOf(heap, values, which).low;
 }

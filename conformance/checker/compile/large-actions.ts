@@ -6,7 +6,7 @@ import type { Gen } from './gen.ts';
 import { bodyContext, type LargeCall, passedArguments } from './large.ts';
 import { jump, type Rest } from './rest.ts';
 
-/** Is it true or false of the values that are known, without a branch or an assignment, also in the arguments that it uses? */
+/** Whether an expression, including its arguments, only tests known values: it neither branches nor assigns. */
 export function onlyTests(g: Gen, x: X, ctx: Ctx): boolean {
   const { analysis } = g;
   const mayAssign = ctx.initial === true ? readsState(analysis, x, ctx.env) : primed(analysis, x, ctx.env);

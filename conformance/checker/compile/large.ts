@@ -25,7 +25,10 @@ export interface LargeCall {
   readonly env: (names: readonly string[], inner: Ctx) => Env | undefined;
 }
 
-/** Can a call become a function? Not if the body takes names from the place of the call, as that of a LAMBDA does. @param local the binding of a LET definition */
+/**
+ * Whether a call can be compiled to a JavaScript function. It cannot if the body captures names from the call site, as a LAMBDA does.
+ * @param local the binding of a LET definition
+ */
 export function isLargeCall(g: Gen, op: OpSym, local: Env | undefined): boolean {
   if (op.body === undefined || !g.isLarge(op.body)) return false;
   return (
@@ -39,8 +42,9 @@ export function closureCall(c: Closure): LargeCall {
 }
 
 /**
- * Arguments that cannot be reduced to a value get a function of their own: operators, variables, and expressions that the body primes or, in an
- * action, follows as a conjunct. @param local the binding of a LET definition
+ * Describes a call of a large definition. An argument that cannot be passed as a value gets its own copy of the function: an operator, a
+ * variable, or an expression that the body primes or uses as a conjunct of an action.
+ * @param local the binding of a LET definition
  */
 export function definitionCall(g: Gen, op: OpSym, args: readonly Arg[], local: Env | undefined, ctx: Ctx, isAction: boolean): LargeCall {
   const home = local?.binding.k === 'operator' ? local.binding : undefined;
@@ -98,7 +102,7 @@ export function bodyContext(g: Gen, call: LargeCall, names: readonly string[], c
   return { ...root, env: call.env(names, root) };
 }
 
-/** The value of a large closure. @param stable whether it has one value for as long as it is in scope */
+/** Compiles the use of a large closure. @param stable whether its value stays the same while it is in scope */
 export function forceLarge(g: Gen, c: Closure, stable: boolean, ctx: Ctx): Code {
   return callFunction(g, closureCall(c), stable ? '0' : 'EPOCH', { ...ctx, env: c.env }, primed(g.analysis, c.x, c.env));
 }

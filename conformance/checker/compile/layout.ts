@@ -53,12 +53,12 @@ export function layoutOf(shapes: readonly Shape[]): Layout {
   return { shapes, base, slots, sets: shapes.flatMap((s, i) => (s.k === 'set' ? [i] : [])) };
 }
 
-/** Each variable in one slot, whatever its value: for states that come value by value, and where no states were seen from which to learn more. */
+/** A layout with one slot for each variable. It is used when states are given as values, or when there are no sample states to learn from. */
 export function plainLayout({ variables }: { readonly variables: readonly unknown[] }): Layout {
   return layoutOf(variables.map(() => ATOM));
 }
 
-/** The same layout for another heap. @param image the value there of a value here */
+/** Translates a layout to another heap. @param image maps a value's id in this heap to its id in the other */
 export function movedLayout(layout: Layout, image: (id: number) => number): Layout {
   const moved = (s: Shape): Shape => {
     if (s.k === 'fn') return { ...s, dom: image(s.dom), keys: s.keys.map(image), elem: moved(s.elem) };

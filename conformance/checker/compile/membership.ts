@@ -32,7 +32,7 @@ function unlike(heap: Heap, elements: readonly number[], id: string): string {
   return '';
 }
 
-/** `e \in x`, where the set has this value. */
+/** Compiles `e \in x` for a set whose value is known at compile time. */
 export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Code {
   const interval = memberOfInterval(g, e, x, ctx);
   if (interval !== undefined) return interval;

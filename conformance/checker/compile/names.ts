@@ -42,7 +42,7 @@ export interface Passed {
   readonly values: readonly string[];
 }
 
-/** The parameters and bound variables that an action needs of its surroundings, to be passed to a program of its own, and their values. */
+/** Returns the free parameters and bound variables of an action with their values, so that they can be passed to a separate program. */
 export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed {
   const symbols = g.analysis.free(action);
   const values = symbols.map((sym) => {
@@ -56,7 +56,7 @@ export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed
   return { symbols, values };
 }
 
-/** Binds such symbols to the parameters p0, p1, ... of a function. */
+/** Binds the symbols from `passedSymbols` to the parameters p0, p1, ... of a function. */
 export function parameterEnv(symbols: Passed['symbols']): Env | undefined {
   return symbols.reduce<Env | undefined>(
     (outer, sym, i) => ({ sym, binding: { k: 'code', code: { js: `p${i}`, rep: 'id' } }, outer }),
@@ -82,7 +82,10 @@ function isVast(g: Gen, x: X): boolean {
   return g.heap.isSet(known) && (!g.heap.isEnumerable(known) || g.heap.sizeBound(known) > g.thresholds.listedConstant);
 }
 
-/** Follows parameters and definitions without arguments to the expression behind a name. @param evenLarge where the meaning depends on how it is written */
+/**
+ * Follows parameters and parameterless definitions to the expression behind a name.
+ * @param evenLarge also unfolds large definitions, for callers that depend on the expression's form
+ */
 export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): { x: X; ctx: Ctx } {
   let named: ParamSym | OpSym | undefined = x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
   if (x.k === 'call' && x.args.length === 0) {
@@ -97,14 +100,14 @@ export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): { x: X; ctx: 
   return unfold(g, binding.x, { ...ctx, env: binding.env }, evenLarge);
 }
 
-/** Is it written as a set that has far more elements than what it is made of? To ask for one element is then much less than to list it. */
+/** Whether the expression is a power set, a product, or a set of functions or records. Testing membership in such a set is much cheaper than listing it. */
 export function isPower(set: X): boolean {
   return set.k === 'fcnSet' || set.k === 'recordSet' || set.k === 'times' || (set.k === 'prim' && set.op === 'SUBSET');
 }
 
 /**
- * As `unfold`, also through definitions with arguments: `x \in S(a)` need not build S(a), which may be infinite; nor a set that is
- * kept for a state, if it is a part of a very large one.
+ * Like `unfold`, but also unfolds definitions with arguments. Then `x \in S(a)` does not have to build S(a), which may be infinite or a
+ * subset of a very large set.
  */
 export function unfoldCalls(g: Gen, set: X, ctx: Ctx): { x: X; ctx: Ctx } {
   const { x, ctx: at } = unfold(g, set, ctx);
@@ -136,7 +139,7 @@ function ownerOf(g: Gen, isBuilt: boolean, x: X, ctx: Ctx, isPart = false): VarS
   return next && ownerOf(g, isBuilt, next.x, next.ctx, isPart);
 }
 
-/** Writes an error where a conjunct tries to set only a part of a variable. */
+/** Emits an error if a conjunct tries to assign only a part of a variable. */
 export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
   const v = ownerOf(g, isBuilt, x, ctx);
   if (v === undefined || ctx.assigned.has(v.index)) return;
@@ -145,14 +148,14 @@ export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
   g.fail(ctx, `${unset(v, ctx)}, and a part of ${name} cannot be set alone. Set all of it, as in ${example}`, x.loc);
 }
 
-/** The variable that an expression is. */
+/** The variable that an expression refers to, if it is just a variable. */
 export function variableOf(g: Gen, x: X, ctx: Ctx): VarSym | undefined {
   if (x.k === 'ref' && x.sym.k === 'var') return x.sym;
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : variableOf(g, next.x, next.ctx);
 }
 
-/** What a parameter or a definition without arguments stands for. */
+/** The expression that a parameter or a parameterless definition refers to. */
 export function follow(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } | undefined {
   if (x.k === 'ref' && x.sym.k === 'param') {
     const found = lookup(ctx.env, x.sym);
@@ -189,7 +192,7 @@ function unary(fn: XOf<'fcn'>, env: Env | undefined): FunctionBehind | undefined
   return { fn, bound, sym, env };
 }
 
-/** The function of one argument that an expression names or writes out. */
+/** The one-argument function that an expression defines or refers to. */
 export function functionBehind(g: Gen, x: X, ctx: Ctx): FunctionBehind | undefined {
   if (x.k === 'fcn') return unary(x, ctx.env);
   const op = x.k === 'call' && x.args.length === 0 ? g.analysis.target(x.op) : undefined;

@@ -17,7 +17,7 @@ import {
   wrongArgument,
 } from './natives-support.ts';
 
-/** An operator that needs the outside, and is refused by name where there is none. It is evaluated where it stands: a file may be another one later. */
+/** Defines an I/O operator. It is refused if the run has no access to files, and its result is never cached, because a file may change. */
 export function outside(module: string, name: string, f: (outside: Outside, heap: Heap, ...args: number[]) => number): Native {
   return (g, args, ctx, loc) => {
     const found = g.model.run.outside;
@@ -136,7 +136,7 @@ export const CSV_FILES: NativeTable = {
   CSVRecords: outside('CSV', 'CSVRecords', (from, heap, path) => heap.int(linesOf(from, heap, 'CSVRecords', path).length)),
 };
 
-/** An argument that has to be a text. */
+/** Reads an argument that must be a string. */
 export function textArgument(heap: Heap, v: number, which: string, name: string): string {
   return heap.kind(v) === K_STR ? heap.strVal(v) : wrongArgument(heap, which, name, 'string', v);
 }
@@ -148,7 +148,7 @@ function bytesOf(from: Outside, path: string, isCompressed: boolean): Uint8Array
   return from.bytes(path, isCompressed);
 }
 
-/** How a program ended, or reading a text: a record as TLC has it. */
+/** The record that IOUtils returns for a finished program or a file operation. */
 export function outcome(heap: Heap, exitValue: number, stdout: string, stderr: string): number {
   return recordOf(heap, { exitValue: heap.int(exitValue), stdout: heap.str(stdout), stderr: heap.str(stderr) });
 }
@@ -156,7 +156,7 @@ export function outcome(heap: Heap, exitValue: number, stdout: string, stderr: s
 /** The encodings in which texts are read and written, by the names that Java has for them. */
 const CHARSETS: Readonly<Record<string, string>> = { 'UTF-8': 'utf-8', 'US-ASCII': 'utf-8', 'ISO-8859-1': 'latin1' };
 
-/** The options of Serialize and Deserialize: for texts, the only format that there is. */
+/** Reads the options of Serialize and Deserialize. Text is the only supported format. */
 export function textOptions(
   heap: Heap,
   options: number,
@@ -361,7 +361,7 @@ export const IO_EFFECTS: NativeTable = {
 
 const SPECIFIER = /%(?:(\d+)\$|(<))?([-#+ 0,(]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])/g;
 
-/** @throws TlaError for what Java refuses, and for what makes something else than text of its argument */
+/** Formats strings as Java's `String.format` does. @throws TlaError for an invalid template, or a specifier that needs something other than a string */
 export function javaFormat(template: string, args: readonly string[]): string {
   const refuse = (found: string, why: string): never => {
     throw new TlaError('evaluation', `Format specifier '${found}' ${why}, in the template ${template}`);

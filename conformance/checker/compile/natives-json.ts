@@ -21,7 +21,7 @@ interface Written {
 
 const PLAIN: Written = { isFunction: false, fields: [], parts: new Map() };
 
-/** The text of a value in JSON. */
+/** Converts a value to JSON. */
 export function json(heap: Heap, v: number, written: Written = PLAIN): string {
   switch (heap.kind(v)) {
     case K_SEQ:

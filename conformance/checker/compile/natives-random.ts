@@ -9,7 +9,7 @@ const LISTED = 1 << 16;
 /** After this many draws in a row without a new element, the set is listed instead. */
 const ATTEMPTS = 10_000;
 
-/** RandomElement(S). As in TLC, functions, records and tuples are put together from parts that are drawn one by one. */
+/** RandomElement(S). As in TLC, the parts of a function, record or tuple are drawn one by one. */
 export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
   if (heap.sizeBound(set) === Infinity)
     throw new TlaError('evaluation', `Applying RandomElement to the following value,\nwhich is not a finite set:\n${heap.toText(set)}`);
@@ -100,7 +100,7 @@ function drawn(heap: Heap, chance: Chance, k: number, set: Id): Id | undefined {
   return setOf(heap, [...found]);
 }
 
-/** RandomSetOfSubsets(k, n, S): k times a subset in which each element is with probability n / |S|; equal ones count once. */
+/** RandomSetOfSubsets(k, n, S): draws k subsets, each of which contains an element with probability n / |S|. Duplicates count once. */
 export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set: Id): Id {
   const times = natural(heap, k, 'first', 'RandomSetOfSubsets');
   const mean = natural(heap, n, 'second', 'RandomSetOfSubsets');

@@ -25,15 +25,12 @@ import {
   wrongArgument,
 } from './natives-support.ts';
 
-/** The run, in generated code. */
+/** The name by which generated code refers to the current run. */
 export function runOf(g: Gen): string {
   return shared(g, 'run', g.model.run);
 }
 
-/**
- * A function of the run and of values, called where it stands: what it reads changes while the code runs. `any`: sets reach it in lazy
- * form, too.
- */
+/** Defines an operator that reads the current run. Its result is never cached, because the run changes. With `any`, it also accepts lazy sets. */
 export function onRun(name: string, f: (run: Run, heap: Heap, ...args: number[]) => number, form: 'id' | 'any' = 'id'): Native {
   return (g, args, ctx, loc) => {
     const values = args.map((_, i) => g.tmpJs(ctx, g[form](value(args, i), ctx)));
@@ -175,7 +172,7 @@ function revision(heap: Heap): number {
   });
 }
 
-/** TLC knows the step that led to the current state in a simulation only; else it says so by this record. */
+/** The record for the action that led to the current state. As in TLC, the action is known only in a simulation, and is otherwise "UnnamedAction". */
 export function actionOf({ action }: Pick<Run, 'action'>, heap: Heap): number {
   prepare(heap);
   if (action !== undefined) return partOf(heap, action);
@@ -203,7 +200,7 @@ function placeRecord(heap: Heap, lines: readonly [number, number, number, number
   return recordOf(heap, { ...Object.fromEntries(names.map((name, i) => [name, heap.int(lines[i] ?? 0)])), module: heap.str(module) });
 }
 
-/** TLCGet("spec"): what the configuration makes of the specification. @param actions that the next-state relation is made of */
+/** TLCGet("spec"): the parts of the specification that the configuration selects. @param actions the actions of the next-state relation */
 export function specificationOf(model: Model, actions: readonly StepTaken[]): number {
   const { heap, module } = model;
   const all = (parts: readonly StepTaken[]): number =>
@@ -240,7 +237,7 @@ function bodyIn(x: X): X {
   return x.k === 'call' && x.args.length === 0 && x.op.k === 'op' && x.op.body !== undefined ? x.op.body : x;
 }
 
-/** The place of `[A]_v`. */
+/** The location of `[A]_v`, given the locations of A and v. */
 export function aroundStep(action: Loc, sub: Loc): Loc {
   const line = action.source.text.split('\n')[action.line - 1] ?? '';
   const col = line.lastIndexOf('[', action.col - 2) + 1;

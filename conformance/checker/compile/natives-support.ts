@@ -15,7 +15,7 @@ export const int = (js: string): Code => ({ js, rep: 'int' });
 export const bool = (js: string): Code => ({ js, rep: 'bool' });
 export const id = (js: string): Code => ({ js, rep: 'id' });
 
-/** The names of a table with their module in front. */
+/** Prefixes the name of each operator in a table with its module. */
 export function table(module: string, natives: NativeTable): readonly (readonly [string, Native])[] {
   return Object.entries(natives).map(([name, native]) => [`${module}!${name}`, native] as const);
 }
@@ -42,7 +42,7 @@ export function applyOperator(g: Gen, op: Arg, codes: readonly Code[], ctx: Ctx,
   return g.gen({ k: 'call', op: op.op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);
 }
 
-/** An operator argument as a function of values that are computed: its name in generated code. */
+/** Emits a JavaScript function that applies an operator argument to computed values, and returns its name. */
 export function passed(g: Gen, op: Arg, arity: number, ctx: Ctx, loc: Loc): string {
   const names = Array.from({ length: arity }, (_, i) => `v${i}`);
   const inner = g.loop(ctx);
@@ -55,7 +55,7 @@ export function passed(g: Gen, op: Arg, arity: number, ctx: Ctx, loc: Loc): stri
   return f;
 }
 
-/** A method of the heap on interned values. */
+/** Defines an operator that calls a method of the heap. */
 export function method(name: string, result: Code['rep'] = 'id', lazy = false): Native {
   return (g, args, ctx, loc) => {
     const values = args.map((_, i) => g.part(value(args, i), ctx));
@@ -63,7 +63,7 @@ export function method(name: string, result: Code['rep'] = 'id', lazy = false): 
   };
 }
 
-/** An operator on values that a plain function computes; sets in lazy form reach it enumerated. */
+/** Defines an operator that a plain function computes. Lazy sets are enumerated before they are passed to it. */
 export function library(name: string, f: (heap: Heap, ...args: number[]) => number | boolean, result: Code['rep'] = 'id'): Native {
   return (g, args, ctx, loc) => {
     // A part of another value, such as `r.field`, may be a lazy set too.
@@ -72,7 +72,7 @@ export function library(name: string, f: (heap: Heap, ...args: number[]) => numb
   };
 }
 
-/** Hands a function to the generated program, once. */
+/** Makes a function available to the generated program, and returns its name there. */
 export function shared(g: Gen, name: string, f: unknown): string {
   const key = `library/${name}`;
   const known = g.functions.get(key);
@@ -82,7 +82,7 @@ export function shared(g: Gen, name: string, f: unknown): string {
   return js;
 }
 
-/** All orders of some values. */
+/** All permutations of a list of values. */
 export function orders(heap: Heap, values: readonly number[]): number[][] {
   const { maxPowerSet } = Heap.thresholdsOf(heap);
   if (values.reduce((count, _, i) => count * (i + 1), 1) > maxPowerSet) tooMany(maxPowerSet);
@@ -95,14 +95,12 @@ export function orders(heap: Heap, values: readonly number[]): number[][] {
   return out;
 }
 
-/** The set of some values. */
 export function setOf(heap: Heap, values: readonly number[]): number {
   const base = heap.begin();
   for (const v of values) heap.push(v);
   return heap.setFrom(base);
 }
 
-/** A record. */
 export function recordOf(heap: Heap, fields: Readonly<Record<string, number>>): number {
   const shape = heap.shape(Object.keys(fields));
   const values = new Map(Object.entries(fields).map(([name, v]) => [heap.str(name), v]));
@@ -111,7 +109,6 @@ export function recordOf(heap: Heap, fields: Readonly<Record<string, number>>): 
   return heap.recFrom(shape, base);
 }
 
-/** A sequence. */
 export function sequenceOf(heap: Heap, values: readonly number[]): number {
   const base = heap.begin();
   for (const v of values) heap.push(v);
@@ -124,8 +121,8 @@ export function elementsOf(heap: Heap, set: number): number[] {
 }
 
 /**
- * A value as TLC writes it. TLC remembers that a set was written as 1..3, and prints it so; the values of this engine do not.
- * @throws TlaError for a value of which that cannot be told
+ * Formats a value exactly as TLC would. TLC prints a set as 1..3 if it was written so, but this engine's values do not remember that.
+ * @throws TlaError if the value contains a set that could have been written as an interval
  */
 export function certainText(heap: Heap, v: number): string {
   if (!hasNeighbours(heap, v)) return heap.toText(v);
@@ -137,7 +134,7 @@ export function certainText(heap: Heap, v: number): string {
   );
 }
 
-/** Is a set of integers in it that could have been written as an interval? */
+/** Whether a value contains a set of integers that could have been written as an interval. */
 export function hasNeighbours(heap: Heap, v: number): boolean {
   const set = heap.kind(v) === K_SET;
   if (!set && !heap.isFn(v)) return false;
@@ -162,16 +159,13 @@ export function entries(heap: Heap, f: number): (readonly [key: number, value: n
   return items(heap, heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)] as const);
 }
 
-/** What TLC reports when an argument is of the wrong kind. `which`: empty where there is one argument only. */
+/** Throws the error for an argument of the wrong type. `which` is empty if the operator has only one argument. */
 export function wrongArgument(heap: Heap, which: string, operatorName: string, expected: string, given: number): never {
   const argument = which === '' ? 'argument' : `${which} argument`;
   throw new TlaError('evaluation', `The ${argument} of ${operatorName} should be a ${expected}, but instead it is:\n${heap.toText(given)}`);
 }
 
-/**
- * A loop that carries a value: `step` returns the code of the next value from that of the present one. `walk` writes the loop
- * around what it is given.
- */
+/** Emits a fold. `walk` emits the loop, and `step` returns the code that computes the next value of the accumulator. */
 export function accumulate(
   g: Gen,
   base: string,
@@ -210,7 +204,7 @@ export function overSequence(
   out.line('}');
 }
 
-/** An operator that acts when it is evaluated, and is TRUE. */
+/** Emits a statement for an operator that has a side effect and evaluates to TRUE. */
 export function statement(ctx: Ctx, js: string): Code {
   ctx.block.out.line(`${js};`);
   return { js: 'true', rep: 'bool' };

@@ -229,7 +229,7 @@ function lowerHalf({ polynomial }: Run, heap: Heap, v: number): number {
 
 /** Operators of TLCExt that look at behaviours: at the one that led to a state, and at the one that violates a property. */
 
-/** The state in which all variables have these values. */
+/** A state as a record from variable names to values. */
 export function stateRecord(heap: Heap, variables: readonly string[], values: readonly number[]): number {
   return recordOf(heap, Object.fromEntries(variables.map((name, i) => [name, values[i] ?? 0])));
 }

@@ -7,8 +7,8 @@ import type { Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
 
 /**
- * The variables that decide whether an action has a successor, or more of them; `undefined` where it may depend on more than variables, or where
- * that cannot be told from how the action is written. What a variable becomes decides nothing: `msgs' = msgs \cup {m}` is always possible.
+ * The variables that decide whether an action is enabled, or `undefined` if that cannot be determined or depends on more than variables.
+ * Assignments do not count, because `msgs' = msgs \cup {m}` always succeeds.
  */
 export function decisiveVariables(model: Model, analysis: Analysis, x: X): readonly number[] | undefined {
   const reader = new Reader(model, analysis);
@@ -101,14 +101,14 @@ class Reader {
   }
 }
 
-/** Does TLC have to follow this conjunct, or is it true or false of what is known? */
+/** Whether a conjunct may branch or assign a variable, as opposed to only testing known values. */
 export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): boolean {
   if (mayBranch(analysis, x)) return true;
   if (ctx.initial === true) return readsState(analysis, x, ctx.env);
   return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
 }
 
-/** Could this, as a conjunct, lead to more than one state? `seen`: the definitions that were looked into, or still are. */
+/** Whether a conjunct may lead to more than one state. `seen` contains the definitions that were already visited. */
 export function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
   const into = (y: X): boolean => mayBranch(analysis, y, seen);
   const intoDefinition = (op: OpSym, body: X): boolean => {

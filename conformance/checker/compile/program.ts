@@ -17,7 +17,7 @@ import { type ActionInstance, splitActions } from './split.ts';
 import { copyCode, listed, stateCode } from './store.ts';
 import { type Atom, type AtomKind, type Formula, TemporalCompiler } from './temporal.ts';
 
-/** Receives generated states. The next state stands in the program's T buffers while these run. */
+/** Receives generated states. While its methods run, the next state is in the program's T buffers. */
 export interface Sink {
   /** Index of the action instance that is being evaluated; -1 for initial states. Set by the program. */
   action: number;
@@ -37,7 +37,7 @@ export interface Predicate {
   readonly holds: () => boolean;
 }
 
-/** An atom of the temporal formulas: of the current state, or of the step from it to the next one. */
+/** An atom of a temporal formula: a predicate on the current state, or on the step to the next state. */
 export interface TemporalAtom {
   readonly kind: AtomKind;
   /** Is it true of a step that changes nothing? */
@@ -47,7 +47,7 @@ export interface TemporalAtom {
   readonly holds: () => boolean;
 }
 
-/** The temporal formulas of a model. An atom of a state may overwrite the next state. */
+/** The temporal formulas of a model. Evaluating a state atom may overwrite the next state. */
 export interface Temporal {
   readonly atoms: readonly TemporalAtom[];
   /** What the specification assumes of its behaviours beyond their steps. */
@@ -107,7 +107,7 @@ export interface Program {
   coverage(counts?: Float64Array): readonly ActionCoverage[] | undefined;
 }
 
-/** What generated code is to do besides. */
+/** Optional features of the generated code. */
 export interface ProgramOptions {
   /** Where TLC's Print and PrintT write. */
   readonly onPrint?: ((text: string) => void) | undefined;
@@ -121,7 +121,7 @@ export interface ProgramOptions {
   readonly heavy?: number | undefined;
 }
 
-/** Compiles a model for a layout. @throws TlaError for what is not supported, and for errors in constants. */
+/** Compiles a model for a layout. @throws TlaError for an unsupported construct, or an error in a constant */
 export function compileProgram(model: Model, layout: Layout, options: ProgramOptions = {}): Program {
   const g = createGen(model, layout);
   g.heavy = options.heavy ?? g.heavy;
@@ -252,8 +252,8 @@ interface Api {
 }
 
 /**
- * Evaluates a constant formula. `what` it is, in one word, for messages. @throws TlaError `parse` for a formula that is about states,
- * `evaluation` for one that has no value
+ * Evaluates a constant formula. `what` names its kind in error messages.
+ * @throws TlaError `parse` if the formula reads variables, or `evaluation` if evaluating it fails
  */
 export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text: string) => void): boolean {
   if (levelOf(x) > 0) {

@@ -139,8 +139,8 @@ function variableGiven(binding: Binding): VarSym | undefined {
 }
 
 /**
- * The arguments that are actions stand for themselves, and one that is passed on is the same one; the others are values. In an initial predicate (`init`)
- * so do those that name a variable, as in `Init == Start(x, 3)`: it may not have its value yet.
+ * Splits the arguments of a recursive action into actions, which are bound as expressions, and values. In an initial predicate (`init`), an
+ * argument that names a variable is also bound as an expression, because in `Init == Start(x, 3)` the variable has no value yet.
  */
 export function actionsGiven(
   g: Gen,

@@ -4,7 +4,7 @@ import { type Assigned, assignedKey, type Ctx, type Env, Out } from './code.ts';
 import type { Gen } from './gen.ts';
 import { copyCode } from './store.ts';
 
-/** An expression with its surroundings, a jump to code that continues elsewhere, or a line to be written. */
+/** One remaining part of an action: an expression with its environment, a jump to other code, or a line to emit. */
 export type Item =
   | { readonly k: 'x'; readonly x: X; readonly env: Env | undefined; readonly path: Ctx['path'] }
   | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string }
@@ -48,7 +48,7 @@ function needsNoMore(rest: Rest, earlier: Rest): boolean {
 
 const LOOK_AHEAD = 16;
 
-/** Turns the rest that several branches have in common into a function. */
+/** Compiles the remaining conjuncts that several branches share into one function. */
 export class Continuations {
   private readonly g: Gen;
   private readonly compile: (rest: Rest, ctx: Ctx) => void;

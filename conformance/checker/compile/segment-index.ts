@@ -19,9 +19,9 @@ const SHIFT = 3;
 export const MAX_FIELDS = 3;
 
 /**
- * The elements of a set variable by the values of some of their fields. A bucket may hold elements with other values too, so the caller tests each one.
- * The index passes over an element only if it is a record that certainly differs and can be compared: comparing 1 with "a" is an error that must be
- * raised. Where one element leaves a doubt, the caller walks through all of them.
+ * An index of the elements of a set variable by some of their fields. A bucket may also hold other elements, so the caller tests each one.
+ * The index skips only records that are comparable and certainly differ, because comparing 1 with "a" must raise an error. If any element
+ * is in doubt, the caller scans them all.
  */
 export class SegmentIndex {
   /** Where the walk that `first` began goes on: the position after each position, or -1. */
@@ -155,14 +155,14 @@ function bucketOf(a: number, b: number, c: number): number {
 
 // What an action asks of a message: `\E m \in S : m.f = a /\ m.g = b /\ ...` passes over elements with other values in these fields.
 
-/** The elements that matter have these values in these fields, or it cannot be said without an error. */
+/** A filter for a loop over a set: only elements with these values in these fields can satisfy the body, or make it fail with an error. */
 export interface Only {
   readonly fields: readonly number[];
   /** JavaScript of the values: names or literals. */
   readonly values: readonly string[];
 }
 
-/** What the first conjuncts of `x` ask of the value of `sym`, which `ctx` does not bind yet. */
+/** Finds the field values that the first conjuncts of `x` require of `sym`, which `ctx` does not bind yet. */
 export function onlyOf(g: Gen, sym: ParamSym, x: X, ctx: Ctx): Only | undefined {
   const fields: number[] = [];
   const values: string[] = [];

@@ -123,7 +123,7 @@ function overSegment(g: Gen, p: Path, ctx: Ctx, body: (element: Code, ctx: Ctx) 
   out.line('}');
 }
 
-/** An element of a segment, at the beginning of the code that it is used in. */
+/** Returns the code for an element of a set variable, and reserves room for declarations before its first use. */
 export function memberOfSegment(variable: number, js: string, ctx: Ctx): Code {
   const head = new Out();
   ctx.block.out.parts.push(head);
@@ -187,7 +187,7 @@ export function forEachBinding(
   go(names.length - 1, ctx, []);
 }
 
-/** Binds one element: to a name, or taken apart by a tuple pattern. */
+/** Binds one element to a name, or to the names of a tuple pattern. */
 export function bindElement(g: Gen, b: Pick<Binder, 'syms' | 'tuple' | 'set'>, element: Code, ctx: Ctx): Ctx {
   const [first] = b.syms;
   if (!b.tuple) return first === undefined ? ctx : g.bind(ctx, first, element);
@@ -402,7 +402,7 @@ function build(g: Gen, ctx: Ctx, loc: Loc, fill: (scope: Ctx) => void, method = 
   return { js: t, rep: 'id' };
 }
 
-/** `UNION {S(x) : x \in D}`, where each S(x) is written as a set that may be too large to list. Undefined for other operands. */
+/** Compiles `UNION {S(x) : x \in D}` lazily if S(x) has a form that may be too large to list. Returns undefined for other operands. */
 export function genUnionOfPowers(g: Gen, sets: X, ctx: Ctx): Code | undefined {
   const { x, ctx: at } = unfold(g, sets, ctx);
   if (x.k !== 'setMap' || !isPower(x.body.k === 'call' && x.body.op.k === 'op' ? (x.body.op.body ?? x.body) : x.body)) return undefined;

@@ -22,7 +22,7 @@ export interface ActionInstance {
   readonly loc: Loc;
 }
 
-/** Where TLC says that an action is: what LET defines for it is not a part of it. */
+/** The location that TLC reports for an action. It excludes the definitions of a leading LET. */
 export function placeOfAction({ x, loc }: Pick<ActionInstance, 'x' | 'loc'>): Loc {
   return x.k === 'let' ? placeOfAction({ x: x.body, loc: x.body.loc }) : loc;
 }
@@ -109,7 +109,7 @@ export function separate(bound: Binder): readonly Binder[] {
   return bound.tuple ? [bound] : bound.syms.map((sym) => ({ ...bound, syms: [sym] }));
 }
 
-/** What the names of a bound stand for; undefined where it is no tuple that they have to take apart. */
+/** Binds the names of a bound to an element. Returns undefined if they form a tuple pattern that the element does not match. */
 export function boundTo(heap: Heap, { syms, tuple }: Binder, element: number): ActionInstance['bindings'] | undefined {
   if (tuple && (!heap.isSeq(element) || heap.len(element) !== syms.length)) return undefined;
   return syms.map((sym, i) => ({ sym, value: tuple ? heap.at(element, i + 1) : element }));

@@ -9,7 +9,7 @@ import { LayoutMismatch, type Shape } from './layout.ts';
 /** The most nodes in an index of a path. */
 const MAX_INDEX = 32;
 
-/** Is this definition (without parameters) computed once for each state, by a function of its own? */
+/** Whether a parameterless definition gets its own function, so that it is computed once per state. */
 export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (op.captures || op.recursive || op.params.length > 0 || op.body === undefined || op.body.k === 'tuple') return false;
   // What mentions the next state while it is being built depends on the path so far.
@@ -55,7 +55,7 @@ export function readPath(g: Gen, p: Path): Code {
   return { js: `${boxFunction(g, p.shape)}(${p.buffer}, ${p.offset})`, rep: 'id' };
 }
 
-/** Is this expression a variable, or an application of one to arguments, that the layout splits into slots? */
+/** The path of an expression, if it is a variable or a part of one that the layout splits into slots. */
 export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
   switch (x.k) {
     case 'ref': {
@@ -115,7 +115,7 @@ export function step(g: Gen, p: Path, a: Code, ctx: Ctx, loc: Loc): Path {
   return { ...p, offset: plus(p.offset, times(at, shape.elem.size)), shape: shape.elem };
 }
 
-/** The position of an argument in a constant domain; `fallback` makes the code for an argument that is not one of a few. */
+/** The position of an argument in a constant domain. `fallback` generates the general lookup. */
 export function positionOf(g: Gen, shape: Extract<Shape, { k: 'fn' }>, a: Code, ctx: Ctx, fallback: (id: string) => string): string {
   if (a.konst !== undefined) {
     const i = shape.keys.indexOf(a.konst);
@@ -158,12 +158,12 @@ function times(a: string, n: number): string {
   return n === 1 ? a : /^\d+$/.test(a) ? String(Number(a) * n) : `${a} * ${n}`;
 }
 
-/** Is this value an element of a set variable (with a segment) in the current state? JavaScript. */
+/** Returns JavaScript that tests whether a value is an element of a set variable in the current state. */
 export function isOld(v: VarSym, id: string): string {
   return `inS${v.index}(${id})`;
 }
 
-/** The name of a function that puts the value of a shape together from slots. */
+/** The name of a generated function that assembles a value of this shape from its slots. */
 export function boxFunction(g: Gen, shape: Shape): string {
   const key = `box/${shapeKey(shape)}`;
   const known = g.functions.get(key);
@@ -206,7 +206,7 @@ export function shapeKey(shape: Shape): string {
   }
 }
 
-/** The name of a function that spreads a value over slots; it raises LayoutMismatch where the value has another shape. */
+/** The name of a generated function that writes a value to slots. It throws LayoutMismatch if the value has another shape. */
 export function spreadFunction(g: Gen, shape: Shape): string {
   const key = `spread/${shapeKey(shape)}`;
   const known = g.functions.get(key);

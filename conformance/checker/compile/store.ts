@@ -10,13 +10,13 @@ import { LayoutMismatch } from './layout.ts';
 import { bindArgs, unfold } from './names.ts';
 import { elementsOf, type Path, pathOf, positionOf, readPath, readVariable, shapeKey, spreadFunction } from './state.ts';
 
-/** Slots of the next state, of which only these can be others than those of the current one. */
+/** The range of slots in which the next state may differ from the current one. */
 export interface Region {
   readonly offset: string;
   readonly size: number;
 }
 
-/** Writes the value of `x` to variable `v` of the next state. @returns where it can be another one, if that is less than all of it */
+/** Writes the value of `x` to the variable `v` of the next state. @returns the slots that may have changed, if that is only part of the variable */
 export function genStore(g: Gen, v: VarSym, x: X, ctx: Ctx): Region | undefined {
   const shape = nth(g.layout.shapes, v.index);
   if (shape.k !== 'set') return storeSlots(g, { v, buffer: 'T', offset: String(g.layout.base[v.index]), shape }, x, ctx);
@@ -248,7 +248,7 @@ function unfoldOperators(g: Gen, x: X, ctx: Ctx): { x: X; ctx: Ctx } {
   return unfoldOperators(g, op.body, { ...inner, env: bindArgs(g, op, e.args, undefined, inner) });
 }
 
-/** Buffers of the current and the next state, loading, storing, fingerprints. */
+/** Emits the buffers of the current and next state, and the code that loads, stores and fingerprints them. */
 export function stateCode(g: Gen): void {
   const { layout } = g;
   const { slots, sets } = layout;
@@ -302,7 +302,7 @@ export function copyCode(g: Gen, v: number): string {
   return `for (let k = ${base}; k < ${base + shape.size}; k++) T[k] = S[k];`;
 }
 
-/** Code that fails where one of the variables has a value that cannot be listed. As in TLC the state counts. */
+/** Returns code that fails if a variable's value cannot be enumerated. As in TLC, the state is still counted. */
 export function listed({ layout }: Gen, variables: readonly VarSym[]): string {
   const checks = variables.map(({ index }) => {
     const shape = nth(layout.shapes, index);
@@ -311,7 +311,7 @@ export function listed({ layout }: Gen, variables: readonly VarSym[]): string {
   return `if (H.unlisted) { ${checks.join(' ')} }`;
 }
 
-/** Marks all variables as changed: the next state has no predecessor that predicates could rely on. */
+/** Returns code that marks all variables as changed, for a state without a predecessor. */
 export function allChanged(g: Gen): string {
   return `FREE = true; ${g.layout.shapes.map((_, v) => `C${v} = true;`).join(' ')}`;
 }

@@ -13,7 +13,7 @@ import { bindLet } from './expr.ts';
 import type { Gen } from './gen.ts';
 import { boundTo, separate } from './split.ts';
 
-/** A temporal formula: no operator but these, negation only in front of atoms. */
+/** A temporal formula in negation normal form: only atoms are negated. */
 export type Formula =
   | { readonly k: 'const'; readonly value: boolean }
   /** The atom with this number, or its negation. */
@@ -22,7 +22,7 @@ export type Formula =
   | { readonly k: 'always'; readonly body: Formula }
   | { readonly k: 'eventually'; readonly body: Formula };
 
-/** What an atom is about: a state, or a step. */
+/** Whether an atom is a predicate on a state or on a step. */
 export type AtomKind = 'state' | 'step';
 
 /** A function of the program's current state, or of the step from it to the next one. */
@@ -321,12 +321,12 @@ function isSameScope(a: Scope, b: Scope): boolean {
   return a?.k === 'value' && b?.k === 'value' && a.sym === b.sym && a.value === b.value && isSameScope(a.outer, b.outer);
 }
 
-/** Conjunction, without what is trivial. */
+/** The conjunction of formulas, simplified. */
 export function both(parts: readonly Formula[]): Formula {
   return joined('and', parts, true);
 }
 
-/** Disjunction, without what is trivial. */
+/** The disjunction of formulas, simplified. */
 export function either(parts: readonly Formula[]): Formula {
   return joined('or', parts, false);
 }

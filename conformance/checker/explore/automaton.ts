@@ -23,7 +23,7 @@ export interface Automaton {
   readonly accepting: readonly (readonly boolean[])[];
 }
 
-/** Does the formula speak of the step at hand alone? */
+/** Whether a formula depends only on the current step. */
 export function isImmediate(f: Formula): boolean {
   switch (f.k) {
     case 'const':
@@ -158,13 +158,13 @@ export function casesOf(f: Formula): readonly Case[] | undefined {
   }
 }
 
-/** What is asked of the cycle in which a behaviour ends: all its steps satisfy `always`, and each of `often` is true of one of them. */
+/** The conditions on the final cycle of a behaviour: every step satisfies `always`, and each formula in `often` holds for at least one step. */
 export interface ErrorModel {
   readonly always: readonly Formula[];
   readonly often: readonly Formula[];
 }
 
-/** Cases that differ only in what they ask of cycles. */
+/** A group of cases that differ only in their conditions on the final cycle. */
 export interface Branch {
   readonly temporal: readonly Formula[];
   readonly models: readonly ErrorModel[];
@@ -208,7 +208,7 @@ function placedKey(f: Formula, places: Map<Formula, number>): string {
 }
 
 /**
- * Automata of the cases of a formula that the beginning of a behaviour can decide. TLC decides them while it searches, and a case that has to do with
+ * Automata for the cases of a formula that a finite prefix can decide. TLC checks these during the search, and the cases that involve
  * fairness afterwards.
  */
 export function decidedEarly(formulas: readonly Formula[]): readonly Automaton[] {
@@ -235,7 +235,7 @@ function joined(parts: readonly (readonly Case[] | undefined)[]): readonly Case[
   return [...all, [{ k: 'always', body: { k: 'eventually', body: { k: 'or', parts: often } } }]];
 }
 
-/** `[]<>P` and `<>[]P` say nothing of the beginning of a behaviour. */
+/** Whether a formula has the form `[]<>P` or `<>[]P`, which does not depend on any finite prefix. */
 export function isOfCycles(f: Formula): boolean {
   if (f.k !== 'always' && f.k !== 'eventually') return false;
   const { body } = f;

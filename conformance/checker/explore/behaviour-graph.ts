@@ -9,7 +9,7 @@ import type { Automaton, Node } from './automaton.ts';
 
 const MIN_CAPACITY = 1 << 12;
 
-/** Steps of states, in the order in which the states are expanded: state by state, from number 0. */
+/** The state graph. Steps are stored in the order in which states are expanded, starting with state 0. */
 export class BehaviourGraph {
   /** Where the steps of each state begin; those of state n end where those of n + 1 begin. */
   private first = new Int32Array(MIN_CAPACITY);
@@ -138,7 +138,7 @@ export class BehaviourGraph {
   }
 }
 
-/** Follows all runs of an automaton while the graph grows: so it is known at once when a behaviour satisfies the formula, whatever comes after. */
+/** Tracks all runs of an automaton while the graph grows, so that a prefix that already satisfies the formula is found at once. */
 export class GrowingRuns {
   private readonly graph: BehaviourGraph;
   private readonly automaton: Automaton;

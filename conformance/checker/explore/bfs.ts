@@ -16,10 +16,10 @@ import type { CheckResult, Progress, Trace } from './result.ts';
 import { Canonical } from './symmetry.ts';
 import { collisionProbability, Frontier, Visited } from './visited.ts';
 
-/** When cycles that violate a temporal property are looked for: when the search is over, or never. */
+/** Whether to look for cycles that violate a temporal property after the search. */
 export type CyclesLookedFor = 'at the end' | 'never';
 
-/** What states are to TLC. */
+/** How TLC identifies a state: the order of its variables, and the symmetry. */
 export interface TlcStates {
   /** The numbers of the variables, in TLC's order. */
   readonly variables: readonly number[];
@@ -43,7 +43,7 @@ export interface SearchOptions extends ExpandOptions {
   readonly onInitial?: ((found: { readonly generated: number; readonly distinct: number }) => void) | undefined;
 }
 
-/** What a search that has ended tells. */
+/** The result of a finished search. */
 export interface Explored {
   readonly stop: Stop | undefined;
   readonly generated: number;
@@ -86,7 +86,7 @@ const PROGRESS_EVERY = 1024;
 /** So many states are expanded without a pause. */
 const PART = 64;
 
-/** As in TLC the depth is that of the last new state: one level further, unless the state that was expanded, and those before it, led to no new one. */
+/** Whether a stopped search had found a state of the next level. As in TLC, the reported depth is that of the last new state. */
 export function reachedNextLevel(stop: Stop | undefined, foundOthers: boolean): boolean {
   if (stop === undefined || stop.fresh === true) return stop !== undefined;
   const isExpanding = stop.at >= 0 && (stop.verdict === 'deadlock' || stop.verdict === 'error');
@@ -360,7 +360,7 @@ export class Search implements Explored {
   }
 }
 
-/** The values of the first states, by variables. */
+/** The values of each variable in the first states of a search. */
 export class Samples {
   readonly plain: Layout;
   /** For the search that collects the samples: it stops, without a message, when there are enough. */
@@ -384,7 +384,7 @@ export class Samples {
   }
 }
 
-/** Runs the first states with one slot a variable and looks at the values that turn up. What a specification does to files must not be done twice. */
+/** Learns a layout from the values in the first states. A model with side effects gets the plain layout, so that its effects do not happen twice. */
 export function learnLayout(model: Model): Layout {
   if (hasEffects(model)) return plainLayout(model.module);
   const samples = new Samples(model);

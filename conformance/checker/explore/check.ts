@@ -64,14 +64,15 @@ export interface CheckOptions {
 export type Explore = (program: Program, options: SearchOptions) => Explored;
 
 /**
- * Checks a model. Errors of evaluation are part of the result; errors of the specification are thrown.
- * @param explore how, where no temporal property needs the whole graph; default: breadth first, in this thread @throws TlaError
+ * Checks a model. Evaluation errors are part of the result, and errors in the specification are thrown.
+ * @param explore runs the search unless a temporal property needs the whole graph. The default is breadth-first in this thread.
+ * @throws TlaError
  */
 export function checkModel(model: Model, options: CheckOptions = {}, explore?: Explore): CheckResult {
   return whole(checkInParts(model, options, explore));
 }
 
-/** As `checkModel`, in parts. */
+/** Like `checkModel`, but pauses regularly (see `InParts`). */
 export function* checkInParts(model: Model, options: CheckOptions = {}, explore?: Explore): InParts<CheckResult> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
@@ -84,7 +85,7 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   return yield* (joinsStates(model) ? withAllStates : explored)(model, search, explore, seconds);
 }
 
-/** Are there temporal properties, and may different states count as one? Cycles of such states need not be cycles of the specification. */
+/** Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of merged states may not be a real cycle. */
 export function joinsStates(model: Model): boolean {
   return model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined);
 }
@@ -217,8 +218,9 @@ function* breadthFirst(program: Program, options: SearchOptions): InParts<Search
 }
 
 /**
- * Answers what needs no search: assumptions, models without behaviour. The caller has started the model's run, which keeps
- * what the assumptions set. @throws TlaError
+ * Returns the result if no search is needed, because an assumption fails or the model has no behaviour. The caller must have started the
+ * model's run, which keeps the registers that assumptions set.
+ * @throws TlaError
  */
 export function withoutSearch(model: Model, seconds: () => number, onPrint: Print = () => {}): CheckResult | undefined {
   model.run.specification = () => {
@@ -238,7 +240,7 @@ export function withoutSearch(model: Model, seconds: () => number, onPrint: Prin
 
 type Print = (text: string) => void;
 
-/** Adds what the postconditions say. Whatever they make of a violation, it is the result. */
+/** Evaluates the postconditions and adds their outcome to the result. */
 export function withPostconditions<R extends CheckResult>(model: Model, result: R, seconds: () => number, onPrint: Print = () => {}): R {
   const { trace, verdict } = result;
   if (model.postconditions.length === 0 || (verdict !== 'ok' && trace === undefined)) return result;
@@ -253,7 +255,7 @@ export function withPostconditions<R extends CheckResult>(model: Model, result: 
   return result;
 }
 
-/** The first postcondition that does not hold of what was found. */
+/** The first postcondition that fails for the result of a search. */
 export function postconditionsAfter(model: Model, found: CheckResult, onPrint: Print): ReturnType<typeof judged> {
   const { run } = model;
   const { generated, distinct, initial, queue, depth, trace } = found;
@@ -266,7 +268,7 @@ export function postconditionsAfter(model: Model, found: CheckResult, onPrint: P
   return judged(model, model.postconditions, 'postcondition', onPrint);
 }
 
-/** The first formula that is false, or has no value, which as with TLC is the same verdict. */
+/** The first formula that is false or cannot be evaluated. As in TLC, both give the same verdict. */
 export function judged(
   model: Model,
   formulas: readonly Named[],
@@ -451,7 +453,7 @@ function actionsOf(program: Program, search: Explored): readonly Coverage[] {
   return [...byName].map(([name, c]) => ({ name, ...c }));
 }
 
-/** A violation as the value that `CounterExample` of TLCExt has in a postcondition: a graph of numbered states. */
+/** Converts a trace to the value of TLCExt's `CounterExample`, which is a graph of numbered states. */
 export function counterexampleOf(model: Model, { variables, states, loop, back }: Trace): number {
   const { heap } = model;
   const steps = new Steps(model);

@@ -22,7 +22,7 @@ export interface Known {
   find(a: number, b: number): number;
 }
 
-/** Where states wait. */
+/** The queue of states that have not been expanded yet. */
 export interface Waiting {
   /** Appends the next state of a program, which has this number and this fingerprint. */
   push(program: Program, n: number, a: number, b: number): void;
@@ -43,7 +43,7 @@ export interface Stop {
   readonly fresh?: boolean;
 }
 
-/** What was asked for is more than was allowed. */
+/** The reason for stopping at a limit. */
 export function limitReached(limit: number, what: string): Stop {
   return { verdict: 'incomplete', message: `the limit of ${limit} ${what} was reached`, at: -1 };
 }
@@ -58,7 +58,7 @@ class Halt extends Error {
   }
 }
 
-/** Who is told of the steps of a search while it goes on. */
+/** Callbacks that observe a running search. */
 export interface Witness {
   /** The next state of the program is within the constraints. `from`: the number of the state that the step is from, -1 for an initial one; `to`: its own. */
   step?(program: Program, step: { readonly from: number; readonly to: number; readonly action: number; readonly isNew: boolean }): void;
@@ -82,7 +82,7 @@ export interface ExpandOptions {
   readonly onState?: (values: readonly number[]) => void;
 }
 
-/** What is counted of a search. */
+/** The counters of a search. */
 export interface Tally {
   readonly generated: number;
   readonly distinct: number;
@@ -91,7 +91,7 @@ export interface Tally {
   readonly found: ArrayLike<number>;
 }
 
-/** Takes states as a program generates them. */
+/** Receives the states that a program generates, and checks and queues the new ones. */
 export class Expander implements Sink {
   action = -1;
   generated = 0;
@@ -307,12 +307,12 @@ export class Expander implements Sink {
   }
 }
 
-/** TLC's fingerprint of the state that a program is in. */
+/** Returns a function that computes TLC's fingerprint of the program's current state. */
 export function fingerprintOf({ model, readS }: Program): () => bigint {
   return () => stateFingerprint(model.heap, readS(), model.run.polynomial);
 }
 
-/** The fingerprint by which the next state of a program is known, given that of its row. */
+/** The fingerprint that identifies the program's next state after VIEW and SYMMETRY. `a` and `b` are its plain fingerprint. */
 export function identityOf(program: Program, canonical: Canonical | undefined, a: number, b: number): readonly [number, number] {
   if (program.view !== undefined) {
     const v = canonical === undefined ? program.view() : canonical.representative(program.view());
@@ -331,7 +331,7 @@ function firstFalse(predicates: readonly Predicate[]): Predicate | undefined {
   return undefined;
 }
 
-/** Are all predicates true? */
+/** Whether all predicates hold. */
 export function all(predicates: readonly Predicate[]): boolean {
   return firstFalse(predicates) === undefined;
 }

@@ -28,8 +28,8 @@ interface Violation extends Pick<CheckResult, 'verdict' | 'property' | 'error'> 
 }
 
 /**
- * The parts of a violated invariant, property or assumption that make it false, from the outermost definition to the innermost formula. Empty where that is not
- * known, as of a property that only a behaviour without end violates.
+ * The parts of a violated invariant, property or assumption that make it false, from the outermost definition to the innermost formula. The
+ * list is empty if they are unknown, as for a liveness violation.
  */
 export function reasonsOf(model: Model, { verdict, property, error, states: path }: Violation): readonly Reason[] {
   if (error !== undefined || (verdict !== 'safety' && verdict !== 'assumption')) return [];
@@ -267,7 +267,7 @@ export interface Misfit {
 /** Of some values one that is not in the set of an expression; undefined where all are. */
 type Outside = (values: readonly Id[], set: X) => Id | undefined;
 
-/** The smallest part of a value that is not in what its set asks for. */
+/** The smallest part of a value that keeps it from being an element of its set. */
 export function misfitOf(heap: Heap, outside: Outside, whole: Misfit): Misfit {
   const inner = partOf(heap, outside, whole);
   return inner === undefined ? whole : misfitOf(heap, outside, inner);

@@ -14,12 +14,12 @@ import { type Condition, type Lasso, Product, type Question, TRUE } from './prod
 
 export type { Lasso };
 
-/** Looks for a behaviour from one of the first `initial` states that is as `assumed` and not as `negated` is the negation of. */
+/** Looks for a behaviour that starts in one of the first `initial` states and satisfies both `assumed` and `negated`. */
 export function findLasso(graph: BehaviourGraph, initial: number, assumed: readonly Formula[], negated: Formula): Lasso | undefined {
   return whole(lassoInParts(graph, initial, assumed, negated));
 }
 
-/** As `findLasso`, in parts. */
+/** Like `findLasso`, but pauses regularly (see `InParts`). */
 export function lassoInParts(
   graph: BehaviourGraph,
   initial: number,
@@ -30,8 +30,8 @@ export function lassoInParts(
 }
 
 /**
- * The shortest path from one of the first `initial` states that violates a property whatever comes after it, where nothing is assumed of what is fair:
- * what is violated is a matter of safety then. Undefined: only behaviours without end show the violation.
+ * The shortest path from one of the first `initial` states that violates a property however it continues, which makes it a safety
+ * violation. Returns undefined if only an infinite behaviour shows the violation.
  */
 export function violationWithin(
   graph: BehaviourGraph,
@@ -46,7 +46,7 @@ export function violationWithin(
   return paths.sort((a, b) => a.length - b.length)[0];
 }
 
-/** Is a formula true of one behaviour without end? It is a matter of this behaviour alone, whatever the specification assumes. */
+/** Whether a formula holds for one infinite behaviour, regardless of the specification's fairness. */
 export function isTrueOf(graph: BehaviourGraph, { prefix, cycle }: Lasso, formula: Formula): boolean {
   const states = [...prefix, ...cycle];
   const loop = prefix.length - 1;
@@ -132,7 +132,7 @@ function negation(f: Formula): Formula {
 
 /** How many cases TLC makes of the question whether the temporal properties can be violated: it names their number. */
 
-/** @returns 0 where the properties are true of everything; undefined where there are too many cases */
+/** The number of branches in which TLC checks the temporal properties. It is 0 if they are trivially true, and undefined if there are too many cases. */
 export function branchesOf(model: Model): number | undefined {
   const { liveness } = model;
   const program = compileProgram({ ...withoutProperties(model), liveness }, plainLayout(model.module), { temporal: 'as TLC' });
@@ -142,7 +142,7 @@ export function branchesOf(model: Model): number | undefined {
   return branchesIn({ k: 'and', parts: [...temporal.fairness, wrong] })?.length;
 }
 
-/** Does a violation of this property need a cycle with something again and again, or without it from some state on? A path of states is enough for others. */
+/** Whether only a cycle can violate this property. For other properties, a finite path is a counterexample. */
 export function isViolatedByCycles(model: Model, property: string): boolean {
   const { temporal } = compileProgram(model, plainLayout(model.module), { temporal: true });
   const formula = temporal?.negated.find(({ name }) => name === property)?.formula;

@@ -1,6 +1,6 @@
 /**
- * A long computation in parts. Between two of them whoever runs it may do something else, such as hear a signal; it must then go on where it was. Each
- * part takes a moment, unless one evaluation takes longer.
+ * A long computation that pauses regularly, so that the caller can do other work, such as handling a signal, and then resume it. Each part
+ * is short unless a single evaluation is slow.
  */
 export type InParts<T> = Generator<undefined, T, undefined>;
 

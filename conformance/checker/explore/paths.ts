@@ -5,7 +5,7 @@ import type { Lasso } from './liveness.ts';
 import type { ActionLabel, Trace } from './result.ts';
 import type { Canonical } from './symmetry.ts';
 
-/** What is known of the states that were reached, by their numbers. */
+/** The fingerprints and parents of the states that were reached, by state number. */
 export interface Reached {
   fingerprintA(n: number): number;
   fingerprintB(n: number): number;
@@ -13,7 +13,7 @@ export interface Reached {
   path(n: number): number[];
 }
 
-/** The behaviour that shows why a search stopped: found again by running the model along the recorded path. */
+/** The trace that shows why a search stopped. It is rebuilt by running the model along the recorded path. */
 export function traceOf(program: Program, reached: Reached, canonical: Canonical | undefined, stop: Stop | undefined): Trace | undefined {
   if (stop === undefined || (stop.at < 0 && stop.last === undefined)) return undefined;
   const states = stop.at < 0 ? [] : behaviourOf(program, reached, canonical, reached.path(stop.at));
@@ -21,7 +21,7 @@ export function traceOf(program: Program, reached: Reached, canonical: Canonical
   return { variables: program.model.module.variables.map((v) => v.name), states: [...states, ...tail] };
 }
 
-/** The states with these numbers, one after another, with the actions between them. */
+/** Rebuilds the states with these numbers, and the actions between them. */
 export function behaviourOf(
   program: Program,
   reached: Reached,
@@ -32,8 +32,8 @@ export function behaviourOf(
 }
 
 /**
- * A behaviour without end, or the path that shows a violation by itself.
- * @param states the states with these numbers, one after another, with the actions between them
+ * Makes the trace of a lasso, or of a finite path that violates a property.
+ * @param states rebuilds the states with these numbers, and the actions between them
  */
 export function lassoTrace(
   program: Program,
@@ -50,7 +50,7 @@ export function lassoTrace(
   return { variables, states: found.slice(0, -1), loop, back: found.at(-1)?.action };
 }
 
-/** No behaviour goes by all of these states: that may be where different states count as one. */
+/** Thrown if no behaviour passes through the recorded states, which can happen when VIEW or SYMMETRY merges states. */
 export class LostPath extends Error {}
 
 function label(program: Program, action: number): ActionLabel | undefined {

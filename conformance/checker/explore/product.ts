@@ -22,7 +22,7 @@ export interface Condition {
   readonly then: Formula;
 }
 
-/** What is asked of a counterexample: a run of the automaton on which each of these holds. */
+/** The requirements for a counterexample: a run of the automaton that meets every condition. */
 export interface Question {
   readonly automaton: Automaton;
   readonly conditions: readonly Condition[];
@@ -49,7 +49,7 @@ const CAPACITY = 1 << 12;
 /** So many nodes are looked at without a pause. */
 const PART = 1 << 14;
 
-/** Its nodes are pairs of a state and a node of the automaton, numbered in the order of their distance from the start. */
+/** The product of the state graph and an automaton. Its nodes are numbered by their distance from the start. */
 export class Product {
   private readonly graph: BehaviourGraph;
   private readonly question: Question;

@@ -78,7 +78,7 @@ export interface Progress {
   readonly seconds: number;
 }
 
-/** Adds up what runs on several models of one specification saw. A guard is the same in all of them by its place. */
+/** Adds up the coverage of several models of one specification. Guards are matched by their location. */
 export function mergeCoverage(runs: readonly (readonly ActionCoverage[])[]): readonly ActionCoverage[] {
   const actions = new Map<string, { fired: number; readonly guards: Map<string, GuardCoverage> }>();
   for (const { name, fired, guards } of runs.flat()) {
@@ -103,7 +103,7 @@ function sum(a: GuardCoverage, b: GuardCoverage): GuardCoverage {
 /** What says most comes first. */
 const DECIDES: readonly Decides[] = ['alone', 'error', 'never'];
 
-/** How much of the actions and guards was seen. */
+/** How many of the actions and guards were covered. */
 export interface CoverageSummary {
   readonly actions: number;
   readonly fired: number;
@@ -116,7 +116,7 @@ export interface CoverageSummary {
   readonly full: boolean;
 }
 
-/** Counts what was seen and what was not. */
+/** Counts the covered actions and guards. */
 export function summarizeCoverage(actions: readonly ActionCoverage[]): CoverageSummary {
   const guards = actions.flatMap((a) => a.guards);
   const fired = actions.filter((a) => a.fired > 0).length;
@@ -131,10 +131,13 @@ export function summarizeCoverage(actions: readonly ActionCoverage[]): CoverageS
   };
 }
 
-/** What has to be seen: nothing, all actions and both sides of all guards, or also that every guard matters. */
+/**
+ * The required coverage. `true` requires every action and both outcomes of every guard. `'decisive'` also requires that each guard is the
+ * only false one somewhere.
+ */
 export type CoverageDemand = boolean | 'decisive';
 
-/** Was it seen? */
+/** Whether the coverage meets the demand. */
 export function meetsDemand(actions: readonly ActionCoverage[], demand: CoverageDemand): boolean {
   const { full, idle } = summarizeCoverage(actions);
   return demand === false || (full && (demand === true || idle === 0));
@@ -147,17 +150,17 @@ interface CoverageFlags {
   readonly requireDecisive?: boolean;
 }
 
-/** What is required of the guards. */
+/** The coverage that the flags require. */
 export function demandOf(flags: CoverageFlags): CoverageDemand {
   return flags.requireDecisive === true ? 'decisive' : flags.requireCoverage === true;
 }
 
-/** Whether coverage is part of the answer: what is required has to be counted. */
+/** Whether to report coverage, because it was asked for or is required. */
 export function wantsCoverage(flags: CoverageFlags): boolean {
   return flags.coverage === true || demandOf(flags) !== false;
 }
 
-/** What has to be counted. A table that somebody reads has all of it. */
+/** The coverage to collect for these flags. `--coverage` prints a table, so it collects everything. */
 export function countedFor(flags: CoverageFlags & { readonly report?: string }): Counted {
   if (flags.coverage === true || demandOf(flags) === 'decisive') return 'decisive';
   return wantsCoverage(flags) || flags.report !== undefined;

@@ -36,7 +36,7 @@ export interface SimulateOptions {
   readonly coverage?: Counted;
 }
 
-/** `ok` says that no violation was met; the result is never complete, except where there is nothing to explore. */
+/** The result of a simulation. `ok` means only that no violation was found, so `complete` is false unless there was nothing to explore. */
 export interface SimulateResult extends CheckResult {
   readonly simulation: { readonly runs: number; readonly depth: number; readonly seed: number };
   /** The behaviours, if they were to be kept. */
@@ -45,7 +45,7 @@ export interface SimulateResult extends CheckResult {
   readonly lengths?: { readonly mean: number; readonly variance: number };
 }
 
-/** Who goes through the behaviours. */
+/** The threads that run the behaviours of a simulation. */
 export interface Crew {
   /** Goes through `count` behaviours, from the `first` on. @returns them in this order; after one that is the last of the simulation some may be missing */
   round(first: number, count: number): readonly Run[];
@@ -55,7 +55,7 @@ export interface Crew {
   close(): void;
 }
 
-/** What a crew is made from: this thread's walker, with what it knows, and what is to be called now and then. */
+/** The inputs for making a `Crew`: this thread's walker, its visited states and a progress callback. */
 export interface Duty {
   readonly program: Program;
   readonly options: WalkOptions;
@@ -67,9 +67,10 @@ export interface Duty {
 type Gather = (duty: Duty) => Crew;
 
 /**
- * Runs random behaviours of a model. Errors of evaluation are part of the result.
- * @param gather who goes through the behaviours; default: this thread alone. The result is the same. It is not asked where the model uses registers
- * or chance: then this thread goes through one after the other @throws TlaError
+ * Runs random behaviours of a model. Evaluation errors are part of the result.
+ * @param gather makes the threads that run the behaviours, which does not change the result. The default is this thread alone, and a model
+ * that uses registers or random operators always runs so.
+ * @throws TlaError
  */
 export function simulateModel(model: Model, options: SimulateOptions, gather: Gather = alone): SimulateResult {
   const started = performance.now();
@@ -111,7 +112,7 @@ function alone({ walker, report }: Duty): Crew {
   };
 }
 
-/** What calls `act` at every `n`-th call. */
+/** Returns a function that calls `act` on every `n`-th call. */
 export function every(n: number, act: () => void): () => void {
   let calls = 0;
   return () => {
@@ -120,7 +121,7 @@ export function every(n: number, act: () => void): () => void {
   };
 }
 
-/** A round without help. @param look called at every step */
+/** Runs a round of behaviours in this thread. @param look is called at every step */
 export function walkAlone(walker: Walker, first: number, count: number, look: () => void): readonly Run[] {
   const goesOn = (): boolean => {
     look();

@@ -28,7 +28,7 @@ export function withProgram<T>(model: Model, body: (program: Program) => T, opti
   return new KeptProgram(model, options).run(body);
 }
 
-/** The program of a model, kept from one use to the next. */
+/** Caches the compiled program of a model between uses. */
 export class KeptProgram {
   readonly model: Model;
   private readonly options: ProgramOptions;
@@ -98,7 +98,7 @@ export class Collector implements Sink {
   }
 }
 
-/** Makes a state that is given by its values the program's current one. */
+/** Sets the program's current state to these values. */
 export function loadValues(program: Program, values: readonly number[]): void {
   program.assign(values);
   program.hash();
@@ -114,7 +114,7 @@ export function successorsOf(program: Program, values: readonly number[]): reado
   return c.found;
 }
 
-/** The values of the initial states, within the constraints or not. The program's sink is replaced. */
+/** The values of the initial states, including those that violate a constraint. The program's sink is replaced. */
 export function initialStatesOf(program: Program): readonly (readonly number[])[] {
   const found: (readonly number[])[] = [];
   program.setSink({ action: -1, steps: false, offer: () => true, take: () => found.push(program.readT()) });
@@ -141,7 +141,7 @@ export function initUpTo(program: Program, limit: number, sink: Sink): boolean {
   return seen.count > limit;
 }
 
-/** The value of a constant or of a definition without arguments that is constant. @throws TlaError `usage` where there is none. */
+/** The value of a constant, or of a constant definition without arguments. @throws TlaError `usage` if the module has no such name */
 export function constantValue(model: Model, name: string): number {
   const sym = model.module.lookup(name);
   if (sym === undefined || sym.k === 'var')
@@ -158,7 +158,7 @@ export function evaluated(model: Model, x: X): number | undefined {
   return evaluateConstant(createGen(model, plainLayout(model.module)), x, undefined);
 }
 
-/** Takes steps once more for what they print and set: TLC does so where it shows a behaviour, and to see where one failed. */
+/** Repeats steps for their printed output and register writes. TLC does the same when it prints a trace or locates an error. */
 export class Repeated {
   private readonly model: Model;
   private readonly onPrint: (text: string) => void;
@@ -215,7 +215,7 @@ export class Repeated {
   }
 }
 
-/** Which action a step is, as TLC finds it: the first one that leads there. */
+/** Finds the action of a step. As in TLC, it is the first action that leads to the next state. */
 export class Steps {
   private readonly program: Program;
 
@@ -255,7 +255,7 @@ export class Steps {
 
 // ---- The value of any part of a specification: in a state with its successor, and with what its parameters stand for. ----
 
-/** What a parameter stands for: a value, an argument that nobody has evaluated yet, or an operator. */
+/** The binding of a parameter: a value, an unevaluated argument or an operator. */
 export type Bound =
   | { readonly k: 'value'; readonly id: number }
   | { readonly k: 'later'; readonly x: X; readonly env: Env }
@@ -355,8 +355,8 @@ type Shown = ReadonlyMap<string, number>;
 const FAILED = '_ALIASEvalError';
 
 /**
- * The behaviour as the configuration wants it shown: the fields of the record that its ALIAS is in each state. As in TLC the next state of the last one is
- * where the behaviour goes on, or the last one itself; a state in which the alias is no record, or has no value, shows its variables.
+ * Applies the configuration's ALIAS to each state of a trace. As in TLC, the successor of the last state is the start of the loop, or else
+ * that state itself. If the alias fails or is not a record, the state shows its variables.
  */
 export function aliased(model: Model, trace: Trace): Trace {
   const { alias } = model;

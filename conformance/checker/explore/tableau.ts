@@ -20,7 +20,7 @@ export interface Tableau {
   readonly initial: number;
 }
 
-/** Where nothing is asked but of cycles. */
+/** The tableau for a formula that only has conditions on cycles. */
 export const NO_TABLEAU: Tableau = { nodes: [{ holds: [], next: [0], keeps: [], isFree: false }], initial: 1 };
 
 /** Formulas are numbered; the same formula has the same number. */

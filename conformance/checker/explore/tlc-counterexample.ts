@@ -23,7 +23,7 @@ interface Budget {
   edges: number;
 }
 
-/** Finds the behaviour that TLC shows, or (`isPath`) the path of states. @returns undefined where there is none, or where it takes too long */
+/** Finds the lasso that TLC would show or, with `isPath`, its finite path. @returns undefined if there is none, or if the search takes too long */
 export function counterexampleOfTlc(program: Program, search: Search, options: SearchOptions, isPath: boolean): Lasso | undefined {
   const { graph, showAsTlc } = options;
   const { temporal, model } = program;

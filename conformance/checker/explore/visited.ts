@@ -81,7 +81,7 @@ export class Visited {
   }
 }
 
-/** The same array with twice the room. */
+/** Copies an array into one of twice the length. */
 export function doubled(a: Int32Array): Int32Array {
   const b = new Int32Array(a.length * 2);
   b.set(a);

@@ -23,7 +23,7 @@ export interface WalkOptions {
   readonly skipsInitial: boolean;
 }
 
-/** How a behaviour ended, if not because it was long enough. */
+/** Why a behaviour ended before it reached the maximum length. */
 export interface End {
   readonly verdict: Verdict;
   readonly message: string;
@@ -35,7 +35,7 @@ export interface End {
 
 type Stopped = Pick<End, 'verdict' | 'message'> & Partial<End>;
 
-/** What one behaviour did. Instances of actions and guards have the same numbers in every thread; values are ids of the walker's heap. */
+/** The record of one simulated behaviour. Action instances and guards have the same numbers in every thread, but values are ids in the walker's heap. */
 export interface Run {
   readonly index: number;
   readonly generated: number;
@@ -66,12 +66,12 @@ function ended(end?: Stopped): Outcome {
   return { end: end && { property: undefined, error: undefined, trace: undefined, ...end }, thrown: undefined };
 }
 
-/** Does the simulation end with this behaviour? */
+/** Whether this behaviour ends the simulation. */
 export function isLast(run: Run): boolean {
   return run.end !== undefined || run.enough || run.thrown !== undefined;
 }
 
-/** What a program prints. When it has to begin again, it is not said again. */
+/** The output of Print. If the program has to start again, lines that were already printed are not repeated. */
 export class Transcript {
   private readonly out: (text: string) => void;
   private spoken = 0;

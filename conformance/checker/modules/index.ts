@@ -26,7 +26,7 @@ const ternary = (...names: string[]): readonly NativeOperator[] => names.map((n)
 
 const NATURALS = [...values('Nat'), ...binary('+', '-', '*', '^', '<', '>', '<=', '>=', '..', '%', '\\div')];
 
-/** Module name -> its native operators. */
+/** The native operators of each module, by the module's name. */
 export const NATIVE_MODULES: ReadonlyMap<string, NativeModule> = new Map<string, NativeModule>([
   ['Naturals', { extends: [], operators: NATURALS }],
   ['Integers', { extends: ['Naturals'], operators: [...values('Int'), ...unary('-.')] }],
@@ -59,7 +59,7 @@ export const NATIVE_MODULES: ReadonlyMap<string, NativeModule> = new Map<string,
   ['TLAPS', { extends: [], operators: [] }],
 ]);
 
-/** Module name -> its text. */
+/** The text of each built-in module, by its name. */
 export const STANDARD_SOURCES: ReadonlyMap<string, string> = new Map(
   [...COLLECTIONS, ...MATHEMATICS, ...TOOLS, HTML, ...PROOFS].map((text) => [/MODULE (\w+)/.exec(text)?.[1] ?? '', text]),
 );
@@ -124,7 +124,7 @@ const REFUSED: Readonly<Record<string, readonly string[]>> = {
   SVG: ['NodesOfDirectedMultiGraph'],
 };
 
-/** The definitions that are not taken from the text: computed by the engine, or refused. */
+/** The definitions whose TLA+ text is not evaluated, because the engine computes or refuses them. */
 export const NATIVE_DEFINITIONS: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   [...new Set([...Object.keys(COMPUTED), ...Object.keys(REFUSED)])].map((m) => [
     m,
@@ -133,8 +133,8 @@ export const NATIVE_DEFINITIONS: ReadonlyMap<string, ReadonlySet<string>> = new 
 );
 
 /**
- * Module name -> what it extends in its newest version only. Older ones keep that to themselves, and specifications written for them have
- * definitions of their own by the same names, such as Max beside SequencesExt.
+ * For each module, the modules that only its newest version re-exports. Specifications written for older versions may define the same names
+ * themselves, such as Max beside SequencesExt.
  */
 export const LENT: ReadonlyMap<string, readonly string[]> = new Map([
   ['FiniteSetsExt', ['Integers', 'FiniteSets']],

@@ -282,7 +282,7 @@ export const TOOLS: readonly string[] = [
   DIFFERENTIAL_EQUATIONS,
 ];
 
-/** The community's module that writes pages: each operator is the text of an element. */
+/** The HTML module of the CommunityModules. Each operator returns the text of one element. */
 export const HTML: string = String.raw`
 -------------------------------- MODULE HTML --------------------------------
 LOCAL INSTANCE Sequences

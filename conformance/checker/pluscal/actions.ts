@@ -5,7 +5,7 @@ import { type Algorithm, type Assignment, type Block, block, type Procedure, typ
 
 const NOWHERE: Place = { line: 0, col: 0 };
 
-/** The actions of an algorithm, and the algorithm as its checksum wants it: with what the translation puts into blocks. */
+/** The actions of an algorithm, and the form of the algorithm from which its checksum is computed. */
 export interface Exploded {
   readonly actions: Algorithm<Step>;
   readonly left: Algorithm<Step>;
@@ -32,7 +32,7 @@ interface ExplodedBlock {
   readonly needsJump: boolean;
 }
 
-/** @param hasCounter whether there is a program counter */
+/** Splits an algorithm into its actions. @param hasCounter whether there is a program counter */
 export function explode(algorithm: Algorithm<Step>, hasCounter: boolean): Exploded {
   const { procedures, processes, body } = algorithm;
   const exploder = new Exploder(procedures, hasCounter);

@@ -21,8 +21,8 @@ function reachedCalls({ procedures }: Algorithm<Step>, first: readonly CallState
 }
 
 /**
- * The translator notes the calls of a process before it expands macros.
- * @param translation the one in the file, which shows the fairness that options asked for
+ * Finds procedures that lose their fairness, because the translator records a process's calls before it expands macros.
+ * @param translation the translation in the file, which shows the fairness that options requested
  */
 export function lostFairness({ read, actions }: Analysed, translation: string): readonly Finding[] {
   const { algorithm, parsed } = read;

@@ -19,7 +19,7 @@ interface Usage {
 
 type MacroCall = Extract<Statement, { kind: 'macro' }>;
 
-/** @param declared the constants and definitions that the algorithm can use */
+/** Finds names that a macro or a binder captures. @param declared the constants and definitions that the algorithm can use */
 export function captures({ algorithm, macros }: Parsed, declared: readonly string[]): readonly Finding[] {
   const variables = variablesOf(algorithm);
   const global = new Set([...declared, ...variables.map(({ name }) => name)]);

@@ -18,7 +18,7 @@ export function checksum(text: string): string {
   return ((sum ^ 0xffffffff) >>> 0).toString(16);
 }
 
-/** The tree of an algorithm as a text. @param isEarly whether an option asks for a version before 1.5, which has no fairness */
+/** Serializes the tree of an algorithm for its checksum. @param isEarly whether an option requests a version before 1.5, which has no fairness */
 export function treeText(algorithm: Algorithm<Step>, isEarly: boolean): string {
   return new TreeText(isEarly).algorithm(algorithm);
 }

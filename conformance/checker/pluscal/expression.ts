@@ -29,7 +29,7 @@ interface Position {
 
 export type NewWord = readonly [kind: Kind, text: string, column?: number, at?: Place];
 
-/** A word of the algorithm with its place. */
+/** A word of the algorithm with its location. */
 export interface Mention {
   readonly text: string;
   readonly at: Place;

@@ -5,7 +5,7 @@ import { Mistake, placeText } from './mistake.ts';
 import { Changes, needsParentheses, type Output, unchangedOne, wrapped } from './output.ts';
 import type { Assignment, Statement, Step } from './tree.ts';
 
-/** What the formulas of an algorithm have in common. */
+/** The context that all formulas of an algorithm share. */
 export interface Scope {
   readonly variables: readonly string[];
   /** Variables of which each process has one; `pc` and `stack` are besides. */
@@ -270,7 +270,7 @@ function grouped(parts: readonly Assignment[]): readonly (readonly Assignment[])
   return [...groups.values()];
 }
 
-/** An expression within an action: what has changed gets a prime, and variables of processes the index of theirs. */
+/** Rewrites an expression for use in an action. Assigned variables get a prime, and process variables get the index of their process. */
 export function inState(
   expression: Expression,
   { hasProcesses, indexed }: Scope,

@@ -3,7 +3,7 @@ import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
 import { type Block, block, blocksOf, type Procedure, type Statement, type Step } from './tree.ts';
 
-/** A label that is needed where there is none. */
+/** A label that the algorithm needs but does not have. */
 export interface AddedLabel {
   readonly label: string;
   readonly at: Place;
@@ -21,7 +21,7 @@ interface After {
   readonly isNewStep: boolean;
 }
 
-/** Gives labels to an algorithm, part by part: the numbers of the new ones go on. */
+/** Adds missing labels to the parts of an algorithm. The numbering continues from one part to the next. */
 export class Labeller {
   readonly added: AddedLabel[] = [];
   private readonly labels = new Map<Statement, string>();
@@ -199,13 +199,13 @@ function overlap(a: Variables, b: Variables): boolean {
   return [...b].some((variable) => a.has(variable));
 }
 
-/** How many steps an algorithm is in: whether it needs a program counter at all, and whether it can end. */
+/** Whether an algorithm needs a program counter, and whether it can terminate. */
 export interface Course {
   readonly needsCounter: boolean;
   readonly canEnd: boolean;
 }
 
-/** The only step of a body may be `while (TRUE)`, which never ends. */
+/** Analyses a body. If its only step is `while (TRUE)`, it never ends and needs no program counter. */
 export function courseOf([step, second]: readonly Step[]): Course {
   const [loop, after] = step?.statements ?? [];
   if (loop === undefined) return { needsCounter: false, canEnd: false };

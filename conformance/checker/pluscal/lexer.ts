@@ -28,7 +28,7 @@ const NUMBER = /\\[bBoOhH]\d+/y;
 const STRING = /"((?:[^"\\]|\\["\\tnfr])*)"/y;
 const NAMED_SYMBOL = /\\[A-Za-z]+/y;
 
-/** Reads words where they are asked for, so that what follows the algorithm need not have any. */
+/** Reads tokens on demand, because the text after the algorithm may not be valid PlusCal. */
 export class Lexer {
   private readonly lines: readonly string[];
   private readonly tokens: Token[] = [];

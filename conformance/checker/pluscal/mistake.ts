@@ -1,6 +1,6 @@
 /** What keeps an algorithm from its translation, and where. */
 
-/** A place in the file, counted from 1; tabs go to the next multiple of eight. */
+/** A location in the file, counted from 1. A tab advances to the next multiple of eight. */
 export interface Place {
   readonly line: number;
   readonly col: number;

@@ -2,7 +2,7 @@
 import type { Expression, Mention } from './expression.ts';
 import type { Place } from './mistake.ts';
 
-/** A line of a translation, and what it comes from in the algorithm. */
+/** A line of a translation, with the words and the statement that it comes from. */
 export interface Line {
   readonly text: string;
   readonly words: readonly Mention[];
@@ -65,7 +65,7 @@ export class Output {
   }
 }
 
-/** How often an action assigns to each variable; two assignments are one too many. */
+/** Counts an action's assignments to each variable. A second assignment is an error. */
 export class Changes {
   private readonly counts: Map<string, number>;
 
@@ -99,7 +99,7 @@ export class Changes {
   }
 }
 
-/** Names with commas between them, in lines of a width. */
+/** Joins names with commas, and wraps them to a width. */
 export function wrapped(names: readonly string[], width: number): readonly string[] {
   const lines: string[] = [];
   let line = '';
@@ -119,7 +119,7 @@ export function unchangedOne(name: string): string {
   return name.length > 5 ? `UNCHANGED ${name}` : `${name}' = ${name}`;
 }
 
-/** Whether an expression after `x' = ` needs parentheses, for all that is known from its first line. */
+/** Whether an expression after `x' = ` needs parentheses, judged from its first line only. */
 export function needsParentheses(expression: Expression): boolean {
   const [line] = expression.texts();
   if (line === undefined) return false;

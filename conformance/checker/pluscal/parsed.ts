@@ -4,7 +4,7 @@ import type { Expr, Unit } from '../syntax/ast.ts';
 import { parseModules } from '../syntax/parser.ts';
 import type { Expression, Mention } from './expression.ts';
 
-/** The definitions in `before` followed by an expression's lines; none if that is not TLA+. */
+/** Parses `before` followed by an expression as TLA+ definitions. Returns an empty list if the text does not parse. */
 export function unitsOf(before: string, expression: Expression): readonly Unit[] {
   const text = `---- MODULE M ----\n${before}${expression.texts().join(`\n${' '.repeat(before.length)}`)}\n====`;
   return orUndefined(() => parseModules({ path: 'M.tla', text }))?.[0]?.units ?? [];

@@ -6,7 +6,7 @@ import type { Reader } from './reader.ts';
 import type { Part, Procedure, Process, Statement } from './tree.ts';
 import { type Algorithm, type Assignment, type Block, block, type Declaration, type Fairness, type Macro } from './tree.ts';
 
-/** What was read, and what the steps and the fairness of an algorithm depend on besides. */
+/** A parsed algorithm, with the facts that its steps and fairness depend on. */
 export interface Parsed {
   readonly algorithm: Algorithm<Statement>;
   readonly macros: readonly Macro[];

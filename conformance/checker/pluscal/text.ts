@@ -1,7 +1,7 @@
 /** The file around an algorithm: where it begins, its options, and the comments that its translation goes between. */
 import { Mistake, type Place } from './mistake.ts';
 
-/** A file in lines, with its algorithm and the translation that it has. */
+/** The lines of a file, with the positions of its algorithm and its translation. */
 export interface Located {
   /** As they were, without the old translation. */
   readonly lines: readonly string[];
@@ -22,7 +22,7 @@ const END = '\\* END TRANSLATION ';
 const CHECKSUMS =
   /(\\\* BEGIN TRANSLATION\s+\(\s*ch(?:ec)?ksum\(p(?:lus)?cal\)\s*)(?:(=\s*")([0-9A-Fa-f]*)(")|\\in\s*STRING)(\s*\/\\\s*ch(?:ec)?ksum\(tla\+?\)\s*)(?:(=\s*")([0-9A-Fa-f]*)(")|\\in\s*STRING)\s*\)/i;
 
-/** Lines without tabs, each with a space at its end. */
+/** Expands the tabs in each line, and appends a space. */
 export function untabbed(lines: readonly string[]): readonly string[] {
   return lines.map((line) => {
     let result = '';
@@ -44,7 +44,7 @@ export function optionsIn(lines: readonly string[]): { readonly words: readonly 
   return { words: (list[1] ?? '').split(/[\s,]+/).filter((word) => word !== ''), place };
 }
 
-/** The line with a pair of words, from a line on; -1 if there is none. */
+/** The index of the first line at or after `from` that contains two words in a row, or -1. */
 export function lineWith(lines: readonly string[], first: string, second: string, from: number = 0): number {
   return lines.findIndex((line, i) => {
     const at = line.indexOf(first);
@@ -129,13 +129,13 @@ function withoutComments(lines: readonly string[], first: number, column: number
   return result;
 }
 
-/** The checksums in the first line of a translation, where it has any. */
+/** The checksums in the first line of a translation, if any. */
 export function checksumsIn(line: string): { readonly pcal: string | undefined; readonly tla: string | undefined } {
   const [, , , pcal, , , , tla] = CHECKSUMS.exec(line) ?? [];
   return { pcal, tla };
 }
 
-/** The first line of a translation with its checksums, where it has any. */
+/** Updates the checksums in the first line of a translation, if it has any. */
 export function withChecksums(line: string, pcal: string, tla: string): string {
   return line.replace(CHECKSUMS, (whole: string, ...groups: readonly (string | undefined)[]) => {
     const [, open, , , , openTla] = groups;

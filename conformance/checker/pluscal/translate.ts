@@ -25,7 +25,7 @@ export interface Translation {
   readonly hasDefault: boolean;
 }
 
-/** @param words options as on the command line of the Java translator @throws TlaError */
+/** Translates the PlusCal algorithm in a file. @param words options as on the command line of the Java translator @throws TlaError */
 export function translatePlusCal(source: Source, words: readonly string[] = []): Translation {
   let isReading = false;
   try {
@@ -70,7 +70,7 @@ function translate(text: string, given: PlusCalOptions): Translation {
   };
 }
 
-/** The lines of a file; the last one may have no end. */
+/** Splits a file into lines. The last line does not need a line break. */
 export function linesOf(text: string): readonly string[] {
   const lines = text.split(/\r\n|\r|\n/);
   return lines.at(-1) === '' ? lines.slice(0, -1) : lines;
@@ -87,7 +87,7 @@ export interface Analysed {
   readonly pcal: string;
 }
 
-/** All but the text of the translation. @throws Mistake */
+/** Does all the work of a translation except writing its text. @throws Mistake */
 export function analysed(lines: readonly string[], given: PlusCalOptions): Analysed {
   const inFile = optionsIn(untabbed(lines));
   const options = inFile === undefined ? given : withOptions(given, inFile.words, inFile.place);
@@ -190,7 +190,7 @@ export interface TranslationState {
 
 const CURRENT: TranslationState = { isMissing: false, changed: undefined, isLabelled: false, isRenamed: false };
 
-/** Only the module itself counts, and not what stands before and after it. */
+/** Whether the translation in a file is up to date. Text before and after the module is ignored. */
 export function translationState(text: string): TranslationState {
   if (!/--(fair\s+)?algorithm/.test(text)) return CURRENT;
   const all = linesOf(text);
@@ -215,7 +215,7 @@ export function translationState(text: string): TranslationState {
   };
 }
 
-/** Undefined for an algorithm with a mistake. @param label whether missing labels are added */
+/** Analyses an algorithm, or returns undefined if it has an error. @param label whether missing labels are added */
 export function translatable(lines: readonly string[], label: boolean = false): Analysed | undefined {
   try {
     return analysed(lines, { ...DEFAULTS, label });
@@ -229,7 +229,7 @@ export function translatable(lines: readonly string[], label: boolean = false): 
 
 const DELIMITER = '\\* Add statements after this line.';
 
-/** @param before the configuration that there is */
+/** The configuration file for a translation. @param before the text of the existing configuration, if any */
 export function configurationOf({ options, hasDefault }: Pick<Translation, 'options' | 'hasDefault'>, before: string | undefined): string {
   const lines = before === undefined ? [DELIMITER] : before.split(/\r\n|\r|\n/);
   if (before !== undefined && lines.at(-1) === '') lines.pop();

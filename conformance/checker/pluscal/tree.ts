@@ -2,7 +2,7 @@
 import type { Expression } from './expression.ts';
 import type { Place } from './mistake.ts';
 
-/** A variable with its initial value, or the set that has it; without either it is `defaultInitValue`. */
+/** A variable with its initial value or its set of initial values. Without either, it starts as `defaultInitValue`. */
 export interface Declaration {
   readonly name: string;
   readonly isEqual: boolean;
@@ -18,7 +18,7 @@ export interface Assignment {
   readonly at: Place;
 }
 
-/** Statements of which the first ones belong to the step that they begin in; each label begins a step of its own. */
+/** A list of statements. Those in `first` continue the current step, and each label starts a new step. */
 export interface Block {
   readonly first: readonly Statement[];
   readonly steps: readonly Step[];
@@ -66,7 +66,7 @@ export interface Macro {
   readonly written: readonly Statement[];
 }
 
-/** What procedures and processes have in common. */
+/** The fields that procedures and processes share. */
 export interface Part {
   readonly name: string;
   readonly at: Place;
@@ -92,7 +92,7 @@ export interface Process<B> extends Part {
   readonly body: readonly B[];
 }
 
-/** @typeParam B what bodies consist of: statements as they are read, and steps once each of them has its label */
+/** A PlusCal algorithm. @typeParam B the elements of a body: statements after parsing, and steps after labelling */
 export interface Algorithm<B> {
   readonly name: string;
   readonly declarations: readonly Declaration[];
@@ -104,7 +104,7 @@ export interface Algorithm<B> {
   readonly body: readonly B[];
 }
 
-/** What the formulas of an algorithm depend on besides its statements. */
+/** The settings that an algorithm's formulas depend on, apart from its statements. */
 export interface Shape {
   readonly hasCounter: boolean;
   /** The algorithm can end, and may then stutter for ever. */
@@ -140,7 +140,7 @@ export function blocksOf(statement: Statement): readonly Block[] {
   }
 }
 
-/** Statements or steps, as a list of all statements in them at any depth. */
+/** All statements in a body, at any depth. */
 export function allStatements(body: readonly (Statement | Step)[]): readonly Statement[] {
   return body.flatMap((one) =>
     'kind' in one
@@ -149,7 +149,7 @@ export function allStatements(body: readonly (Statement | Step)[]): readonly Sta
   );
 }
 
-/** The expressions of a statement itself, without those of the statements within it. */
+/** The expressions directly in a statement, excluding nested statements. */
 export function expressionsOf(statement: Statement): readonly Expression[] {
   if (statement.kind === 'assign') return statement.parts.flatMap(({ index, value }) => [index, value]);
   if ('args' in statement) return statement.args;

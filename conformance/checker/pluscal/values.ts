@@ -42,7 +42,10 @@ export function oldValues(actions: Algorithm<Step>, definitions: readonly Unit[]
   return found;
 }
 
-/** The translator decides on parentheses by the first line of a value, and gives none to the variables of a single process. */
+/**
+ * Finds values that lack parentheses in the translation. The translator looks only at a value's first line, and adds none for the variables
+ * of a single process.
+ */
 export function missingParentheses(actions: Algorithm<Step>): readonly Finding[] {
   const { declarations, procedures, processes } = actions;
   const ofProcedures = procedures.flatMap((one) => [...one.params, ...one.declarations]);

@@ -15,7 +15,7 @@ const ASSOCIATIVE: ReadonlySet<string> = new Set(['/\\', '\\/', '\\cup', 'TLC!@@
 
 const written = new WeakMap<X, X>();
 
-/** The expression as it is grouped in the text: for names of subexpressions, and where a configuration replaces the operator. */
+/** Returns an expression with the grouping of its source text. Subexpression names and operator replacements in a configuration depend on that grouping. */
 export function asWritten(x: X): X {
   return written.get(x) ?? x;
 }
@@ -27,7 +27,7 @@ export function balanced<T>(items: readonly T[], join: (left: T, right: T) => T)
   return join(balanced(items.slice(0, half), join), balanced(items.slice(half), join));
 }
 
-/** Resolves a long chain; undefined for any other expression. */
+/** Resolves a long chain of one operator, such as `a + b + c + ...`. Returns undefined for any other expression. */
 export function resolveChain(e: ExprOf<'apply'>, scope: Scope, resolve: (operand: Expr) => X): X | undefined {
   const { name } = e;
   if (!isLink(e.args[0], name)) return undefined;

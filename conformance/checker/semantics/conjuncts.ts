@@ -15,7 +15,7 @@ export interface Conjunct extends Named {
   close(part: X): X;
 }
 
-/** What a conjunct is: of the first state, of all states, of all steps, or another temporal formula. */
+/** The kind of a conjunct: it constrains the first state, every state or every step, or it is some other temporal formula. */
 export type Kind = 'initial' | 'invariant' | 'steps' | 'temporal';
 
 export function kindOf({ x, close }: Pick<Conjunct, 'x' | 'close'>): Kind {
@@ -25,12 +25,12 @@ export function kindOf({ x, close }: Pick<Conjunct, 'x' | 'close'>): Kind {
   return always !== undefined && levelOf(close(always)) <= 1 ? 'invariant' : 'temporal';
 }
 
-/** P of `[]P`. */
+/** Returns `P` if the expression is `[]P`. */
 export function alwaysOf(x: X): X | undefined {
   return x.k === 'prim' && x.op === '[]' ? x.args[0] : undefined;
 }
 
-/** `[A]_v` of `[][A]_v`. */
+/** Returns `[A]_v` if the conjunct is `[][A]_v`. */
 export function stepsOf({ x }: Conjunct): XOf<'boxAction'> | undefined {
   const always = alwaysOf(x);
   return always?.k === 'boxAction' ? always : undefined;
@@ -51,7 +51,7 @@ interface Around {
   readonly quantifiers: readonly XOf<'quant'>[];
 }
 
-/** @param throughSets whether to look into `\A p \in P : ...`, where P is constant */
+/** Splits a formula into its conjuncts. @param throughSets whether to split inside `\A p \in P : ...`, where P is constant */
 export function conjunctsOf({ name, x }: Named, given: Given, throughSets: boolean): readonly Conjunct[] {
   const visit = (part: X, { within, quantifiers }: Around, via: string): readonly Conjunct[] => {
     if (part.k === 'prim' && part.op === '/\\') return part.args.flatMap((a) => visit(a, { within, quantifiers }, via));

@@ -28,7 +28,7 @@ export interface ParamSym {
   readonly loc: Loc;
 }
 
-/** A definition. `native` names the implementation of an operator of a standard module; it goes before the body, if there is one. */
+/** A definition. For an operator of a standard module, `native` names the built-in implementation, which takes precedence over the body. */
 export interface OpSym {
   readonly k: 'op';
   readonly name: string;
@@ -79,8 +79,8 @@ export interface ExceptUpdate {
 }
 
 /**
- * An action as its module has it, where an INSTANCE replaces variables of the module by expressions. ENABLED is about the module's own
- * variables: their values now are those of the expressions, the next ones are free (Specifying Systems, 17.8).
+ * An action in terms of its own module's variables, before INSTANCE replaces them by expressions. ENABLED needs this form: the current
+ * values of these variables come from the expressions, and their next values are free (Specifying Systems, 17.8).
  */
 export interface OwnAction {
   readonly action: X;
@@ -136,13 +136,13 @@ export interface Named {
 
 export type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
 
-/** The body of a definition that has one: all but those of the standard modules. */
+/** The body of a definition. Must not be called for a built-in operator without a body. */
 export function bodyOf(op: OpSym): X {
   if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
   return op.body;
 }
 
-/** A module after resolution, with everything that its name scope holds. */
+/** A module whose names are resolved, with all the definitions that are visible in it. */
 export interface ResolvedModule {
   readonly name: string;
   readonly constants: readonly ConstSym[];
@@ -242,7 +242,7 @@ export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
   }
 }
 
-/** Does it mean the same wherever it stands: is each parameter and local definition in it bound in it, too? */
+/** Whether an expression binds every parameter and local definition that it uses, so that it means the same in any scope. */
 export function isClosed(x: X): boolean {
   const bound = new Set<Callee>();
   const used = new Set<Callee>();
@@ -277,7 +277,7 @@ function freeParameters(x: X): ReadonlySet<ParamSym> {
   return free;
 }
 
-/** The expression where parameters stand for these arguments: the call of a definition made for it. Others stand for what they did. */
+/** Substitutes arguments for parameters, by wrapping the expression in a new definition and calling that. Parameters without an argument are unchanged. */
 export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefined): X {
   const params = [...freeParameters(x)];
   const given = params.map(argumentOf);
@@ -389,12 +389,12 @@ export function levelOfOperator(op: OpSym): number {
   return op.body === undefined ? 0 : levelOf(op.body);
 }
 
-/** What TLC says where a variable is evaluated outside of all states. */
+/** The error for a variable that is evaluated without a state. */
 export function withoutValue({ name, loc }: Pick<VarSym, 'name' | 'loc'>): TlaError {
   return new TlaError('evaluation', `In evaluation, the identifier ${name} is either undefined or not an operator`, loc);
 }
 
-/** The first variable in an expression or in the definitions that it calls, with its place there. */
+/** The first variable in an expression or in the definitions that it calls, with its location. */
 export function variableIn(x: X, seen: Set<X> = new Set()): { readonly name: string; readonly loc: Loc } | undefined {
   if (seen.has(x)) return undefined;
   seen.add(x);
@@ -407,8 +407,8 @@ export function variableIn(x: X, seen: Set<X> = new Set()): { readonly name: str
 }
 
 /**
- * What stands for a variable is met at each of its uses. A set or a function becomes a definition, since the value of one is computed once for each
- * state. No configuration can name it.
+ * Wraps a set or function that is substituted for a variable in a hidden definition. The expression appears at each use of the variable,
+ * and a definition's value is computed only once per state.
  */
 export function asDefinition(body: X): X {
   if (!isCollection(body) || !isClosed(body)) return body;

@@ -10,7 +10,7 @@ const LOGICAL: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 const LEVELS: readonly string[] = ['constants', 'states', 'steps', 'behaviours'];
 const SUBSCRIPTED = { boxAction: '[A]_v', angleAction: '<<A>>_v', fairness: 'WF_v(A) or SF_v(A)' } as const;
 
-/** Checks definitions and assumptions whose names are all resolved. @throws TlaError `parse` */
+/** Checks the levels of resolved definitions and assumptions. @throws TlaError `parse` */
 export function checkLevels(
   definitions: Iterable<Pick<OpSym, 'body'>>,
   assumptions: readonly { readonly body: X }[],
@@ -41,8 +41,9 @@ export function checkLevels(
 }
 
 /**
- * Checks what an INSTANCE puts in the place of declared names: in a module with variables, each as it is declared; in others whatever makes no
- * temporal formula of an assumption. @throws TlaError `parse`
+ * Checks the levels of the expressions that an INSTANCE substitutes. In a module with variables, each must have the level of its
+ * declaration. In a constant module, any level is allowed unless it makes an assumption temporal.
+ * @throws TlaError `parse`
  */
 export function checkSubstitutions(
   module: string,

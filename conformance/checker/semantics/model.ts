@@ -67,7 +67,7 @@ export interface Model {
   readonly checkDeadlock: boolean;
 }
 
-/** Binds a configuration to a module. @throws TlaError `config` where it names what does not exist or does not fit. */
+/** Applies a configuration to a module. @throws TlaError `config` if it names something that does not exist or does not fit */
 export function buildModel(module: ResolvedModule, config: Config, heap: Heap): Model {
   return withinStack(
     () => modelOf(module, config, heap),
@@ -127,12 +127,12 @@ function upTo<T extends Named | undefined>(level: 0 | 1, part: T, what: string):
   throw new TlaError('config', `The ${what} ${part.name} ${level === 0 ? 'is not constant' : 'is about more than one state'}`, part.x.loc);
 }
 
-/** The model without what is to be shown of it: for who only takes its steps. */
+/** Removes all properties from a model, for callers that only need its steps. */
 export function withoutProperties(model: Model): Model {
   return { ...model, invariants: [], impliedInits: [], impliedActions: [], liveness: [], possible: [] };
 }
 
-/** Is there any behaviour to look at? The Toolbox asks for the value of an expression by an assumption, and says FALSE for the initial predicate. */
+/** Whether the model has any behaviour to explore. The Toolbox evaluates an expression with a model whose initial predicate is FALSE. */
 export function hasBehaviour({ init }: Model): boolean {
   return init !== undefined && !isFalse(init.x);
 }
@@ -471,7 +471,7 @@ interface Implied {
   readonly liveness: Named[];
 }
 
-/** What one of the properties asks, by kind. */
+/** Splits one property into its invariants, initial predicates, step predicates and liveness conditions. */
 export function impliedBy(model: Model, property: Named): Implied {
   const implied: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
   classify(property, model, implied, model.module.variables);

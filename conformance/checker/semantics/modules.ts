@@ -9,7 +9,7 @@ import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.t
 import { type Entry, Mistakes, nativeEntries, paramSym, recursivePlaceholder, Scope, Unreadable } from './scope.ts';
 import { Substitutions } from './substitutions.ts';
 
-/** Where modules come from: the text of module `name` for a module that stands at `from`, or undefined. */
+/** Returns the text of the module `name`, which the module in `from` refers to, or undefined if it is not found. */
 export type ModuleReader = (name: string, from: Source) => Source | undefined;
 
 /** How module texts are read and parsed. */
@@ -65,7 +65,7 @@ interface ModuleScope {
   readonly nested: Map<string, { module: Module; scope: Scope }>;
 }
 
-/** Resolves the module of `root` and all that it reads. @throws TlaError `parse`. */
+/** Resolves the root module and all modules that it extends or instantiates. @throws TlaError `parse` */
 export function resolveModule(root: Module, options: LoaderOptions): ResolvedModule {
   try {
     const loader = new Loader(options);

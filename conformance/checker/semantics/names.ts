@@ -18,7 +18,7 @@ interface Words {
 /** Words that TLC knows before it reads anything. */
 const FIRST: readonly string[] = ['STRING', 'FALSE', 'TRUE', 'BOOLEAN', 'SUBSET', 'UNION', 'DOMAIN', 'ENABLED', 'UNCHANGED'];
 
-/** Names that TLC has by itself, once it has parsed the specification: the fields of the records that TLCGet gives. They come when it gives one. */
+/** The field names of the records that TLCGet returns. TLC registers these strings only when it first returns such a record, which affects their order. */
 export const FIELDS: readonly string[] = [
   ...['exit', 'pause', 'config', 'spec', 'coverage', 'action', 'install', 'id', 'behavior', 'all', 'all:named'],
   ...['mode', 'deadlock', 'seed', 'fingerprint', 'worker', 'traces', 'depth', 'aril', 'sched'],
@@ -89,7 +89,7 @@ const STANDARD: ReadonlyMap<string, Words> = new Map([
   ],
 ]);
 
-/** All names in TLC's order. `find` gives the modules that were read. */
+/** Returns all names in the order in which TLC sorts them. `find` returns a loaded module. */
 export function namesInOrder(root: Module, find: (name: string) => Module | undefined): readonly string[] {
   const known = new Map<string, Words>();
   const wordsOf = (name: string): Words | undefined => {

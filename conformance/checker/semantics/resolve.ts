@@ -25,7 +25,7 @@ import {
 } from './scope.ts';
 import { labelled, selected, unsupportedName } from './subexpressions.ts';
 
-/** What the surroundings of an expression provide. */
+/** The information about the enclosing module that resolving an expression needs. */
 export interface ResolveContext {
   readonly moduleName: string;
   /** Parameters of the instance being expanded; they lead the parameters of every definition in it. */
@@ -41,7 +41,7 @@ export function resolveExpr(e: Expr, scope: Scope, ctx: ResolveContext): X {
   return new Resolver(ctx).expr(e, scope);
 }
 
-/** The operator that a path names without its arguments; undefined where it is an expression. */
+/** Resolves a path without arguments to an operator. Returns undefined if the path names an expression. */
 export function resolveOperator(steps: readonly PathStep[], scope: Scope, ctx: ResolveContext): Callee | undefined {
   return new Resolver(ctx).operatorOf(steps, scope);
 }

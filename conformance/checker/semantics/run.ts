@@ -6,7 +6,7 @@ import { type Loc, TlaError } from '../common/errors.ts';
 import { Chance } from '../values/chance.ts';
 import { levelOf, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
 
-/** How far a run has come. */
+/** The progress of a run. */
 export interface Statistics {
   readonly generated: number;
   readonly distinct: number;
@@ -21,7 +21,7 @@ export interface Statistics {
   readonly simulated?: { readonly steps: ReadonlyMap<string, number>; readonly mean: number; readonly variance: number };
 }
 
-/** What kind of run it is. */
+/** The mode and settings of a run. */
 export interface RunOptions {
   readonly mode: 'bfs' | 'simulate';
   readonly checkDeadlock: boolean;
@@ -32,7 +32,7 @@ export interface RunOptions {
   readonly traces?: number;
 }
 
-/** What lies outside of the specification, for the operators that read it. */
+/** The environment variables and files that I/O operators can read. */
 export interface Outside {
   readonly environment: Readonly<Record<string, string>>;
   /** The folder of the program that runs the specification. */
@@ -47,10 +47,10 @@ export interface Outside {
   readonly effects?: Effects;
 }
 
-/** How a file is opened to be written, as Java calls it. */
+/** A mode for opening a file to write, named as in Java's StandardOpenOption. */
 export type OpenOption = 'WRITE' | 'APPEND' | 'CREATE' | 'CREATE_NEW' | 'TRUNCATE_EXISTING' | 'SPARSE' | 'SYNC' | 'DSYNC';
 
-/** What a specification does to the machine, where whoever runs it allows that. */
+/** The side effects that a specification may have if the user allows I/O. */
 export interface Effects {
   /** @param how with `folders` those that lead to the file are made, too @throws TlaError `evaluation` */
   write(
@@ -65,7 +65,7 @@ export interface Effects {
   ): { readonly exitValue: number; readonly stdout: string; readonly stderr: string };
 }
 
-/** An action with the values of its parameters, and where it is defined. */
+/** An action with the values of its parameters and the location of its definition. */
 export interface StepTaken {
   readonly name: string;
   readonly parameters: readonly { readonly name: string; readonly value: number }[];
@@ -74,7 +74,7 @@ export interface StepTaken {
 
 const NOTHING: Statistics = { generated: 0, distinct: 0, initial: 0, queue: 0, diameter: 1 };
 
-/** One run at a time. */
+/** The mutable state of the current run, such as its options and TLC's registers. */
 export class Run {
   options: RunOptions = { mode: 'bfs', checkDeadlock: true, seed: 0 };
   /** By number, or by a name that begins with "s:" or "-D": ids of the model's heap. */
@@ -203,7 +203,7 @@ export class Run {
 
 // What `_POSSIBLE` of a configuration asks for: each predicate is counted in every state, or in every step, and has to be true in one.
 
-/** Wraps the predicates so that they are counted where they are evaluated; what comes out is always true. */
+/** Wraps each predicate so that it counts the times that it holds, and always returns TRUE. */
 export function counted(predicates: readonly Named[]): readonly Named[] {
   return predicates.map(({ name, x }) => {
     if (levelOf(x) > 2)
@@ -212,7 +212,7 @@ export function counted(predicates: readonly Named[]): readonly Named[] {
   });
 }
 
-/** Was each of them true once? */
+/** For each predicate, makes a check that it held at least once. */
 export function witnessed(predicates: readonly Named[]): readonly Named[] {
   return predicates.map(({ name, x }) => ({ name, x: computed('_CheckName', { k: 'str', value: name, loc: x.loc }, x.loc) }));
 }

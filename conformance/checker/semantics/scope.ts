@@ -37,7 +37,7 @@ export function paramSym(p: Param): ParamSym {
   return { k: 'param', name: p.name, arity: p.arity, loc: p.loc };
 }
 
-/** The placeholder for `RECURSIVE Op(_)`. */
+/** Makes the placeholder for a `RECURSIVE Op(_)` declaration. */
 export function recursivePlaceholder(
   p: Param,
   ctx: { readonly moduleName: string; readonly instanceParams: readonly ParamSym[] },
@@ -64,12 +64,12 @@ export function arityOf(op: Callee): number {
   return op.k === 'op' ? op.params.length : op.arity;
 }
 
-/** Can it be an argument that takes so many values? An operator of operators can be none. */
+/** Whether an operator can be passed where one with `arity` value parameters is expected. A higher-order operator never can. */
 export function isOperator(op: Callee, arity: number): boolean {
   return arityOf(op) === arity && (op.k !== 'op' || op.params.every((param) => param.arity === 0));
 }
 
-/** `\cup` and the like passed as an argument. */
+/** Wraps a built-in operator such as `\cup` in a definition, so that it can be passed as an argument. */
 export function primitiveAsOperator(name: string, arity: number, loc: Loc): OpSym {
   const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `p${i}`, arity: 0, loc }));
   const body: X = { k: 'prim', op: name, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc };
@@ -84,7 +84,7 @@ export function unknown(name: string, loc: Loc): TlaError {
   return new TlaError('parse', `Unknown operator: \`${name}'`, loc);
 }
 
-/** SANY's complaint about the number of arguments. */
+/** The error for a call with the wrong number of arguments. */
 export function arityError(name: string, expected: number, given: number, loc: Loc): TlaError {
   return new TlaError(
     'parse',
@@ -93,7 +93,7 @@ export function arityError(name: string, expected: number, given: number, loc: L
   );
 }
 
-/** What a name can stand for. */
+/** The meaning of a name in a scope. */
 export type Entry =
   | { readonly k: 'sym'; readonly sym: ConstSym | VarSym | ParamSym; readonly local: boolean }
   /** A definition; `prefix`: the parameters of the instance that it stands in, passed on by every reference from inside. */
@@ -118,14 +118,14 @@ export type Entry =
       readonly local: boolean;
     };
 
-/** A mistake in how states, steps and behaviours are mixed: SANY looks for these where all names have a meaning. */
+/** An error in the levels of an expression, such as priming an action. As in SANY, it is reported only if all names resolve. */
 export class LevelError extends TlaError {
   constructor(message: string, loc: Loc) {
     super('parse', message, loc);
   }
 }
 
-/** A name that is taken. */
+/** The error for a name that is already defined. */
 export class Redefinition extends TlaError {
   readonly other: Loc | undefined;
   /** The module that the other one is from, if that has no text here. */
@@ -149,7 +149,7 @@ export class Redefinition extends TlaError {
   }
 }
 
-/** Where mistakes are kept, so that all of them can be told. */
+/** Collects errors, so that all of them can be reported together. */
 export class Mistakes {
   private readonly names: TlaError[] = [];
   private readonly levels: TlaError[] = [];
@@ -180,7 +180,7 @@ export class Mistakes {
   }
 }
 
-/** The fields of a record have names of their own. */
+/** Checks that the fields of a record have distinct names. */
 export function checkFields(fields: readonly { readonly name: string; readonly value: { readonly loc: Loc } }[], scope: Scope): void {
   const seen = new Set<string>();
   for (const { name, value } of fields) {
@@ -189,15 +189,15 @@ export function checkFields(fields: readonly { readonly name: string; readonly v
   }
 }
 
-/** What stands for an expression with a mistake. */
+/** A placeholder for an expression that has an error, so that resolution can continue. */
 export function nothing(loc: Loc): X {
   return { k: 'bool', value: true, loc };
 }
 
-/** A module that is not there, or is none: what uses its names can say nothing. */
+/** The error for a module that is missing or cannot be parsed. Resolution cannot continue, because its names are unknown. */
 export class Unreadable extends TlaError {}
 
-/** A scope: its own names, then those of its surroundings. */
+/** A scope. A name is looked up here first, and then in the enclosing scopes. */
 export class Scope {
   readonly names: Map<string, Entry> = new Map();
   readonly outer: Scope | undefined;
@@ -300,12 +300,12 @@ function placeOf(e: Entry): Loc | undefined {
   return undefined;
 }
 
-/** A parameter as an argument. */
+/** Makes an argument that passes a parameter on. */
 export function passedOn(sym: ParamSym, loc: Loc): Arg {
   return sym.arity > 0 ? { k: 'opArg', op: sym, loc } : { k: 'ref', sym, loc };
 }
 
-/** An operator of an instance with parameters is passed with these filled in. */
+/** Fills in the instance's arguments for an operator of a parameterized instance, so that the operator can be passed as an argument. */
 export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
   if (prefix.length === 0) return op;
   const params = op.params.slice(prefix.length).map((p): ParamSym => ({ ...p }));
@@ -313,7 +313,7 @@ export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
   return { ...op, params, instanceParams: 0, captures: true, recursive: false, body };
 }
 
-/** The operators of a standard module; one symbol for each, however often it is extended. @param known those of the modules that were asked for before */
+/** The operators of a standard module. Each has one symbol, however often the module is extended. @param known the cache of earlier results */
 export function nativeEntries(name: string, module: NativeModule, known: Map<string, Map<string, Entry>>): ReadonlyMap<string, Entry> {
   const before = known.get(name);
   if (before !== undefined) return before;

@@ -17,7 +17,7 @@ interface Label {
 
 const labels = new WeakMap<X, Label>();
 
-/** Gives an expression a label. @returns the expression to be used: one of its own */
+/** Attaches a label to a copy of an expression, and returns the copy. */
 export function labelled(x: X, name: string, params: readonly ParamSym[]): X {
   const own = { ...asWritten(x) };
   labels.set(own, { name, params });
@@ -41,8 +41,8 @@ interface Part {
 type Resolve = ((arg: Expr, param: ParamSym) => Arg) | undefined;
 
 /**
- * The part of a definition that `steps` select, as a definition, with the values that the steps have for its last parameters.
- * @throws TlaError `parse` where they select nothing, `unsupported` for definitions that the engine has no text of, and recursive ones of LET
+ * Makes a definition of the subexpression that `steps` select, and returns it with the arguments that the steps give its last parameters.
+ * @throws TlaError `parse` if the steps select nothing, or `unsupported` for a built-in definition or a recursive LET definition
  */
 export function selected(
   op: OpSym,

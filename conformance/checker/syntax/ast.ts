@@ -11,7 +11,7 @@ export interface Param {
   readonly loc: Loc;
 }
 
-/** What a quantifier binds: one name, or the names of a tuple pattern `<<x, y>>`. */
+/** The variables that a quantifier binds: one name, or the names of a tuple pattern `<<x, y>>`. */
 export type Pattern =
   | { readonly k: 'name'; readonly name: string; readonly loc: Loc }
   | { readonly k: 'tuplePattern'; readonly names: readonly { readonly name: string; readonly loc: Loc }[]; readonly loc: Loc };
@@ -146,7 +146,7 @@ export interface Module {
 }
 type Source_ = Loc['source'];
 
-/** A TLC configuration file, as read; every entry keeps its place so that a wrong name can be shown. */
+/** A parsed TLC configuration file. Every entry keeps its location for error messages. */
 export interface Config {
   readonly source: Source_;
   readonly specification: CfgName | undefined;
@@ -180,7 +180,7 @@ export interface CfgName {
   readonly loc: Loc;
 }
 
-/** A value of a `.cfg`: an identifier is a model value. */
+/** A value in a `.cfg` file. An identifier is a model value. */
 export type CfgValue =
   | { readonly k: 'num'; readonly value: bigint }
   | { readonly k: 'str'; readonly value: string }

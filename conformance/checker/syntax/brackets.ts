@@ -144,7 +144,7 @@ function readBracketed(r: Reader): Expr | undefined {
   return read(r, open);
 }
 
-/** `WF_v(A)`, `SF_<<x, y>>(A)`, behind the first token. */
+/** Reads `WF_v(A)` or `SF_<<x, y>>(A)`. The caller has already consumed the first token. */
 export function readFairness(r: Reader, first: Token): Expr {
   const strong = first.text === 'SF_';
   const bracketed = readBracketed(r);

@@ -40,7 +40,7 @@ const lexemes: readonly (readonly [CfgToken['kind'] | 'blank', RegExp])[] = [
   ['symbol', /[\u2100-\u2aff\u00ac\u00d7\u00f7\u2016\u203c\u207a]/y],
 ];
 
-/** Splits a `.cfg` into tokens, comments left out; the last one is of kind `end`. */
+/** Splits a `.cfg` file into tokens and drops comments. The last token has the kind `end`. */
 export function cfgTokens(source: Source): readonly CfgToken[] {
   const placeOf = placer(source);
   const { text } = source;
@@ -115,7 +115,7 @@ interface Draft {
   checkDeadlock: boolean | undefined;
 }
 
-/** Reads a configuration file. Throws `TlaError` of class `config` with the place of what is wrong. */
+/** Parses a configuration file. @throws TlaError `config` */
 export function parseConfig(file: Source): Config {
   const source = configInModuleFile(file) ?? file;
   const tokens = cfgTokens(source);
@@ -297,7 +297,7 @@ function readItems(draft: Draft, end: string): readonly CfgValue[] {
   return items;
 }
 
-/** The section `---- CONFIG Name ----` of the file `Name.tla`, with spaces for what precedes it, so that places are those in the file. */
+/** Extracts the section `---- CONFIG Name ----` from `Name.tla`. The text before it is replaced by spaces, so that locations stay correct. */
 export function configInModuleFile({ path, text }: Source): Source | undefined {
   const name = /([^\\/]*)\.tla$/.exec(path)?.[1];
   const head = name === undefined ? undefined : [...text.matchAll(CONFIG_HEADER)].find((found) => found[1] === name);

@@ -176,7 +176,7 @@ function product(chain: Chain, left: Expr, right: Expr, loc: Loc): Expr {
   return result;
 }
 
-/** Reads an expression, as far as it goes. */
+/** Reads the longest possible expression. */
 export function readExpr(r: Reader): Expr {
   const chain = newChain();
   for (;;) {

@@ -20,7 +20,7 @@ export function isName(token: Token): boolean {
   return token.kind === 'word' && !reservedWords.has(token.text);
 }
 
-/** Takes a name. @param what what the name is for */
+/** Consumes a name. @param what describes the expected name in the error message */
 export function takeName(r: Reader, what = 'a name'): Token {
   const token = takeWord(r, what);
   if (reservedWords.has(token.text))
@@ -28,7 +28,7 @@ export function takeName(r: Reader, what = 'a name'): Token {
   return token;
 }
 
-/** Takes a name that a definition or a declaration introduces. */
+/** Consumes the name that a definition or a declaration introduces. */
 export function takeNewName(r: Reader, what?: string): Token {
   const token = takeName(r, what);
   if (builtinValues.has(token.text))
@@ -36,7 +36,7 @@ export function takeNewName(r: Reader, what?: string): Token {
   return token;
 }
 
-/** Takes the name of a module or of a record's field, which may be any word. */
+/** Consumes the name of a module or a record field, which may be a reserved word. */
 export function takeWord(r: Reader, what: string): Token {
   const token = tokenAt(r);
   if (token.kind !== 'word' || token.column <= r.bullet) return fail(r, what);
@@ -44,7 +44,7 @@ export function takeWord(r: Reader, what: string): Token {
   return token;
 }
 
-/** Takes the symbol of an operator, which may be a word such as SUBSET. */
+/** Consumes an operator symbol, which may be a word such as SUBSET. */
 export function takeOperator(r: Reader): Token {
   const token = tokenAt(r);
   if (!isOperator(token) || token.column <= r.bullet) return fail(r, 'the symbol of an operator');
@@ -56,7 +56,7 @@ export function isOperator({ kind, text }: Token): boolean {
   return (kind === 'symbol' || kind === 'word') && operatorOfSymbol.has(text);
 }
 
-/** Whether a definition begins `ahead` of the next token: `d ==`, `f[x \in S] ==`, `a + b ==`, ... */
+/** Whether a definition such as `d ==`, `f[x \in S] ==` or `a + b ==` starts `ahead` tokens after the next token. */
 export function beginsDefinition(r: Reader, ahead = 0): boolean {
   const isDefinedAs = (at: number): boolean => isToken(tokenAt(r, at), '==');
   const first = tokenAt(r, ahead);
@@ -92,26 +92,26 @@ export function readParam(r: Reader): Param {
   return { name, arity, loc: placeFrom(r, first) };
 }
 
-/** A new name with its place. */
+/** Reads a new name and its location. */
 export function readPlacedName(r: Reader): { readonly name: string; readonly loc: Param['loc'] } {
   const token = takeNewName(r);
   return { name: token.text, loc: spanOf(r, token, token) };
 }
 
-/** A parameter that can only be a value. */
+/** Reads a parameter that must be a value, not an operator. */
 export function readValueParam(r: Reader): Param {
   const { name, loc } = readPlacedName(r);
   return { name, arity: 0, loc };
 }
 
-/** What follows the next name, or the next names with commas between them. */
+/** Returns the token after the next comma-separated list of names, without consuming anything. */
 export function afterNames(r: Reader): Token {
   let ahead = 1;
   while (isToken(tokenAt(r, ahead), ',')) ahead += 2;
   return tokenAt(r, ahead);
 }
 
-/** What a bound variable may be: `x` or `<<x, y>>`. */
+/** Reads a bound variable or a tuple of them: `x` or `<<x, y>>`. */
 export function readPattern(r: Reader): Pattern {
   const open = tokenAt(r);
   if (!takes(r, '<<')) return readSingle(r);
@@ -124,7 +124,7 @@ function readSingle(r: Reader): Pattern {
   return { k: 'name', ...readPlacedName(r) };
 }
 
-/** `x, y \in S, <<z, w>> \in T`: a bound for each name, those of one group with the same set. */
+/** Reads `x, y \in S, <<z, w>> \in T`. Each pattern gets its own bound, so `x` and `y` share the set `S`. */
 export function readBounds(r: Reader): Bound[] {
   return commaList(r, readGroup).flat();
 }
@@ -133,14 +133,14 @@ function readGroup(r: Reader): readonly Bound[] {
   return boundsWith(r, sees(r, '<<') ? [readPattern(r)] : commaList(r, readSingle));
 }
 
-/** The rest of a group whose names were read. */
+/** Reads the `\in S` that follows a list of patterns. */
 export function boundsWith(r: Reader, patterns: readonly Pattern[]): readonly Bound[] {
   expect(r, '\\in');
   const set = r.expr(r);
   return patterns.map((pattern) => ({ pattern, set }));
 }
 
-/** What only an argument or a substitution may be besides an expression: the symbol of an operator, and a LAMBDA. */
+/** Reads an argument or the right side of a substitution: an expression, an operator symbol or a LAMBDA. */
 export function readArgument(r: Reader): Expr {
   const first = tokenAt(r);
   if (takes(r, 'LAMBDA')) {
@@ -164,7 +164,7 @@ function standsAlone(r: Reader, { text }: Token): boolean {
   return beginsDefinition(r, 1);
 }
 
-/** Arguments in parentheses; none if there are no parentheses. */
+/** Reads arguments in parentheses. Returns an empty list if no parenthesis follows. */
 export function readArguments(r: Reader): readonly Expr[] {
   const open = tokenAt(r);
   if (!takes(r, '(')) return [];
@@ -173,7 +173,7 @@ export function readArguments(r: Reader): readonly Expr[] {
   return args;
 }
 
-/** `x`, `Op(a)`, `Inst(a)!Op(b)`, `lab(x) :: e`. The number of a proof's step is a name, too. */
+/** Reads `x`, `Op(a)`, `Inst(a)!Op(b)` or `lab(x) :: e`. The number of a proof step also counts as a name. */
 export function readNamed(r: Reader): Expr {
   const first = tokenAt(r);
   r.at++;

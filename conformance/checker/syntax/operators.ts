@@ -47,7 +47,7 @@ const rows: readonly (readonly [Fixity, number, number, 'left' | 'none', string]
   ['infix', 14, 14, 'none', '^ ^^'],
 ];
 
-/** The operator of a canonical symbol; no symbol has two fixities (negation is `-.`). */
+/** The operator for each canonical symbol. Each symbol has one fixity, because negation is written `-.`. */
 export const operatorOfSymbol: ReadonlyMap<string, Operator> = new Map(
   rows.flatMap(([fixity, low, high, assoc, symbols]) =>
     symbols.split(' ').map((symbol) => [symbol, { symbol, fixity, low, high, leftAssociative: assoc === 'left' }]),
@@ -81,7 +81,7 @@ const canonical: ReadonlyMap<string, string> = new Map(
     }),
 );
 
-/** The canonical form of an operator symbol; undefined for what is no operator. */
+/** The canonical form of an operator symbol, or undefined if the text is not an operator. */
 export function canonicalSymbol(text: string): string | undefined {
   const symbol = canonical.get(text) ?? text;
   return operatorOfSymbol.has(symbol) ? symbol : undefined;
@@ -109,7 +109,7 @@ const byFirst: ReadonlyMap<string, readonly Spelling[]> = (() => {
   return first;
 })();
 
-/** The longest symbol that stands at an offset: `x<-1` holds an arrow. */
+/** The longest operator symbol at an offset. For example, `x<-1` contains `<-`, not `<`. */
 export function symbolAt(text: string, at: number): Spelling | undefined {
   return byFirst.get(text.charAt(at))?.find((s) => text.startsWith(s.text, at));
 }

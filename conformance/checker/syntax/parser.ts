@@ -11,10 +11,7 @@ import { readDefinition, readModule } from './units.ts';
 const parsed = new Map<string, Module>();
 const MAX_PARSED = 64;
 
-/**
- * Parses the first module of a file; what stands around it is ignored, as in TLA+. Throws `TlaError`, and nothing else, for a text that is not a
- * module.
- */
+/** Parses the first module of a file, and ignores the text around it, as TLA+ requires. @throws TlaError if the text is not a valid module */
 export function parseModule(source: Source): Module {
   const key = `${source.path}\n${source.text}`;
   const known = parsed.get(key);

@@ -24,7 +24,7 @@ export interface Reader {
 
 export const outsideLists = -1;
 
-/** The token `ahead` of the next one. The last one of a text follows itself for ever. */
+/** Returns the token `ahead` positions after the next one. Past the end of the text, it returns the last token. */
 export function tokenAt(r: Reader, ahead = 0): Token {
   const token = r.tokens[r.at + ahead] ?? r.tokens.at(-1);
   if (token === undefined) throw new Error('a module has a token');
@@ -39,7 +39,7 @@ export function isToken(token: Token, text: string): boolean {
 const openers: ReadonlySet<string> = new Set(['(', '[', '{', '<<']);
 const closers: ReadonlySet<string> = new Set([')', ']', '}', '>>', ']_', '>>_']);
 
-/** How far ahead the token is that follows this one, or the whole bracket that it opens. */
+/** Returns the offset of the token after the one at `ahead`. If that one opens a bracket, the whole bracket is skipped. */
 export function afterBrackets(r: Reader, ahead: number): number {
   let depth = 0;
   for (;;) {
@@ -58,39 +58,39 @@ export function sees(r: Reader, text: string): boolean {
   return token.text === text && token.column > r.bullet && (token.kind === 'symbol' || token.kind === 'word');
 }
 
-/** Takes the next token if it is this symbol or word. */
+/** Consumes the next token if it is this symbol or word. */
 export function takes(r: Reader, text: string): boolean {
   if (!sees(r, text)) return false;
   r.at++;
   return true;
 }
 
-/** Takes the next token, which has to be this symbol or word. @param why what it is needed for */
+/** Consumes the next token, which must be this symbol or word. @param why is appended to the error message */
 export function expect(r: Reader, text: string, why = ''): Token {
   const token = tokenAt(r);
   if (!takes(r, text)) fail(r, `${text === ':' ? 'a colon' : text}${why}`);
   return token;
 }
 
-/** Takes what closes a bracket. */
+/** Consumes the closing bracket for `open`. */
 export function close(r: Reader, open: Token, ...closers: readonly [string, ...string[]]): string {
   const found = closers.find((text) => takes(r, text));
   return found ?? fail(r, `${closers[0]} for the ${written(r, open)} in line ${open.line}`);
 }
 
-/** Reads what stands between commas. */
+/** Reads a comma-separated list. */
 export function commaList<T>(r: Reader, item: (r: Reader) => T): T[] {
   const items = [item(r)];
   while (takes(r, ',')) items.push(item(r));
   return items;
 }
 
-/** The place from a token to the last one that was taken. */
+/** The location from `first` to the last consumed token. */
 export function placeFrom(r: Reader, first: Token): Loc {
   return spanOf(r, first, lastTaken(r));
 }
 
-/** The token that was taken last. */
+/** The last consumed token. */
 export function lastTaken(r: Reader): Token {
   return tokenAt(r, -1);
 }
@@ -99,12 +99,12 @@ export function spanOf({ source }: Reader, first: Token, last: Token): Loc {
   return { source, line: first.line, col: first.col, endLine: last.line, endCol: last.col + last.length };
 }
 
-/** A token as it stands in the text. */
+/** The source text of a token. */
 export function written({ source }: Reader, token: Token): string {
   return source.text.slice(token.start, token.start + token.length);
 }
 
-/** Refuses the next token. @param expected what should stand there: `a name` */
+/** Throws a syntax error at the next token. @param expected describes the expected token, such as `a name` */
 export function fail(r: Reader, expected: string): never {
   const token = tokenAt(r);
   const head = isToken(token, '==') ? definedBefore(r) : undefined;

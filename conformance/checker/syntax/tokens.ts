@@ -47,7 +47,7 @@ export function nextModule(text: string, from: number): number | undefined {
   return undefined;
 }
 
-/** Splits the module that begins at an offset; the last token is of kind `end`. Text after the module is not read. */
+/** Splits the module at an offset into tokens. The last token has the kind `end`, and text after the module is not read. */
 export function tokensOf(source: Source, from: number): readonly Token[] {
   const { text } = source;
   const lineStart = text.lastIndexOf('\n', from - 1) + 1;
@@ -181,7 +181,7 @@ function stringAt(lexer: Lexer): Token {
   return token;
 }
 
-/** A file's bytes that are not UTF-8 arrive as lone surrogates. Nobody knows which characters were meant, so only a comment may contain them. */
+/** Refuses bytes that are not UTF-8, which the decoder passes on as lone surrogates. Only comments may contain them, because their meaning is unknown. */
 export function refuseInvalidBytes(text: string, errorClass: ErrorClass, loc: Loc): void {
   if (/\p{Surrogate}/u.test(text)) throw new TlaError(errorClass, 'this contains bytes that are not UTF-8; save the file as UTF-8', loc);
 }

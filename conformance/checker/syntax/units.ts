@@ -99,7 +99,7 @@ function readTheorem(r: Reader, first: Token): Unit {
   return { k: 'theorem', name, body, loc: placeFrom(r, first) };
 }
 
-/** Reads a unit that may stand in LET as well. @param local the LOCAL before it, if there was one */
+/** Reads a definition or another unit that is also allowed in LET. @param local the LOCAL token before it, if any */
 export function readDefinition(r: Reader, local: Token | undefined): Unit {
   const begin = r.at;
   const first = tokenAt(r);

@@ -76,8 +76,8 @@ function factorsOf(n: number): readonly number[] {
 }
 
 /**
- * The numbers of `k` elements of a set of `n`, as TLC's RandomSubset draws them: by a linear congruential generator that passes by each number up to its
- * modulus before it comes back (tlc2.value.impl.EnumerableValue).
+ * Draws the indexes of `k` elements from a set of `n`. It uses a full-period linear congruential generator, as TLC's RandomSubset does
+ * (tlc2.value.impl.EnumerableValue).
  */
 export function someOf(chance: Chance, k: number, n: number): readonly number[] {
   if (n === 0) return [];
@@ -104,7 +104,7 @@ export const MAX_SEED = 0xffffffff;
 /** One step in so many is taken without regard to what was met before. */
 const NOVELTY = 4;
 
-/** What the choice of a step depends on. */
+/** The properties of a step that influence the random choice among steps. */
 export interface StepViews<T> {
   readonly name: (step: T) => string;
   /** Does it lead to another state? If not, it is taken only where no other is. */
@@ -113,7 +113,7 @@ export interface StepViews<T> {
   readonly fresh: (step: T) => boolean;
 }
 
-/** Random numbers from a seed (mulberry32). The sequence belongs to the seed for good: changing it makes old reports worthless. */
+/** A seeded random number generator (mulberry32). Do not change the algorithm, because the seeds in old reports would no longer repeat their runs. */
 export class Random {
   private state: number;
 

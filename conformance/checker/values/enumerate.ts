@@ -30,7 +30,7 @@ const MAX_INT = 2 ** 31 - 1;
 /** So many functions and sets that are asked element by element are kept at least. */
 const DEFERRED = 10_000;
 
-/** TLC's error for a set beyond the limit. */
+/** Throws the error for a set with more elements than the limit. */
 export function tooMany(bound: number): never {
   return fail(`Attempted to construct a set with too many elements (>${bound}).`);
 }

@@ -150,7 +150,7 @@ function lazyText(heap: HeapFunctions, id: Id, kind: number): string {
 
 export * from './kinds.ts';
 
-/** A permutation of model values; keep and reuse the object, as the images of other values are remembered under it. */
+/** A permutation of model values. Reuse the object, because it is the key under which permuted values are cached. */
 export type Permutation = ReadonlyMap<Id, Id>;
 
 export class Heap extends HeapFunctions {

@@ -2,17 +2,14 @@
  * Ids, kinds and the few constants that the compiler and the explorer share with the heap.
  */
 
-/**
- * A TLA+ value. Odd: the integer `id >> 1`. Even and not negative: the value at `arena[2 * id]` of the heap. Negative even numbers
- * are never values.
- */
+/** A TLA+ value. An odd id is the integer `id >> 1`, and an even id refers to the heap at `arena[2 * id]`. Negative even ids are never values. */
 export type Id = number;
 
 /** The id of FALSE. */
 export const FALSE = 0;
 /** The id of TRUE. */
 export const TRUE = 2;
-/** "No value": what `applyOr` and the cursors return. It cannot be -1, which is the id of the integer -1. */
+/** Means "no value" in `applyOr` and the cursors. It cannot be -1, because that is the id of the integer -1. */
 export const NONE = -2;
 
 export const K_BOOL = 0;
@@ -31,7 +28,7 @@ export const K_REC = 7;
 /** A long sequence, as a tree: see trees.ts. */
 export const K_LONG = 8;
 
-/** Kinds from here on are sets that are not (yet) enumerated. */
+/** This kind and all higher ones are lazy sets, whose elements are not listed. */
 export const K_LAZY = 9;
 /** a..b. Payload: the ids of a and b. */
 export const L_INTERVAL = 9;
@@ -54,19 +51,19 @@ export const L_ANY = 18;
 export const L_CUP = 19;
 export const L_CAP = 20;
 export const L_DIFF = 21;
-/** {x \in S : P(x)} and [x \in S |-> e], where S cannot be listed: they are asked, element by element. Payload: S, and a number of its own. */
+/** {x \in S : P(x)} and [x \in S |-> e], where S cannot be enumerated. They are evaluated one element at a time. Payload: S and a unique number. */
 export const L_FILTER = 22;
 export const L_FUNCTION = 23;
 /** kSubset(k, S). Payload: S, which is explicit, and k. */
 export const L_KSUBSET = 24;
 
-/** A value takes this many words before its payload, and a multiple of it in all (see store.ts). */
+/** The number of header words before a value's payload. The total size of a value is a multiple of it (see store.ts). */
 export const BLOCK = 4;
-/** The first of these words is `length << HEADER_BITS | kind`. */
+/** The first header word is `length << HEADER_BITS | kind`. */
 export const HEADER_BITS = 5;
 export const KIND_MASK = 31;
 
-/** How TLC names the kind of a value in its messages (tlc2.value.impl.Value). */
+/** The name of a kind of value, for error messages. */
 export function kindText(kind: number): string {
   return KIND_TEXT[kind] ?? 'a value';
 }

@@ -1,7 +1,7 @@
 /** Paths into values, as reports write them. */
 import { type Heap, type Id, K_STR } from './heap.ts';
 
-/** Can a string stand after a dot, or before `|->`, without quotes? */
+/** Whether a string can be written without quotes after a dot or before `|->`. */
 export function isPlainName(text: string): boolean {
   return /^[\p{L}\p{Nd}_]+$/u.test(text) && /\p{L}/u.test(text);
 }

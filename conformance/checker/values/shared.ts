@@ -102,7 +102,7 @@ export interface SharedValues {
   readonly gate: SharedArrayBuffer;
 }
 
-/** Words of the control buffer. */
+/** Offsets in the control buffer. */
 export const ARENA_TOP = 0;
 export const VALUES = 1;
 export const TABLE_BITS = 2;
@@ -116,10 +116,7 @@ const MOST = 2 ** 32 - 4096;
 const LEAST = 2 ** 24;
 const NAMES_BYTES = 2 ** 26;
 
-/**
- * Reserves shared memory: half as much, and half of that, where the system refuses.
- * @param bytes the size to begin with
- */
+/** Allocates shared memory. If the system refuses, it halves the size and tries again. @param bytes the size to try first */
 export function reserve(bytes: number): SharedArrayBuffer {
   for (let size = Math.min(bytes, MOST); ; size = Math.floor(size / 8192) * 4096) {
     try {
@@ -130,7 +127,7 @@ export function reserve(bytes: number): SharedArrayBuffer {
   }
 }
 
-/** Empty buffers. @param bytes the size of the arena, and of the room for tables */
+/** Allocates the empty buffers of a shared heap. @param bytes the size of the arena, and also of the space for tables */
 export function reserveValues(bytes: number): SharedValues {
   return {
     arena: reserve(bytes),
@@ -141,7 +138,7 @@ export function reserveValues(bytes: number): SharedValues {
   };
 }
 
-/** What is in shared values, as parts of their buffers. */
+/** The used parts of a shared heap's buffers. */
 export interface ValuesImage {
   readonly control: Int32Array;
   readonly arena: Int32Array;
@@ -149,7 +146,7 @@ export interface ValuesImage {
   readonly names: Int32Array;
 }
 
-/** The values as they are. No other thread may be making any. */
+/** Returns views of the current values. No other thread may add values meanwhile. */
 export function imageOf(values: SharedValues): ValuesImage {
   const control = new Int32Array(values.control);
   const bits = control[TABLE_BITS] ?? 0;
@@ -162,8 +159,8 @@ export function imageOf(values: SharedValues): ValuesImage {
 }
 
 /**
- * Replaces the values by those of an image. It must begin with the values that are there, so that these keep their ids.
- * @returns whether it does; nothing is replaced if not
+ * Replaces the heap's values by an image. The image must start with the current values, so that they keep their ids.
+ * @returns false, and changes nothing, if it does not
  */
 export function restoreValues(values: SharedValues, image: ValuesImage): boolean {
   const now = imageOf(values);
@@ -179,7 +176,7 @@ function isPrefix(short: Int32Array, long: Int32Array): boolean {
   return short.every((word, i) => long[i] === word);
 }
 
-/** Runs `work` while no other thread holds the lock, which is a word of `words`. */
+/** Runs `work` while holding a lock. The lock is the element `lock` of `words`. */
 export function locked<T>(words: Int32Array, lock: number, work: () => T): T {
   while (Atomics.compareExchange(words, lock, 0, 1) !== 0) Atomics.wait(words, lock, 1, 10);
   try {

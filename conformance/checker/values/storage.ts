@@ -29,7 +29,7 @@ export function slotMix(word: number, salt: number): number {
   return y ^ (y >>> 13);
 }
 
-/** A bijection of the 32-bit integers that spreads every bit. */
+/** Mixes the bits of a 32-bit integer. Different inputs give different results. */
 export function spread(n: number): number {
   let x = Math.imul(n ^ (n >>> 16), 0x85ebca6b);
   x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35);
@@ -45,14 +45,14 @@ function smallHashB(id: Id): number {
   return spread(id ^ 0x1b56c4e9);
 }
 
-/** A copy of twice the length. */
+/** Copies an array into one of twice the length. */
 export function doubled(a: Int32Array): Int32Array {
   const b = new Int32Array(a.length * 2);
   b.set(a);
   return b;
 }
 
-/** Raises the error that TLC reports while it evaluates; the caller of the heap knows the place. */
+/** Throws an evaluation error. The caller of the heap adds the location. */
 export function fail(message: string): never {
   throw new TlaError('evaluation', message);
 }

@@ -55,7 +55,7 @@ export class ValuePacker {
   }
 }
 
-/** Makes the values again. @returns the value that a reference stands for */
+/** Recreates packed values in a heap. @returns a function from a packed reference to the value's id */
 export function unpackValues(heap: Heap, { words, names }: PackedValues): (reference: number) => number {
   const ids: number[] = [];
   const find = (reference: number): number => ((reference & 1) !== 0 ? reference : (ids[reference >> 1] as number));
