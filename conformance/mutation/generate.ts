@@ -1,6 +1,7 @@
 /** Mutants that nobody has thought of: every small change that can be made to the code of a protocol, from its syntax trees. */
 import type { Bug, Catalogue } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
+import { type Arm, armOf, isInRecipe } from './forms.ts';
 import type {
   BinaryExpression,
   CallExpression,
@@ -68,7 +69,9 @@ function mutantOf(file: SourceFile, within: string, change: Change, seen: Map<st
   const nth = seen.get(what) ?? 0;
   seen.set(what, nth + 1);
   const shown =
-    kind === 'keep-field' ? `${before.replace(/,$/, '')} stays unchanged` : `${before} becomes ${after === ';' ? 'nothing' : after}`;
+    kind === 'keep-field'
+      ? `${before.replace(/,$/, '')} stays unchanged`
+      : `${before} becomes ${after === ';' || kind === 'no-write' ? 'nothing' : after}`;
   const lineAt = (place: number): number => file.getLineAndCharacterOfPosition(place).line + 1;
   return {
     id: `${within}-${kind}-${fingerprint(`${what}\n${nth}`)}`,
@@ -151,6 +154,30 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
     return isNamed && NUMBERS.test(textOf(value)) ? [replaced('one-added', value, `${textOf(value)} + 1`, site)] : [];
   };
 
+  /** Deletes a field of an object literal, and the comma after it. */
+  const withoutField = (kind: string, node: ObjectLiteralExpression, index: number): Change => {
+    const [field = node, next] = node.properties.slice(index);
+    return { kind, start: startOf(field), end: next === undefined ? node.properties.end : startOf(next), replace: '', site: node };
+  };
+
+  /** Drops a statement that writes to a draft, or makes its value or key too large by one. */
+  const write = (node: Expression): readonly Change[] => {
+    const dropped = replaced('no-write', node, 'undefined', node);
+    if (!ts.isBinaryExpression(node)) return [dropped];
+    const { left, right, operatorToken } = node;
+    const isCounter = ['+=', '-='].includes(textOf(operatorToken)) && textOf(right) === '1';
+    const keys = ts.isElementAccessExpression(left) ? plusOne(left.argumentExpression, node) : [];
+    return [dropped, ...(isCounter ? [replaced('one-more', right, '2', node)] : plusOne(right, node)), ...keys];
+  };
+
+  /** Disables an arm that dispatches to a function, or drops one condition of a pattern that has several. */
+  const arm = ({ patterns, handler }: Arm): readonly Change[] => {
+    const body = ts.isArrowFunction(handler) ? handler.body : undefined;
+    const disabled = body !== undefined && ts.isCallExpression(body) ? [replaced('no-arm', body, 'undefined', body)] : [];
+    const compound = patterns.filter(ts.isObjectLiteralExpression).filter(({ properties }) => properties.length > 1);
+    return [...disabled, ...compound.flatMap((pattern) => pattern.properties.map((_, i) => withoutField('no-operand', pattern, i)))];
+  };
+
   /** The fields that a next state has in the place of the old ones. */
   const fields = (node: ObjectLiteralExpression): readonly Change[] => {
     const { parent } = node;
@@ -159,15 +186,7 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
     if (spread < 0 && !isUpdate) return [];
     return node.properties.flatMap((field, i) => {
       if (i <= spread) return [];
-      const next = node.properties[i + 1];
-      const kept = {
-        kind: 'keep-field',
-        start: startOf(field),
-        // A comma after the last field goes with it.
-        end: next === undefined ? node.properties.end : startOf(next),
-        replace: '',
-        site: node,
-      };
+      const kept = withoutField('keep-field', node, i);
       return ts.isPropertyAssignment(field) ? [kept, ...plusOne(field.initializer, field.initializer)] : [kept];
     });
   };
@@ -184,6 +203,9 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
   return (node) => {
     if (ts.isBinaryExpression(node)) return binary(node);
     if (ts.isObjectLiteralExpression(node)) return fields(node);
+    if (ts.isExpressionStatement(node)) return isInRecipe(ts, node) ? write(node.expression) : [];
+    const matched = armOf(ts, node);
+    if (matched !== undefined) return arm(matched);
     if (ts.isCallExpression(node)) return call(node);
     return guardChanges(ts, node, textOf, replaced);
   };

@@ -1,5 +1,6 @@
 /** What the modules of one version declare, and which declarations need which: so a change is followed to the bindings that can notice it. */
 import { posix } from 'node:path';
+import { armOf } from '../mutation/forms.ts';
 import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../mutation/sources-node.ts';
 
 /** A function, a class or a variable at the top of a module. */
@@ -11,6 +12,8 @@ export interface Declaration {
   readonly endLine: number;
   /** Its text without comments, types and blanks: what does not matter to the machine. */
   readonly meaning: string;
+  /** The meaning of the `match` arms, by the `type` that they match. The key `''` has the rest of the declaration. */
+  readonly arms: ReadonlyMap<string, string>;
   /** The comment above it. */
   readonly comment: string;
 }
@@ -91,9 +94,16 @@ export class Declarations {
   }
 }
 
+/** Returns the types of the `match` arms that differ between two versions, or no types if code outside the arms differs too. */
+export function changedArms(before: Declaration, after: Declaration): readonly string[] {
+  const types = [...new Set([...before.arms.keys(), ...after.arms.keys()])];
+  const changed = types.filter((type) => before.arms.get(type) !== after.arms.get(type));
+  return changed.includes('') ? [] : changed;
+}
+
 /** A module as one declaration. */
 function whole(file: string, text: string): Module {
-  const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, comment: '' };
+  const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
   return { declarations: new Map([[file, declaration]]), needs: new Map(), handed: new Map(), whole: [] };
 }
 
@@ -142,7 +152,7 @@ class Reader {
     const lineOf = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
     const [line, endLine] = [lineOf(statement.getStart(file)), lineOf(statement.end)];
     const comment = file.text.slice(statement.pos, statement.getStart(file)).trim();
-    this.declarations.set(name, { file: this.path, name, line, endLine, meaning: this.meaningOf(node), comment });
+    this.declarations.set(name, { file: this.path, name, line, endLine, ...this.meaningOf(node), comment });
     this.nodes.set(name, [node]);
   }
 
@@ -193,7 +203,7 @@ class Reader {
         const whole = this.imported.get(at.initializer.text);
         if (whole?.name === ALL) return void found.push({ file: whole.file, name: ASKED });
       }
-      if (ts.isIdentifier(at)) {
+      if (ts.isIdentifier(at) && !this.isLocal(at)) {
         const name = this.imported.get(at.text) ?? (this.declarations.has(at.text) ? { file: this.path, name: at.text } : undefined);
         if (name !== undefined) found.push(name);
       }
@@ -203,10 +213,45 @@ class Reader {
     return found;
   }
 
-  private meaningOf(node: Node): string {
+  /** Returns whether an identifier is the key of a field or a parameter, such as the draft of a recipe, and so names no declaration. */
+  private isLocal(identifier: Node): boolean {
+    const { ts } = this;
+    const { parent } = identifier;
+    if ((ts.isPropertyAssignment(parent) || ts.isPropertyAccessExpression(parent)) && parent.name === identifier) return true;
+    const binds = (above: Node): boolean =>
+      ts.isFunctionLike(above) && above.parameters.some(({ name }) => this.namesIn(name).includes(identifier.getText()));
+    return ts.findAncestor(identifier, binds) !== undefined;
+  }
+
+  private meaningOf(node: Node): Pick<Declaration, 'meaning' | 'arms'> {
+    const { ts } = this;
+    const arms = new Map<string, string>();
+    const rest = this.wordsOf(node, (at) => {
+      const arm = armOf(ts, at);
+      if (arm === undefined || !ts.isCallExpression(at) || !ts.isPropertyAccessExpression(at.expression)) return at;
+      const types = arm.patterns.flatMap((pattern) => this.typesIn(pattern));
+      const words = at.arguments.map((argument) => this.wordsOf(argument)).join(' ');
+      for (const type of types) arms.set(type, `${arms.get(type) ?? ''}${words}\n`);
+      // The chain of calls continues with the previous arm.
+      return types.length === 0 ? at : at.expression.expression;
+    });
+    return { meaning: arms.size === 0 ? rest : this.wordsOf(node), arms: arms.set('', rest) };
+  }
+
+  /** Returns the strings in the `type` field of a pattern. `P.union` can have several. */
+  private typesIn(pattern: Node): readonly string[] {
+    const fields = this.ts.isObjectLiteralExpression(pattern) ? pattern.properties : [];
+    const text = fields.find(({ name }) => name?.getText() === 'type')?.getText() ?? '';
+    return text.includes('P.not') ? [] : [...text.matchAll(/['"](\w+)['"]/g)].map(([, type = '']) => type);
+  }
+
+  /** Returns the tokens that affect behaviour. `substitute` may return another node to read in place of a node. */
+  private wordsOf(node: Node, substitute: (node: Node) => Node = (same) => same): string {
     const { ts, file } = this;
     const words: string[] = [];
     const visit = (at: Node): void => {
+      const other = substitute(at);
+      if (other !== at) return visit(other);
       if (ts.isTypeNode(at) && !ts.isExpressionWithTypeArguments(at)) return;
       if (ts.isJSDoc(at) || ts.isTypeParameterDeclaration(at)) return;
       if (ts.isAsExpression(at) || ts.isSatisfiesExpression(at)) return visit(at.expression);

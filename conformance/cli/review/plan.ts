@@ -2,7 +2,7 @@
 import { join, posix } from 'node:path';
 import { type AnyBinding, type BoundModel, titleOf } from '../../lockstep/binding.ts';
 import { type Changed, type Compiler, changedLines, loadCompiler } from '../../mutation/sources-node.ts';
-import { type Declaration, Declarations, type Module } from '../../review/declarations-node.ts';
+import { changedArms, type Declaration, Declarations, type Module } from '../../review/declarations-node.ts';
 import { type Range, type Repository, readVersion, type Version, writeModules } from '../../review/versions-node.ts';
 import { protocolNames } from '../commands/explore.ts';
 import { expectedStates } from '../conform/catalogue.ts';
@@ -133,6 +133,9 @@ interface BindingChange {
   readonly files: ReadonlySet<string>;
 }
 
+/** The declarations that a binding runs, by file and name. */
+type Needed = ReadonlyMap<string, Declaration>;
+
 /** Follows a change to the bindings. */
 class Changes {
   private readonly versions: readonly [before: Ready, after: Ready];
@@ -169,7 +172,7 @@ class Changes {
       counterparts: counterparts(
         [piecesOf([...code[0].values()].filter(isBound)), piecesOf([...code[1].values()].filter(isBound))],
         [old.pieces, now.pieces],
-        (changed) => this.usersOf(changed, code[1], now),
+        (changed) => this.usersOf(changed, code, now),
         this.isChanged,
         this.root,
       ),
@@ -178,10 +181,15 @@ class Changes {
     };
   }
 
-  /** The functions that are actions or other definitions of the specification, and call one that is none. */
-  private usersOf(name: string, code: ReadonlyMap<string, Declaration>, { steps }: Definitions): readonly string[] {
+  /** Returns the definitions of the specification whose code uses a function. If only arms of its `match` changed, returns their actions. */
+  private usersOf(name: string, [old, code]: readonly [Needed, Needed], { steps }: Definitions): readonly string[] {
     const [, declarations] = this.declarations;
     const defined = new Set([...steps.keys()].map((key) => key.slice(key.indexOf(' ') + 1)));
+    const arms = [...code].flatMap(([key, after]) => {
+      const before = old.get(key);
+      return after.name === name && before !== undefined ? changedArms(before, after) : [];
+    });
+    if (arms.length > 0 && arms.every((type) => defined.has(type))) return [...new Set(arms)];
     const users = [...code.values()].filter((one) => defined.has(one.name));
     return users.flatMap((user) => ([...declarations.neededBy([user]).values()].some((one) => one.name === name) ? [user.name] : []));
   }

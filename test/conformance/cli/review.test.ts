@@ -1,7 +1,8 @@
 /** `lockstep review`, in a project as `lockstep init` writes it, under git. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseLink, parseSubject } from '../../../conformance/explorer/api/link.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
@@ -117,4 +118,45 @@ test('the explorer opens the state that a link names', async () => {
   const { fingerprint, variables } = await session.view(link?.trail.path ?? { initial: 0, steps: [] });
   expect(fingerprint).toBe(link?.state);
   expect(variables).toEqual([{ name: 'count', value: { kind: 'atom', text: '7' } }]);
+});
+
+describe('code that uses match and produce', () => {
+  const STEP = `import { produce } from 'immer';
+import { match } from 'ts-pattern';
+import { Add } from './counter.ts';
+
+function Remove(s) {
+  if (s.count === 0) return undefined;
+  return produce(s, (next) => {
+    next.count = s.count - 1;
+  });
+}
+
+export function step(limit, s, action) {
+  return match(action)
+    .with({ type: 'Add' }, ({ k }) => Add(limit, s, k))
+    .with({ type: 'Remove' }, () => Remove(s))
+    .exhaustive();
+}
+`;
+  beforeAll(() => {
+    symlinkSync(fileURLToPath(new URL('../../../node_modules', import.meta.url)), join(folder.path, 'node_modules'), 'junction');
+    const binding = project.read('binding.ts').replace(/next: .*/, 'next: (s, a) => step(limit, s, a),');
+    project.write({ 'src/step.ts': STEP, 'binding.ts': `import { step } from './src/step.ts';\n${binding}` });
+    git('add', '--all');
+    git('commit', '--message', 'Use match');
+  });
+
+  test('has a change in an arm attributed to that action alone, and the arm is mutated', async () => {
+    const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
+    expect(out).toMatch(/^ {2}step .*: used by Add$/m);
+    expect(out).toMatch(/1 of 1 .* in the changed lines .*caught/);
+  });
+
+  test('has a change in a recipe attributed to that action alone, and the write is mutated', async () => {
+    const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
+    expect(out).toMatch(/^ {2}Remove /m);
+    expect(out).not.toMatch(/^ {2}(Add|step) /m);
+    expect(out).toMatch(/1 of 1 .* in the changed lines .*caught/);
+  });
 });

@@ -48,6 +48,43 @@ describe('the mutants of a file', () => {
     expect(changesOf('const some = quorums.some(holds);')).toEqual(['1 some: quorums.some(holds) becomes quorums.every(holds)']);
   });
 
+  it('drop each write of a recipe, and change its value or key by one', () => {
+    const recipe = `function Step(s, m) {
+      log(s);
+      return produce(s, (next) => {
+        next.match[m.from] = m.index;
+        if (m.ok) next.round += 1;
+        next.votes[m.slot] = m.vote;
+        next.reading.acks.push(m.from);
+      });
+    }
+    function clear(next: Draft<State>) { delete next.lease; }`;
+    expect(changesOf(recipe)).toEqual([
+      '4 Step: next.match[m.from] = m.index becomes nothing',
+      '4 Step: next.match[m.from] = m.index becomes next.match[m.from] = m.index + 1',
+      '5 Step: next.round += 1 becomes nothing',
+      '5 Step: next.round += 1 becomes next.round += 2',
+      '6 Step: next.votes[m.slot] = m.vote becomes nothing',
+      '6 Step: next.votes[m.slot] = m.vote becomes next.votes[m.slot + 1] = m.vote',
+      '7 Step: next.reading.acks.push(m.from) becomes nothing',
+      '10 clear: delete next.lease becomes nothing',
+    ]);
+  });
+
+  it('disable each arm that dispatches, and drop each condition of a pattern', () => {
+    const dispatch = `const step = (s, input) => match(input)
+      .with({ type: 'Timeout' }, () => Timeout(s))
+      .with({ type: 'Reply', ok: true }, () => s)
+      .with({ type: 'Commit' }, onCommit)
+      .exhaustive();
+    const put = (log) => log.with(0, () => first());`;
+    expect(changesOf(dispatch).toSorted()).toEqual([
+      '2 step: Timeout(s) becomes undefined',
+      "3 step: { type: 'Reply', ok: true } becomes { ok: true }",
+      "3 step: { type: 'Reply', ok: true } becomes { type: 'Reply', }",
+    ]);
+  });
+
   it('keep their names when other code changes, and have different ones where the same is written twice', () => {
     const ids = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => m.id);
     const before = ids(STEP);

@@ -1,7 +1,7 @@
 /** How a change is followed through modules to what can notice it. */
 import { expect, test } from 'vitest';
 import { loadCompiler } from '../../../conformance/mutation/sources-node.ts';
-import { Declarations } from '../../../conformance/review/declarations-node.ts';
+import { changedArms, Declarations } from '../../../conformance/review/declarations-node.ts';
 
 const compiler = await loadCompiler();
 
@@ -51,4 +51,34 @@ test.each([
   const text = modules['src/step.ts'];
   expect(text).toContain(right);
   expect(meaningOf(text.replace(right, wrong)) === meaningOf(text)).toBe(isSame);
+});
+
+const PROTOCOL = `
+  import { next, reading } from './other.ts';
+  export function step(s, input) {
+    return match(input)
+      .with({ type: 'Timeout' }, () => Timeout(s))
+      .with({ type: P.union('Read', 'Write') }, ({ r }) => Read(s, r))
+      .exhaustive();
+  }
+  function Timeout(s) { return produce(s, (next) => { next.a.reading = { reading: 1 }; }); }
+  function Read(s) { return next(s); }`;
+const protocolOf = (text: string, name: string) =>
+  declarationsOf({ 'code.ts': text, 'other.ts': 'export const next = 1, reading = 2;' }).neededBy([{ file: 'code.ts', name }]);
+
+test('a recipe does not use the declarations that have the name of its draft or of its fields', () => {
+  expect([...protocolOf(PROTOCOL, 'Timeout').keys()]).toEqual(['code.ts Timeout']);
+  expect([...protocolOf(PROTOCOL, 'Read').keys()]).toEqual(['code.ts Read', 'other.ts next']);
+});
+
+test.each([
+  ['one arm', '() => Timeout(s)', '() => undefined', ['Timeout']],
+  ['an arm for two types', 'Read(s, r)', 'Read(s, 0)', ['Read', 'Write']],
+  ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
+  ['the code around the arms', 'match(input)', 'match(s)', []],
+])('a change to %s of a match is attributed to the types that it affects', (_, before, after, types) => {
+  const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
+  const [old, now] = [stepOf(PROTOCOL), stepOf(PROTOCOL.replace(before, after))];
+  expect(changedArms(old, now)).toEqual(types);
+  expect(old.meaning).not.toBe(now.meaning);
 });
