@@ -3,7 +3,7 @@
  * Pure code knows nothing of its checker, protocols know nothing of one another, and the engine knows nothing of either.
  */
 const protocols = '(paxos|multi-paxos|raft|pull-raft|client|storage)';
-const generic = '(lockstep|replay|validate|mutation|review|report|crosscheck)';
+const generic = '(lockstep|replay|validate|mutation|review|report|crosscheck|project|shards)';
 const phases = '^conformance/checker';
 
 /** The phases of the engine: each may import the earlier phases that are listed for it, itself and common/, nothing else of the engine. */
@@ -162,10 +162,10 @@ module.exports = {
     },
     {
       name: 'checks-know-no-protocol',
-      comment: 'lockstep, replay, validate, mutation, review, report and crosscheck serve every protocol, so they may know none.',
+      comment: 'The checks, and the folders that read their files and write their reports, serve every protocol, so they may know none.',
       severity: 'error',
       from: { path: `^conformance/${generic}/` },
-      to: { path: ['^src/', '^conformance/(bindings|cli)/'], pathNot: '^src/core/' },
+      to: { path: ['^src/', '^conformance/(bindings|conform|vitest|cli)/'], pathNot: '^src/core/' },
     },
     {
       name: 'bindings-know-no-check',
@@ -173,7 +173,7 @@ module.exports = {
       severity: 'error',
       from: { path: '^conformance/bindings/' },
       to: {
-        path: `^conformance/(${generic.slice(1, -1)}|engines|cli)/`,
+        path: `^conformance/(${generic.slice(1, -1)}|engines|conform|vitest|cli)/`,
         // What a binding is, and what values it is made of; and what a list of mutants is.
         pathNot: ['^conformance/lockstep/(binding|plain|tla)\\.ts$', '^conformance/mutation/catalogue\\.ts$'],
       },
@@ -191,7 +191,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|conformance)/',
-        pathNot: ['^src/node/', '^conformance/(cli|engines)/', '-node\\.ts$'],
+        pathNot: ['^src/node/', '^conformance/(cli|engines|project|shards|conform|vitest|init|cluster|backup)/', '-node\\.ts$'],
       },
       to: { dependencyTypes: ['core'] },
     },
@@ -224,7 +224,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|conformance)/',
-        pathNot: ['^conformance/mutation/sources-node\\.ts$', '^conformance/explorer/page/', '^conformance/cli/init/templates/'],
+        pathNot: ['^conformance/mutation/sources-node\\.ts$', '^conformance/explorer/page/', '^conformance/init/templates/'],
       },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], pathNot: '/(commander|picocolors)/' },
     },

@@ -13,7 +13,8 @@ const LONG: readonly string[] = ['test/spec/models.test.ts'];
  * by Node.js itself: in what vitest makes of a module each use of an import is a call of a getter, and the engine takes twice as long.
  */
 const REPLACING: readonly string[] = [
-  ...['crosscheck', 'init', 'init-from', 'replay-project', 'your-own'].map((name) => `test/conformance/cli/${name}.test.ts`),
+  ...['crosscheck', 'replay-project', 'your-own'].map((name) => `test/conformance/cli/${name}.test.ts`),
+  ...['init', 'init-from'].map((name) => `test/conformance/init/${name}.test.ts`),
   ...['programs', 'stored'].map((name) => `test/compat/${name}.test.ts`),
 ];
 

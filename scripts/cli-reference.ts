@@ -6,8 +6,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command, Help } from 'commander';
 import { type ErrorClass, exitCodeOf } from '../conformance/checker/common/errors.ts';
-import { EXIT, type Host } from '../conformance/cli/host.ts';
 import { addAllCommands } from '../conformance/cli/run.ts';
+import { EXIT, type Host } from '../conformance/cli/shared/host.ts';
 
 const PAGE = fileURLToPath(new URL('../docs/cli.md', import.meta.url));
 

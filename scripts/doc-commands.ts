@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { EXIT } from '../conformance/cli/host.ts';
+import { EXIT } from '../conformance/cli/shared/host.ts';
 import { OPTIMIZE_LATER } from '../conformance/engines/threads.ts';
 import { pageCommands } from './site/commands.ts';
 import { markdownFiles } from './site/pages.ts';

@@ -44,10 +44,13 @@ const planted: readonly (readonly [rule: string, from: string, to: string])[] = 
   ['engines-know-no-code', 'conformance/engines/b.ts', '../lockstep/index.ts'],
   ['checks-know-no-protocol', 'conformance/lockstep/a.ts', '../../src/paxos/index.ts'],
   ['checks-know-no-protocol', 'conformance/mutation/a.ts', '../bindings/index.ts'],
+  ['checks-know-no-protocol', 'conformance/project/a.ts', '../bindings/index.ts'],
+  ['checks-know-no-protocol', 'conformance/replay/a.ts', '../conform/index.ts'],
   ['bindings-know-no-check', 'conformance/bindings/a.ts', '../lockstep/index.ts'],
   ['cli-is-the-end', 'conformance/report/a.ts', '../cli/index.ts'],
   ['node-at-the-edges', 'conformance/checker/values/b.ts', 'node:fs'],
   ['node-at-the-edges', 'src/paxos/c.ts', 'node:fs'],
+  ['node-at-the-edges', 'conformance/review/a.ts', 'node:fs'],
   ['no-test-imports', 'conformance/report/b.ts', '../../test/index.ts'],
   ['page-asks-its-session', 'conformance/explorer/page/a.ts', '../../itf/index.ts'],
   ['page-is-an-end', 'conformance/report/d.ts', '../explorer/page/index.ts'],
@@ -100,6 +103,7 @@ beforeAll(() => {
   ];
   const more = [
     'bindings',
+    'conform',
     'lockstep',
     'checker',
     'checker/syntax',

@@ -1,7 +1,7 @@
 /** The thread in which a command runs. The process around it (start.ts) writes what it says. */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Io } from './host.ts';
 import { run } from './run.ts';
+import type { Io } from './shared/host.ts';
 import type { Message, ThreadStart } from './start.ts';
 
 const { stop, argv, ...terminal }: ThreadStart = workerData;

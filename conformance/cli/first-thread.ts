@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Script } from 'node:vm';
 import type { InParts } from '../checker/internal.ts';
-import { CLEAR, EXIT, type Io, type LastWords } from './host.ts';
+import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
 
 /** With no other option does `check` stay with reading, and with one thread. */
 const READING: ReadonlySet<string> = new Set(

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { bindings } from '../bindings/index.ts';
 import { catalogues } from '../bindings/mutants.ts';
 import { KeptProgram, withoutProperties } from '../checker/internal.ts';
+import { endOf, linkInProtocol, linkText, machineFor } from '../explorer/open/links-node.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import type { AnySubject, Bound } from '../mutation/catalogue.ts';
@@ -11,8 +12,7 @@ import { SWITCH } from '../mutation/generate.ts';
 import { type Finding, judge } from '../mutation/judge.ts';
 import type { ChildMessage, Job } from '../mutation/run-node.ts';
 import { Shadows, walkWithAll } from '../mutation/shadows.ts';
-import { endOf, linkInProtocol, linkText, machineFor } from './explorer-link.ts';
-import { loadSpec } from './files.ts';
+import { loadSpec } from '../project/spec-files.ts';
 
 /** Milliseconds between two reports of progress. */
 const EVERY = 250;

@@ -6,12 +6,12 @@
 import { Command, CommanderError } from 'commander';
 import { exitCodeOf, TlaError } from '../checker/common/errors.ts';
 import { packageOf } from '../engines/package.ts';
-import { outOfMemory } from '../engines/threads.ts';
-import { EXIT, errorDocument, type Host, Interrupted, type Io, type LastWords } from './host.ts';
-import { colorsFor } from './print/numbers.ts';
+import { Interrupted, outOfMemory } from '../engines/threads.ts';
+import { colorsFor } from '../report/colors.ts';
+import { placeAt } from '../report/finding.ts';
 import { escaping } from './print/terminal.ts';
-import { placeAt } from './reporters/finding.ts';
-import { type Failure as ReportedFailure, Reporting } from './reporters/reporting.ts';
+import { EXIT, errorDocument, type Host, type Io, type LastWords } from './shared/host.ts';
+import { type Failure as ReportedFailure, Reporting } from './shared/reporting.ts';
 
 /** Runs a command line (without the program's name). Never throws. @returns the exit code */
 export async function run(argv: readonly string[], io: Io): Promise<number> {

@@ -272,3 +272,11 @@ export function dismissHelper({ thread, port }: Helper): void {
   port.close();
   void thread.terminate();
 }
+
+/** Thrown out of a computation when the user asks to stop it. */
+export class Interrupted extends Error {
+  constructor() {
+    super('interrupted');
+    this.name = 'Interrupted';
+  }
+}

@@ -107,3 +107,17 @@ export function markdownLink(label: string, url: string): string {
   );
   return `[${markdownText(label)}](${target})`;
 }
+
+/** A `lockstep` command line, quoted for a shell. */
+export function shellLine(argv: readonly string[]): string {
+  return ['lockstep', ...argv].map(shellWord).join(' ');
+}
+
+function shellWord(word: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (terminalText(oneLine(word)) === word) return `'${word.replaceAll("'", "'\\''")}'`;
+  // Printing would change this word, so its bytes are written as escapes.
+  const escaped = (text: string): string =>
+    Array.from(new TextEncoder().encode(text), (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+  return `$'${word.replace(/[^\w ./=-]+/g, escaped)}'`;
+}

@@ -20,7 +20,7 @@ export interface Sources {
 }
 
 /** What is no part of the program: the page is built on its own, and the projects that `lockstep init` writes are in the package as they are. */
-const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/cli/init/templates/'];
+const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/init/templates/'];
 
 /** `run.ts` is the command without its process: scripts/doc-commands.ts has many of them in one. */
 const STARTED: readonly string[] = ['conformance/cli/main.ts', 'conformance/cli/run.ts'];
@@ -168,8 +168,9 @@ export function ownAddresses(root: string, isGiven = false): Plugin {
   };
 }
 
-/** The command line is no part of what a user imports. */
-const ofCommandLine = (path: string): boolean => path.startsWith('conformance/cli/');
+/** The command line, and the modules that read its files and write its reports. They stay out of the chunks that the library loads. */
+const ofCommandLine = (path: string): boolean =>
+  /^conformance\/((cli|project|shards)\/|report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$)/.test(path);
 
 /**
  * Modules that become one file together, by its name: to find and read another file takes as long as to compile many functions. No group needs a later
@@ -246,7 +247,7 @@ export async function bundle(
  */
 
 /** `check`, and what it needs where something is violated. */
-const OF_CHECK: readonly string[] = ['./commands/check.ts', '../explorer-link.ts'];
+const OF_CHECK: readonly string[] = ['./commands/check.ts', '../../explorer/open/links-node.ts'];
 
 /** Leaves out what else is imported only when it is needed. */
 const onlyCheck: Plugin = {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
-import { Ports } from '../../conformance/cli/cluster/nodes.ts';
+import { Ports } from '../../conformance/cluster/nodes.ts';
 import { Folder } from '../conformance/cli/support.ts';
 
 const own = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));

@@ -1,9 +1,9 @@
 /** Failures in reports have a link that opens exactly their state: the command on this machine, or an address where the page is hosted. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { wordsFor } from '../../conformance/cli/explorer-link.ts';
 import { parseLink, parseSubject } from '../../conformance/explorer/api/link.ts';
 import type { View } from '../../conformance/explorer/api/types.ts';
+import { wordsFor } from '../../conformance/explorer/open/links-node.ts';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { nodeHost } from './host.ts';

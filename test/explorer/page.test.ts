@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { AxeResults } from 'axe-core';
 import type { Page } from 'playwright-core';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { pageFolder } from '../../conformance/cli/commands/explore.ts';
+import { pageFolder } from '../../conformance/explorer/open/serve-node.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { tracedRun } from '../conformance/validate/traced-run.ts';
 import { drop, Explorer } from './browser.ts';

@@ -22,7 +22,7 @@ function readFor(folder: string): readonly string[] {
 }
 
 /** Built on its own, and what is in the package as it is. */
-const APART: readonly string[] = [join('explorer', 'page'), join('cli', 'init', 'templates')];
+const APART: readonly string[] = [join('explorer', 'page'), join('init', 'templates')];
 
 it.each([
   ['src', ['src', 'src/node']],

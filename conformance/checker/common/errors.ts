@@ -156,3 +156,8 @@ export function exitCodeOf(errorClass: ErrorClass): number {
       return 75;
   }
 }
+
+/** An error in the command line, or in a file that the command line names. */
+export function usageError(message: string): TlaError {
+  return new TlaError('usage', message);
+}

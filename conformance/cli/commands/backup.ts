@@ -1,19 +1,16 @@
 /** `lockstep backup` writes all keys and values of a running cluster to one file; `lockstep restore` writes them into another. */
 
-import { once } from 'node:events';
-import { createWriteStream, renameSync, rmSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { PassThrough, pipeline } from 'node:stream';
-import { promisify } from 'node:util';
-import { createGzip } from 'node:zlib';
+import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
+import { commandLine, nodeAt, Writer, withNode } from '../../backup/client.ts';
+import { contents, writeThrough } from '../../backup/file.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { checkOutput, reason } from '../../engines/files.ts';
-import { commandLine, nodeAt, Writer, withNode } from '../backup/client.ts';
-import { contents } from '../backup/file.ts';
-import { EXIT, type Host, Interrupted, type Io, usageError } from '../host.ts';
-import { bytes, counted, duration, grouped } from '../print/numbers.ts';
+import { Interrupted } from '../../engines/threads.ts';
+import { bytes, counted, duration, grouped } from '../../text/numbers.ts';
 import { liveLine, type SteadyLine, steadyLine, timeLeft } from '../print/progress.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
 
 interface BackupFlags {
   readonly output?: string;
@@ -49,18 +46,22 @@ function stamp(): string {
   return new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
 }
 
-async function backup(host: Host, url: URL, flags: BackupFlags): Promise<number> {
+export async function backup(host: Host, url: URL, flags: BackupFlags): Promise<number> {
   const { io } = host;
   const { output = `lockstep-${stamp()}.ndjson.gz`, json = false } = flags;
   checkOutput(io.cwd, output);
   const size = { bytes: 0 };
   const line = new KeyLine(io, () => [bytes(size.bytes)]);
-  const head = await withNode(io, url, async (client) => {
-    const response = await client.ask('GET', '/backup');
-    return writeThrough(resolve(io.cwd, output), counting(response, size), (source) =>
-      readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
-    );
-  }).finally(() => line.end());
+  const head = await withNode(
+    url,
+    () => io.interrupted(),
+    async (client) => {
+      const response = await client.ask('GET', '/backup');
+      return writeThrough(resolve(io.cwd, output), counting(response, size), (source) =>
+        readBackup(source, (rows, { keys }) => line.add(rows.filter(isFirst).length, keys)),
+      );
+    },
+  ).finally(() => line.end());
   const seconds = line.seconds();
   if (json)
     io.out(`${JSON.stringify({ verdict: 'ok', file: output, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`);
@@ -128,66 +129,33 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
   const { io } = host;
   const { keys } = await check(io, file);
   const line = new KeyLine(io, () => []);
-  await withNode(io, url, async (client) => {
-    const { keys: there } = await readHead(await client.ask('GET', '/backup'));
-    if (there > 0 && !overwrite)
-      throw usageError(
-        `the cluster has ${counted(there, 'key')}: --overwrite replaces those that are in the backup, and leaves the others`,
-      );
-    const writer = new Writer(client, (count) => line.add(count, keys));
-    try {
-      await readBackup(
-        contents(resolve(io.cwd, file), () => {}),
-        (rows) => writer.add(rows),
-      );
-      await writer.finish();
-    } catch (error) {
-      line.end();
-      io.err(`${writer.outcome(keys)}\n`);
-      throw error;
-    }
-  }).finally(() => line.end());
+  await withNode(
+    url,
+    () => io.interrupted(),
+    async (client) => {
+      const { keys: there } = await readHead(await client.ask('GET', '/backup'));
+      if (there > 0 && !overwrite)
+        throw usageError(
+          `the cluster has ${counted(there, 'key')}: --overwrite replaces those that are in the backup, and leaves the others`,
+        );
+      const writer = new Writer(client, (count) => line.add(count, keys));
+      try {
+        await readBackup(
+          contents(resolve(io.cwd, file), () => {}),
+          (rows) => writer.add(rows),
+        );
+        await writer.finish();
+      } catch (error) {
+        line.end();
+        io.err(`${writer.outcome(keys)}\n`);
+        throw error;
+      }
+    },
+  ).finally(() => line.end());
   const seconds = line.seconds();
   if (json) io.out(`${JSON.stringify({ verdict: 'ok', file, keys, seconds, command: commandLine(host.argv) })}\n`);
   else io.out(`${counted(keys, 'key')} restored in ${duration(seconds)}\n`);
   return EXIT.ok;
-}
-
-/** The least effort: it takes a fifth of the time, and makes files that are a few hundredths longer. */
-const LEVEL = 1;
-
-/**
- * Writes a file, which has its name when `use` has taken all that there is, and is gone where that fails.
- * @param use takes the same bytes, one piece after another, each of which is written before it is handed over
- */
-export async function writeThrough<T>(
-  path: string,
-  source: AsyncIterable<Buffer>,
-  use: (bytes: AsyncIterable<Buffer>) => Promise<T>,
-): Promise<T> {
-  const draft = join(dirname(path), `.${basename(path)}.${process.pid}.tmp`);
-  const input = path.endsWith('.gz') ? createGzip({ level: LEVEL }) : new PassThrough();
-  const written = promisify(pipeline)(input, createWriteStream(draft, { flush: true }));
-  // It may fail while nobody waits for it; whoever waits later hears of it all the same.
-  written.catch(() => {});
-  async function* pieces(): AsyncGenerator<Buffer> {
-    for await (const piece of source) {
-      if (!input.write(piece)) await Promise.race([once(input, 'drain'), written]);
-      yield piece;
-    }
-  }
-  try {
-    const result = await use(pieces());
-    input.end();
-    await written;
-    renameSync(draft, path);
-    return result;
-  } catch (error) {
-    input.destroy();
-    await written.catch(() => {});
-    rmSync(draft, { force: true });
-    throw error;
-  }
 }
 
 export class KeyLine {

@@ -7,19 +7,24 @@ import { demandOf, meetsDemand, wantsCoverage } from '../../checker/internal.ts'
 import { stoppedAnswer } from '../../engines/embedded/engine.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
 import { checkFolder, checkOutput, isFolder, writeWhole } from '../../engines/files.ts';
+import { anySeed, DEPTH } from '../../engines/random.ts';
 import { stackOverflow } from '../../engines/threads.ts';
 import { writeItfTrace } from '../../itf/index.ts';
-import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task } from '../check/task.ts';
-import { appended, repeated } from '../files.ts';
-import { byteCount, EXIT, type Host, nameList, naturalNumber, operatorName, positiveInteger, shellLine, threadCount } from '../host.ts';
-import { answerDocument, answerText } from '../print/check.ts';
-import { colorsFor, counted, readingWidth } from '../print/numbers.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { joined, type Report } from '../../report/finding.ts';
+import { foundIn, type Kept } from '../../shards/index.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted } from '../../text/numbers.ts';
+import { answerDocument, answerText, engineFailed } from '../print/check.ts';
+import { checkReport, failureReport } from '../print/check-findings.ts';
+import { readingWidth } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
-import { checkReport, failureReport } from '../reporters/check.ts';
-import { joined, type Report } from '../reporters/finding.ts';
-import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { foundIn, type Kept, keepShare, shardOption } from '../shards.ts';
-import { anySeed, DEPTH, seedOption } from '../simulate.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { appended, byteCount, nameList, naturalNumber, operatorName, positiveInteger, repeated, threadCount } from '../shared/options.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
+import { seedOption } from '../shared/seed.ts';
+import { keepShare, shardOption } from '../shared/shards.ts';
+import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task } from './check-task.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
 export function registerCheck(program: Command, host: Host): void {
@@ -84,7 +89,7 @@ async function check(host: Host, spec: string, given: CheckFlags): Promise<numbe
       else checkFolder(io.cwd, flags.traceOut);
     }
     // Nothing of the other engines is loaded unless one of them is asked for.
-    task = own ? await embeddedTask(host, spec, flags) : await (await import('../outer-engine.ts')).outerTask(host, spec, flags);
+    task = own ? await embeddedTask(host, spec, flags) : await (await import('./check-external.ts')).outerTask(host, spec, flags);
     for (const warning of task.warnings ?? []) io.err(`Warning: ${warning}\n`);
     const answer = await ask(host, task, flags);
     // What our own engine cannot read, or evaluate to an end, is an error of the command.
@@ -95,7 +100,7 @@ async function check(host: Host, spec: string, given: CheckFlags): Promise<numbe
     if (error instanceof EngineFailure && own) throw error.cause;
     if (error instanceof EngineFailure) {
       host.report(failureReport(error, basename(spec, '.tla'), shellLine(host.argv)));
-      return (await import('../outer-engine.ts')).engineFailed(host, error, flags.json === true);
+      return engineFailed(host, error, flags.json === true);
     }
     if (error instanceof TlaError && own && flags.json === true) {
       const command = task?.command ?? commandLine(host, flags.seed ?? 0, flags.simulate !== undefined);
@@ -174,7 +179,7 @@ export function mergeBehaviours(host: Host, shares: readonly [Kept, ...Kept[]], 
 /** What opens the end of a counterexample in the explorer. */
 async function explorerOf({ files }: Task, { trace }: Answer, flags: CheckFlags): Promise<string | undefined> {
   if (trace === undefined) return undefined;
-  const { linkText, linkToTrace } = await import('../explorer-link.ts');
+  const { linkText, linkToTrace } = await import('../../explorer/open/links-node.ts');
   const link = linkToTrace(files, flags, trace);
   return link && linkText(link);
 }

@@ -10,11 +10,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty, ReadStream } from 'node:tty';
 import { type Command, Option } from 'commander';
 import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { type Folder, openFolder, Roster } from '../cluster/folder.ts';
-import { Members, Nodes, Ports } from '../cluster/nodes.ts';
-import { isReady, isServing, look, type Row } from '../cluster/watch.ts';
-import { EXIT, type Host, type Io, naturalNumber, positiveInteger, usageError } from '../host.ts';
-import { colorsFor, counted, grouped } from '../print/numbers.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { type Folder, openFolder, Roster } from '../../cluster/folder.ts';
+import { Members, Nodes, Ports } from '../../cluster/nodes.ts';
+import { isReady, isServing, look, type Row } from '../../cluster/watch.ts';
+import { nodeArgs } from '../../engines/threads.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { counted, grouped } from '../../text/numbers.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { naturalNumber, positiveInteger } from '../shared/options.ts';
 
 interface Flags {
   readonly nodes?: number;
@@ -89,7 +93,8 @@ async function run(host: Host, flags: Flags): Promise<number> {
     const roster = new Roster(folder);
     if (replace !== undefined) replaceIn(roster, replace);
     const places = resp.map((port, n) => ({ resp: port, http: http[n] ?? 0 }));
-    members = new Members(folder, roster, ports, await ports.any(roster.all.length), places, trace, flags);
+    const program = nodeArgs(new URL('../main.ts', import.meta.url));
+    members = new Members(folder, roster, ports, await ports.any(roster.all.length), places, program, trace, flags);
     processes = new Nodes(
       members.places.map((place) => members.launch(place)),
       folder.isTemporary ? folder.path : undefined,

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
 import { loadModule } from '../../checker/index.ts';
 import { refusalError } from '../../engines/apalache/engine.ts';
 import { declaredTypes } from '../../engines/apalache/types.ts';
@@ -10,11 +11,14 @@ import { EngineFailure } from '../../engines/engine.ts';
 import { checkOutput, writeWhole } from '../../engines/files.ts';
 import { openApalache } from '../../engines/launch/open.ts';
 import { readTextFile } from '../../engines/read.ts';
+import { Interrupted } from '../../engines/threads.ts';
+import { findModule, loadSpec, type SpecOptions, withShownPlace } from '../../project/spec-files.ts';
+import { shellLine } from '../../text/escape.ts';
 import { generateTypes, typesFromApalache } from '../../tla-to-ts/emit.ts';
-import { appended, findModule, loadSpec, type SpecOptions } from '../files.ts';
-import { EXIT, type Host, Interrupted, nameList, operatorName, positiveInteger, shellLine, usageError } from '../host.ts';
-import { engineFailed, withShownPlace } from '../outer-engine.ts';
+import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { appended, nameList, operatorName, positiveInteger } from '../shared/options.ts';
 
 interface CodegenFlags extends SpecOptions {
   readonly engine: 'embedded' | 'apalache';

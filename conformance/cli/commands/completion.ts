@@ -3,7 +3,7 @@
  * parses its command line with.
  */
 import { Argument, Command, Option } from 'commander';
-import { EXIT, type Host } from '../host.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 
 /** @param define adds the commands that a command line is about */
 export function registerCompletion(program: Command, host: Host, define: Definitions): void {

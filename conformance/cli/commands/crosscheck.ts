@@ -1,16 +1,19 @@
 /** `lockstep crosscheck`: every engine that is there says the same of every model. */
 import { type Command, Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
 import type { Difference, Field, Outcome } from '../../crosscheck/compare.ts';
+import { modelsNamed, repeatArguments, SIZES, type Size } from '../../crosscheck/models-node.ts';
 import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../crosscheck/run.ts';
 import { unsoundness } from '../../engines/apalache/version.ts';
 import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/engine.ts';
 import { openEngine } from '../../engines/launch/open.ts';
-import { isUserProject } from '../conform/project.ts';
-import { modelsNamed, repeatArguments, SIZES, type Size } from '../crosscheck/models.ts';
-import { appended } from '../files.ts';
-import { EXIT, type Host, positiveInteger, shellLine, threadCount, usageError } from '../host.ts';
-import { type Colors, colorsFor, counted, duration, grouped } from '../print/numbers.ts';
+import { isUserProject } from '../../project/folder.ts';
+import { type Colors, colorsFor } from '../../report/colors.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted, duration, grouped } from '../../text/numbers.ts';
 import { progressText, steadyLine, timeLeft } from '../print/progress.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { appended, positiveInteger, threadCount } from '../shared/options.ts';
 
 interface CrosscheckFlags {
   readonly engines?: readonly EngineName[];

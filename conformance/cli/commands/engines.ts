@@ -1,11 +1,15 @@
 /** `lockstep engines`: installs TLC and Apalache in pinned versions, and says what is there. */
 import { resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
+import { Interrupted } from '../../engines/threads.ts';
 import { examine, type Finding, type Installed, installTool } from '../../engines/tools/doctor.ts';
 import { InstallError } from '../../engines/tools/download.ts';
 import { enginesFolder, pinnedTools, TOOL_NAMES, type ToolName } from '../../engines/tools/locate.ts';
-import { EXIT, type Host, Interrupted, shellLine, usageError } from '../host.ts';
-import { bytes, colorsFor } from '../print/numbers.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { shellLine } from '../../text/escape.ts';
+import { bytes } from '../../text/numbers.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 
 interface InstallFlags {
   readonly from?: string;

@@ -1,21 +1,20 @@
 /** `lockstep explore`: a page to step through a protocol or a specification, served on this machine or written to a folder. */
 
-import { spawn, spawnSync } from 'node:child_process';
-import { cpSync, createReadStream, existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { extname, join, relative, resolve } from 'node:path';
+import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { bindings } from '../../bindings/index.ts';
 import { catalogues } from '../../bindings/mutants.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { isFolder } from '../../engines/files.ts';
 import { readTextFile } from '../../engines/read.ts';
+import { SUBJECT_FILE, subjectOf } from '../../explorer/open/links-node.ts';
+import { type Made, openBrowser, pageFolder, serve } from '../../explorer/open/serve-node.ts';
 import { titleOf } from '../../lockstep/binding.ts';
-import { packageRoot } from '../conform/catalogue.ts';
-import { SUBJECT_FILE, subjectOf } from '../explorer-link.ts';
-import { appended, findModel, type Parts, repeated, type SpecOptions } from '../files.ts';
-import { EXIT, type Host, nameList, naturalNumber, usageError } from '../host.ts';
+import { findModel, type Parts, type SpecOptions } from '../../project/spec-files.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { appended, nameList, naturalNumber, repeated } from '../shared/options.ts';
 
 interface Flags extends SpecOptions, Parts {
   readonly model?: string;
@@ -102,7 +101,7 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   return beside(() => subjectDocument(host, subject, flags), at);
 }
 
-async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
+export async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
   const { io } = host;
   const { link, made } = wantedBy(host, subjects, flags);
   const folder = pageFolder((text) => io.err(text));
@@ -125,15 +124,6 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
   while (!io.interrupted()) await sleep(100);
   close();
   return EXIT.ok;
-}
-
-/** Asks the system for its browser. */
-function openBrowser(address: string, say: (text: string) => void): void {
-  const [program, ...args] =
-    process.platform === 'darwin' ? ['open'] : process.platform === 'win32' ? ['cmd', '/c', 'start', ''] : ['xdg-open'];
-  const child = spawn(program ?? '', [...args, address], { stdio: 'ignore', detached: true });
-  child.on('error', () => say('Could not open a browser; use the address above.\n'));
-  child.unref();
 }
 
 /**
@@ -159,7 +149,7 @@ export function protocolNames(): readonly string[] {
 
 /** The specification with its configuration and all modules that it reads, as the files are now. @throws TlaError (usage) */
 export function subjectDocument(host: Host, path: string, options: SpecOptions & Parts): string {
-  return JSON.stringify(subjectOf(findModel(host, path, options)));
+  return JSON.stringify(subjectOf(findModel(host.io.cwd, host.argv, path, options)));
 }
 
 /** How the names of trace logs end. */
@@ -178,88 +168,4 @@ function logsDocument(cwd: string, paths: readonly string[]): string {
   const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
   if (missing !== undefined) throw usageError(`The log ${missing} cannot be read: there is no such file`);
   return JSON.stringify({ kind: 'logs', files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })) });
-}
-
-/** @returns the folder with the page. @throws TlaError (usage) where it is not there and cannot be built */
-export function pageFolder(say: (text: string) => void): string {
-  const root = packageRoot();
-  const folder = join(root, 'dist', 'explorer');
-  const script = join(root, 'scripts', 'build-explorer.ts');
-  if (existsSync(script)) {
-    const { status, stderr } = spawnSync(process.execPath, ['--import', 'tsx', script, '--if-changed'], { cwd: root, encoding: 'utf8' });
-    if (status !== 0) {
-      say(stderr);
-      throw usageError('The page was not built: run npm run build-explorer to see why');
-    }
-  }
-  if (!existsSync(join(folder, 'index.html'))) throw usageError(`The page is not in ${folder}: the package is damaged`);
-  return folder;
-}
-
-const TYPES: Readonly<Record<string, string>> = {
-  '.html': 'text/html; charset=utf-8',
-  '.js': 'text/javascript; charset=utf-8',
-  '.css': 'text/css; charset=utf-8',
-  '.json': 'application/json',
-  '.gz': 'application/gzip',
-};
-
-/** What is served besides the folder: made anew for each request. */
-export type Made = ReadonlyMap<string, () => string>;
-
-/** The files of a folder by their path in an address. A path that is not among them leads nowhere, `..` included. */
-function filesOf(folder: string): ReadonlyMap<string, string> {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  return new Map(
-    entries.map((entry) => {
-      const file = join(entry.parentPath, entry.name);
-      return [`/${relative(folder, file).replaceAll('\\', '/')}`, file];
-    }),
-  );
-}
-
-function serverOf(folder: string, made: Made): Server {
-  const files = filesOf(folder);
-  return createServer((request, response) => {
-    const { pathname } = new URL(request.url ?? '/', 'http://localhost');
-    const path = pathname === '/' ? '/index.html' : pathname;
-    const headers = { 'content-type': TYPES[extname(path)] ?? 'application/octet-stream', 'cache-control': 'no-cache' };
-    const [file, make] = [files.get(path), made.get(path)];
-    if (request.method !== 'GET' && request.method !== 'HEAD') response.writeHead(405, { allow: 'GET, HEAD' }).end();
-    else if (make !== undefined) {
-      try {
-        const text = make();
-        response.writeHead(200, headers).end(text);
-      } catch (error) {
-        response
-          .writeHead(500, { 'content-type': 'text/plain; charset=utf-8' })
-          .end(error instanceof Error ? error.message : String(error));
-      }
-    } else if (file === undefined) response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
-    else {
-      response.writeHead(200, headers);
-      createReadStream(file)
-        .on('error', () => response.destroy())
-        .pipe(response);
-    }
-  });
-}
-
-/** @param port 0: any @throws TlaError (usage) where the port is taken */
-export async function serve(folder: string, made: Made, port: number): Promise<{ readonly address: string; close(): void }> {
-  const server = serverOf(folder, made);
-  const listening = await new Promise<AddressInfo>((resolve, reject) => {
-    server.once('error', (error: NodeJS.ErrnoException) =>
-      reject(error.code === 'EADDRINUSE' ? usageError(`Port ${port} is in use; name another one with --port`) : error),
-    );
-    server.listen(port, '127.0.0.1', () => {
-      const at = server.address();
-      if (typeof at === 'object' && at !== null) resolve(at);
-    });
-  });
-  const close = (): void => {
-    server.close();
-    server.closeAllConnections();
-  };
-  return { address: `http://localhost:${listening.port}/`, close };
 }

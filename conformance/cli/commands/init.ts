@@ -1,8 +1,8 @@
 /** `lockstep init`: a small project that passes, to begin from; or one for a specification that is there, whose code is still to be written. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { EXIT, type Host } from '../host.ts';
-import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, projectFrom, writeProject } from '../init/project.ts';
+import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, projectFrom, writeProject } from '../../init/project.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 
 interface InitFlags {
   readonly example: Example;

@@ -1,9 +1,10 @@
 /** `lockstep merge`: what several machines found, each in its share of a run, is told as one run. */
 import type { Command } from 'commander';
-import { EXIT, type Host, usageError } from '../host.ts';
-import { joined, type Report } from '../reporters/finding.ts';
-import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { type Kept, readShares, SHARDS } from '../shards.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { joined, type Report } from '../../report/finding.ts';
+import { type Kept, readShares, SHARDS } from '../../shards/index.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 interface Flags {
   readonly json?: boolean;

@@ -4,14 +4,17 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { catalogues } from '../../bindings/mutants.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { locate, StaleMutant } from '../../mutation/edit.ts';
 import { runMutants } from '../../mutation/run-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import { type MutantReport, type MutationVerdict, overall } from '../../mutation/verdict.ts';
-import { packageRoot } from '../conform/catalogue.ts';
-import { bindingFileIn, isInLockstep } from '../conform/project.ts';
-import { EXIT, type Host, positiveInteger, shellLine, usageError } from '../host.ts';
+import { bindingFileIn, isInLockstep, packageRoot } from '../../project/folder.ts';
+import type { Place } from '../../report/finding.ts';
+import { foundIn, inOrder, type Kept, type Shard } from '../../shards/index.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted, duration } from '../../text/numbers.ts';
 import { runDeletions } from '../mutants/deletions.ts';
 import {
   type Deletions,
@@ -23,12 +26,13 @@ import {
   selectGenerated,
   type Watcher,
 } from '../mutants/select.ts';
+import { readingWidth } from '../print/layout.ts';
 import { deletionsText, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
-import { counted, duration, readingWidth } from '../print/numbers.ts';
 import { steadyLine, timeLeft } from '../print/progress.ts';
-import type { Place } from '../reporters/finding.ts';
-import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { foundIn, inOrder, type Kept, keepShare, type Shard, shardOption, tellIdle } from '../shards.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { positiveInteger } from '../shared/options.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
+import { keepShare, shardOption, tellIdle } from '../shared/shards.ts';
 
 interface MutateFlags {
   readonly only?: readonly string[];

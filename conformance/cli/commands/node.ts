@@ -9,8 +9,10 @@ import { StoreError } from '../../../src/node/server/disk/identity.ts';
 import { OptionError } from '../../../src/node/server/options.ts';
 import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/store/start-node.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { readData, readDataFile, readText } from '../../engines/read.ts';
-import { EXIT, type Host, naturalNumber, positiveInteger, usageError } from '../host.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { naturalNumber, positiveInteger } from '../shared/options.ts';
 
 interface Flags {
   readonly name?: string;

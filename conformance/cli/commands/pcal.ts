@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { TlaError } from '../../checker/common/errors.ts';
+import { TlaError, usageError } from '../../checker/common/errors.ts';
 import {
   type AlgorithmWarning,
   algorithmWarnings,
@@ -13,7 +13,8 @@ import {
 } from '../../checker/internal.ts';
 import { moduleReader } from '../../engines/embedded/load.ts';
 import { isFile, reason, writeWhole } from '../../engines/files.ts';
-import { EXIT, type Host, shellLine, usageError } from '../host.ts';
+import { shellLine } from '../../text/escape.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 
 interface PcalFlags {
   readonly check?: boolean;

@@ -4,12 +4,19 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { bindings } from '../../bindings/index.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { catalogueFor } from '../../conform/load.ts';
 import { ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
+import { anySeed } from '../../engines/random.ts';
 import { titleOf } from '../../lockstep/binding.ts';
-import { type Host, positiveInteger, usageError } from '../host.ts';
-import { type Generating, RUNS, STEPS, withBehaviours } from '../replay/generate.ts';
-import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { anySeed, seedOption } from '../simulate.ts';
+import { type Generating, generateTraces, RUNS, STEPS } from '../../replay/generate-node.ts';
+import { duration } from '../../text/numbers.ts';
+import { engineFailed } from '../print/check.ts';
+import { steadyLine } from '../print/progress.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { positiveInteger } from '../shared/options.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
+import { seedOption } from '../shared/seed.ts';
 import { type ConformFlags, conform, defaultArgument } from './conform.ts';
 
 type ReplayFlags = ConformFlags & Generating;
@@ -65,8 +72,9 @@ export function registerReplay(program: Command, host: Host): void {
 }
 
 async function replay(host: Host, args: readonly string[], flags: ReplayFlags): Promise<number> {
+  const { io } = host;
   const { engine, walks, depth, seed, traceOut, ...common } = flags;
-  const binding = bindingIn(host.io.cwd, args, engine !== undefined);
+  const binding = bindingIn(io.cwd, args, engine !== undefined);
   const traces = args.slice(binding === undefined ? 0 : 1);
   if (traces.length > 0) {
     const options = { '--engine': engine, '--walks': walks, '--depth': depth, '--seed': seed, '--trace-out': traceOut };
@@ -75,19 +83,34 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
       throw usageError(`${option} is for generating traces, but ${traces[0]} is named as a trace; leave out one of them`);
     return conform(host, binding, { ...common, traces });
   }
-  const argument = binding ?? defaultArgument(host.io, flags, 'replay');
+  const argument = binding ?? defaultArgument(io, flags, 'replay');
   if (engine === 'apalache' && seed !== undefined) throw usageError('Apalache takes no seed; --trace-out DIR keeps its behaviours');
   const chosen = seed ?? anySeed();
   const repeating = seed === undefined && engine !== 'apalache' ? { ...host, argv: [...host.argv, '--seed', String(chosen)] } : host;
   try {
-    return await withBehaviours(host.io, argument, { ...flags, seed: chosen }, (found) =>
-      conform(repeating, argument, { ...common, ...found }),
+    const { remove, ...found } = await generateTraces(
+      await catalogueFor(argument, io.cwd),
+      io.cwd,
+      { ...flags, seed: chosen },
+      {
+        showing: (text, work) => showing(io, text, work),
+        warn: (text) => io.err(`Warning: ${text}\n`),
+        interrupted: () => io.interrupted(),
+      },
     );
+    let code: number | undefined;
+    try {
+      code = await conform(repeating, argument, { ...common, ...found });
+      return code;
+    } finally {
+      // The report of a divergence refers to the traces.
+      if (code !== EXIT.divergence) remove();
+    }
   } catch (error) {
     if (!(error instanceof EngineFailure)) throw error;
     // As in `check`, a failure of our own engine is an error of the command.
     if (engine === undefined || engine === 'embedded') throw error.cause;
-    return (await import('../outer-engine.ts')).engineFailed(host, error, flags.json === true);
+    return engineFailed(host, error, flags.json === true);
   }
 }
 
@@ -101,4 +124,15 @@ function bindingIn(cwd: string, [first, ...others]: readonly string[], generates
   if (exists || /[./\\]/.test(first)) return undefined;
   const protocols = [...new Set(bindings.map((b) => b.protocol))].join(', ');
   throw usageError(`${first} is neither a file or folder of traces nor one of the protocols: ${protocols}, all`);
+}
+
+export async function showing<T>(io: Io, text: string, work: () => Promise<T>): Promise<T> {
+  const started = performance.now();
+  const line = steadyLine(io, () => `${text} · ${duration((performance.now() - started) / 1000)}`);
+  line.show();
+  try {
+    return await work();
+  } finally {
+    line.end();
+  }
 }

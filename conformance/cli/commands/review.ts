@@ -1,16 +1,24 @@
 /** `lockstep review`: what a change does to the protocols, before it is merged. */
+
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { known } from '../../bindings/mutants.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { writeWhole } from '../../engines/files.ts';
 import { workInThreads } from '../../engines/threads.ts';
 import { titleOf } from '../../lockstep/binding.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
+import { BINDING_FILES } from '../../project/folder.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { emptyReview, type ModelJob, type ModelReview } from '../../review/model-node.ts';
+import { slipsOf } from '../../review/mutants-node.ts';
+import { type Apart, apartOf, type Side } from '../../review/places-node.ts';
+import { isCode, type Plan, planned } from '../../review/plan-node.ts';
 import { Repository } from '../../review/versions-node.ts';
-import { BINDING_FILES } from '../conform/project.ts';
-import { EXIT, type Host, naturalNumber, positiveInteger, shellLine, usageError } from '../host.ts';
-import { colorsFor, counted, duration } from '../print/numbers.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted, duration } from '../../text/numbers.ts';
 import { steadyLine } from '../print/progress.ts';
 import {
   KINDS,
@@ -22,11 +30,10 @@ import {
   reviewText,
   verdictOf,
 } from '../print/review.ts';
-import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { emptyReview, type ModelJob, type ModelReview } from '../review/model.ts';
-import { slipsOf } from '../review/mutants.ts';
-import { type Apart, apartOf, type Side } from '../review/places.ts';
-import { isCode, type Plan, planned } from '../review/plan.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { naturalNumber, positiveInteger } from '../shared/options.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
+import { protocolNames } from './explore.ts';
 
 interface ReviewFlags {
   readonly binding?: string;
@@ -108,6 +115,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
       model: flags.model,
       maxStates: flags.maxStates,
       until: Date.now() + flags.seconds * 1000,
+      explored: protocolNames(),
     });
     const models = await performed(host, plan.jobs, flags);
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
@@ -172,6 +180,11 @@ async function noticed(
       isChanged,
       isCode: (file) => isCode(after, file),
       bindings,
+      known: new Map(
+        Object.values(known)
+          .flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving])
+          .map(({ id, reason }) => [id, reason]),
+      ),
       workers,
       seconds,
       interrupted: () => io.interrupted(),
@@ -205,7 +218,7 @@ async function performed({ io }: Host, jobs: readonly ModelJob[], { workers }: R
   );
   try {
     const found = await workInThreads<ModelJob, number, ModelReview>(jobs, {
-      module: new URL('../review/model.ts', import.meta.url),
+      module: new URL('../../review/model-node.ts', import.meta.url),
       size: workers ?? availableParallelism(),
       interrupted: () => io.interrupted(),
       hear(states, job) {

@@ -5,17 +5,22 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { EPISODES, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { workInThreads } from '../../engines/threads.ts';
+import { isUserProject } from '../../project/folder.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { type Finding, problemFinding, type Report, seeText } from '../../report/finding.ts';
+import { foundIn, type Kept, type Shard, shareOf } from '../../shards/index.ts';
 import { added, emptyTally, type Failure, minimized, type RunOptions, type Tally } from '../../simulation/index.ts';
-import { isUserProject } from '../conform/project.ts';
-import { EXIT, type Host, naturalNumber, positiveInteger, shellLine, usageError } from '../host.ts';
-import { colorsFor, counted, duration, grouped } from '../print/numbers.ts';
+import { type Job, type LogOptions, simulateLogged } from '../../simulation/logs-node.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted, duration, grouped } from '../../text/numbers.ts';
 import { steadyLine, timeLeft } from '../print/progress.ts';
-import { type Finding, problemFinding, type Report, seeText } from '../reporters/finding.ts';
-import { reporterOption } from '../reporters/reporting.ts';
-import { foundIn, type Kept, keepShare, type Shard, shardOption, shareOf, tellIdle } from '../shards.ts';
-import { seedOption } from '../simulate.ts';
-import { type Job, type LogOptions, simulateLogged } from '../simulation/logs.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { naturalNumber, positiveInteger } from '../shared/options.ts';
+import { reporterOption } from '../shared/reporting.ts';
+import { seedOption } from '../shared/seed.ts';
+import { keepShare, shardOption, tellIdle } from '../shared/shards.ts';
 
 interface Flags {
   readonly seeds?: number;
@@ -213,7 +218,7 @@ export interface Listener {
 /** Does the jobs, `workers` at a time. @returns false where the user stopped that before the end @throws what a thread has thrown */
 export async function simulateAll(jobs: readonly Job[], workers: number, listener: Listener): Promise<boolean> {
   const tallies = await workInThreads<Job, never, Tally>(jobs, {
-    module: new URL('../simulation/logs.ts', import.meta.url),
+    module: new URL('../../simulation/logs-node.ts', import.meta.url),
     size: workers,
     heed: (tally) => listener.heard(tally),
     interrupted: () => listener.interrupted(),

@@ -4,8 +4,10 @@
  */
 import { dirname, join } from 'node:path';
 import type { Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
 import { isFile } from '../../engines/files.ts';
-import { type Host, shellLine, usageError } from '../host.ts';
+import { shellLine } from '../../text/escape.ts';
+import type { Host } from '../shared/host.ts';
 
 /** What an option comes to. */
 interface Answer {

@@ -1,8 +1,8 @@
 /** `lockstep tlc`: our engine in TLC's place, for scripts and editors that start TLC. */
 import { availableParallelism, release, totalmem } from 'node:os';
 import type { Command } from 'commander';
-import { EXIT, type Host } from '../host.ts';
-import { anySeed } from '../simulate.ts';
+import { anySeed } from '../../engines/random.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 import { deepenAsTlc } from '../tlc/deepening.ts';
 import { prepareOutputs } from '../tlc/dump.ts';
 import { duration, exitOf, Messages, moment, Refused, SAYS } from '../tlc/messages.ts';

@@ -4,21 +4,33 @@ import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { foreignFormats, traceSpecifications } from '../../bindings/traces.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import { loadModule } from '../../checker/index.ts';
 import { workInThreads } from '../../engines/threads.ts';
-import { oneLine } from '../../text/escape.ts';
+import { packageRoot } from '../../project/folder.ts';
+import { findSpec } from '../../project/spec-files.ts';
+import { type Colors, colorsFor } from '../../report/colors.ts';
+import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
+import { oneLine, shellLine } from '../../text/escape.ts';
+import { counted, duration, grouped } from '../../text/numbers.ts';
+import {
+  findLogs,
+  type GroupJob,
+  type GroupReport,
+  isEmpty,
+  openForeign,
+  openLog,
+  skippedFiles,
+  validateGroup,
+} from '../../validate/files-node.ts';
 import { foreignConstants, processesIn } from '../../validate/foreign.ts';
 import { commonHeader } from '../../validate/log.ts';
 import type { Unexplained, ValidationResult } from '../../validate/result.ts';
 import { Specification } from '../../validate/specification.ts';
-import { packageRoot } from '../conform/catalogue.ts';
-import { appended, findSpec } from '../files.ts';
-import { EXIT, type Host, type Io, shellLine, threadCount, usageError } from '../host.ts';
-import { type Colors, colorsFor, counted, duration, grouped } from '../print/numbers.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
-import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../reporters/finding.ts';
-import { reporterOption, reportOption } from '../reporters/reporting.ts';
-import { findLogs, type GroupJob, type GroupReport, isEmpty, openForeign, openLog, skippedFiles, validateGroup } from '../validate/logs.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { appended, threadCount } from '../shared/options.ts';
+import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 interface ValidateFlags {
   readonly from?: string;
@@ -196,7 +208,7 @@ async function inTurn(io: Io, jobs: readonly GroupJob[], board: Board): Promise<
 
 async function atOnce(io: Io, jobs: readonly GroupJob[], workers: number, board: Board): Promise<readonly GroupReport[]> {
   const reports = await workInThreads<GroupJob, number, GroupReport>(jobs, {
-    module: new URL('../validate/logs.ts', import.meta.url),
+    module: new URL('../../validate/files-node.ts', import.meta.url),
     size: workers,
     hear: (events, job) => board.update(job, events),
     interrupted: () => io.interrupted(),

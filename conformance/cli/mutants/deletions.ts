@@ -1,9 +1,10 @@
 /** Deletes guards from specifications, in several threads: each has a part of the guards of a specification, and all its models. */
+
+import { usageError } from '../../checker/common/errors.ts';
 import { type Workplace, workInThreads } from '../../engines/threads.ts';
 import { NotOriginal } from '../../mutation/forbidden-steps.ts';
 import { type DeletionOptions, judgeDeletions } from '../../mutation/specification.ts';
 import type { MutantReport } from '../../mutation/verdict.ts';
-import { usageError } from '../host.ts';
 import { type Deletions, selectDeletions } from './select.ts';
 
 /** What a thread is asked to do. */

@@ -2,7 +2,9 @@
 import { basename, relative } from 'node:path';
 import type { Equivalent } from '../../bindings/common/known.ts';
 import { catalogues, known } from '../../bindings/mutants.ts';
+import { usageError } from '../../checker/common/errors.ts';
 import type { Model } from '../../checker/index.ts';
+import { modelsNamed } from '../../crosscheck/models-node.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import { type Bound, type Catalogue, type Mutant, modelsFor } from '../../mutation/catalogue.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
@@ -10,12 +12,10 @@ import { changedLines } from '../../mutation/sources-node.ts';
 import { type DeletedGuard, deletedGuards, type GuardedModel } from '../../mutation/specification.ts';
 import { type Asked, type Generated, generateAll, reportOf, survey } from '../../mutation/survey-node.ts';
 import type { MutantReport } from '../../mutation/verdict.ts';
-import { packageRoot } from '../conform/catalogue.ts';
-import { modelsNamed } from '../crosscheck/models.ts';
-import { findSpec } from '../files.ts';
-import { usageError } from '../host.ts';
-import { counted } from '../print/numbers.ts';
-import { type Shard, shareOf } from '../shards.ts';
+import { packageRoot } from '../../project/folder.ts';
+import { findSpec } from '../../project/spec-files.ts';
+import { type Shard, shareOf } from '../../shards/index.ts';
+import { counted } from '../../text/numbers.ts';
 
 /** What is asked of one protocol. */
 export interface Selection {

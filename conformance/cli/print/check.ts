@@ -2,13 +2,15 @@
 
 import { type ActionCoverage, type ActionLabel, formatLoc, type Loc, type Trace } from '../../checker/index.ts';
 import type { CoverageDemand, Reason } from '../../checker/internal.ts';
-import type { Answer } from '../../engines/engine.ts';
+import type { Answer, EngineFailure } from '../../engines/engine.ts';
 import { type ItfAction, writeItfTrace } from '../../itf/index.ts';
-import type { Subject, Wanted } from '../check/subject.ts';
-import { type ErrorDocument, errorDocument } from '../host.ts';
-import { seeText } from '../reporters/finding.ts';
-import { coverageLine, coverageTable } from './coverage.ts';
-import { bytes, type Colors, counted, duration, grouped, paragraph } from './numbers.ts';
+import type { Subject, Wanted } from '../../project/subject.ts';
+import { type Colors, colorsFor } from '../../report/colors.ts';
+import { coverageLine, coverageTable } from '../../report/coverage.ts';
+import { seeText } from '../../report/finding.ts';
+import { bytes, counted, duration, grouped } from '../../text/numbers.ts';
+import { type ErrorDocument, EXIT, errorDocument, type Host } from '../shared/host.ts';
+import { paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
 
 /** How engines are called in sentences. */
@@ -425,4 +427,12 @@ function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {
     ...(deadlock ? ['no deadlock'] : []),
     ...list('postcondition', 'postconditions', wanted?.postconditions),
   ].join('; ');
+}
+
+/** Says that the program did not do its work. @returns the exit code */
+export function engineFailed({ io }: Host, error: EngineFailure, json: boolean): number {
+  io.err(`${colorsFor(io.colors).red('error:')} ${error.message}\n`);
+  if (error.output !== '') io.err(`The last output of ${ENGINE_TITLES[error.engine]}:\n${error.output.replaceAll(/^/gm, '  ')}\n`);
+  if (json) io.out(`${JSON.stringify({ verdict: 'error', error: { class: 'engine', message: error.message } })}\n`);
+  return EXIT.engine;
 }

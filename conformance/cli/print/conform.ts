@@ -1,107 +1,11 @@
 /** What `lockstep conform` found, for programs and for people. */
-import type { Relation } from '../../lockstep/binding.ts';
-import type { LockstepResult } from '../../lockstep/result.ts';
-import type { TraceResult } from '../../replay/index.ts';
-import type { SpaceTime } from '../../report/index.ts';
-import type { Task } from '../conform/catalogue.ts';
-import type { DivergenceDocument, TraceFailureDocument } from '../conform/documents.ts';
-import { coverageLine, coverageTable, type ProtocolCoverage } from './coverage.ts';
-import { type Colors, counted, duration, grouped, paragraph } from './numbers.ts';
 
-export type { DivergenceDocument };
-
-export type ConformVerdict = LockstepResult['verdict'];
-
-/** One model with its outcome, as plain data: it may come from another thread. */
-export interface ModelReport {
-  /** `paxos/default`. */
-  readonly name: string;
-  /** The specification, as the user would type it. */
-  readonly spec: string;
-  /** The binding's title; its models complete one another. */
-  readonly binding: string;
-  readonly relation: Relation;
-  readonly result: Omit<LockstepResult, 'divergence'>;
-  /** Within which bounds the model was checked, in a sentence. */
-  readonly bounds: string;
-  readonly traces: readonly TraceReport[];
-  /** Details of a divergence, for the document. */
-  readonly divergence: DivergenceDocument | undefined;
-  /** The report of what went wrong, as text. */
-  readonly details: string;
-  /** The way to a divergence, and the step on which the sides differ, as a diagram. */
-  readonly way?: SpaceTime | undefined;
-}
-
-/** What came of one trace. */
-export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
-  readonly failure: TraceFailureDocument | undefined;
-  /** The report of a failure, as text. Empty after the first few failures of a model. */
-  readonly details: string;
-}
-
-/** This many failed traces of a model are explained. */
-export const EXPLAINED = 10;
-
-/** What went wrong in a model: its first failed traces, and the divergence of the two sides. */
-export function detailsOf({ traces, details }: ModelReport): string {
-  const failed = traces.filter(({ verdict }) => verdict !== 'identical');
-  const shown = failed.slice(0, EXPLAINED).map((trace) => trace.details);
-  const more = failed.length - shown.length;
-  return [...shown, more > 0 ? `${counted(more, 'more trace')} failed; --json names them all\n` : '', details]
-    .filter((part) => part !== '')
-    .join('\n');
-}
-
-/** All that was run, with the verdict. */
-export interface ConformReport {
-  readonly verdict: ConformVerdict;
-  /** Why it is incomplete. */
-  readonly message: string | undefined;
-  readonly models: readonly ModelReport[];
-  readonly task: Task;
-  /** Actions that were not taken in any model, as `paxos: Learn`. */
-  readonly never: readonly string[];
-  /** Actions that a named model does not take; the verdict is about its other actions. */
-  readonly outside?: readonly string[];
-  /** What was seen of the actions and guards of each protocol, if they were counted. */
-  readonly coverage: readonly ProtocolCoverage[] | undefined;
-  /** The command that repeats the run. */
-  readonly command: string;
-}
-
-/** The verdict on all models together: what was not reached was not compared. */
-export function overallVerdict(
-  models: readonly ModelReport[],
-  never: readonly string[],
-  task?: Task,
-): { verdict: ConformVerdict; message: string | undefined } {
-  // A difference of the two sides counts more than a trace that is wrong.
-  const divergent = models.find((m) => m.divergence !== undefined) ?? models.find((m) => m.result.verdict === 'divergent');
-  if (divergent !== undefined)
-    return {
-      verdict: 'divergent',
-      message: `${divergent.name}: ${divergent.result.message ?? divergent.divergence?.message}`,
-    };
-  const incomplete = models.find((m) => m.result.verdict === 'incomplete');
-  if (incomplete !== undefined) return { verdict: 'incomplete', message: `${incomplete.name}: ${incomplete.result.message}` };
-  const unread = task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
-  if (unread !== undefined) return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
-  if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
-  if (never.length > 0) return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
-  return { verdict: 'identical', message: undefined };
-}
-
-/** The actions that no model of their binding took. */
-export function neverTaken(models: readonly ModelReport[]): readonly string[] {
-  const out: string[] = [];
-  for (const binding of new Set(models.map((m) => m.binding))) {
-    const own = models.filter((m) => m.binding === binding);
-    const names = new Set(own.flatMap((m) => [...m.result.actions.keys()]));
-    for (const name of names) if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0)) out.push(`${binding}: ${name}`);
-  }
-  return out;
-}
+import { claim, FEW, total, WORDS } from '../../conform/claim.ts';
+import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task } from '../../conform/result.ts';
+import type { Colors } from '../../report/colors.ts';
+import { coverageLine, coverageTable } from '../../report/coverage.ts';
+import { counted, duration, grouped } from '../../text/numbers.ts';
+import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
@@ -204,9 +108,6 @@ function paint(verdict: ConformVerdict, colors: Colors): (text: string) => strin
   return verdict === 'identical' ? colors.green : verdict === 'divergent' ? colors.red : colors.yellow;
 }
 
-/** What a verdict without a difference says. */
-const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
-
 function modelTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = models.map(({ name, relation, result }) => {
     const { verdict, states, transitions, depth, seconds, message } = result;
@@ -289,7 +190,7 @@ function widthOf(column: Column): number {
 }
 
 /** How often the models of a column took an action; `undefined` if it is none of theirs. */
-function taken({ models }: Column, name: string): number | undefined {
+export function taken({ models }: Column, name: string): number | undefined {
   const counts = models.flatMap((m) => m.result.actions.get(name) ?? []);
   return counts.length === 0 ? undefined : counts.reduce((sum, n) => sum + n, 0);
 }
@@ -342,88 +243,4 @@ function sequenceTable({ name, result: { sequences = [] } }: ModelReport, column
   };
   const more = sequences.length - rows.length;
   return [colors.bold(line(head)), ...rows.map(line), ...(more > 0 ? [`and ${grouped(more)} more kinds of sequences`] : [])].join('\n');
-}
-
-/** The last line: what was proved, and within which bounds. */
-export function claim(report: ConformReport, colors: Colors): string {
-  const { verdict, models, message } = report;
-  const bounds = boundsOf(models);
-  const [states, transitions] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
-  if (verdict === 'divergent') {
-    const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
-    const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
-    const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace is not a behaviour of specification and code';
-    return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
-  }
-  if (verdict === 'incomplete')
-    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
-  const groups = [
-    models.filter((m) => m.relation === 'identical'),
-    models.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
-    models.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
-  ];
-  const shown = groups.flatMap((own) => {
-    const [first] = own;
-    return first === undefined
-      ? []
-      : [`${colors.green(colors.bold(WORDS[first.relation].toUpperCase()))} ${shownText(first, own, report.task)}`];
-  });
-  return [...shown, bounds].join(' ');
-}
-
-/** Of so many models the last line repeats names and bounds. */
-const FEW = 4;
-
-/** The bounds of a few models; of many, how they are to be seen. */
-function boundsOf(models: readonly ModelReport[]): string {
-  const [first] = models;
-  if (models.length === 1) return first?.bounds ?? '';
-  if (models.length <= FEW) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
-  return `--verbose prints the bounds of each model. To check one model, add --model ${first?.name ?? ''}`;
-}
-
-/** The names of a few models; of many, how many of each protocol. */
-function namesOf(models: readonly ModelReport[]): string {
-  if (models.length <= FEW) return models.map((m) => m.name).join(', ');
-  const titles = [...new Set(models.map((m) => m.binding))];
-  return titles.map((title) => `${title} (${counted(models.filter((m) => m.binding === title).length, 'model')})`).join(', ');
-}
-
-function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {
-  return grouped(models.reduce((s, m) => s + f(m.result), 0));
-}
-
-/** What was shown of models that are compared in the same way, as the first of them is. */
-function shownText({ relation, result: { oneWay } }: ModelReport, models: readonly ModelReport[], task: Task): string {
-  const names = namesOf(models);
-  const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
-  const composite = relation === 'refines';
-  const owed = oneWay === true ? '' : ' and skips none that it owes';
-  const limit =
-    oneWay === true ? ' One way only: the binding does not say which steps the code owes, so a skipped step is no difference.' : '';
-  switch (task.mode) {
-    case 'exhaustive':
-      return composite
-        ? `Proved for ${names}: every step of the code is a sequence of steps of the specification${owed}, in all ${states} reachable states, ${steps} steps of the code.${limit}`
-        : `Proved for ${names}: specification and code take the same steps in all ${states} reachable states, ${steps} transitions.`;
-    case 'simulate': {
-      const walks = `${counted(task.walks, 'random walk')} of up to ${counted(task.depth, 'step')} on ${names} (seed ${task.seed}), ${states} states`;
-      return composite
-        ? `In ${walks}, every step of the code was a sequence of steps of the specification${owed}, ${steps} steps of the code. Nothing is proved of what the walks did not reach.${limit}`
-        : `No difference in ${walks} and ${steps} transitions. Nothing is proved of what the walks did not reach.`;
-    }
-    case 'replay': {
-      const { generated, leftOut } = task;
-      const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
-      const from = generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
-      const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
-      const traces = `${counted(
-        models.reduce((sum, m) => sum + m.traces.length, 0),
-        'trace',
-      )}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
-      return composite
-        ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Nothing is proved of other behaviours.${limit}`
-        : `${traces}: behaviours of both specification and code, for ${names}. Nothing is proved of other behaviours.`;
-    }
-  }
 }

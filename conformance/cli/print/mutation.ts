@@ -3,9 +3,11 @@ import { NO_VALUE } from '../../mutation/forbidden-steps.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import type { MutantReport, MutationVerdict } from '../../mutation/verdict.ts';
+import { type Colors, colorsFor } from '../../report/colors.ts';
+import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
+import { counted, duration } from '../../text/numbers.ts';
 import type { GeneratedSelection } from '../mutants/select.ts';
-import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../reporters/finding.ts';
-import { type Colors, colorsFor, counted, duration, paragraph } from './numbers.ts';
+import { paragraph } from './layout.ts';
 
 interface MutationDocument {
   readonly verdict: MutationVerdict;

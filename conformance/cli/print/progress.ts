@@ -1,13 +1,10 @@
 /** How far a command has come, in one search or in several at the same time: a line on the terminal that is rewritten, or elsewhere a line now and then. */
 
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import type { Progress } from '../../checker/index.ts';
-import { specFolderOf } from '../../engines/config-files.ts';
-import { readTextFile } from '../../engines/read.ts';
+import type { ModelReport } from '../../conform/result.ts';
 import type { LockstepProgress } from '../../lockstep/result.ts';
-import { CLEAR, type Io } from '../host.ts';
-import { counted, duration, grouped } from './numbers.ts';
+import { counted, duration, grouped } from '../../text/numbers.ts';
+import { CLEAR, type Io } from '../shared/host.ts';
 
 /** Seconds between two updates. */
 const EVERY = 0.25;
@@ -209,19 +206,28 @@ export function boardText(rows: readonly Row[], done: number, total: number, sec
   return [`${grouped(done)} of ${counted(total, 'model')} done`, ...left, ...parts, duration(seconds)].join(' · ');
 }
 
-/** @param config the path of the configuration @returns undefined where nothing is recorded of a whole search */
-export function recordedStates(cwd: string, config: string): number | undefined {
-  const folder = specFolderOf(resolve(cwd, config));
-  const path = join(folder, 'manifest.json');
-  if (!existsSync(path)) return undefined;
-  try {
-    const found: { readonly models?: readonly { readonly [K in 'config' | 'result' | 'distinct']?: unknown }[] } = JSON.parse(
-      readTextFile(path),
-    );
-    const model = found.models?.find((m) => typeof m.config === 'string' && join(folder, m.config) === resolve(cwd, config));
-    return model?.result === 'ok' && typeof model.distinct === 'number' ? model.distinct : undefined;
-  } catch {
-    // Only how long it takes is not said then.
-    return undefined;
-  }
+/** A progress line that counts the replayed traces. @param total the number of jobs */
+export function replayLine(io: Io, total: number): SteadyLine & { add(reports: readonly ModelReport[]): void } {
+  const started = performance.now();
+  const left = timeLeft();
+  const sums = { done: 0, traces: 0, steps: 0, failed: 0 };
+  const line = steadyLine(io, () => {
+    const done = sums.done / total;
+    const failed = sums.failed === 0 ? [] : [`${counted(sums.failed, 'trace')} failed`];
+    const seconds = (performance.now() - started) / 1000;
+    const counts = `${counted(sums.traces, 'trace')}, ${counted(sums.steps, 'step')}`;
+    return [`${Math.floor(100 * done)} %`, ...left(done, seconds), counts, ...failed, duration(seconds)].join(' · ');
+  });
+  return {
+    ...line,
+    add(reports) {
+      sums.done += 1;
+      for (const { steps, verdict } of reports.flatMap((report) => report.traces)) {
+        sums.traces += 1;
+        sums.steps += steps;
+        if (verdict !== 'identical') sums.failed += 1;
+      }
+      line.show();
+    },
+  };
 }

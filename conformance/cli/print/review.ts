@@ -1,13 +1,15 @@
 /** What `lockstep review` found: for people in a terminal and under a pull request, and as a document for programs. */
+
+import { linkText } from '../../explorer/open/links-node.ts';
+import { type Colors, colorsFor } from '../../report/colors.ts';
+import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
+import { seeMarkdown } from '../../report/github.ts';
+import type { Outcome } from '../../review/examples.ts';
+import type { ModelChange, ModelReview } from '../../review/model-node.ts';
+import type { Slip } from '../../review/mutants-node.ts';
+import type { Apart, Counterpart, Side } from '../../review/places-node.ts';
 import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../text/escape.ts';
-import { linkText } from '../explorer-link.ts';
-import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../reporters/finding.ts';
-import { seeMarkdown } from '../reporters/github.ts';
-import type { Outcome } from '../review/examples.ts';
-import type { ModelChange, ModelReview } from '../review/model.ts';
-import type { Slip } from '../review/mutants.ts';
-import type { Apart, Counterpart, Side } from '../review/places.ts';
-import { type Colors, colorsFor, counted, duration } from './numbers.ts';
+import { counted, duration } from '../../text/numbers.ts';
 
 export interface Review {
   /** What was compared, as the user named it. */

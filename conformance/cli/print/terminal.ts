@@ -1,6 +1,6 @@
 /** All that a command prints passes through here, so that no printer has to remember to escape users' text. */
 import { terminalText } from '../../text/escape.ts';
-import type { Io, LastWords } from '../host.ts';
+import type { Io, LastWords } from '../shared/host.ts';
 
 const ESCAPE = '\u001b';
 /** Bold, dim and the colours of text. None of them hides or moves anything. */

@@ -2,9 +2,9 @@
 
 import type { ActionLabel, Heap, Trace } from '../../checker/index.ts';
 import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import type { Colors } from '../../report/colors.ts';
 import { type Difference, differences, messageText } from '../../report/index.ts';
 import { oneLine } from '../../text/escape.ts';
-import type { Colors } from './numbers.ts';
 
 interface TraceStyle {
   readonly colors: Colors;

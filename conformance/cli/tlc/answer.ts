@@ -3,7 +3,7 @@
 import { orUndefined } from '../../checker/common/errors.ts';
 import type { CheckResult, Model, TlaError, Trace } from '../../checker/index.ts';
 import { aliased, isViolatedByCycles, type Repeated, type X } from '../../checker/internal.ts';
-import { EXIT } from '../host.ts';
+import { EXIT } from '../shared/host.ts';
 import type { Behaviours } from './behaviour.ts';
 import { exitOf, type Messages, moment, SAYS } from './messages.ts';
 import { idOf } from './operators.ts';

@@ -9,8 +9,8 @@ import { makeModel, remembering, translationFaults } from '../../engines/embedde
 import type { ModelSources, ReadModel } from '../../engines/engine.ts';
 import { isFile, isFolder } from '../../engines/files.ts';
 import { isPipe, readText } from '../../engines/read.ts';
-import { configWithin, findModule } from '../files.ts';
-import type { Host } from '../host.ts';
+import { configWithin, findModule } from '../../project/spec-files.ts';
+import type { Host } from '../shared/host.ts';
 import { type Messages, moment, Refused, SAYS } from './messages.ts';
 import { Unreadable } from './modules.ts';
 import type { TlcCommand } from './options.ts';

@@ -27,8 +27,8 @@ import {
 } from '../../checker/internal.ts';
 import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/embedded/check.ts';
 import type { ReadModel } from '../../engines/engine.ts';
-import { outOfMemory, stackOverflow } from '../../engines/threads.ts';
-import { EXIT, type Host, Interrupted } from '../host.ts';
+import { Interrupted, outOfMemory, stackOverflow } from '../../engines/threads.ts';
+import { EXIT, type Host } from '../shared/host.ts';
 import { progressText, type Telling, tellFormula, tellNoPlaces, tellSummary, tellTooDeep, tellVerdict, tellViolation } from './answer.ts';
 import { Behaviours, inTlcOrder, type Mode } from './behaviour.ts';
 import { StatesFile } from './dump.ts';

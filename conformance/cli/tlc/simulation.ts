@@ -3,7 +3,7 @@
 import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/embedded/simulate.ts';
 import { writeWhole } from '../../engines/files.ts';
-import { Interrupted } from '../host.ts';
+import { Interrupted } from '../../engines/threads.ts';
 import { type Ending, type Telling, tellVerdict } from './answer.ts';
 import { type Messages, moment, SAYS } from './messages.ts';
 import type { Simulation } from './options.ts';

@@ -1,8 +1,8 @@
 /** What the two judges say of a trial: the specification of its logs, and the definition of linearizability of its history. */
 import { createHash } from 'node:crypto';
-import { findSpec } from '../../../conformance/cli/files.ts';
 import { judgeHistory, violationText } from '../../../conformance/linearizability/index.ts';
 import { keyValueModel } from '../../../conformance/linearizability/key-value.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { ProcessLog } from '../../../conformance/validate/log.ts';
 import { Specification } from '../../../conformance/validate/specification.ts';
 import { Validator } from '../../../conformance/validate/validator.ts';

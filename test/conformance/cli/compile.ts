@@ -11,7 +11,7 @@ const own = (file: string): string => fileURLToPath(new URL(`../../../${file}`, 
 export function compiled(root: string): { readonly files: readonly string[]; readonly complaints: readonly string[] } {
   const place = mkdtempSync(join(tmpdir(), 'lockstep-compile-'));
   const project = {
-    extends: own('conformance/cli/init/templates/common/tsconfig.json'),
+    extends: own('conformance/init/templates/common/tsconfig.json'),
     compilerOptions: {
       noUnusedLocals: true,
       noUnusedParameters: true,
@@ -20,7 +20,7 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
         'lockstep-consensus': [own('src/node/library/index.ts')],
         'lockstep-consensus/replica': [own('src/replica/index.ts')],
         'lockstep-consensus/conformance': [own('conformance/index.ts')],
-        'lockstep-consensus/vitest': [own('conformance/cli/vitest.ts')],
+        'lockstep-consensus/vitest': [own('conformance/vitest/index.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],
       },
     },

@@ -1,7 +1,7 @@
 /** Bindings that do not fit their specification: the one of docs/bindings.md, with one mistake after another, as whoever writes JavaScript makes them. */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { EXIT } from '../../../conformance/cli/host.ts';
+import { EXIT } from '../../../conformance/cli/shared/host.ts';
 import { Folder } from './support.ts';
 
 const page = readFileSync(new URL('../../../docs/bindings.md', import.meta.url), 'utf8');

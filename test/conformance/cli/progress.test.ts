@@ -1,7 +1,7 @@
 /** What a command says while it works: how long it takes, as soon as that is known, and a word in time where there is no terminal. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Io } from '../../../conformance/cli/host.ts';
 import { Board, liveLine, progressLine, steadyLine, timeLeft } from '../../../conformance/cli/print/progress.ts';
+import type { Io } from '../../../conformance/cli/shared/host.ts';
 
 let said: string[];
 beforeEach(() => {

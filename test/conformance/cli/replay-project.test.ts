@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { expectRefusal, expectReplay, replayTests } from '../../../conformance/cli/vitest.ts';
 import type { AnyBinding } from '../../../conformance/index.ts';
+import { expectRefusal, expectReplay, replayTests } from '../../../conformance/vitest/index.ts';
 import { Folder } from './support.ts';
 
 let folder: Folder;

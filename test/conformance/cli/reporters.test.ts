@@ -1,10 +1,10 @@
 /** `--reporter`: where documents go, what they say of each outcome, and that no run that failed leaves one that reads as a pass. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { mutationReport } from '../../../conformance/cli/print/mutation.ts';
-import type { Finding, Report } from '../../../conformance/cli/reporters/finding.ts';
-import { Reporting } from '../../../conformance/cli/reporters/reporting.ts';
+import { Reporting } from '../../../conformance/cli/shared/reporting.ts';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';
-import { type Element, elements, readXml } from './reporters/xml.ts';
+import type { Finding, Report } from '../../../conformance/report/finding.ts';
+import { type Element, elements, readXml } from '../report/xml.ts';
 import { Folder, spec } from './support.ts';
 
 let folder: Folder;

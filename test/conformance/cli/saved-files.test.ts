@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { contents } from '../../../conformance/cli/backup/file.ts';
+import { contents } from '../../../conformance/backup/file.ts';
 import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { findTraces } from '../../../conformance/engines/trace-files.ts';
 import { openTraces } from '../../../conformance/traces/index.ts';

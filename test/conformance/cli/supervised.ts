@@ -1,6 +1,6 @@
 /** Started by supervise.test.ts: a process that stands by a thread, which tells one result, and ends when it is asked to, or never, or not quite. */
 import { Worker } from 'node:worker_threads';
-import type { LastWords } from '../../../conformance/cli/host.ts';
+import type { LastWords } from '../../../conformance/cli/shared/host.ts';
 import { supervise } from '../../../conformance/cli/start.ts';
 
 const [manner = ''] = process.argv.slice(2);

@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { LastWords } from '../../../conformance/cli/host.ts';
 import { run } from '../../../conformance/cli/run.ts';
+import type { LastWords } from '../../../conformance/cli/shared/host.ts';
 
 export interface Ran {
   readonly code: number;

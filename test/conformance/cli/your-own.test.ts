@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectLockstep } from '../../../conformance/cli/vitest.ts';
 import type { AnyBinding } from '../../../conformance/lockstep/index.ts';
+import { expectLockstep } from '../../../conformance/vitest/index.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';
 

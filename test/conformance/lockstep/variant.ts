@@ -2,11 +2,11 @@
 
 import { loadModel } from '../../../conformance/checker/index.ts';
 import { KeptProgram, withoutProperties } from '../../../conformance/checker/internal.ts';
-import { findSpec } from '../../../conformance/cli/files.ts';
 import { type AnyBinding, type LockstepResult, lockstep } from '../../../conformance/lockstep/index.ts';
 import type { Catalogue } from '../../../conformance/mutation/catalogue.ts';
 import type { Edit } from '../../../conformance/mutation/edit.ts';
 import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { root } from '../replay/missing-term.ts';
 
 /** Binds the code of an entry module, which is at this address. */

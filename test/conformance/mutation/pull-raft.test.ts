@@ -3,10 +3,10 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftMutants } from '../../../conformance/bindings/pull-raft/mutants.ts';
 import { loadModel, type Model } from '../../../conformance/checker/index.ts';
 import { KeptProgram, withoutProperties } from '../../../conformance/checker/internal.ts';
-import { findSpec } from '../../../conformance/cli/files.ts';
 import type { Mutant } from '../../../conformance/mutation/catalogue.ts';
 import { type Finding, judge } from '../../../conformance/mutation/judge.ts';
 import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { loadPullRaft, root } from '../replay/missing-term.ts';
 
 let sources: Sources;

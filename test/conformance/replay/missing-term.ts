@@ -4,11 +4,11 @@ import { fileURLToPath } from 'node:url';
 import { pullRaftConfig } from '../../../conformance/bindings/pull-raft/binding.ts';
 import { checkModel, type Model } from '../../../conformance/checker/index.ts';
 import { constantValue } from '../../../conformance/checker/internal.ts';
-import { loadSpec } from '../../../conformance/cli/files.ts';
 import { itfTraceOf } from '../../../conformance/engines/embedded/engine.ts';
 import { type ItfTrace, readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
 import type { Binding, Plain } from '../../../conformance/lockstep/binding.ts';
 import { toPlain } from '../../../conformance/lockstep/tla.ts';
+import { loadSpec } from '../../../conformance/project/spec-files.ts';
 import { type Model as CodeModel, compare } from '../../../src/core/index.ts';
 import type { ObservedPullRaft, PullRaftAction, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 

@@ -1,6 +1,6 @@
 /** Which definitions of a specification decide which steps there are. */
 import { afterAll, expect, test } from 'vitest';
-import { definitionsOf } from '../../../conformance/cli/review/places.ts';
+import { definitionsOf } from '../../../conformance/review/places-node.ts';
 import { Folder } from '../cli/support.ts';
 
 const folder = new Folder();

@@ -1,9 +1,9 @@
 /** Traces that TLC and Apalache wrote for each protocol: the code follows the good ones, and refuses the counterexamples of broken variants. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { loadSpec } from '../../../conformance/cli/files.ts';
-import { expectRefusal, readTraces, replayTests } from '../../../conformance/cli/vitest.ts';
 import { decodeTrace } from '../../../conformance/index.ts';
+import { loadSpec } from '../../../conformance/project/spec-files.ts';
+import { expectRefusal, readTraces, replayTests } from '../../../conformance/vitest/index.ts';
 
 const TRACES = 'test/fixtures/traces';
 

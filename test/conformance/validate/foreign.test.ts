@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { foreignFormats } from '../../../conformance/bindings/traces.ts';
-import { findSpec } from '../../../conformance/cli/files.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { foreignConstants, foreignLines, processesIn } from '../../../conformance/validate/foreign.ts';
 import type { ValidationResult } from '../../../conformance/validate/result.ts';
 import { Specification } from '../../../conformance/validate/specification.ts';

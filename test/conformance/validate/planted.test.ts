@@ -1,6 +1,6 @@
 /** What must not pass: faults that are planted in the logs of a run that is explained, early on, and late where little is remembered. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findSpec } from '../../../conformance/cli/files.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { ProcessLog } from '../../../conformance/validate/log.ts';
 import type { ValidationResult } from '../../../conformance/validate/result.ts';
 import { Specification } from '../../../conformance/validate/specification.ts';

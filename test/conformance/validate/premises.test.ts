@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadModule } from '../../../conformance/checker/index.ts';
 import { forEachChild, type OpSym, type X } from '../../../conformance/checker/internal.ts';
-import { findModule } from '../../../conformance/cli/files.ts';
+import { findModule } from '../../../conformance/project/spec-files.ts';
 
 const isMsgs = (x: X | undefined): boolean => x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';
 const isNext = (x: X | undefined): boolean => x?.k === 'prim' && x.op === "'" && isMsgs(x.args[0]);

@@ -1,7 +1,7 @@
 /** What makes validation fast changes nothing: the same logs are explained by the definitions that the configurations replace. */
 import { describe, expect, it } from 'vitest';
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
-import { findSpec } from '../../../conformance/cli/files.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { ProcessLog } from '../../../conformance/validate/log.ts';
 import type { ValidationResult } from '../../../conformance/validate/result.ts';
 import { Specification, type SpecificationFiles } from '../../../conformance/validate/specification.ts';

@@ -6,9 +6,9 @@ import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { constantValue } from '../../../conformance/checker/internal.ts';
-import { loadSpec } from '../../../conformance/cli/files.ts';
 import type { BoundModel } from '../../../conformance/lockstep/binding.ts';
 import { type Plain, toPlain } from '../../../conformance/lockstep/tla.ts';
+import { loadSpec } from '../../../conformance/project/spec-files.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 

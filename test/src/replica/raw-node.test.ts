@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
-import { findSpec } from '../../../conformance/cli/files.ts';
+import { findSpec } from '../../../conformance/project/spec-files.ts';
 import { ProcessLog } from '../../../conformance/validate/log.ts';
 import { Specification } from '../../../conformance/validate/specification.ts';
 import { Validator } from '../../../conformance/validate/validator.ts';

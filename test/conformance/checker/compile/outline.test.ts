@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
-import { loadSpec } from '../../../../conformance/cli/files.ts';
+import { loadSpec } from '../../../../conformance/project/spec-files.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 

@@ -9,9 +9,9 @@ import type { Program } from '../../../../conformance/checker/compile/program.ts
 import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
 import { loadModel } from '../../../../conformance/checker/index.ts';
 import { withoutProperties } from '../../../../conformance/checker/semantics/model.ts';
-import { loadSpec } from '../../../../conformance/cli/files.ts';
 import { type AnyBinding, anyBinding, type Binding, lockstep } from '../../../../conformance/lockstep/index.ts';
 import { type Pair, Sides } from '../../../../conformance/lockstep/sides.ts';
+import { loadSpec } from '../../../../conformance/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
 import { root } from '../../replay/missing-term.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Ports } from '../../../../conformance/cli/cluster/nodes.ts';
+import { Ports } from '../../../../conformance/cluster/nodes.ts';
 import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
 
 type Options = ReplicateOptions<string[], string, number>;

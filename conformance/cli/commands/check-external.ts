@@ -1,0 +1,103 @@
+/** What commands have to do with an engine that is a program of its own: how `check` asks it, and what is said when it fails or refuses a specification. */
+
+import { basename, dirname, resolve } from 'node:path';
+import { orUndefined, usageError } from '../../checker/common/errors.ts';
+import { parseConfig } from '../../checker/internal.ts';
+import { amended } from '../../engines/apalache/engine.ts';
+import type { Answer, ByName, Engine, Question } from '../../engines/engine.ts';
+import { openEngine } from '../../engines/launch/open.ts';
+import { anySeed, DEPTH } from '../../engines/random.ts';
+import { manifestLibraries } from '../../project/manifest.ts';
+import { configurationFile, findModel, type Parts, type SpecFiles, shownPlace, withShownPlace } from '../../project/spec-files.ts';
+import { namedSubject } from '../../project/subject.ts';
+import { shellLine } from '../../text/escape.ts';
+import { ENGINE_TITLES } from '../print/check.ts';
+import type { Host } from '../shared/host.ts';
+import type { CheckFlags, Task } from './check-task.ts';
+
+/** What Apalache is asked for by name; with any of these it needs no configuration. */
+const BY_NAME = ['cinit', 'init', 'next', 'inv', 'features'] as const satisfies readonly (keyof ByName)[];
+
+/** Finds the model and opens the engine. @throws TlaError `usage`; EngineFailure */
+export async function outerTask(host: Host, spec: string, given: CheckFlags): Promise<Task> {
+  const symbolic = given.engine === 'apalache';
+  const { invariant, inv = invariant } = given;
+  const flags = inv === undefined ? given : { ...given, inv: [...new Set([...inv, ...(invariant ?? [])])] };
+  // Apalache is told some of it by name; the rest, and all of it for TLC, is in a file.
+  const { spec: specification, property, constant, config, library } = flags;
+  const parts: Parts = {
+    ...(symbolic ? {} : byNameOf(flags)),
+    ...(specification === undefined ? {} : { spec: specification }),
+    ...(property === undefined ? {} : { property }),
+    ...(constant === undefined ? {} : { constant }),
+  };
+  const configOptional = BY_NAME.some((option) => flags[option] !== undefined);
+  const options = { ...parts, ...(config === undefined ? {} : { config }), ...(library === undefined ? {} : { library }), configOptional };
+  const { files, remove } = configurationFile(host.io.cwd, findModel(host.io.cwd, host.argv, spec, options), parts);
+  try {
+    const opened = await openEngine(flags.engine, process.env, byNameOf(flags));
+    if ('why' in opened) throw usageError(`${ENGINE_TITLES[flags.engine]} is not available: ${opened.why}`);
+    refuseBeyond(opened.engine, flags);
+    const { engine } = opened;
+    const question = questionOf(host, files, flags);
+    const { simulate } = question;
+    const said = orUndefined(() => amended(parseConfig(files.config), flags));
+    return {
+      engine: { ...engine, check: async (asked) => withShownPlaces(host, await engine.check(asked)) },
+      question,
+      files,
+      subject: namedSubject(basename(files.spec.path, '.tla'), files, said, { steps: simulate?.depth, deadlock: flags.deadlock }),
+      command: shellLine(simulate !== undefined && flags.seed === undefined ? [...host.argv, '--seed', String(simulate.seed)] : host.argv),
+      close: remove,
+    };
+  } catch (error) {
+    remove();
+    throw error;
+  }
+}
+
+/** The places in the answer, shown as the user would type them. */
+function withShownPlaces({ io }: Host, { error, reasons, ...answer }: Answer): Answer {
+  const shown = reasons?.map((reason) => ({ ...reason, loc: shownPlace(io.cwd, reason.loc) }));
+  return { ...answer, error: error && withShownPlace(io.cwd, error), ...(shown === undefined ? {} : { reasons: shown }) };
+}
+
+function byNameOf({ cinit, init, next, inv, features }: ByName): ByName {
+  return {
+    ...(cinit === undefined ? {} : { cinit }),
+    ...(init === undefined ? {} : { init }),
+    ...(next === undefined ? {} : { next }),
+    ...(inv === undefined ? {} : { inv }),
+    ...(features === undefined ? {} : { features }),
+  };
+}
+
+/** What this engine cannot do. @throws TlaError `usage` */
+function refuseBeyond({ name, capabilities }: Engine, flags: CheckFlags): void {
+  const title = ENGINE_TITLES[name];
+  if (flags.length !== undefined && capabilities.check === 'exhaustive')
+    throw usageError(`--length: ${title} checks behaviours of any length`);
+  if (flags.maxDepth !== undefined && capabilities.check === 'exhaustive')
+    throw usageError(`--max-depth: ${title} cannot stop at a depth; bound the model with a CONSTRAINT, or the time with --time-limit`);
+  if (flags.simulate !== undefined && !capabilities.simulate) throw usageError(`--simulate: ${title} does not support random behaviours`);
+  if (flags.coverage === true && !capabilities.coverage)
+    throw usageError(`--coverage: ${title} does not count how often actions are taken`);
+}
+
+function questionOf({ io }: Host, { spec, config }: SpecFiles, flags: CheckFlags): Question {
+  const { simulate: runs, depth = DEPTH, seed, traceOut, maxDepth = flags.length, timeLimit, workers } = flags;
+  const absolute = (path: string): string => resolve(io.cwd, path);
+  const folder = runs === undefined || traceOut === undefined ? {} : { folder: absolute(traceOut) };
+  return {
+    spec: absolute(spec.path),
+    config: absolute(config.path),
+    libraries: [...(flags.library ?? []), ...manifestLibraries(io.cwd, dirname(spec.path))].map(absolute),
+    workers,
+    ...(flags.deadlock ? {} : { checkDeadlock: false }),
+    ...(maxDepth === undefined ? {} : { maxDepth }),
+    ...(timeLimit === undefined ? {} : { timeLimit }),
+    ...(flags.coverage === true ? { coverage: true } : {}),
+    ...(runs === undefined ? {} : { simulate: { runs, depth, seed: seed ?? anySeed(), ...folder } }),
+    ...(seed === undefined ? {} : { seed }),
+  };
+}

@@ -1,0 +1,182 @@
+/** A check as it was asked for: which engine, which question, and what is said of it. Here the embedded engine is asked; outer-engine.ts asks the others. */
+
+import { resolve } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { type Model, usesChance } from '../../checker/index.ts';
+import { countedFor, joinsStates } from '../../checker/internal.ts';
+import { whyAlone, whyInOrder } from '../../engines/embedded/check.ts';
+import { allowEffects } from '../../engines/embedded/effects.ts';
+import { embeddedEngine } from '../../engines/embedded/engine.ts';
+import { makeModel } from '../../engines/embedded/load.ts';
+import type { ByName, Engine, EngineName, Question } from '../../engines/engine.ts';
+import { DEPTH } from '../../engines/random.ts';
+import { refuseMisspelledOverrides } from '../../project/constants.ts';
+import { recordedStates } from '../../project/manifest.ts';
+import { findModel, type Parts, type SpecFiles, type SpecOptions } from '../../project/spec-files.ts';
+import { type Subject, subjectOf } from '../../project/subject.ts';
+import { randomShare, type Shard } from '../../shards/index.ts';
+import { shellLine } from '../../text/escape.ts';
+import type { Host } from '../shared/host.ts';
+
+/** The options of `lockstep check`. */
+export interface CheckFlags extends SpecOptions, ByName, Parts {
+  readonly engine: EngineName;
+  /** With Apalache: steps of the longest behaviour. */
+  readonly length?: number;
+  /** With another engine: seconds. */
+  readonly timeLimit?: number;
+  readonly maxStates?: number;
+  readonly maxDepth?: number;
+  readonly workers: number;
+  readonly memory?: number;
+  readonly checkpoint?: string;
+  readonly resume?: boolean;
+  /** False with `--no-deadlock`; otherwise the configuration decides. */
+  readonly deadlock: boolean;
+  readonly simulate?: number;
+  readonly shard?: Shard;
+  readonly depth?: number;
+  readonly seed?: number;
+  readonly traceOut?: string;
+  /** The specification may write files and start programs. */
+  readonly allowIo?: boolean;
+  /** Definitions in TLA+ count where a Java class stands beside their module. */
+  readonly skipJava?: boolean;
+  /** Which of TLC's polynomials makes the fingerprints that operators show. */
+  readonly polynomial?: number;
+  readonly coverage?: boolean;
+  readonly requireCoverage?: boolean;
+  readonly requireDecisive?: boolean;
+  readonly json?: boolean;
+  readonly wholeStates?: boolean;
+  readonly quiet?: boolean;
+  readonly reporter?: unknown;
+  readonly report?: string;
+}
+
+export interface Task {
+  readonly engine: Engine;
+  readonly question: Question;
+  readonly subject: Subject;
+  /** What the specification and the configuration are read from. */
+  readonly files: SpecFiles;
+  /** The command that repeats the run, with the seed that was chosen. */
+  readonly command: string;
+  /** What is to be said before the search begins. */
+  readonly warnings?: readonly string[];
+  /** How many states there are, where that is recorded. */
+  readonly states?: number | undefined;
+  /** Takes away what was made for the engine. */
+  close(): void;
+}
+
+type Refusal = readonly [given: boolean, message: string];
+
+/** Refuses options that do not go together, or not with this engine. @throws TlaError `usage` */
+export function refuseOptions(flags: CheckFlags): void {
+  const { engine, simulate, checkpoint, memory } = flags;
+  const bounds = flags.maxStates !== undefined || flags.maxDepth !== undefined;
+  const apalacheOnly = (['cinit', 'features'] as const).map(
+    (option): Refusal => [engine !== 'apalache' && flags[option] !== undefined, `--${option} goes with --engine apalache only`],
+  );
+  const depth: Refusal = [flags.depth !== undefined && simulate === undefined, '--depth goes with --simulate'];
+  const embedded: readonly Refusal[] = [
+    [flags.shard !== undefined && simulate === undefined, '--shard needs --simulate: a search cannot be split'],
+    [flags.resume === true && checkpoint === undefined, '--resume needs --checkpoint, the folder with the saved search'],
+    ...apalacheOnly,
+    [flags.length !== undefined, '--length is for --engine apalache; use --max-depth to bound a search'],
+    [flags.timeLimit !== undefined, '--time-limit needs another engine (--engine tlc, apalache)'],
+    [simulate !== undefined && checkpoint !== undefined, '--checkpoint saves a search; to repeat random behaviours, use the same --seed'],
+    [
+      simulate !== undefined && bounds,
+      '--max-states and --max-depth bound a search; use --simulate and --depth to bound random behaviours',
+    ],
+    [simulate !== undefined && memory !== undefined, '--memory bounds a search; random behaviours keep no states that could go to disk'],
+    depth,
+  ];
+  const own = (option: string, given: boolean): Refusal => [
+    given,
+    `${option} goes with the embedded engine only, not with --engine ${engine}`,
+  ];
+  const others: readonly Refusal[] = [
+    own('--max-states', flags.maxStates !== undefined),
+    own('--memory', memory !== undefined),
+    own('--checkpoint', checkpoint !== undefined),
+    own('--resume', flags.resume === true),
+    own('--shard', flags.shard !== undefined),
+    own('--allow-io', flags.allowIo === true),
+    own('--skip-java', flags.skipJava === true),
+    own('--require-coverage', flags.requireCoverage === true),
+    own('--require-decisive', flags.requireDecisive === true),
+    depth,
+    ...apalacheOnly,
+  ];
+  const wrong = (engine === 'embedded' ? embedded : others).find(([given]) => given);
+  if (wrong !== undefined) throw usageError(wrong[1]);
+}
+
+/** Reads the model for the embedded engine. @throws TlaError */
+export async function embeddedTask(host: Host, spec: string, flags: CheckFlags): Promise<Task> {
+  const { io } = host;
+  const { simulate, depth = DEPTH, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
+  const { runs: share, seed } = randomShare(simulate ?? 0, flags.seed, shard);
+  const runs = simulate === undefined ? undefined : share;
+  const files = findModel(host.io.cwd, host.argv, spec, flags);
+  const read = await makeModel(io.cwd, files.spec, files.config, files.read, flags.polynomial, flags.skipJava);
+  const { model } = read;
+  refuseMisspelledOverrides(model, files.config);
+  if (flags.allowIo === true) allowEffects(model, io.cwd);
+  const absolute = (path: string): string => resolve(io.cwd, path);
+  const folder = traceOut === undefined ? {} : { folder: absolute(traceOut) };
+  const question: Question = {
+    spec: absolute(files.spec.path),
+    config: absolute(files.config.path),
+    libraries: files.libraries.map(absolute),
+    model: read,
+    workers,
+    seed,
+    coverage: countedFor(flags),
+    ...(flags.deadlock ? {} : { checkDeadlock: false }),
+    ...(maxDepth === undefined ? {} : { maxDepth }),
+    ...(maxStates === undefined ? {} : { maxStates }),
+    ...(memory === undefined ? {} : { memory }),
+    ...(flags.checkpoint === undefined ? {} : { checkpoint: { folder: absolute(flags.checkpoint), resume: flags.resume === true } }),
+    ...(runs === undefined ? {} : { simulate: { runs, depth, seed, ...folder } }),
+  };
+  return {
+    engine: embeddedEngine(),
+    question,
+    files,
+    subject: subjectOf(model, files, { steps: runs === undefined ? undefined : depth, deadlock: flags.deadlock }),
+    command: commandLine(host, seed, runs !== undefined || usesChance(model)),
+    warnings: [...model.warnings, ...withoutEffect(model, flags), ...(runs === undefined ? allStatesNeeded(model) : [])],
+    states: runs === undefined ? recordedStates(io.cwd, files.config.path) : undefined,
+    close() {},
+  };
+}
+
+/** The command line that repeats the run. @param matters whether the seed does */
+export function commandLine({ argv }: Host, seed: number, matters: boolean): string {
+  const chosen = matters && !argv.some((word) => /^--seed(=|$)/.test(word));
+  return shellLine(chosen ? [...argv, '--seed', String(seed)] : argv);
+}
+
+/** Options that this model does not go together with. */
+function withoutEffect(model: Model, { workers, memory, checkpoint, simulate }: CheckFlags): readonly string[] {
+  if (simulate !== undefined) {
+    const why = workers > 1 ? whyInOrder(model) : undefined;
+    return why === undefined ? [] : [`--workers has no effect: one thread runs the behaviours, because ${why}`];
+  }
+  const why = workers > 1 || memory !== undefined || checkpoint !== undefined ? whyAlone(model) : undefined;
+  if (why === undefined) return [];
+  return [`--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${why}`];
+}
+
+/** Says why the check takes longer than the configuration lets expect. */
+function allStatesNeeded(model: Model): readonly string[] {
+  if (!joinsStates(model)) return [];
+  const names = [model.symmetry && `SYMMETRY ${model.symmetry.name}`, model.view && `VIEW ${model.view.name}`].filter(
+    (n) => n !== undefined,
+  );
+  return [`${names.join(' and ')} would miss violations of temporal properties: a second search explores all states for these`];
+}

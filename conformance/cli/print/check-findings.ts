@@ -1,0 +1,215 @@
+/** The answer to a check, whichever engine gave it, for the reporters: a finding for each thing that was looked for, and one for the search. */
+import { basename } from 'node:path';
+import { summarizeCoverage } from '../../checker/index.ts';
+import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
+import type { Answer, EngineFailure } from '../../engines/engine.ts';
+import type { Subject, Wanted } from '../../project/subject.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { coverageTable } from '../../report/coverage.ts';
+import {
+  type Exhibits,
+  type Finding,
+  NO_EXHIBITS,
+  type Place,
+  type Problem,
+  placeAt,
+  problemFinding,
+  type Report,
+  type TraceStep,
+} from '../../report/finding.ts';
+import { type SpaceTime, spaceTime } from '../../report/index.ts';
+import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, unevaluated, withoutTemporal } from './check.ts';
+import { actionText, traceText } from './trace.ts';
+
+export interface CheckReportOptions {
+  /** Whether the engine looks at behaviours up to a length only. */
+  readonly bounded: boolean;
+  /** Is a run that did not see all actions and guards a failure? */
+  readonly coverageRequired: CoverageDemand;
+  /** What opens the last state of the trace in the explorer. */
+  readonly explorer?: string | undefined;
+  /** The command that repeats the run. */
+  readonly command: string;
+}
+
+/** One thing that is looked for; `property`: the name that an answer has for it. */
+interface Item {
+  readonly name: string;
+  readonly property: string | undefined;
+}
+
+const DEADLOCK: Item = { name: 'no deadlock', property: undefined };
+/** The width of a trace in a file. */
+const COLUMNS = 100;
+
+/** The report of an answer. */
+export function checkReport(answer: Answer, subject: Subject, options: CheckReportOptions): Report {
+  const { search, engine } = answer;
+  const suite = `${subject.module} (${subject.config})${engine === 'embedded' ? '' : ` by ${ENGINE_TITLES[engine]}`}`;
+  const findings = [...searchFindings(suite, answer, subject, options), ...coverageFindings(suite, answer, subject, options)];
+  const report = { findings, claim: claimText(answer, subject), command: options.command };
+  return search === undefined ? report : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
+}
+
+/** The report of an engine that did not do its work. */
+export function failureReport({ engine, message, output }: EngineFailure, module: string, command: string): Report {
+  const suite = `${module} by ${ENGINE_TITLES[engine]}`;
+  const finding = problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', { rule: 'engine', message, details: output });
+  return { findings: [finding], claim: `Not proved for ${module}: ${message}.`, command };
+}
+
+function exhibitsOf(answer: Answer, { coverage, levels = [] }: NonNullable<Answer['search']>, subject: Subject): Exhibits {
+  const { verdict, trace, distinct = 0, generated = 0, depth = 0, seconds, actions = [] } = answer;
+  const of = subject.module;
+  const name = `${of} (${basename(subject.config)})`;
+  const bounds = subject.bounds ?? '';
+  return {
+    ...NO_EXHIBITS,
+    models: [{ name, of, verdict, good: verdict === 'ok', states: distinct, steps: generated, depth, seconds, bounds, levels }],
+    coverage: coverage === undefined ? [] : [{ protocol: of, full: summarizeCoverage(coverage).full, actions: coverage }],
+    actions: coverage === undefined ? [{ of, actions: actions.map((a) => ({ name: a.name, count: a.generated })) }] : [],
+    ways: trace === undefined ? [] : [{ title: name, way: wayOf(trace) }],
+  };
+}
+
+function wayOf(trace: NonNullable<Answer['trace']>): SpaceTime {
+  const { variables, states } = shownTrace(trace);
+  return spaceTime(
+    trace.heap,
+    variables,
+    states.map(({ action, values }) => ({ label: actionText(trace.heap, action), action, values })),
+  );
+}
+
+/** One search looks for everything at once: its time is that of the search, or of what was violated. */
+function searchFindings(suite: string, answer: Answer, subject: Subject, { bounded, explorer }: CheckReportOptions): readonly Finding[] {
+  const { verdict, property, seconds } = answer;
+  const search: Item = { name: searchName(subject, bounded), property: undefined };
+  const all = itemsOf(answer, subject, subject.wanted);
+  // As the last line says: a search that is bounded and not complete has not looked at what needs behaviours without end.
+  const items = verdict === 'ok' && bounded && !answer.complete ? itemsOf(answer, subject, withoutTemporal(subject.wanted)) : all;
+  const of = (item: Item, time = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({ suite, name: item.name, seconds: time });
+  const undecided =
+    (message: string) =>
+    (item: Item): Finding => ({ ...of(item), verdict: 'undecided', message });
+  switch (verdict) {
+    case 'ok': {
+      const passedOver = all.filter(({ name }) => !items.some((item) => item.name === name));
+      const passed = [search, ...items].map((item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }));
+      return [...passed, ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`))];
+    }
+    case 'incomplete': {
+      const problem = problemOf(answer, subject);
+      return [search, ...items].map((item) => problemFinding(of(item, item === search ? seconds : 0), 'error', problem));
+    }
+    case 'error': {
+      const ended = problemFinding(of(search, seconds), 'error', { ...problemOf(answer, subject), explorer });
+      return [ended, ...items.map(undecided('the search ended with an error'))];
+    }
+    default: {
+      const known = verdict === 'deadlock' ? DEADLOCK : items.find((item) => item.property === property);
+      const failed = known ?? { name: property ?? verdict, property };
+      const others = [search, ...items].filter((item) => item !== failed);
+      const unknown = unevaluated(answer, subject);
+      return [
+        problemFinding(of(failed, seconds), unknown === undefined ? 'failed' : 'error', { ...problemOf(answer, subject), explorer }),
+        ...others.map(undecided(unknown ?? `the search ended at the violation of ${failed.name}`)),
+      ];
+    }
+  }
+}
+
+function searchName({ wanted, steps }: Subject, bounded: boolean): string {
+  if (wanted?.behaves === false) return 'evaluation';
+  if (steps !== undefined) return 'random behaviours';
+  return bounded ? 'all behaviours up to a length' : 'all reachable states';
+}
+
+/** What is looked for. Where assumptions have no names here, only that is known which does not hold. */
+function itemsOf({ verdict, property }: Answer, { deadlock }: Subject, wanted: Wanted | undefined): readonly Item[] {
+  const named = (what: string, names: readonly string[]): readonly Item[] =>
+    [...new Set(names)].map((name) => ({ name: `${what} ${name}`, property: name }));
+  const violated =
+    verdict === 'assumption' && property !== undefined && wanted?.postconditions.includes(property) !== true ? [property] : [];
+  const assumptions = named('assumption', wanted?.assumptions ?? violated);
+  if (wanted === undefined) return assumptions;
+  return [
+    ...assumptions,
+    ...named('invariant', wanted.invariants),
+    ...named('property', wanted.properties),
+    ...(deadlock && wanted.behaves ? [DEADLOCK] : []),
+    ...named('postcondition', wanted.postconditions),
+  ];
+}
+
+/** Why a search did not end well. */
+function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Problem, 'rule' | 'message'> {
+  const { verdict, property, error, message, search } = answer;
+  const whole: Place = { file: subject.spec, line: 1 };
+  const at = (name: string | undefined): readonly Place[] => {
+    const loc = subject.definitionOf(name) ?? subject.formulaOf(name);
+    return loc === undefined ? (search === undefined ? [whole] : []) : [placeAt(loc)];
+  };
+  const unknown = unevaluated(answer, subject);
+  const failure = (text: string): ReturnType<typeof problemOf> => ({
+    rule: error?.errorClass ?? 'evaluation',
+    message: text,
+    places: [error?.loc === undefined ? whole : placeAt(error.loc)],
+    ...detailsOf(answer, subject, error?.render()),
+  });
+  if (unknown !== undefined) return failure(`${unknown}: ${error?.message}`);
+  switch (verdict) {
+    case 'ok':
+    case 'incomplete':
+      return { rule: 'incomplete', message: message ?? 'the search is incomplete', places: [whole] };
+    case 'error':
+      return failure(error?.message ?? message ?? 'the specification cannot be evaluated');
+    case 'deadlock': {
+      const text = 'Deadlock: a state without a successor is reached';
+      return { rule: verdict, message: text, places: at(subject.wanted?.next), ...detailsOf(answer, subject, undefined) };
+    }
+    default: {
+      // Our own engine names what is violated, and has the text of the error in its message.
+      const shown = search === undefined ? error : undefined;
+      const places = shown?.loc === undefined ? at(property) : [placeAt(shown.loc)];
+      const text = message ?? `${property ?? 'a property'} is violated`;
+      // The innermost part says most, and the details have all of them.
+      const reasons = (answer.reasons ?? []).map(reasonText);
+      const marked = (answer.reasons ?? []).flatMap((reason) =>
+        reasonLines(reason, subject.definitionOf(property), COLUMNS, colorsFor(false)),
+      );
+      const details = detailsOf(answer, subject, shown?.render() ?? marked.join('\n'));
+      return { rule: verdict, message: [text, ...reasons.slice(-1)].join(': '), places, ...details };
+    }
+  }
+}
+
+/** The steps, and the whole report. */
+function detailsOf({ trace }: Answer, subject: Subject, error = ''): Pick<Problem, 'trace' | 'details'> {
+  if (trace === undefined) return { trace: [], details: error };
+  const shown = shownTrace(trace);
+  const steps = shown.states.map(({ action }, i): TraceStep => {
+    const name = i === 0 ? subject.wanted?.init : action?.name;
+    const loc = subject.definitionOf(name) ?? (i === 0 ? subject.formulaOf(name) : undefined);
+    return { label: actionText(trace.heap, action), place: loc && placeAt(loc) };
+  });
+  const text = traceText(trace.heap, shown, { colors: colorsFor(false), columns: COLUMNS }).trimEnd();
+  return { trace: steps, details: [error, text].filter((part) => part !== '').join('\n\n') };
+}
+
+/** With --require-coverage: what was seen decides the exit code, so it is a check of its own. */
+function coverageFindings(
+  suite: string,
+  { verdict, search }: Answer,
+  { spec }: Subject,
+  { coverageRequired }: CheckReportOptions,
+): readonly Finding[] {
+  if (coverageRequired === false || verdict !== 'ok') return [];
+  const coverage = search?.coverage ?? [];
+  const of = { suite, name: 'coverage', seconds: 0 };
+  if (meetsDemand(coverage, coverageRequired)) return [{ ...of, verdict: 'passed' }];
+  const { full } = summarizeCoverage(coverage);
+  const message = full ? 'some guard never decided alone' : 'some action was never taken, or some guard never true or never false';
+  const details = coverageTable(coverage, undefined, colorsFor(false));
+  return [problemFinding(of, 'failed', { rule: 'coverage', message, places: [{ file: spec, line: 1 }], details })];
+}

@@ -1,0 +1,67 @@
+/** Parsers for the values of options, and the options that several commands have. */
+
+import { availableParallelism } from 'node:os';
+import { usageError } from '../../checker/common/errors.ts';
+
+/** Names given to an option, with commas between them: of operators, also of instances (`V!Safe`); or of features (`no-rows`). */
+export function nameList(option: string, kind: 'operators' | 'features' = 'operators'): (text: string) => readonly string[] {
+  const name = kind === 'operators' ? /^\w+(!\w+)*$/ : /^\w[\w-]*$/;
+  return (text) => {
+    const names = text.split(',');
+    if (!names.every((n) => name.test(n)))
+      throw usageError(`${option} needs names of ${kind}, separated by commas, not ${JSON.stringify(text)}`);
+    return names;
+  };
+}
+
+/** The name of an operator given to an option. */
+export function operatorName(option: string): (text: string) => string {
+  return (text) => {
+    if (!/^\w+(!\w+)*$/.test(text)) throw usageError(`${option} needs the name of an operator, not ${JSON.stringify(text)}`);
+    return text;
+  };
+}
+
+/** A number of threads given to an option: `auto`, as many as the machine has processors. */
+export function threadCount(option: string): (text: string) => number {
+  return (text) => (text === 'auto' ? availableParallelism() : positiveInteger(option)(text));
+}
+
+/** Bytes given to an option, as in 512MB or 4GB. */
+export function byteCount(option: string): (text: string) => number {
+  return (text) => {
+    const [, number, unit] = /^(\d+(?:\.\d+)?)\s*([kMGT]i?)?B?$/i.exec(text) ?? [];
+    const scale = 1024 ** ['', 'K', 'M', 'G', 'T'].indexOf((unit ?? '').charAt(0).toUpperCase());
+    if (number === undefined || Number(number) * scale < 1)
+      throw usageError(`${option} needs a size such as 512MB or 4GB, not ${JSON.stringify(text)}`);
+    return Math.floor(Number(number) * scale);
+  };
+}
+
+/** A positive integer given to an option. */
+export function positiveInteger(option: string): (text: string) => number {
+  return integerFrom(1, `${option} needs a positive whole number`);
+}
+
+/** A natural number, which may be 0, given to an option. */
+export function naturalNumber(option: string): (text: string) => number {
+  return integerFrom(0, `${option} needs a whole number, 0 or more`);
+}
+
+function integerFrom(least: number, need: string): (text: string) => number {
+  return (text) => {
+    const n = Number(text);
+    if (!/^\d+$/.test(text) || n < least || !Number.isSafeInteger(n)) throw usageError(`${need}, not ${JSON.stringify(text)}`);
+    return n;
+  };
+}
+
+/** Collects an option that may be repeated. */
+export function appended(value: string, before: readonly string[]): readonly string[] {
+  return [...before, value];
+}
+
+/** Collects the values of an option that may be repeated; undefined where it is not given. */
+export function repeated(read: (text: string) => string): (text: string, before: readonly string[] | undefined) => readonly string[] {
+  return (text, before = []) => [...before, read(text)];
+}

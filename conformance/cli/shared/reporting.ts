@@ -1,0 +1,261 @@
+/**
+ * The documents of one run of the command: which are asked for, and where they go. They begin as failures, and are replaced by what the run found when
+ * it ends.
+ */
+
+import { appendFileSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
+import { checkOutput, makeFolder, reason, writeWhole } from '../../engines/files.ts';
+import { type Finding, type Place, type Problem, problemFinding, type Report, type Run } from '../../report/finding.ts';
+import { github, githubSummary } from '../../report/github.ts';
+import { junit } from '../../report/junit.ts';
+import { page, summary } from '../../report/page-node.ts';
+import { sarif } from '../../report/sarif-node.ts';
+import { shellLine } from '../../text/escape.ts';
+import { EXIT, type Io, type LastWords } from './host.ts';
+
+/** What GitHub Actions says of where it runs. */
+interface Actions {
+  /** The root of the repository. */
+  readonly workspace: string | undefined;
+  /** The file that summaries are appended to. */
+  readonly summary: string | undefined;
+}
+
+type Output = Pick<Io, 'cwd' | 'out' | 'err' | 'lastWords'>;
+
+/** A problem of the run itself. */
+export type Failure = Pick<Problem, 'rule' | 'message'> & Partial<Problem>;
+
+export class Reporting {
+  private readonly argv: readonly string[];
+  private readonly io: Output;
+  private readonly version: string;
+  private readonly actions: Actions;
+  private readonly wanted: readonly Wanted[];
+  private found: Report | undefined;
+  private begun = false;
+
+  constructor(argv: readonly string[], io: Output, version: string, actions: Actions) {
+    this.argv = argv;
+    this.io = io;
+    this.version = version;
+    this.actions = actions;
+    this.wanted = wantedBy(argv);
+  }
+
+  /** Does a document take the place of the text on stdout? */
+  get ownsStdout(): boolean {
+    return this.begun && this.wanted.some((w) => w.file === undefined);
+  }
+
+  /**
+   * Refuses what does not go together, and writes that the run did not end into every file: who ends it by force leaves a report of
+   * that, not one of the run before. @throws TlaError `usage`
+   */
+  begin(): void {
+    const printed = this.wanted.filter((w) => w.file === undefined).map((w) => w.reporter);
+    if (printed.length > 1)
+      throw usageError(`Only one reporter can print on stdout, not ${printed.join(' and ')}; --reporter NAME=FILE writes a file`);
+    if (printed.length === 1 && this.argv.includes('--json'))
+      throw usageError(`--json and --reporter ${printed[0]} cannot both print on stdout; --reporter ${printed[0]}=FILE writes a file`);
+    const files = this.wanted.flatMap((w) => w.file ?? []).map((file) => resolve(this.io.cwd, file));
+    const twice = files.find((file, i) => files.indexOf(file) < i);
+    if (twice !== undefined) throw usageError(`Two reporters cannot write to the same file, ${twice}`);
+    this.begun = true;
+    const { stdout, exitCode } = this.lastWords({ stdout: '', stderr: '', exitCode: INTERRUPTED });
+    if (this.ownsStdout) this.io.lastWords({ stdout, stderr: 'incomplete: interrupted\n', exitCode, unended: stdout });
+    for (const { reporter, file } of this.wanted) {
+      if (file === undefined) continue;
+      if (isOfFolder(reporter)) makeFolder(this.io.cwd, dirname(file));
+      checkOutput(this.io.cwd, file);
+      writeWhole(this.io.cwd, file, render(reporter, this.unended()));
+    }
+  }
+
+  /** Takes what the command found. */
+  report(found: Report): void {
+    this.found = found;
+  }
+
+  /** Last words of the command with the document in their place, and them on stderr. */
+  lastWords(words: LastWords): LastWords {
+    const stdout = this.wanted.filter((w) => w.file === undefined).map((w) => render(w.reporter, this.unended()))[0];
+    if (!this.begun || stdout === undefined) return words;
+    return { ...words, stdout, stderr: `${words.stdout}${words.stderr}`, unended: stdout };
+  }
+
+  /** Writes all documents. @throws TlaError `usage` where a file cannot be written */
+  end(exitCode: number): void {
+    if (!this.begun) return;
+    const report = this.found ?? { findings: [], claim: 'Nothing was reported.', command: shellLine(this.argv) };
+    const run = this.run({ ...report, findings: honest(this.suite, report.findings, exitCode) }, exitCode);
+    for (const wanted of this.wanted) this.write(wanted, run);
+    this.summarize(run);
+    for (const { reporter, file } of this.wanted) if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
+  }
+
+  /** Writes all documents of a run that failed, and says on stderr which could not be written. */
+  fail(failure: Failure, exitCode: number): void {
+    const run = this.failed(failure, exitCode);
+    // What does not go together was refused: one document of those that were to be printed is enough, and none beside JSON.
+    const printed = this.argv.includes('--json') ? undefined : this.wanted.find((w) => w.file === undefined);
+    for (const wanted of this.wanted) {
+      if (wanted.file === undefined && wanted !== printed) continue;
+      try {
+        this.write(wanted, run);
+      } catch (error) {
+        this.io.err(`${reason(error)}\n`);
+      }
+    }
+    try {
+      this.summarize(run);
+    } catch (error) {
+      this.io.err(`${reason(error)}\n`);
+    }
+  }
+
+  private get suite(): string {
+    const [name] = this.argv;
+    return name === undefined || name.startsWith('-') ? 'lockstep' : `lockstep ${name}`;
+  }
+
+  private unended(): Run {
+    return this.failed({ rule: 'incomplete', message: 'the run did not end' }, INTERRUPTED);
+  }
+
+  private failed(failure: Failure, exitCode: number): Run {
+    const finding = problemFinding({ suite: this.suite, name: 'the run', seconds: 0 }, 'error', failure);
+    return this.run({ findings: [finding], claim: `Not proved: ${failure.message}.`, command: shellLine(this.argv) }, exitCode);
+  }
+
+  private run(report: Report, exitCode: number): Run {
+    const findings = report.findings.map((finding) => withPlaces(finding, (place) => this.located(place)));
+    return { ...report, findings, title: this.suite, version: this.version, exitCode };
+  }
+
+  private write({ reporter, file }: Wanted, run: Run): void {
+    if (file === undefined) this.io.out(render(reporter, run));
+    else writeWhole(this.io.cwd, file, render(reporter, run));
+  }
+
+  private summarize(run: Run): void {
+    const { summary } = this.actions;
+    if (summary === undefined || summary === '' || !this.wanted.some((w) => w.reporter === 'github')) return;
+    try {
+      appendFileSync(summary, githubSummary(run));
+    } catch (error) {
+      throw usageError(`Cannot write the summary ${summary}: ${reason(error)}`);
+    }
+  }
+
+  /** A place named from the root of the repository, where that is known and above; else from the current folder. */
+  private located(place: Place): Place {
+    const { cwd } = this.io;
+    const { workspace } = this.actions;
+    const root = workspace !== undefined && workspace !== '' && isBelow(workspace, cwd) ? workspace : cwd;
+    const path = resolve(cwd, place.file);
+    return { ...place, file: isBelow(root, path) ? relative(root, path) : path };
+  }
+}
+
+/** The exit code of a run that was ended by force. */
+const INTERRUPTED: number = EXIT.incomplete;
+
+function isBelow(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return !isAbsolute(way) && !/^\.\.(?:[/\\]|$)/.test(way);
+}
+
+/** The findings, none of which may read as a pass where nothing was checked, or where the exit code says otherwise. */
+function honest(suite: string, findings: readonly Finding[], exitCode: number): readonly Finding[] {
+  const of = { suite, name: 'the run', seconds: 0 };
+  const wrong = findings.some((f) => f.verdict === 'failed' || f.verdict === 'error');
+  if (!wrong && exitCode !== 0)
+    return [...findings, problemFinding(of, 'error', { rule: 'incomplete', message: `the command ended with exit code ${exitCode}` })];
+  if (!findings.some((f) => f.verdict !== 'undecided'))
+    return [...findings, problemFinding(of, 'error', { rule: 'incomplete', message: 'nothing was checked' })];
+  return findings;
+}
+
+function withPlaces(finding: Finding, f: (place: Place) => Place): Finding {
+  if (!('problem' in finding)) return finding;
+  const { problem } = finding;
+  const trace = problem.trace.map((step) => ({ ...step, place: step.place === undefined ? undefined : f(step.place) }));
+  return { ...finding, problem: { ...problem, places: problem.places.map(f), trace } };
+}
+
+type ReporterName = 'junit' | 'github' | 'sarif';
+
+const REPORTERS: Readonly<Record<ReporterName, (run: Run) => string>> = { junit, github, sarif };
+
+/** The documents in the folder of `--report`. */
+type ReportName = 'index.html' | 'summary.md';
+
+const REPORT: Readonly<Record<ReportName, (run: Run) => string>> = { 'index.html': page, 'summary.md': summary };
+
+/** One document that was asked for. */
+interface Wanted {
+  readonly reporter: ReporterName | ReportName;
+  /** Undefined: standard output. */
+  readonly file: string | undefined;
+}
+
+/** Does a document stand in a folder that is made for it? */
+function isOfFolder(reporter: Wanted['reporter']): boolean {
+  return Object.hasOwn(REPORT, reporter);
+}
+
+/** The document that a reporter makes of a run. */
+function render(reporter: Wanted['reporter'], run: Run): string {
+  return { ...REPORTERS, ...REPORT }[reporter](run);
+}
+
+/** `--report`, for the same commands. */
+export function reportOption(): Option {
+  return new Option(
+    '--report <dir>',
+    'write a report into this folder: index.html, a self-contained page, and summary.md, for the summary of a CI job',
+  );
+}
+
+/** `--reporter`, for the commands that call `host.report`. */
+export function reporterOption(): Option {
+  const names = Object.keys(REPORTERS).join(', ');
+  return new Option(
+    '--reporter <name[=file]>',
+    `${names}: print this format on stdout and everything else on stderr, or write it to a file; repeatable`,
+  ).argParser((text: string, before: readonly Wanted[] | undefined) => [...(before ?? []), wantedFrom(text)]);
+}
+
+/** @throws TlaError `usage` */
+function wantedFrom(text: string): Wanted {
+  const wanted = parsed(text);
+  if (wanted !== undefined) return wanted;
+  throw usageError(`--reporter needs ${Object.keys(REPORTERS).join(', ')}, alone or with =FILE, not ${JSON.stringify(text)}`);
+}
+
+function parsed(text: string): Wanted | undefined {
+  const [, name = '', file] = /^([^=]*)(?:=(.+))?$/s.exec(text) ?? [];
+  return isReporter(name) ? { reporter: name, file } : undefined;
+}
+
+function isReporter(name: string): name is ReporterName {
+  return Object.hasOwn(REPORTERS, name);
+}
+
+/** The documents that a command line asks for, also where the rest of it is wrong: that has to be reported, too. */
+function wantedBy(argv: readonly string[]): readonly Wanted[] {
+  const end = argv.indexOf('--');
+  const words = end < 0 ? argv : argv.slice(0, end);
+  const given = (option: string): readonly string[] =>
+    words.flatMap((word, i) =>
+      word === option ? (words[i + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],
+    );
+  const folder = given('--report').at(-1);
+  const report =
+    folder === undefined ? [] : (['index.html', 'summary.md'] as const).map((reporter) => ({ reporter, file: join(folder, reporter) }));
+  return [...given('--reporter').flatMap((text) => parsed(text) ?? []), ...report];
+}

@@ -1,0 +1,43 @@
+/** The output that all commands with `--shard` have in common. */
+
+import { Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
+import { type Kept, SHARDS, type Shard, writeShare } from '../../shards/index.ts';
+import { shellLine } from '../../text/escape.ts';
+import { EXIT, type Host } from './host.ts';
+
+/** The command that repeats a run. What is random is so in another way for each number of machines. */
+export function repeatedBy({ argv }: Host, [{ shard }]: readonly [Kept, ...Kept[]], isRandom: boolean): string {
+  return isRandom && shard.count > 1
+    ? `${shellLine([...argv, '--shard'])} I/${shard.count}, with I from 1 to ${shard.count}`
+    : shellLine(argv);
+}
+
+/** Says that there is less to do than there are machines: the others find what there is to find. @returns the exit code */
+export function tellIdle(host: Host, { index, count }: Shard): number {
+  const claim = `Share ${index} of ${count} of this run is empty.`;
+  host.io.out(`${claim}\n`);
+  const finding = { suite: 'shares', name: `${index} of ${count}, which is empty`, seconds: 0, verdict: 'passed' } as const;
+  host.report({ findings: [finding], claim, command: shellLine(host.argv) });
+  return EXIT.ok;
+}
+
+/** Saves this machine's result for `lockstep merge`. @throws TlaError `usage` if the file cannot be written */
+export function keepShare({ io, argv }: Host, shard: Shard, found: unknown): void {
+  io.err(`Share ${shard.index} of ${shard.count} is in ${writeShare(io.cwd, argv, shard, found)}\n`);
+}
+
+export function shardOption(): Option {
+  return new Option(
+    '--shard <i/n>',
+    `do the i-th of n shares of the work, and keep the result in ${SHARDS}/; lockstep merge joins the shares of all machines`,
+  ).argParser(shardFrom);
+}
+
+/** @throws TlaError `usage` */
+function shardFrom(text: string): Shard {
+  const [, index, count] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (index === undefined || count === undefined || index < 1 || index > count)
+    throw usageError(`--shard needs the number of the share and the total, as in 2/4, not ${JSON.stringify(text)}`);
+  return { index, count };
+}

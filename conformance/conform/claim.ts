@@ -1,0 +1,92 @@
+/** The last line of `lockstep conform`, which states what was proved and within which bounds. */
+import type { Relation } from '../lockstep/binding.ts';
+import type { Colors } from '../report/colors.ts';
+import { counted, grouped } from '../text/numbers.ts';
+import type { ConformReport, ModelReport, Task } from './result.ts';
+
+/** What a verdict without a difference says. */
+export const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
+
+/** The last line: what was proved, and within which bounds. */
+export function claim(report: ConformReport, colors: Colors): string {
+  const { verdict, models, message } = report;
+  const bounds = boundsOf(models);
+  const [states, transitions] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
+  if (verdict === 'divergent') {
+    const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
+    const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
+    const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace is not a behaviour of specification and code';
+    return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
+  }
+  if (verdict === 'incomplete')
+    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
+  const groups = [
+    models.filter((m) => m.relation === 'identical'),
+    models.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
+    models.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
+  ];
+  const shown = groups.flatMap((own) => {
+    const [first] = own;
+    return first === undefined
+      ? []
+      : [`${colors.green(colors.bold(WORDS[first.relation].toUpperCase()))} ${shownText(first, own, report.task)}`];
+  });
+  return [...shown, bounds].join(' ');
+}
+
+/** Of so many models the last line repeats names and bounds. */
+export const FEW = 4;
+
+/** The bounds of a few models; of many, how they are to be seen. */
+function boundsOf(models: readonly ModelReport[]): string {
+  const [first] = models;
+  if (models.length === 1) return first?.bounds ?? '';
+  if (models.length <= FEW) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
+  return `--verbose prints the bounds of each model. To check one model, add --model ${first?.name ?? ''}`;
+}
+
+/** The names of a few models; of many, how many of each protocol. */
+function namesOf(models: readonly ModelReport[]): string {
+  if (models.length <= FEW) return models.map((m) => m.name).join(', ');
+  const titles = [...new Set(models.map((m) => m.binding))];
+  return titles.map((title) => `${title} (${counted(models.filter((m) => m.binding === title).length, 'model')})`).join(', ');
+}
+
+export function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {
+  return grouped(models.reduce((s, m) => s + f(m.result), 0));
+}
+
+/** What was shown of models that are compared in the same way, as the first of them is. */
+function shownText({ relation, result: { oneWay } }: ModelReport, models: readonly ModelReport[], task: Task): string {
+  const names = namesOf(models);
+  const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
+  const composite = relation === 'refines';
+  const owed = oneWay === true ? '' : ' and skips none that it owes';
+  const limit =
+    oneWay === true ? ' One way only: the binding does not say which steps the code owes, so a skipped step is no difference.' : '';
+  switch (task.mode) {
+    case 'exhaustive':
+      return composite
+        ? `Proved for ${names}: every step of the code is a sequence of steps of the specification${owed}, in all ${states} reachable states, ${steps} steps of the code.${limit}`
+        : `Proved for ${names}: specification and code take the same steps in all ${states} reachable states, ${steps} transitions.`;
+    case 'simulate': {
+      const walks = `${counted(task.walks, 'random walk')} of up to ${counted(task.depth, 'step')} on ${names} (seed ${task.seed}), ${states} states`;
+      return composite
+        ? `In ${walks}, every step of the code was a sequence of steps of the specification${owed}, ${steps} steps of the code. Nothing is proved of what the walks did not reach.${limit}`
+        : `No difference in ${walks} and ${steps} transitions. Nothing is proved of what the walks did not reach.`;
+    }
+    case 'replay': {
+      const { generated, leftOut } = task;
+      const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
+      const from = generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
+      const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
+      const traces = `${counted(
+        models.reduce((sum, m) => sum + m.traces.length, 0),
+        'trace',
+      )}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
+      return composite
+        ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Nothing is proved of other behaviours.${limit}`
+        : `${traces}: behaviours of both specification and code, for ${names}. Nothing is proved of other behaviours.`;
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/** What `lockstep conform` found, for the reporters: a check for each model, and for what all models of a binding have to show together. */
+import { stripVTControlCharacters } from 'node:util';
+import { type CoverageDemand, meetsDemand } from '../checker/internal.ts';
+import { colorsFor } from '../report/colors.ts';
+import { coverageTable } from '../report/coverage.ts';
+import type { DivergenceDocument } from '../report/documents.ts';
+import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, type TraceStep } from '../report/finding.ts';
+import { claim } from './claim.ts';
+import { type ConformReport, detailsOf, type ModelReport } from './result.ts';
+
+/** `coverageRequired`: is a run that did not see all actions and guards a failure? */
+export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
+  const bindings = [...new Set(report.models.map((m) => m.binding))];
+  const findings = [
+    ...report.models.map(modelFinding),
+    ...unreadFindings(report),
+    ...bindings.flatMap((binding) => actionFindings(report, binding)),
+    ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
+  ];
+  return { findings, claim: claim(report, colorsFor(false)), command: report.command, exhibits: () => exhibitsOf(report) };
+}
+
+function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
+  const counted = coverage.some((c) => c.actions.length > 0);
+  return {
+    ...NO_EXHIBITS,
+    models: models.map(({ name, binding, result, bounds }) => ({
+      name,
+      of: binding,
+      verdict: result.verdict,
+      good: result.verdict === 'identical',
+      states: result.states,
+      steps: result.transitions,
+      depth: result.depth,
+      seconds: result.seconds,
+      bounds,
+      levels: result.levels ?? [],
+    })),
+    coverage: counted ? coverage : [],
+    actions: counted ? [] : models.map((m) => ({ of: m.name, actions: [...m.result.actions].map(([name, count]) => ({ name, count })) })),
+    ways: models.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
+  };
+}
+
+function modelFinding(model: ModelReport): Finding {
+  const { name, binding, result, divergence } = model;
+  const of = { suite: binding, name, seconds: result.seconds };
+  const whole = specOf(model);
+  const text = stripVTControlCharacters(detailsOf(model)).trimEnd();
+  switch (result.verdict) {
+    case 'identical':
+      return { ...of, verdict: 'passed' };
+    case 'incomplete':
+      return problemFinding(of, 'error', {
+        rule: 'incomplete',
+        message: result.message ?? 'the check is incomplete',
+        places: whole,
+        details: text,
+      });
+    case 'divergent': {
+      const message = divergence?.message ?? result.message ?? 'specification and code differ';
+      const { explorer } = divergence ?? {};
+      const more = divergence === undefined ? {} : { places: placesOf(divergence, whole), trace: stepsOf(divergence, whole[0]), explorer };
+      return problemFinding(of, 'failed', { rule: 'divergence', message, details: text, ...more });
+    }
+  }
+}
+
+/** A trace in a format that cannot be read was not replayed. */
+function unreadFindings({ task }: ConformReport): readonly Finding[] {
+  const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
+  return unread.map(({ path, reason }) =>
+    problemFinding({ suite: 'traces', name: path, seconds: 0 }, 'error', { rule: 'incomplete', message: reason, places: [{ file: path }] }),
+  );
+}
+
+/** For what is wrong with no line more than with another. */
+function specOf(model: ModelReport | undefined): readonly Place[] {
+  return model === undefined || model.spec === '' ? [] : [{ file: model.spec, line: 1 }];
+}
+
+/** The code first: it is what changes more often. */
+function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: readonly Place[]): readonly Place[] {
+  const place = (text: string | null, role: string): readonly Place[] => (text === null ? [] : [{ ...placeOf(text), role }]);
+  const places = [...place(codeSource, 'code'), ...place(specSource, 'specification')];
+  return places.length > 0 ? places : otherwise;
+}
+
+/** @param whole the specification, for what no action has done */
+function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
+  const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? placeOf(text) : undefined);
+  const taken = path.map((label, i): TraceStep => ({ label: label ?? 'a step of the code alone', place: at(pathSources[i]) }));
+  return [{ label: 'initial state', place: whole }, ...taken, ...(step === null ? [] : [{ label: step, place: at(specSource) }])];
+}
+
+/** `src/paxos/actions.ts:42`, `spec/paxos/Paxos.tla:10:3`, or a file alone. */
+function placeOf(text: string): Place {
+  const [, file, line, column] = /^(.*?)(?::(\d+))?(?::(\d+))?$/s.exec(text) ?? [];
+  return {
+    file: file ?? text,
+    ...(line === undefined ? {} : { line: Number(line) }),
+    ...(column === undefined ? {} : { column: Number(column) }),
+  };
+}
+
+/** Actions that no model took were not compared; where a model has a problem of its own, it says enough. */
+function actionFindings({ models, never, outside = [], task }: ConformReport, binding: string): readonly Finding[] {
+  if (task.mode === 'replay' || models.some((m) => m.binding === binding && m.result.verdict !== 'identical')) return [];
+  // A named model is not required to take every action.
+  if (outside.some((action) => action.startsWith(`${binding}: `))) return [];
+  const of = { suite: binding, name: 'every action is taken', seconds: 0 };
+  const missing = never.filter((action) => action.startsWith(`${binding}: `));
+  if (missing.length === 0) return [{ ...of, verdict: 'passed' }];
+  const places = specOf(models.find((m) => m.binding === binding));
+  return [problemFinding(of, 'error', { rule: 'incomplete', places, message: `never taken, so not compared: ${missing.join(', ')}` })];
+}
+
+function coverageFindings({ coverage = [], models }: ConformReport, required: CoverageDemand): readonly Finding[] {
+  return coverage.map(({ protocol, full, actions }): Finding => {
+    const of = { suite: protocol, name: 'coverage', seconds: 0 };
+    if (meetsDemand(actions, required)) return { ...of, verdict: 'passed' };
+    const message = full ? 'some guard never decided alone' : 'some action was never taken, or some guard never true or never false';
+    const places = specOf(models.find((m) => m.binding === protocol || m.binding.split('/')[0] === protocol));
+    return problemFinding(of, 'failed', { rule: 'coverage', message, places, details: coverageTable(actions, protocol, colorsFor(false)) });
+  });
+}

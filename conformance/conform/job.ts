@@ -1,0 +1,92 @@
+/**
+ * One job of `lockstep conform`: a model is compared, or traces are replayed on it, in the thread of the command or in one of its own. What it is given
+ * and what comes of it are plain data.
+ */
+
+import type { Tagged } from '../../src/core/index.ts';
+import type { Counted } from '../checker/internal.ts';
+import type { Binding } from '../lockstep/binding.ts';
+import { unreadParts } from '../lockstep/fit.ts';
+import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
+import { withPlaces } from '../project/binding-errors.ts';
+import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
+import { refuseMisspelledOverrides } from '../project/constants.ts';
+import { loadSpec } from '../project/spec-files.ts';
+import { catalogueFor } from './load.ts';
+import { replayFiles } from './replay-job.ts';
+import type { ModelReport, Search, Task } from './result.ts';
+import { emptyReport, explain, INTERRUPTED, OUT_OF_MEMORY, reportOf, runModel, stopped, type TraceDraft, type Watcher } from './run.ts';
+
+/** What is to be done: one of the models that the arguments of the command select, or some of the traces. */
+export interface Job {
+  /** The protocol or the file, as the user named it. */
+  readonly argument: string;
+  /** `--model`. */
+  readonly model: string | undefined;
+  /** The position among the selected models. All jobs of a replay have the number of their run instead, so that they share loaded models. */
+  readonly index: number;
+  /** `paxos/default`, of that model. */
+  readonly name: string;
+  readonly task: Task;
+  /** Count the guards of the specification's actions. */
+  readonly coverage: Counted;
+  readonly cwd: string;
+  readonly colors: boolean;
+}
+
+/** What came of it. */
+export interface Outcome {
+  /** One report for a search. A replay has one for each model that its traces fit. */
+  readonly reports: readonly ModelReport[];
+  readonly trace: TraceDraft | undefined;
+  /** The user did not wait for the end: not all traces were replayed. */
+  readonly cut: boolean;
+}
+
+/** The outcome of a job whose thread had no room left. */
+export function outOfMemoryOutcome(job: Job, soFar: ModelReport | undefined): Outcome {
+  const { result, ...report } = soFar ?? emptyReport(job.name, OUT_OF_MEMORY);
+  return { reports: [{ ...report, result: { ...result, message: OUT_OF_MEMORY } }], trace: undefined, cut: false };
+}
+
+/** Does a job. @throws TlaError */
+export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
+  const { argument, cwd, task } = job;
+  if (task.mode === 'replay') return { ...(await replayFiles({ ...job, task }, watcher)), trace: undefined };
+  const catalogue = await catalogueFor(argument, cwd);
+  const selected = selectModels(catalogue, job.model, task.mode === 'simulate')[job.index];
+  if (selected === undefined) throw new Error('internal: the models are not those that were selected');
+  return compare(catalogue, selected, { ...job, task }, watcher);
+}
+
+/** Compares specification and code in one model. @throws TlaError */
+export async function compare(
+  catalogue: Catalogue,
+  selected: Selected,
+  { argument, cwd, colors, coverage, task }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage'> & { readonly task: Search },
+  watcher: Watcher,
+): Promise<Outcome> {
+  const { spec, config } = pathsOf(catalogue, selected, cwd);
+  const { model, files } = await loadSpec(cwd, spec, { config });
+  refuseMisspelledOverrides(model, files.config);
+  for (const warning of model.warnings) watcher.warn(warning);
+  for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
+  const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stopped(INTERRUPTED, p));
+  watcher.progress(undefined, soFar(undefined));
+  const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
+  const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
+  const run = <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): LockstepResult =>
+    runModel(model, binding, task, listener, { coverage, states });
+  let result: LockstepResult;
+  try {
+    result = selected.binding.open(run);
+  } catch (error) {
+    throw withPlaces(error, selected.binding, cwd);
+  }
+  const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, result);
+  return {
+    reports: [{ ...reportOf(selected, spec, model, result), ...explanation }],
+    trace,
+    cut: result.message === INTERRUPTED,
+  };
+}

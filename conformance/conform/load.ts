@@ -1,0 +1,71 @@
+/** Loads the bindings that a command names: Lockstep's own, or the exports of a user's file. */
+import { existsSync } from 'node:fs';
+import { register } from 'node:module';
+import { dirname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { bindings } from '../bindings/index.ts';
+import { usageError } from '../checker/common/errors.ts';
+import { moduleAddress } from '../engines/threads.ts';
+import { type AnyBinding, titleOf } from '../lockstep/binding.ts';
+import { requireParts } from '../lockstep/fit.ts';
+import { type Catalogue, modelsOf } from '../project/catalogue.ts';
+import { packageRoot } from '../project/folder.ts';
+
+/** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
+export function isOwnModel(name: string | undefined): boolean {
+  return modelsOf({ bindings, root: '' }).some((model) => model.name === name);
+}
+
+/** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */
+export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
+  const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
+  if (part.length > 0) return { bindings: part, root: packageRoot() };
+  if (/[/\\]|\.[cm]?[jt]s$/.test(argument)) return fileCatalogue(argument, cwd);
+  const own: Catalogue = { bindings, root: packageRoot() };
+  if (argument === 'all') return own;
+  const chosen = bindings.filter((b) => b.protocol === argument);
+  if (chosen.length > 0) return { ...own, bindings: chosen };
+  throw usageError(
+    `There is no protocol ${argument}; there are: ${[...new Set(bindings.map((b) => b.protocol))].join(', ')}, all, or a file that exports bindings`,
+  );
+}
+
+/** Whether this thread can import TypeScript. */
+let loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
+
+async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
+  const file = resolve(cwd, path);
+  if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
+  if (!loadsTypes && /\.m?ts$/.test(file)) {
+    const hook = moduleAddress(new URL('../conform/typescript-hook.ts', import.meta.url));
+    // When Lockstep runs from its sources, a loader for TypeScript is already in place.
+    if (!hook.endsWith('.ts')) register(hook);
+    loadsTypes = true;
+  }
+  let exported: Readonly<Record<string, unknown>>;
+  try {
+    exported = await import(pathToFileURL(file).href);
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    const old = /Unknown file extension "\.[cm]?ts"/.test(message)
+      ? '. Before Node 22.18, TypeScript needs its compiler: npm install --save-dev typescript@6'
+      : '';
+    throw usageError(`The binding ${path} cannot be loaded: ${message}${old}`);
+  }
+  const found = Object.values(exported).flat().filter(isBinding);
+  for (const binding of found) binding.open(requireParts);
+  if (found.length === 0) throw usageError(`${path} exports no binding; ${whatToExport(exported)}`);
+  return { bindings: [...new Set(found)], root: dirname(file) };
+}
+
+/** Also one that lacks a part: which, is told. */
+function isBinding(x: unknown): x is AnyBinding {
+  if (typeof x !== 'object' || x === null) return false;
+  return 'protocol' in x && 'spec' in x && 'models' in x && 'open' in x && typeof x.open === 'function';
+}
+
+function whatToExport(exported: Readonly<Record<string, unknown>>): string {
+  const bare = Object.entries(exported).find(([, x]) => typeof x === 'object' && x !== null && 'refinement' in x);
+  if (bare !== undefined) return `${bare[0]} becomes one if you pass it to anyBinding(...) from lockstep-consensus/conformance`;
+  return 'export what anyBinding(...) from lockstep-consensus/conformance returns';
+}

@@ -1,0 +1,73 @@
+/** Replays some files, in the thread of the command or in another one. */
+
+import type { Counted } from '../checker/internal.ts';
+import { readTraceFile } from '../engines/trace-files.ts';
+import type { LockstepProgress } from '../lockstep/result.ts';
+import type { Catalogue } from '../project/catalogue.ts';
+import type { ReplayModel } from '../replay/model.ts';
+import { Session } from '../replay/session-node.ts';
+import { traceReport } from './explain-trace.ts';
+import { catalogueFor } from './load.ts';
+import { byModel, EXPLAINED, type ModelReport, type Replaying } from './result.ts';
+import { emptyReport, INTERRUPTED, type Watcher, withinLimits } from './run.ts';
+
+interface ReplayJob {
+  readonly argument: string;
+  readonly model: string | undefined;
+  readonly name: string;
+  readonly task: Replaying;
+  readonly coverage: Counted;
+  readonly cwd: string;
+  readonly colors: boolean;
+  /** Identifies the run of the command. Files may have changed between two runs in one process. */
+  readonly index: number;
+}
+
+/** Models are loaded again when their values take more bytes than this: traces bring values of their own. */
+const MAX_BYTES = 2 ** 29;
+
+/** What there is to tell between two traces; what came of them is told at the end. */
+const BETWEEN: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
+
+let last: { readonly index: number; readonly catalogue: Catalogue; readonly session: Session } | undefined;
+
+/** @returns a report for each model that a trace fits, and whether the user ended the job @throws TlaError */
+export async function replayFiles(
+  job: ReplayJob,
+  watcher: Watcher,
+): Promise<{ readonly reports: readonly ModelReport[]; readonly cut: boolean }> {
+  const { argument, cwd, colors, task, model, coverage, index } = job;
+  // Guards are counted for each job, so such a job needs new programs.
+  if (last?.index !== index || coverage !== false || last.session.bytes() > MAX_BYTES) {
+    const catalogue = await catalogueFor(argument, cwd);
+    last = {
+      index,
+      catalogue,
+      session: await Session.open({ catalogue, cwd, model, config: task.config, coverage }, (text) => watcher.warn(text)),
+    };
+  }
+  const { catalogue, session } = last;
+  const reports: ModelReport[] = [];
+  const used = new Map<string, ReplayModel>();
+  const replayAll = (): undefined => {
+    for (const file of task.files) {
+      for (const trace of readTraceFile(cwd, file)) {
+        watcher.progress(BETWEEN, () => emptyReport(job.name, INTERRUPTED));
+        for (const replayed of session.replay(trace)) {
+          const { name } = replayed.on.about.selected;
+          const failed = reports.filter((r) => r.name === name && r.result.verdict !== 'identical');
+          const isFirstDivergence = replayed.result.divergence !== undefined && failed.every((r) => r.divergence === undefined);
+          reports.push(traceReport({ cwd, colors, catalogue, argument, task }, replayed, failed.length < EXPLAINED || isFirstDivergence));
+          used.set(name, replayed.on);
+        }
+      }
+    }
+  };
+  const stop = withinLimits<string | undefined>(replayAll, (why) => why);
+  const counted = byModel(reports).map((report) => {
+    const found = used.get(report.name)?.coverage();
+    return found === undefined ? report : { ...report, result: { ...report.result, coverage: found } };
+  });
+  const cut = stop === INTERRUPTED;
+  return { reports: stop === undefined || cut ? counted : [...counted, emptyReport(job.name, stop)], cut };
+}

@@ -1,0 +1,270 @@
+/** Runs one model in the way that was asked for, ends with what it has when it is stopped, and explains what went wrong. */
+import type { Tagged } from '../../src/core/index.ts';
+import { type Model, TlaError } from '../checker/index.ts';
+import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../checker/internal.ts';
+import { Interrupted, outOfMemory, stackOverflow } from '../engines/threads.ts';
+import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer/open/links-node.ts';
+import { writeItfTrace } from '../itf/index.ts';
+import { type Binding, titleOf } from '../lockstep/binding.ts';
+import { type LockstepOptions, lockstep } from '../lockstep/exhaustive.ts';
+import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../lockstep/result.ts';
+import { walks } from '../lockstep/walk.ts';
+import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../project/catalogue.ts';
+import { packageRoot } from '../project/folder.ts';
+import { findSpec } from '../project/spec-files.ts';
+import { boundsText } from '../project/subject.ts';
+import { falseGuards, guardText } from '../replay/guards.ts';
+import { colorsFor } from '../report/colors.ts';
+import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
+import { seeText } from '../report/finding.ts';
+import {
+  codePlace,
+  divergenceText,
+  divergenceTrace,
+  type ReportModel,
+  type ReportStyle,
+  type SpaceTime,
+  spaceTime,
+} from '../report/index.ts';
+import type { ModelReport, Search, Task } from './result.ts';
+
+/** The message of a result that the user did not wait for. */
+export const INTERRUPTED = 'interrupted';
+/** The message of a result that there was no room for. */
+export const OUT_OF_MEMORY = 'out of memory';
+
+/** Hears how a job gets on. */
+export interface Watcher {
+  warn(text: string): void;
+  /** `soFar`: the report if the job ended here. @throws Interrupted where the user does not want to wait any more */
+  progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
+}
+
+/** Hears how a run gets on. */
+interface Listener {
+  /** Called with what was reached so far, now and then. @throws Interrupted where the user does not want to wait any more */
+  progress(p: LockstepProgress): void;
+  /** Called with what may be wrong with the binding, though it made no difference. */
+  warn(text: string): void;
+}
+
+/**
+ * With more states than this it pays to take the values of the specification apart: the faster steps make up for the search that learns how, and for
+ * a translation of every state of the code.
+ */
+const MANY_STATES = 30_000;
+
+/** How a model is run. */
+interface How {
+  /** Count the guards. */
+  readonly coverage: Counted;
+  /** About how many states the search will reach. */
+  readonly states: number;
+}
+
+/** Runs one model. Limits of the machine give an incomplete result. @throws TlaError */
+export function runModel<S, A extends Tagged, V extends string>(
+  model: Model,
+  binding: Binding<S, A, V>,
+  task: Search,
+  listener: Listener,
+  { coverage, states }: How,
+): LockstepResult {
+  let last: LockstepProgress | undefined;
+  let run: Program | undefined;
+  const checked = withoutProperties(model);
+  const counted = <R extends LockstepResult>(result: R): R => {
+    const found = run?.coverage();
+    return found === undefined ? result : { ...result, coverage: found };
+  };
+  const onProgress = (p: LockstepProgress): void => {
+    last = p;
+    listener.progress(p);
+  };
+  const work = (program: Program): LockstepResult => {
+    run = program;
+    return perform(program, binding, task, { onProgress, onWarning: (text) => listener.warn(text) });
+  };
+  return counted(
+    withinLimits(
+      () => (states > MANY_STATES ? new KeptProgram(checked, { coverage }) : KeptProgram.ofValues(checked, { coverage })).run(work),
+      (why) => stopped(why, last),
+    ),
+  );
+}
+
+/** Runs; where the user or the machine ends it, there is another result, by the message that says why. @throws TlaError */
+export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof Interrupted) return ended(INTERRUPTED);
+    if (outOfMemory(error)) return ended(OUT_OF_MEMORY);
+    if (stackOverflow(error))
+      throw new TlaError('evaluation', 'The stack overflowed: a recursion has no end, or expressions are nested too deeply');
+    throw error;
+  }
+}
+
+function perform<S, A extends Tagged, V extends string>(
+  program: Program,
+  binding: Binding<S, A, V>,
+  task: Search,
+  hearing: Pick<LockstepOptions, 'onProgress' | 'onWarning'>,
+): LockstepResult {
+  switch (task.mode) {
+    case 'exhaustive':
+      return lockstep(program, binding, { ...hearing, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
+    case 'simulate':
+      return walks(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, ...hearing });
+  }
+}
+
+/** What is known of a model whose check was ended from outside. */
+export function stopped(why: string, last: LockstepProgress | undefined): LockstepResult {
+  const { states, transitions, depth, seconds } = last ?? { states: 0, transitions: 0, depth: 0, seconds: 0 };
+  return {
+    verdict: 'incomplete',
+    complete: false,
+    states,
+    transitions,
+    depth,
+    actions: new Map(),
+    seconds,
+    divergence: undefined,
+    message: why,
+  };
+}
+
+/** The report of a job that ended before it had read a model. */
+export function emptyReport(name: string, why: string): ModelReport {
+  const nothing = { spec: '', relation: 'identical', bounds: '', traces: [], divergence: undefined, details: '' } as const;
+  return { name, binding: name, ...nothing, result: stopped(why, undefined) };
+}
+
+/** The report without an explanation. Only plain data is taken over: a divergence holds a state of the code. */
+export function reportOf(
+  { name, binding }: Selected,
+  spec: string,
+  model: Model,
+  { divergence: _, ...result }: LockstepResult,
+): ModelReport {
+  const relation = binding.relation ?? 'identical';
+  return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds: boundsText(model) };
+}
+
+/** What an explanation needs to know of the run. */
+export interface Context {
+  readonly cwd: string;
+  readonly colors: boolean;
+  readonly catalogue: Catalogue;
+  readonly selected: Selected;
+  readonly model: Model;
+  /** The protocol as the user named it. */
+  readonly argument: string;
+  readonly task: Task;
+}
+
+/** A trace that is still to be written: to which file is decided when it is known which other models have one. */
+export interface TraceDraft {
+  readonly text: string;
+  /** The command that replays it, but for the name of the file at the end. */
+  readonly replay: readonly string[];
+}
+
+interface Explanation {
+  readonly details: string;
+  readonly divergence: DivergenceDocument | undefined;
+  readonly trace: TraceDraft | undefined;
+  readonly way?: SpaceTime;
+}
+
+/** Explains a result; of one without a divergence there is nothing to explain. */
+export function explain(context: Context, { divergence }: LockstepResult, codeGuard?: string): Explanation {
+  const { task } = context;
+  if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
+  const code = codeOf(context, divergence);
+  const explorer = explorerOf(context, divergence.path);
+  const guards = refusing(context.model, divergence);
+  const places = { code, notes: seeText(explorer), guards, codeGuard, shortest: task.mode === 'exhaustive' };
+  return {
+    details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
+    divergence: {
+      ...divergenceDocument(context.model, divergence, code),
+      ...(guards.length === 0 ? {} : { guards }),
+      ...(codeGuard === undefined ? {} : { codeGuard }),
+      ...(explorer === undefined ? {} : { explorer }),
+    },
+    trace: task.mode === 'replay' ? undefined : draftOf(context, divergence),
+    way: wayOf(context.model, divergence),
+  };
+}
+
+/** The guards of the specification that are false where the code takes a step, and it does not. */
+function refusing(model: Model, { kind, path, step, spec }: Divergence): readonly string[] {
+  const last = path.at(-1);
+  if ((kind !== 'code-only' && kind !== 'code-failed') || spec.length > 0 || last === undefined || step?.action === undefined) return [];
+  return falseGuards(model, last.values, step.action).map(guardText);
+}
+
+/** What opens the end of a path in the explorer; undefined where it cannot follow it. */
+export function explorerOf({ selected, catalogue, model, cwd }: Context, path: readonly PathStep[]): string | undefined {
+  const { binding, model: bound } = selected;
+  // A link names one of the binding's models.
+  if (!binding.models.includes(bound)) return undefined;
+  const title = titleOf(binding);
+  const isOwn = catalogue.root === packageRoot() && binding.relation !== 'refines';
+  const program = compileProgram(withoutProperties(model), plainLayout(model.module));
+  const way = path.map(({ values }) => values);
+  const at = binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
+    endOf(machineFor(program, typed, isOwn), way),
+  );
+  if (at === undefined) return undefined;
+  if (isOwn) return linkText(linkInProtocol(title, bound.name, undefined, at));
+  const { spec, config } = pathsOf(catalogue, selected, cwd);
+  const files = findSpec(cwd, spec, { config });
+  return linkText(linkInFiles(files, wordsFor(files, { config }), at));
+}
+
+export function reportModel({ heap, module }: Model): ReportModel {
+  return { heap, variables: module.variables.map((v) => v.name) };
+}
+
+export function styleFor(enabled: boolean): ReportStyle {
+  const colors = colorsFor(enabled);
+  return { heading: colors.bold, label: colors.cyan, minor: colors.dim };
+}
+
+/** The path, and the step after it on which the two sides differ: where it leads in the specification, or else in the code. */
+function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): SpaceTime {
+  const { heap, variables } = reportModel(model);
+  const moments = path.map(({ label, action, values }) => ({ label: label ?? 'a step of the code alone', action, values }));
+  const values = omitted?.reached ?? spec[0] ?? code[0];
+  const last = step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
+  return spaceTime(heap, variables, [...moments, ...last]);
+}
+
+function codeOf(context: Context, divergence: Divergence): string | undefined {
+  const { cwd, catalogue, selected } = context;
+  const action = divergence.source?.action;
+  if (action === undefined) return undefined;
+  const place = selected.binding.open(<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) =>
+    codePlace(binding.source(action), sourceReader(catalogue)),
+  );
+  return shownPath(catalogue, place, cwd);
+}
+
+function draftOf(context: Context, divergence: Divergence): TraceDraft {
+  const { argument, catalogue, selected, model } = context;
+  const trace = divergenceTrace(
+    model.module.variables.map((v) => v.name),
+    divergence,
+  );
+  const protocol = argument === 'all' ? selected.binding.protocol : argument;
+  const scope = argument === 'all' ? catalogue.bindings.filter((b) => b.protocol === protocol) : catalogue.bindings;
+  const name = unambiguous({ ...catalogue, bindings: scope }, selected);
+  return {
+    text: writeItfTrace(trace, model.heap),
+    replay: ['conform', protocol, '--model', name, '--mode', 'replay', '--traces'],
+  };
+}

@@ -1,0 +1,221 @@
+/** The models that `lockstep crosscheck` runs: those of the manifests beside our specifications, or specifications of the user's. */
+
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { usageError } from '../checker/common/errors.ts';
+import type { EngineName } from '../engines/engine.ts';
+import { readText } from '../engines/read.ts';
+import { type JsonNode, parseJson } from '../itf/json.ts';
+import { packageRoot } from '../project/folder.ts';
+import { manifestLibraries } from '../project/manifest.ts';
+import { findSpec, refusePipe, type SpecOptions } from '../project/spec-files.ts';
+import type { Expected, Run } from './compare.ts';
+import type { Subject } from './run.ts';
+
+export const SIZES = ['small', 'default', 'large', 'all'] as const;
+export type Size = (typeof SIZES)[number];
+
+/** The other sizes of a manifest are for other checks: too large to be explored. */
+const EXPLORED: readonly string[] = ['small', 'default', 'large'];
+const VERDICTS: readonly Expected['verdict'][] = ['ok', 'assumption', 'deadlock', 'safety', 'liveness'];
+
+interface ModelOptions extends SpecOptions {
+  /** Undefined: small and default. */
+  readonly size?: Size;
+}
+
+/** The models that the arguments name: `all`, folders of spec/, or specifications. @throws TlaError `usage` */
+export function modelsNamed(cwd: string, names: readonly string[], options: ModelOptions): readonly Subject[] {
+  const protocols = protocolFolders();
+  const chosen = names.length === 0 ? ['all'] : names;
+  const isSpec = (name: string): boolean => name !== 'all' && !protocols.includes(name);
+  if ((options.config !== undefined || options.library?.length) && (names.length !== 1 || !chosen.every(isSpec)))
+    throw usageError('--config and --library need a single specification, SPEC.tla');
+  const subjects = chosen.flatMap((name) => {
+    if (name === 'all') return protocols.flatMap((protocol) => ofProtocol(protocol, options.size));
+    if (protocols.includes(name)) return ofProtocol(name, options.size);
+    if (!/[/\\.]/.test(name))
+      throw usageError(`There is no protocol ${name}; there are: ${protocols.join(', ')}, all, or a specification SPEC.tla`);
+    return [ofSpec(cwd, name, options)];
+  });
+  if (subjects.length === 0) throw usageError(`There is no model of size ${options.size}`);
+  return subjects;
+}
+
+function specFolder(): string {
+  return join(packageRoot(), 'spec');
+}
+
+function protocolFolders(): readonly string[] {
+  const root = specFolder();
+  return readdirSync(root).filter((folder) => existsSync(join(root, folder, 'manifest.json')));
+}
+
+function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[] {
+  const folder = join(specFolder(), protocol);
+  const wanted = size === undefined ? ['small', 'default'] : size === 'all' ? EXPLORED : [size];
+  const libraries = manifestLibraries(folder, folder).map((library) => resolve(folder, library));
+  const manifest = manifestOf(folder);
+  const features = featuresOf(manifest);
+  const explored = entriesOf(manifest)
+    .filter((entry) => wanted.includes(entry.size))
+    .map(({ name, module, config, expected }) => ({
+      name: `${protocol}/${name}`,
+      spec: join(folder, `${module}.tla`),
+      config: join(folder, config),
+      libraries,
+      tooSlowForApalache: isTrue(manifest, 'tooSlowForApalache'),
+      ...(expected === undefined ? {} : { expected }),
+      ...(features.length === 0 ? {} : { features }),
+    }));
+  return [...explored, ...symbolicModels(protocol, folder, manifest, wanted).map((subject) => ({ ...subject, libraries }))];
+}
+
+/** A specification of the user's; what its folder's manifest records of it counts, and what Apalache needs for it. */
+function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
+  const files = findSpec(cwd, path, options);
+  for (const source of [files.spec, files.config]) refusePipe(cwd, source);
+  const [spec, config] = [resolve(cwd, files.spec.path), resolve(cwd, files.config.path)];
+  const folder = dirname(spec);
+  const manifest = existsSync(join(folder, 'manifest.json')) ? manifestOf(folder) : undefined;
+  const entry = (manifest === undefined ? [] : entriesOf(manifest)).find(
+    (e) => `${e.module}.tla` === basename(spec) && join(folder, e.config) === config,
+  );
+  const features = manifest === undefined ? [] : featuresOf(manifest);
+  const libraries = [...(options.library ?? []).map((library) => resolve(cwd, library)), ...manifestLibraries(folder, folder)];
+  const name = options.config === undefined ? files.spec.path : `${files.spec.path} with ${files.config.path}`;
+  return {
+    ...{ name, spec, config, libraries },
+    ...(entry?.expected === undefined ? {} : { expected: entry.expected }),
+    ...(features.length === 0 ? {} : { features }),
+  };
+}
+
+interface Entry {
+  readonly name: string;
+  readonly module: string;
+  readonly config: string;
+  readonly size: string;
+  readonly expected: Expected | undefined;
+}
+
+function manifestOf(folder: string): JsonNode {
+  const path = join(folder, 'manifest.json');
+  return parseJson(readText(folder, path, 'The manifest'), path);
+}
+
+/** The models of a manifest that are whole enough to be run. */
+function entriesOf(manifest: JsonNode): readonly Entry[] {
+  return itemsOf(manifest, 'models').flatMap(entryOf);
+}
+
+function entryOf(node: JsonNode): readonly Entry[] {
+  const [name, module, config, size] = ['name', 'module', 'config', 'size'].map((key) => textOf(node, key));
+  if (name === undefined || module === undefined || config === undefined || size === undefined) return [];
+  return [{ name, module, config, size, expected: expectedOf(node) }];
+}
+
+function expectedOf(node: JsonNode): Expected | undefined {
+  const result = textOf(node, 'result');
+  const verdict = VERDICTS.find((known) => known === result);
+  if (verdict === undefined) return undefined;
+  const property = textOf(node, 'violates');
+  const numbers = (['generated', 'distinct', 'depth', 'trace'] as const).flatMap((key) => {
+    const value = numberOf(node, key);
+    return value === undefined ? [] : [[key, value]];
+  });
+  return { verdict, ...(property === undefined ? {} : { property }), ...Object.fromEntries(numbers) };
+}
+
+/** The arguments of `lockstep` that have one engine say again what it said of a model, from the current folder. */
+export function repeatArguments(
+  cwd: string,
+  { spec, config, run }: Subject,
+  engine: EngineName,
+  options: readonly string[],
+): readonly string[] {
+  const shown = (path: string): string => (relative(cwd, path).startsWith('../cli') ? path : relative(cwd, path));
+  if (run !== undefined) return checkArguments(shown(spec), run);
+  return ['crosscheck', shown(spec), '--config', shown(config), '--engines', engine, ...options];
+}
+
+/** How large a run is, by the seconds of one processor that it took. */
+const SMALL = 20;
+const DEFAULT = 60;
+
+/** The runs of these sizes that a manifest has. Those that are not whole are left to the tests of manifests. */
+function symbolicModels(protocol: string, folder: string, manifest: JsonNode, sizes: readonly string[]): readonly Subject[] {
+  return itemsOf(manifest, 'apalache').flatMap((entry) => {
+    const [name, module] = [textOf(entry, 'name'), textOf(entry, 'module')];
+    const run = runOf(entry);
+    if (name === undefined || module === undefined || run === undefined || !sizes.includes(sizeOf(entry))) return [];
+    // There is no configuration; its place is where one would be.
+    const [spec, config] = [join(folder, `${module}.tla`), join(folder, `${module}.cfg`)];
+    return [{ name: `${protocol}/apalache/${name}`, spec, config, libraries: [], run }];
+  });
+}
+
+/** The experimental features that Apalache needs for the modules of a folder. */
+function featuresOf(manifest: JsonNode): readonly string[] {
+  return [...new Set(itemsOf(manifest, 'apalache').flatMap((entry) => textsOf(member(entry, 'args') ?? entry, 'features')))];
+}
+
+function sizeOf(entry: JsonNode): string {
+  const seconds = numberOf(entry, 'cpuSeconds') ?? Number.POSITIVE_INFINITY;
+  if (seconds <= SMALL) return 'small';
+  return seconds <= DEFAULT ? 'default' : 'large';
+}
+
+function runOf(entry: JsonNode): Run | undefined {
+  const args = member(entry, 'args');
+  const result = textOf(entry, 'result');
+  if (args === undefined || (result !== 'ok' && result !== 'safety')) return undefined;
+  const [cinit, init, next] = ['cinit', 'init', 'next'].map((key) => textOf(args, key));
+  const [length, inv, features] = [numberOf(args, 'length'), textsOf(args, 'inv'), textsOf(args, 'features')];
+  if (cinit === undefined || init === undefined || next === undefined || length === undefined || inv.length === 0) return undefined;
+  return {
+    byName: { cinit, init, next, inv, ...(features.length === 0 ? {} : { features }) },
+    length,
+    deadlock: !isTrue(args, 'noDeadlock'),
+    result,
+  };
+}
+
+/** The arguments of `lockstep` that repeat a run. */
+function checkArguments(spec: string, { byName, length, deadlock }: Run): readonly string[] {
+  const { cinit = '', init = '', next = '', inv = [], features } = byName;
+  return [
+    ...['check', spec, '--engine', 'apalache', '--cinit', cinit, '--init', init, '--next', next],
+    ...['--inv', inv.join(','), '--length', String(length)],
+    ...(features === undefined ? [] : ['--features', features.join(',')]),
+    ...(deadlock ? [] : ['--no-deadlock']),
+  ];
+}
+
+function member(node: JsonNode, key: string): JsonNode | undefined {
+  return node.kind === 'object' ? node.entries.get(key) : undefined;
+}
+
+function itemsOf(node: JsonNode, key: string): readonly JsonNode[] {
+  const found = member(node, key);
+  return found?.kind === 'array' ? found.items : [];
+}
+
+function textOf(node: JsonNode, key: string): string | undefined {
+  const found = member(node, key);
+  return found?.kind === 'string' ? found.value : undefined;
+}
+
+function textsOf(node: JsonNode, key: string): readonly string[] {
+  return itemsOf(node, key).flatMap((item) => (item.kind === 'string' ? [item.value] : []));
+}
+
+function numberOf(node: JsonNode, key: string): number | undefined {
+  const found = member(node, key);
+  return found?.kind === 'number' ? Number(found.text) : undefined;
+}
+
+function isTrue(node: JsonNode, key: string): boolean {
+  const found = member(node, key);
+  return found?.kind === 'boolean' && found.value;
+}

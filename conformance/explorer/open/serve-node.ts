@@ -1,0 +1,101 @@
+/** Serves the page of the explorer on this machine. */
+import { spawn, spawnSync } from 'node:child_process';
+import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { extname, join, relative } from 'node:path';
+import { usageError } from '../../checker/common/errors.ts';
+import { packageRoot } from '../../project/folder.ts';
+
+/** Asks the system for its browser. */
+export function openBrowser(address: string, say: (text: string) => void): void {
+  const [program, ...args] =
+    process.platform === 'darwin' ? ['open'] : process.platform === 'win32' ? ['cmd', '/c', 'start', ''] : ['xdg-open'];
+  const child = spawn(program ?? '', [...args, address], { stdio: 'ignore', detached: true });
+  child.on('error', () => say('Could not open a browser; use the address above.\n'));
+  child.unref();
+}
+
+/** @returns the folder with the page. @throws TlaError (usage) where it is not there and cannot be built */
+export function pageFolder(say: (text: string) => void): string {
+  const root = packageRoot();
+  const folder = join(root, 'dist', 'explorer');
+  const script = join(root, 'scripts', 'build-explorer.ts');
+  if (existsSync(script)) {
+    const { status, stderr } = spawnSync(process.execPath, ['--import', 'tsx', script, '--if-changed'], { cwd: root, encoding: 'utf8' });
+    if (status !== 0) {
+      say(stderr);
+      throw usageError('The page was not built: run npm run build-explorer to see why');
+    }
+  }
+  if (!existsSync(join(folder, 'index.html'))) throw usageError(`The page is not in ${folder}: the package is damaged`);
+  return folder;
+}
+
+const TYPES: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.json': 'application/json',
+  '.gz': 'application/gzip',
+};
+
+/** What is served besides the folder: made anew for each request. */
+export type Made = ReadonlyMap<string, () => string>;
+
+/** The files of a folder by their path in an address. A path that is not among them leads nowhere, `..` included. */
+function filesOf(folder: string): ReadonlyMap<string, string> {
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return new Map(
+    entries.map((entry) => {
+      const file = join(entry.parentPath, entry.name);
+      return [`/${relative(folder, file).replaceAll('\\', '/')}`, file];
+    }),
+  );
+}
+
+function serverOf(folder: string, made: Made): Server {
+  const files = filesOf(folder);
+  return createServer((request, response) => {
+    const { pathname } = new URL(request.url ?? '/', 'http://localhost');
+    const path = pathname === '/' ? '/index.html' : pathname;
+    const headers = { 'content-type': TYPES[extname(path)] ?? 'application/octet-stream', 'cache-control': 'no-cache' };
+    const [file, make] = [files.get(path), made.get(path)];
+    if (request.method !== 'GET' && request.method !== 'HEAD') response.writeHead(405, { allow: 'GET, HEAD' }).end();
+    else if (make !== undefined) {
+      try {
+        const text = make();
+        response.writeHead(200, headers).end(text);
+      } catch (error) {
+        response
+          .writeHead(500, { 'content-type': 'text/plain; charset=utf-8' })
+          .end(error instanceof Error ? error.message : String(error));
+      }
+    } else if (file === undefined) response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
+    else {
+      response.writeHead(200, headers);
+      createReadStream(file)
+        .on('error', () => response.destroy())
+        .pipe(response);
+    }
+  });
+}
+
+/** @param port 0: any @throws TlaError (usage) where the port is taken */
+export async function serve(folder: string, made: Made, port: number): Promise<{ readonly address: string; close(): void }> {
+  const server = serverOf(folder, made);
+  const listening = await new Promise<AddressInfo>((resolve, reject) => {
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      reject(error.code === 'EADDRINUSE' ? usageError(`Port ${port} is in use; name another one with --port`) : error),
+    );
+    server.listen(port, '127.0.0.1', () => {
+      const at = server.address();
+      if (typeof at === 'object' && at !== null) resolve(at);
+    });
+  });
+  const close = (): void => {
+    server.close();
+    server.closeAllConnections();
+  };
+  return { address: `http://localhost:${listening.port}/`, close };
+}

@@ -1,0 +1,49 @@
+/** Decides whose code a command without an argument is about: the user's project, or Lockstep itself. */
+
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isFolder } from '../engines/files.ts';
+import { readTextFile } from '../engines/read.ts';
+
+/** The default names of a project's binding file, in order of preference. */
+export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((suffix) => `binding.${suffix}`);
+
+export function bindingFileIn(folder: string): string | undefined {
+  return BINDING_FILES.find((name) => existsSync(join(folder, name)));
+}
+
+/** Whether a folder belongs to Lockstep's own package, and not to a project that uses it. */
+export function isInLockstep(folder: string): boolean {
+  if (bindingFileIn(folder) !== undefined) return false;
+  if (existsSync(join(folder, 'package.json'))) return isLockstepRoot(folder);
+  return dirname(folder) !== folder && isInLockstep(dirname(folder));
+}
+
+/** Whether a folder outside Lockstep contains a binding file, or a specification at its top or in `spec`. */
+export function isUserProject(folder: string): boolean {
+  const hasSpec = (path: string): boolean =>
+    isFolder(folder, path) && readdirSync(join(folder, path)).some((name) => name.endsWith('.tla'));
+  return !isInLockstep(folder) && (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'));
+}
+
+export function isLockstepRoot(folder: string): boolean {
+  try {
+    const { name }: { readonly name?: unknown } = JSON.parse(readTextFile(join(folder, 'package.json')));
+    return name === 'lockstep-consensus';
+  } catch {
+    // A missing or malformed manifest is not ours.
+    return false;
+  }
+}
+
+/** The folder of this package, above the sources and above the build. */
+export function packageRoot(): string {
+  let folder = dirname(fileURLToPath(import.meta.url));
+  while (!isLockstepRoot(folder)) {
+    const above = dirname(folder);
+    if (above === folder) throw new Error('internal: the folder of the package was not found');
+    folder = above;
+  }
+  return folder;
+}

@@ -1,0 +1,93 @@
+/** One model that traces are replayed on. Its programs are compiled when they are first needed, and serve all traces. */
+
+import type { Tagged } from '../../src/core/index.ts';
+import type { ActionCoverage, Model } from '../checker/index.ts';
+import { type Counted, KeptProgram, type Program, withoutProperties } from '../checker/internal.ts';
+import { KnownTexts } from '../itf/index.ts';
+import type { Binding } from '../lockstep/binding.ts';
+import type { Selected } from '../project/catalogue.ts';
+import type { OpenTrace, RecordedTrace, TraceModel } from '../traces/index.ts';
+import { type Fit, follow } from './follow.ts';
+import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
+
+export interface Configured {
+  readonly selected: Selected;
+  /** The paths of the binding's specification and of the configuration, as the user would type them. */
+  readonly spec: string;
+  readonly config: string;
+  /** The module that a model checker needs for this configuration: the specification, or a module that extends it. */
+  readonly root: string;
+  /** The binding's specification with the constants of the configuration. */
+  readonly model: Model;
+  /** The changes that the configuration makes to the specification, such as `Restart <- RestartForgetsVote`. `model` does not have them. */
+  readonly changes: readonly string[];
+  /** The specification with these changes, in the same heap. Undefined if there are none, or if its module was not found. */
+  readonly changed: Model | undefined;
+}
+
+export function once<T>(make: () => T): () => T {
+  let made: { readonly value: T } | undefined;
+  return () => {
+    made ??= { value: make() };
+    return made.value;
+  };
+}
+
+/** Values are not taken apart in it, so no value can fail to fit its layout. */
+function plainProgram(model: Model, coverage: Counted = false): Program {
+  return KeptProgram.ofValues(withoutProperties(model), { coverage }).run((program) => program);
+}
+
+function follower(model: Model, stepping: () => Program): (trace: RecordedTrace) => Fit {
+  const start = once(() => KeptProgram.ofBounds(model).run((program) => program));
+  return (trace) => follow(start(), stepping, trace);
+}
+
+export class ReplayModel {
+  readonly about: Configured;
+  readonly program: () => Program;
+  /** Follows a trace in the binding's specification, and in the changed one. */
+  readonly follow: (trace: RecordedTrace) => Fit;
+  readonly followChanged: ((trace: RecordedTrace) => Fit) | undefined;
+  private readonly compared: () => Program;
+  private readonly replayer: () => Pick<Replayer<unknown, Tagged>, 'run'>;
+  private readonly reading: TraceModel;
+
+  constructor(about: Configured, coverage: Counted) {
+    const { model, changed, selected } = about;
+    this.about = about;
+    this.program = once(() => plainProgram(model));
+    this.follow = follower(model, this.program);
+    this.followChanged =
+      changed &&
+      follower(
+        changed,
+        once(() => plainProgram(changed)),
+      );
+    this.compared = coverage === false ? this.program : once(() => plainProgram(model, coverage));
+    this.replayer = once(() =>
+      selected.binding.open(
+        <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): Pick<Replayer<unknown, Tagged>, 'run'> =>
+          new Replayer(this.compared(), binding),
+      ),
+    );
+    const { heap, modelValues, module } = model;
+    this.reading = { heap, modelValues, variables: new Set(module.variables.map((v) => v.name)), texts: new KnownTexts() };
+  }
+
+  /** @throws TlaError `usage` if a value of the trace is not a value of this model */
+  decode(trace: OpenTrace): RecordedTrace {
+    return trace.decode(this.reading);
+  }
+
+  /** @throws TlaError */
+  replay(trace: NamedTrace): ReplayResult {
+    this.about.model.run.restore();
+    return this.replayer().run([trace]);
+  }
+
+  /** What the guards were in all replays so far, if they are counted. */
+  coverage(): readonly ActionCoverage[] | undefined {
+    return this.compared().coverage();
+  }
+}

@@ -1,0 +1,99 @@
+/** A divergence, and a trace that cannot be replayed, as `--json` prints them: with everything that the text report shows. */
+
+import { formatLoc, type Model } from '../checker/index.ts';
+import type { Divergence } from '../lockstep/result.ts';
+import { stateDifferences } from './index.ts';
+
+/** The variables of a state, with values in TLA+ notation. */
+type StateDocument = Readonly<Record<string, string>>;
+
+/** What a step changes. A set has an entry for each element that it gains (`before` is null) or loses (`after` is null). */
+export type Changes = readonly { readonly path: string; readonly before: string | null; readonly after: string | null }[];
+
+export interface DivergenceDocument {
+  readonly kind: string;
+  readonly message: string;
+  /** The labels from an initial state to the state where the sides differ. */
+  readonly path: readonly (string | null)[];
+  /** Where the specification defines the action of each of them. */
+  readonly pathSources: readonly (string | null)[];
+  /** What each of them changes. */
+  readonly pathChanges: readonly Changes[];
+  /** The state at the end of the path; null where the initial states differ. */
+  readonly state: StateDocument | null;
+  readonly step: string | null;
+  /** Where the step leads on each side; null for a side that does not take it. */
+  readonly next: { readonly spec: StateDocument | null; readonly code: StateDocument | null };
+  /** How many states each side can reach by the step; `next` has the two nearest. */
+  readonly outcomes: { readonly spec: number; readonly code: number };
+  /** The steps of the specification that it was said to be, the number of the one that is not possible, and what those before it change. */
+  readonly sequence?: { readonly steps: readonly string[]; readonly at: number; readonly outcomes: number; readonly changes: Changes };
+  /** The step of the specification that the code left out, the steps that it took, and what these change. */
+  readonly omitted?: { readonly step: string; readonly taken: readonly string[]; readonly changes: Changes };
+  /** The rule of the binding that the code breaks. */
+  readonly rule?: string;
+  /** The definition in which the difference arises, with the results of both sides, and where the specification has it. */
+  readonly helper?: { readonly name: string; readonly call: string; readonly spec: string; readonly code: string; readonly source: string };
+  /** How the sides differ after the step. A side that does not take the step stays in `state`. */
+  readonly differences: readonly { readonly path: string; readonly spec: string | null; readonly code: string | null }[];
+  readonly specSource: string | null;
+  readonly codeSource: string | null;
+  /** The file with the trace. */
+  readonly trace: string | null;
+  readonly replay: string | null;
+  /** The guards of the specification that keep it from a step which the code takes, each with its place. */
+  readonly guards?: readonly string[];
+  /** The guard of the code that refuses a step of the specification, with its place. Only a replay looks for it. */
+  readonly codeGuard?: string;
+  /** What opens the state in the explorer: a URL, or a command. */
+  readonly explorer?: string;
+}
+
+export type Values = readonly number[] | undefined;
+
+export function changesOf({ heap, module }: Model, from: Values, to: Values): Changes {
+  if (from === undefined || to === undefined) return [];
+  const text = (id: number | undefined): string | null => (id === undefined ? null : heap.toText(id));
+  const names = module.variables.map((v) => v.name);
+  return stateDifferences(heap, names, from, to).map(({ path, left, right }) => ({ path, before: text(left), after: text(right) }));
+}
+
+function stateOf({ heap, module }: Model, values: Values): StateDocument | null {
+  return values === undefined ? null : Object.fromEntries(values.map((value, i) => [module.variables[i]?.name, heap.toText(value)]));
+}
+
+/** @param codeSource where the code has the action */
+export function divergenceDocument(model: Model, divergence: Divergence, codeSource: string | undefined): DivergenceDocument {
+  const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
+  const here = path.at(-1)?.values;
+  const [spec] = divergence.spec;
+  const distance = (values: Values): number => changesOf(model, spec, values).length;
+  const [code] = [...divergence.code].sort((a, b) => distance(a) - distance(b));
+  const reached = sequence && { outcomes: sequence.reached.length, changes: changesOf(model, here, sequence.reached[0]) };
+  return {
+    kind: omitted !== undefined ? 'left-out' : rule !== undefined ? 'broken' : kind,
+    message,
+    path: path.slice(1).map((p) => p.label ?? null),
+    pathSources: path.slice(1).map((p) => definitionOf(model, p.action?.name)),
+    pathChanges: path.slice(1).map((p, i) => changesOf(model, path[i]?.values, p.values)),
+    state: stateOf(model, here),
+    step: step?.label ?? null,
+    next: { spec: stateOf(model, spec), code: stateOf(model, code) },
+    outcomes: { spec: divergence.spec.length, code: divergence.code.length },
+    ...(sequence && reached && { sequence: { steps: sequence.steps, at: sequence.at, ...reached } }),
+    ...(omitted && { omitted: { step: omitted.step, taken: omitted.taken, changes: changesOf(model, here, omitted.reached) } }),
+    ...(rule === undefined ? {} : { rule }),
+    ...(helper && { helper: { ...helper, spec: model.heap.toText(helper.spec), code: model.heap.toText(helper.code) } }),
+    differences: changesOf(model, spec ?? here, code ?? here).map((d) => ({ path: d.path, spec: d.before, code: d.after })),
+    specSource: source?.spec ?? null,
+    codeSource: codeSource ?? null,
+    trace: null,
+    replay: null,
+  };
+}
+
+/** Where the specification defines an action. */
+function definitionOf(model: Model, action: string | undefined): string | null {
+  const symbol = action === undefined ? undefined : model.module.lookup(action);
+  return symbol === undefined ? null : formatLoc(symbol.loc);
+}

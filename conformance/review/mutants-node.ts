@@ -1,0 +1,193 @@
+/** Would anybody notice? Small slips in the lines that a change has touched, and for each the model that shows it. */
+import { dirname, join } from 'node:path';
+import type { Tagged } from '../../src/core/index.ts';
+import { KeptProgram, withoutProperties } from '../checker/internal.ts';
+import { type Workplace, workInThreads } from '../engines/threads.ts';
+import type { Binding } from '../lockstep/binding.ts';
+import { lockstep } from '../lockstep/exhaustive.ts';
+import type { LockstepProgress } from '../lockstep/result.ts';
+import { type GeneratedMutant, mutantsOf, SWITCH, schemataOf } from '../mutation/generate.ts';
+import { differenceText } from '../mutation/judge.ts';
+import { Shadows } from '../mutation/shadows.ts';
+import { type Changed, loadCompiler } from '../mutation/sources-node.ts';
+import { loadSpec } from '../project/spec-files.ts';
+import { bindingOf, type LoadedVersion } from './model-node.ts';
+import { type Version, writeModules } from './versions-node.ts';
+
+/** What came of one slip. */
+export interface Slip {
+  readonly id: string;
+  readonly title: string;
+  readonly file: string;
+  readonly line: number;
+  /** The model that shows it. */
+  readonly model: string | undefined;
+  /** How it shows there; or why no model shows it, if that is known. */
+  readonly by: string | undefined;
+  /** Does any model come there? */
+  readonly isMet: boolean;
+  /** There was no time to try all models. */
+  readonly isOpen: boolean;
+}
+
+interface SlipJob {
+  readonly version: LoadedVersion;
+  readonly binding: string;
+  /** The smallest first. */
+  readonly models: readonly string[];
+  readonly sites: readonly number[];
+  readonly ofMemory: readonly number[];
+  /** The numbers of the mutants that are tried. */
+  readonly mutants: readonly number[];
+  readonly seconds: number;
+}
+
+/** By the number of the mutant. */
+interface Shown extends Pick<Slip, 'model' | 'by' | 'isMet' | 'isOpen'> {
+  readonly mutant: number;
+}
+
+/** The time is over. */
+class Late extends Error {}
+
+/** Tries mutants in a thread, one after the other, each until a model shows it. */
+export async function work(
+  { version, binding: title, models, seconds, ...together }: SlipJob,
+  { mention, isStopped }: Workplace<string>,
+): Promise<readonly Shown[]> {
+  const end = performance.now() + seconds * 1000;
+  const shadows = new Shadows({ ...together, alive: together.mutants });
+  Reflect.set(globalThis, SWITCH, shadows.switch);
+  const binding = await bindingOf(version, title);
+  if (binding === undefined) throw new Error(`internal: there is no binding ${title}`);
+  const left = new Set(together.mutants);
+  const met = new Set<number>();
+  const found: Shown[] = [];
+  for (const name of models) {
+    const config = binding.models.find((model) => model.name === name)?.config ?? '';
+    const { model } = await loadSpec(version.home, binding.spec, { config: join(dirname(binding.spec), config) });
+    const kept = KeptProgram.ofValues(withoutProperties(model));
+    const onProgress = (_: LockstepProgress): void => {
+      if (performance.now() > end || isStopped()) throw new Late();
+    };
+    const run = (mutant: number): string | undefined =>
+      binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
+        shadows.as(mutant, () => {
+          const { divergence } = kept.run((program) => lockstep(program, patient(typed, shadows), { onProgress }));
+          return divergence && differenceText(divergence);
+        }),
+      );
+    try {
+      // As it is, the code says which mutants the model comes to.
+      run(-1);
+      for (const mutant of shadows.met()) met.add(mutant);
+      for (const mutant of [...left].filter((one) => met.has(one))) {
+        mention(`${title}/${name}`);
+        const by = attempt(() => run(mutant));
+        if (by === undefined) continue;
+        found.push({ mutant, model: `${title}/${name}`, by, isMet: true, isOpen: false });
+        left.delete(mutant);
+      }
+    } catch (error) {
+      if (!(error instanceof Late)) throw error;
+      break;
+    }
+  }
+  const isOpen = performance.now() > end || isStopped();
+  return [...found, ...[...left].map((mutant) => ({ mutant, model: undefined, by: undefined, isMet: met.has(mutant), isOpen }))];
+}
+
+/** The binding, by which each step of the code may take as long as any other. */
+function patient<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>, shadows: Shadows): Binding<S, A, V> {
+  return {
+    ...binding,
+    code(constant) {
+      const code = binding.code(constant);
+      const next = (s: S, action: A): S | undefined => {
+        shadows.switch.turns = 0;
+        return code.next(s, action);
+      };
+      return { init: () => code.init(), actions: (s) => code.actions(s), next };
+    },
+  };
+}
+
+/** An error of the check is noticed like any other difference. */
+function attempt(run: () => string | undefined): string | undefined {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof Late) throw error;
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+/** So many slips are tried at the most: nobody reads more. */
+const MOST = 60;
+
+export interface SlipOptions {
+  readonly version: Version & { readonly loaded: LoadedVersion };
+  /** The root of the repository, from which packages are looked up. */
+  readonly packages: string;
+  readonly folder: string;
+  readonly isChanged: Changed;
+  /** The bindings that run the changed lines, each with its models; the smallest first. */
+  readonly bindings: ReadonlyMap<string, readonly string[]>;
+  /** Is this a file of the code, and not of what binds it? */
+  readonly isCode: (file: string) => boolean;
+  /** The mutants that are known to survive, by id, each with the reason. */
+  readonly known: ReadonlyMap<string, string>;
+  readonly workers: number;
+  /** How long slips are tried. */
+  readonly seconds: number;
+  interrupted(): boolean;
+  onProgress(text: string): void;
+}
+
+/** Makes the slips of the changed lines, and tries them. @returns those that some model comes to, and how many more there were */
+export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: readonly Slip[]; readonly others: number }> {
+  const { version, isChanged, isCode, bindings, workers, folder } = options;
+  const compiler = await loadCompiler().catch(() => undefined);
+  if (compiler === undefined) return { slips: [], others: 0 };
+  const all = [...version.texts]
+    .filter(([path]) => isCode(path))
+    .flatMap(([path, text]) => mutantsOf(compiler, path, text))
+    .filter(({ file, line, lastLine }) => isChanged(file, line, lastLine));
+  const mutants = spreadOut(all, MOST);
+  if (mutants.length === 0 || bindings.size === 0) return { slips: [], others: 0 };
+  const { copy, sites, ofMemory } = schemataOf(compiler, version, mutants);
+  const texts = new Map([...version.texts, ...[copy, ...copy.also].map(({ file, replace }) => [file, replace] as const)]);
+  const url = await writeModules({ ...version, texts }, options.packages, join(folder, 'slips'));
+  const parts = Array.from({ length: Math.min(workers, mutants.length) }, (_, part) =>
+    mutants.flatMap((_, n) => (n % workers === part ? [n] : [])),
+  );
+  const found = new Map<number, Shown>();
+  const started = performance.now();
+  for (const [binding, models] of bindings) {
+    const seconds = options.seconds - (performance.now() - started) / 1000;
+    const open = parts.map((part) => part.filter((n) => found.get(n)?.model === undefined)).filter((part) => part.length > 0);
+    const jobs = open.map(
+      (part): SlipJob => ({ version: { ...version.loaded, url }, binding, models, sites, ofMemory, mutants: part, seconds }),
+    );
+    const answers = await workInThreads<SlipJob, string, readonly Shown[]>(jobs, {
+      module: new URL('./mutants-node.ts', import.meta.url),
+      size: workers,
+      interrupted: () => options.interrupted(),
+      hear: (text) => options.onProgress(text),
+    });
+    for (const shown of answers.flatMap((answer) => answer ?? []))
+      found.set(shown.mutant, { ...shown, isOpen: shown.isOpen || found.get(shown.mutant)?.isOpen === true });
+  }
+  return { slips: mutants.map((mutant, n) => slipOf(mutant, found.get(n), options.known)), others: all.length - mutants.length };
+}
+
+/** Some of a list, from all of its parts. */
+function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
+  return all.length <= most ? all : all.filter((_, i) => Math.floor((i * most) / all.length) !== Math.floor(((i - 1) * most) / all.length));
+}
+
+function slipOf({ id, title, file, line }: GeneratedMutant, shown: Shown | undefined, reasons: SlipOptions['known']): Slip {
+  const known = shown?.model === undefined ? reasons.get(id) : undefined;
+  const { model, by = known, isMet = false, isOpen = true } = shown ?? {};
+  return { id, title, file, line, model, by, isMet, isOpen: isOpen && known === undefined && model === undefined };
+}

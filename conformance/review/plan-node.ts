@@ -1,0 +1,246 @@
+/** What `lockstep review` has to look at: both versions, ready to be run, and the bindings that can notice the change. */
+import { join, posix } from 'node:path';
+import { usageError } from '../checker/common/errors.ts';
+import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.ts';
+import { type Changed, type Compiler, changedLines, loadCompiler } from '../mutation/sources-node.ts';
+import { expectedStates } from '../project/catalogue.ts';
+import { changedArms, type Declaration, Declarations, type Module } from './declarations-node.ts';
+import { bindingsIn, type LoadedVersion, type ModelJob } from './model-node.ts';
+import { type Counterpart, counterparts, type Definitions, definitionsOf, piecesOf } from './places-node.ts';
+import { type Range, type Repository, readVersion, type Version, writeModules } from './versions-node.ts';
+
+/** A version whose modules can be loaded. */
+export type Ready = Version & { readonly loaded: LoadedVersion; readonly bindings: readonly Exported[] };
+
+/** A binding, and where its module exports it: under a name, alone or in a list. */
+interface Exported {
+  readonly binding: AnyBinding;
+  readonly name: string;
+  readonly element: number | undefined;
+}
+
+export interface Plan {
+  /** What could not be done. */
+  readonly notes: readonly string[];
+  /** The titles of changed bindings that have none of the selected models. */
+  readonly leftOut: readonly string[];
+  readonly after: Ready;
+
+  /** The smallest models first. */
+  readonly jobs: readonly ModelJob[];
+  readonly counterparts: readonly Counterpart[];
+  /** The constants that decide which steps there are, by the title of a binding. */
+  readonly constants: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Files that have changed, and that no binding runs. */
+  readonly besides: readonly string[];
+  readonly isChanged: Changed;
+}
+
+export interface PlanOptions {
+  /** From the root of the repository. */
+  readonly entry: string;
+  readonly range: Range;
+  /** For what is written, as long as the run takes. */
+  readonly folder: string;
+  readonly model: string | undefined;
+  readonly maxStates: number;
+  readonly until: number;
+  /** The titles of the bindings that are built into the explorer. */
+  readonly explored: readonly string[];
+}
+
+/** @throws TlaError `usage` where a version has no bindings */
+export async function planned(repository: Repository, options: PlanOptions): Promise<Plan> {
+  const { range, model } = options;
+  const before = await versionOf(repository, range.base, range.names[0], options);
+  const after = await versionOf(repository, range.head, range.names[1], options);
+  const names = after.bindings.flatMap(({ binding }) => binding.models.map(({ name }) => `${titleOf(binding)}/${name}`));
+  if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
+    throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
+  const isChanged = changedLines(repository.root, range.base, range.head);
+  const compiler = await loadCompiler().catch(() => undefined);
+  const changes = new Changes(before, after, isChanged, repository.root, compiler);
+  const found = after.bindings.map((exported) => ({ exported, ...changes.of(exported) }));
+  const read = new Set(found.flatMap(({ files }) => [...files]));
+  const isRun = (path: string): boolean => read.has(path) || after.texts.has(path) || before.texts.has(path);
+  // A specification is compared once: by the binding that speaks of each of its steps, if there is one.
+  const isSpoken = ({ spec }: AnyBinding): boolean =>
+    after.bindings.some(({ binding }) => binding.spec === spec && binding.relation !== 'refines');
+  const without =
+    'Without the package typescript, review follows changes only by file, and cannot say whether a model would catch slips in them';
+  const leftOut = found
+    .filter(({ exported: { binding }, compares: { code, spec } }) => (code || spec) && chosenModels(binding, model).length === 0)
+    .map(({ exported: { binding } }) => titleOf(binding));
+  return {
+    notes: compiler === undefined ? [without] : [],
+    leftOut,
+    after,
+    jobs: found.flatMap(({ exported: { binding }, compares: { code, spec } }) => {
+      const isCompared = binding.relation !== 'refines' || !isSpoken(binding);
+      return code || spec
+        ? jobsFor(binding, { code, spec: spec && isCompared }, before, after, options, repository.fromHere(after.home))
+        : [];
+    }),
+    constants: new Map(found.map(({ exported, constants }) => [titleOf(exported.binding), constants])),
+    counterparts: distinct(found.flatMap((one) => one.counterparts)),
+    besides: repository.changed(range).filter((path) => /\.(tla|[cm]?[jt]s)$/.test(path) && !isRun(path)),
+    isChanged,
+  };
+}
+
+/** Makes a version ready to be run: its modules, and its specifications with what they read. @throws TlaError `usage` where it has no bindings */
+async function versionOf(repository: Repository, commit: string | undefined, name: string, { entry, folder }: PlanOptions): Promise<Ready> {
+  const tree = repository.tree(commit);
+  const version = readVersion(tree, entry);
+  if (version === undefined) throw usageError(`There is no ${entry} in ${name}: there is nothing to compare with`);
+  const to = join(folder, commit ?? 'now');
+  const url = await writeModules(version, repository.root, join(to, 'modules'));
+  let exported: Readonly<Record<string, unknown>>;
+  try {
+    exported = await import(url);
+  } catch (error) {
+    throw usageError(
+      `The bindings in ${name} cannot be loaded by this version of lockstep: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
+  const bindings = bindingsIn(exported);
+  const files = tree.folder ?? join(to, 'files');
+  const folders = bindings.flatMap(({ spec, models }) =>
+    ['.', ...models.map(({ config }) => posix.dirname(config))].map((folder) => posix.join(version.home, posix.dirname(spec), folder)),
+  );
+  tree.write?.([...new Set(folders)], files);
+  return {
+    ...version,
+    loaded: { url, home: join(files, version.home) },
+    bindings: bindings.map((binding) => ({ binding, ...placeIn(exported, binding) })),
+  };
+}
+
+function placeIn(exported: Readonly<Record<string, unknown>>, binding: AnyBinding): Pick<Exported, 'name' | 'element'> {
+  for (const [name, value] of Object.entries(exported)) {
+    if (value === binding) return { name, element: undefined };
+    const element = Array.isArray(value) ? value.indexOf(binding) : -1;
+    if (element >= 0) return { name, element };
+  }
+  throw new Error('internal: a binding that was exported is exported nowhere');
+}
+
+/** Of one binding. */
+interface BindingChange {
+  readonly compares: ModelJob['compares'];
+  readonly counterparts: readonly Counterpart[];
+  readonly constants: Definitions['constants'];
+  /** The files of its specification. */
+  readonly files: ReadonlySet<string>;
+}
+
+/** The declarations that a binding runs, by file and name. */
+type Needed = ReadonlyMap<string, Declaration>;
+
+/** Follows a change to the bindings. */
+class Changes {
+  private readonly versions: readonly [before: Ready, after: Ready];
+  private readonly declarations: readonly [before: Declarations, after: Declarations];
+  private readonly isChanged: Changed;
+  private readonly root: string;
+
+  constructor(before: Ready, after: Ready, isChanged: Changed, root: string, compiler: Compiler | undefined) {
+    this.versions = [before, after];
+    const read = new Map<string, Module>();
+    this.declarations = [new Declarations(compiler, before.texts, read), new Declarations(compiler, after.texts, read)];
+    this.isChanged = isChanged;
+    this.root = root;
+  }
+
+  of({ binding, name, element }: Exported): BindingChange {
+    const code = this.sides((version, declarations) => {
+      // Lists may have been longer or shorter: a binding is found again by its title.
+      const known = version.bindings.find((one) => titleOf(one.binding) === titleOf(binding)) ?? { name, element };
+      return declarations.neededBy(declarations.rootsOf(version.entry, known.name, known.element));
+    });
+    const definitions = this.sides(({ loaded, home, bindings }) => {
+      const { spec, models } = bindings.find((one) => titleOf(one.binding) === titleOf(binding))?.binding ?? binding;
+      return definitionsOf(loaded.home, spec, join(posix.dirname(spec), models[0]?.config ?? ''), home);
+    });
+    const [old, now] = definitions;
+    const isSpecChanged = [...new Set([...old.steps.keys(), ...now.steps.keys()])].some((key) => old.steps.get(key) !== now.steps.get(key));
+    const isCodeChanged = [...new Set([...code[0].keys(), ...code[1].keys()])].some(
+      (key) => code[0].get(key)?.meaning !== code[1].get(key)?.meaning,
+    );
+    const isBound = ({ file }: Declaration): boolean => isCode(this.versions[1], file);
+    return {
+      compares: { code: isCodeChanged, spec: isSpecChanged },
+      counterparts: counterparts(
+        [piecesOf([...code[0].values()].filter(isBound)), piecesOf([...code[1].values()].filter(isBound))],
+        [old.pieces, now.pieces],
+        (changed) => this.usersOf(changed, code, now),
+        this.isChanged,
+        this.root,
+      ),
+      constants: now.constants,
+      files: new Set([...old.files, ...now.files]),
+    };
+  }
+
+  /** Returns the definitions of the specification whose code uses a function. If only arms of its `match` changed, returns their actions. */
+  private usersOf(name: string, [old, code]: readonly [Needed, Needed], { steps }: Definitions): readonly string[] {
+    const [, declarations] = this.declarations;
+    const defined = new Set([...steps.keys()].map((key) => key.slice(key.indexOf(' ') + 1)));
+    const arms = [...code].flatMap(([key, after]) => {
+      const before = old.get(key);
+      return after.name === name && before !== undefined ? changedArms(before, after) : [];
+    });
+    if (arms.length > 0 && arms.every((type) => defined.has(type))) return [...new Set(arms)];
+    const users = [...code.values()].filter((one) => defined.has(one.name));
+    return users.flatMap((user) => ([...declarations.neededBy([user]).values()].some((one) => one.name === name) ? [user.name] : []));
+  }
+
+  private sides<T>(read: (version: Ready, declarations: Declarations) => T): readonly [before: T, after: T] {
+    return [read(this.versions[0], this.declarations[0]), read(this.versions[1], this.declarations[1])];
+  }
+}
+
+/** A binding says what corresponds to what; it has no counterpart itself, and slips in it say nothing of the code. */
+export function isCode({ entry, home }: Version, file: string): boolean {
+  return file !== entry && (home !== '' || !file.startsWith('conformance/'));
+}
+
+/** Bindings of one protocol have most of their code in common. */
+function distinct(all: readonly Counterpart[]): readonly Counterpart[] {
+  const keyOf = ({ name, code, specification }: Counterpart): string => `${name} ${code?.file} ${specification?.file}`;
+  return [...new Map(all.map((one) => [keyOf(one), one])).values()];
+}
+
+/** The named model of a binding, or its default models. */
+function chosenModels(binding: AnyBinding, model: string | undefined): BoundModel[] {
+  return binding.models.filter(({ name, size }) =>
+    model === undefined ? size === 'default' : [name, `${titleOf(binding)}/${name}`].includes(model),
+  );
+}
+
+function jobsFor(
+  binding: AnyBinding,
+  compares: ModelJob['compares'],
+  before: Ready,
+  after: Ready,
+  { model, maxStates, until, explored }: PlanOptions,
+  folder: string,
+): readonly ModelJob[] {
+  const title = titleOf(binding);
+  const isExplored = after.home === '' && explored.includes(title);
+  const statesOf = (bound: BoundModel): number =>
+    expectedStates({ bindings: [binding], root: after.loaded.home }, { name: title, binding, model: bound });
+  return chosenModels(binding, model)
+    .sort((a, b) => statesOf(a) - statesOf(b))
+    .map(({ name }) => ({
+      folder,
+      before: before.loaded,
+      after: after.loaded,
+      binding: title,
+      model: name,
+      compares,
+      maxStates,
+      isExplored,
+      until,
+    }));
+}

@@ -1,0 +1,129 @@
+/** What reporters say of other engines' answers: TLC's, as recorded, and Apalache's, which leaves out what it does not look at. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { parseConfig } from '../../../conformance/checker/internal.ts';
+import { checkReport } from '../../../conformance/cli/print/check-findings.ts';
+import type { Answer } from '../../../conformance/engines/engine.ts';
+import { namedSubject, type Subject } from '../../../conformance/project/subject.ts';
+import { type Report, wordOf } from '../../../conformance/report/finding.ts';
+import { answerTo, linesOf, modelOf, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
+
+/** What another engine was asked. @param config the text of the configuration; undefined: it cannot be read */
+function subject(module: string, config: string | undefined, more: Partial<Subject> = {}): Subject {
+  const files = { spec: { path: `${module}.tla`, text: '' }, config: { path: 'M.cfg', text: '' }, read: () => undefined, libraries: [] };
+  const read = config === undefined ? undefined : parseConfig({ path: 'M.cfg', text: config });
+  return { ...namedSubject(module, files, read, { steps: undefined, deadlock: true }), ...more };
+}
+
+const how = { bounded: false, coverageRequired: false, command: 'lockstep check' } as const;
+
+/** The report of a recorded run of TLC. */
+async function reportOf(name: string, more: Partial<Subject> = {}): Promise<Report> {
+  const found = RECORDED.find((r) => r.name === name);
+  if (found === undefined) throw new Error(`there is no recording ${name}`);
+  const [question, model] = [questionOf(found), await modelOf(found)];
+  const asked = subject(found.module, readFileSync(question.config, 'utf8'), {
+    config: `${found.config}.cfg`,
+    steps: question.simulate?.depth,
+    definitionOf: (of) => (of === undefined ? undefined : model?.module.lookup(of)?.loc),
+    ...more,
+  });
+  return checkReport(answerTo(linesOf(found), found.exit, question, model), asked, how);
+}
+
+const cases = ({ findings }: Report): readonly string[] => findings.map((finding) => `${finding.name}: ${wordOf(finding)}`);
+const states = 'all reachable states';
+
+describe('a report of TLC', () => {
+  it.each<[name: string, found: readonly string[]]>([
+    ['ok', [`${states}: passed`]],
+    ['live', [`${states}: passed`, 'property Empties: passed']],
+    ['none', [`${states}: incomplete`, 'no deadlock: incomplete']],
+    ['safety', ['invariant Few: safety', `${states}: undecided`, 'invariant Short: undecided', 'no deadlock: undecided']],
+    ['action', ['property Never: safety', `${states}: undecided`, 'property Grows: undecided', 'no deadlock: undecided']],
+    ['deadlock', ['no deadlock: deadlock', `${states}: undecided`]],
+    ['lasso', ['property Settles: liveness', `${states}: undecided`, 'no deadlock: undecided']],
+    ['post', ['postcondition Finally: assumption', `${states}: undecided`]],
+    ['Assumes', ['assumption Wrong: assumption', 'evaluation: undecided']],
+    ['Constant', ['evaluation: passed']],
+    ['evaluation', [`${states}: evaluation`, 'no deadlock: undecided']],
+    ['Syntax', [`${states}: parse`, 'no deadlock: undecided']],
+    ['simulate', ['random behaviours: passed', 'invariant Short: passed']],
+    ['simulate-deadlock', ['no deadlock: deadlock', 'random behaviours: undecided']],
+  ])('%s has a case for each thing that was looked for', async (name, found) => {
+    expect(cases(await reportOf(name))).toEqual(found);
+  });
+
+  it('says who looked, and in what', async () => {
+    const { findings, claim } = await reportOf('live');
+    expect(findings.map(({ suite, seconds }) => [suite, seconds])).toEqual([
+      ['MCSmall (live.cfg) by TLC', 1],
+      ['MCSmall (live.cfg) by TLC', 0],
+    ]);
+    expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties.');
+  });
+
+  it('shows the whole way, and an error where it stands', async () => {
+    const [lasso] = (await reportOf('lasso')).findings;
+    expect(lasso).toMatchObject({
+      problem: {
+        trace: [{ label: 'initial state' }, { label: 'FlipNext', place: { line: 12 } }],
+        details: expect.stringMatching(/^State 1 {2}initial state\n[\s\S]*\nBack to state 1 {2}FlipNext$/),
+      },
+    });
+    const [evaluation] = (await reportOf('evaluation')).findings;
+    expect(evaluation).toMatchObject({
+      problem: {
+        places: [{ file: expect.stringMatching(/MCSmall\.tla$/), line: 16, column: 23 }],
+        details: expect.stringMatching(/\^{6}/),
+      },
+    });
+  });
+
+  it('has no case of what is not known', async () => {
+    expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual(['Few: safety', `${states}: undecided`]);
+    const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find((f) => f.verdict === 'failed');
+    if (failed?.verdict !== 'failed') throw new Error('nothing failed');
+    const { places, trace } = failed.problem;
+    expect(places).toEqual([{ file: 'MCSmall.tla', line: 1 }]);
+    expect(trace.map(({ place }) => place)).toEqual(trace.map(() => undefined));
+  });
+});
+
+describe('a report of Apalache', () => {
+  const answer: Answer = {
+    engine: 'apalache',
+    version: '1',
+    verdict: 'ok',
+    property: undefined,
+    message: undefined,
+    error: undefined,
+    generated: undefined,
+    distinct: undefined,
+    depth: 4,
+    complete: false,
+    bound: 4,
+    seconds: 2,
+    trace: undefined,
+  };
+  const asked = subject('M', 'INIT Init NEXT Next INVARIANT Inv PROPERTY Live POSTCONDITION Post\n');
+  const reported = (said: Answer): Report => checkReport(said, asked, { ...how, bounded: true });
+
+  it('passes nothing that it did not look at', () => {
+    expect(cases(reported(answer))).toEqual([
+      'all behaviours up to a length: passed',
+      'invariant Inv: passed',
+      'no deadlock: passed',
+      'property Live: undecided',
+      'postcondition Post: undecided',
+    ]);
+    expect(reported(answer).findings.at(-1)).toMatchObject({ message: 'Apalache did not check it' });
+  });
+
+  it('leaves all open where the search did not end', () => {
+    const { bound: _, ...unbounded } = answer;
+    const found = reported({ ...unbounded, verdict: 'incomplete', message: 'time limit reached' }).findings;
+    expect(found.map((f) => f.verdict)).toEqual(['error', 'error', 'error', 'error', 'error']);
+    expect(found[0]).toMatchObject({ problem: { rule: 'incomplete', message: 'time limit reached' } });
+  });
+});

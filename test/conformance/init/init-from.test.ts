@@ -1,0 +1,145 @@
+/** `lockstep init --from`: the project that it writes for a specification compiles, says what is still to be written, and passes when that is written. */
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { AnyBinding } from '../../../conformance/lockstep/index.ts';
+import { expectLockstep } from '../../../conformance/vitest/index.ts';
+import { compiled } from '../cli/compile.ts';
+import { Folder } from '../cli/support.ts';
+
+const SPEC = `---- MODULE FairLock ----
+EXTENDS Sequences
+CONSTANT Client
+VARIABLES holder, waiting
+Init == holder = {} /\\ waiting = <<>>
+Queued(c) == \\E i \\in DOMAIN waiting : waiting[i] = c
+Acquire(c) == /\\ c \\notin holder /\\ ~ Queued(c)
+              /\\ IF holder = {} THEN holder' = {c} /\\ UNCHANGED waiting ELSE waiting' = Append(waiting, c) /\\ UNCHANGED holder
+Release(c) == /\\ c \\in holder
+              /\\ IF waiting = <<>> THEN holder' = {} /\\ UNCHANGED waiting ELSE holder' = {Head(waiting)} /\\ waiting' = Tail(waiting)
+Next == \\E c \\in Client : Acquire(c) \\/ Release(c)
+====
+`;
+const CONFIG = 'CONSTANT Client = {c1, c2, c3}\nINIT Init\nNEXT Next\n';
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+});
+afterEach(() => folder.remove());
+
+async function compare(project: string): Promise<string> {
+  const root = join(folder.path, project);
+  const exported: Readonly<Record<string, AnyBinding>> = await import(join(root, 'binding.ts'));
+  const [binding] = Object.values(exported);
+  if (binding === undefined) throw new Error('the project exports no binding');
+  return expectLockstep(binding, { root }).then(
+    ({ claim }) => claim,
+    (error: unknown) => (error instanceof Error ? error.message : String(error)),
+  );
+}
+
+const FIRST = /^fair-lock\/default: Acquire is not written yet: the specification takes Acquire\(c1\) here, the code does not\./;
+
+test('the project compiles, and says what is to be written first, then next', async () => {
+  folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
+  const { code, err } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
+  expect([code, err]).toEqual([0, '']);
+  const files = ['binding.ts', 'src/fair-lock.ts', 'test/fair-lock.test.ts', 'types.ts'];
+  expect(compiled(join(folder.path, 'p'))).toEqual({ files, complaints: [] });
+  expect(await compare('p')).toMatch(FIRST);
+  const written = folder.read('p/src/fair-lock.ts');
+  const acquire = `if (state.holder.has(c) || state.waiting.includes(c)) return undefined;
+  return state.holder.size === 0 ? { ...state, holder: new Set([c]) } : { ...state, waiting: [...state.waiting, c] };`;
+  const release = `if (!state.holder.has(c)) return undefined;
+  return { holder: new Set(state.waiting.slice(0, 1)), waiting: state.waiting.slice(1) };`;
+  const first = written.replace("return notWritten('Acquire', state, c);", acquire);
+  folder.write({ 'q/src/fair-lock.ts': first, 'r/src/fair-lock.ts': first.replace("return notWritten('Release', state, c);", release) });
+  for (const project of ['q', 'r'])
+    for (const file of ['binding.ts', 'types.ts', 'spec/FairLock.tla', 'spec/FairLock.cfg'])
+      folder.write({ [`${project}/${file}`]: folder.read(`p/${file}`) });
+  expect(await compare('q')).toContain('Release is not written yet: the specification takes Release(c1) here');
+  expect(await compare('r')).toContain('specification and code take the same steps in all 16 reachable states');
+});
+
+describe('files as people save them', () => {
+  test.each<[string, Readonly<Record<string, string>>, string]>([
+    [
+      'with a mark at the beginning and the line ends of Windows',
+      {
+        'my specs/FairLock.tla': `\uFEFF${SPEC.replaceAll('\n', '\r\n')}`,
+        'my specs/FairLock.cfg': `\uFEFF${CONFIG.replaceAll('\n', '\r\n')}`,
+      },
+      'my specs/FairLock.tla',
+    ],
+    ['under another name than the module', { 'a lock.tla': SPEC, 'a lock.cfg': CONFIG }, 'a lock.tla'],
+    [
+      'with configurations of other names alone',
+      { 'FairLock.tla': SPEC, 'three.cfg': CONFIG, 'Other.tla': '', 'Other.cfg': 'nonsense' },
+      'FairLock',
+    ],
+    ['without a configuration', { 'FairLock.tla': SPEC }, 'FairLock.tla'],
+  ])('%s', async (_, files, from) => {
+    folder.write(files);
+    expect(await folder.run(['init', 'p', '--from', from])).toMatchObject({ code: 0, err: '' });
+    expect(await compare('p')).toMatch(FIRST);
+  });
+});
+
+test('of several configurations the one with the name of the specification is the first; one that does not fit is named', async () => {
+  folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'FairLock_a.cfg': CONFIG, 'FairLock_b.cfg': 'INIT Init\nNEXT Next\n' });
+  const { out } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
+  expect(out).toContain('FairLock_b.cfg was left out: The constant Client is not assigned a value');
+  expect(folder.read('p/binding.ts')).toContain(
+    `    { name: 'default', config: 'FairLock.cfg', size: 'default' },\n    { name: 'a', config: 'FairLock_a.cfg', size: 'large' },\n  ]`,
+  );
+});
+
+test('what a guess cannot give is asked for, and nothing is written', async () => {
+  folder.write({ 'FairLock.tla': SPEC.replace('Init ==', 'Start ==').replace('CONSTANT Client', 'CONSTANTS Client, Weight(_)') });
+  const { code, err } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
+  expect(code).toBe(1);
+  expect(err).toContain(
+    'Write FairLock.cfg beside it, with a value for Client, Weight, and SPECIFICATION, or INIT and NEXT. Nothing was written',
+  );
+  expect(folder.list()).toEqual(['FairLock.tla']);
+});
+
+test('names that mean something in TypeScript, tuples, messages, and choices within an action', async () => {
+  const text = `---- MODULE Odd ----
+EXTENDS Integers
+CONSTANTS Node, None
+VARIABLES leader, msgs, pair, state
+vars == <<leader, msgs, pair, state>>
+Begin == leader = None /\\ msgs = {} /\\ pair = <<0, "a">> /\\ state = [n \\in Node |-> 0]
+Terms == 1..2
+new(s, type) == leader = None /\\ leader' = s /\\ msgs' = msgs \\cup {[type |-> "vote", t |-> type], [type |-> "ask", from |-> s]} /\\ UNCHANGED <<pair, state>>
+Receive == \\E m \\in msgs : msgs' = msgs \\ {m} /\\ leader' = None /\\ pair' = <<1, "b">> /\\ UNCHANGED state
+Step == (\\E s \\in Node, t \\in Terms : new(s, t)) \\/ Receive \\/ (pair[1] = 1 /\\ pair' = <<0, "a">> /\\ UNCHANGED <<leader, msgs, state>>)
+Behaviour == Begin /\\ [][Step]_vars /\\ WF_vars(Receive)
+====
+`;
+  folder.write({ 'Odd.tla': text });
+  expect(await folder.run(['init', 'p', '--from', 'Odd.tla'])).toMatchObject({ code: 0, err: '' });
+  expect(folder.read('p/spec/Odd.cfg')).toContain('  None = None\nSPECIFICATION Behaviour\n');
+  expect(compiled(join(folder.path, 'p')).complaints).toEqual([]);
+  expect(await compare('p')).toMatch(/^odd\/default: New is not written yet: .*code: \S+src\/odd\.ts:\d+/s);
+  expect(folder.read('p/src/odd.ts')).toContain('It finds m for itself.');
+});
+
+describe('nothing is overwritten', () => {
+  test('in a folder with a project, its package.json and tsconfig.json stay; the specification is used where it is', async () => {
+    const mine = { 'package.json': '{ "type": "module" }', 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG };
+    folder.write(mine);
+    const { code, out } = await folder.run(['init', '--from', 'FairLock.tla']);
+    expect([code, out]).toEqual([0, expect.stringContaining('Left unchanged: package.json')]);
+    for (const [file, text] of Object.entries(mine)) expect(folder.read(file)).toBe(text);
+    expect(folder.read('binding.ts')).toContain("spec: 'FairLock.tla'");
+  });
+
+  test('a binding that is there', async () => {
+    folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'binding.ts': 'mine' });
+    const { code, err } = await folder.run(['init', '--from', 'FairLock.tla']);
+    expect([code, err]).toEqual([1, expect.stringContaining('binding.ts is already in this folder. Nothing was written')]);
+    expect(folder.read('binding.ts')).toBe('mine');
+  });
+});
