@@ -11,8 +11,8 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
 import { median } from './bench/runs.ts';
-import { Cluster } from './nemesis/cluster.ts';
-import { RedisClient } from './nemesis/redis-client.ts';
+import { Cluster } from './nemesis/cluster/cluster.ts';
+import { RedisClient } from './nemesis/cluster/redis-client.ts';
 
 const PROGRAM = fileURLToPath(new URL('../dist/conformance/cli/main.js', import.meta.url));
 const KEYS = 40;

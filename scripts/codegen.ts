@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const folder = 'conformance/bindings/generated';
+const folder = 'conformance/bindings';
 
 /** The specification of each protocol, in a model that is small and shows all shapes of its values. */
 const sources: Readonly<Record<string, { readonly spec: string; readonly config: string }>> = {
@@ -24,11 +24,19 @@ const sources: Readonly<Record<string, { readonly spec: string; readonly config:
 
 const args = process.argv.slice(2);
 const unknown = args.filter((a) => a !== '--check' && !Object.hasOwn(sources, a));
-// A file that nobody writes anew is a file that nobody checks.
-const strays = readdirSync(join(root, folder)).filter((file) => !Object.hasOwn(sources, file.replace(/\.ts$/, '')));
+// A generated file without a source would never be checked.
+const outputs = Object.keys(sources).map(outputOf);
+const strays = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+  .map((file) => file.replaceAll('\\', '/'))
+  .filter((file) => file.includes('generated') && !outputs.includes(file));
+
+/** The parts of storage share one folder. */
+function outputOf(protocol: string): string {
+  return sources[protocol]?.spec.startsWith('spec/storage/') ? `storage/generated-${protocol}.ts` : `${protocol}/generated.ts`;
+}
 
 function generate(protocol: string, spec: string, config: string): boolean {
-  const out = `${folder}/${protocol}.ts`;
+  const out = `${folder}/${outputOf(protocol)}`;
   const check = args.includes('--check') ? ['--check'] : [];
   const command = ['dist/conformance/cli/main.js', 'codegen', spec, '--config', config, '--out', out, ...check];
   return spawnSync(process.execPath, command, { cwd: root, stdio: 'inherit' }).status === 0;

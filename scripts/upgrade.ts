@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { PROTOCOLS, startNode } from '../src/node/index.ts';
 import { type Random, randomOf } from '../src/replica/random.ts';
-import { Cluster, ELECTION } from './nemesis/cluster.ts';
+import { Cluster, ELECTION } from './nemesis/cluster/cluster.ts';
 import { connect, differing, Load } from './upgrade/load.ts';
 
 const { values } = parseArgs({

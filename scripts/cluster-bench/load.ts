@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:http2';
-import { RedisClient } from '../nemesis/redis-client.ts';
+import { RedisClient } from '../nemesis/cluster/redis-client.ts';
 
 /** So many clients, each with a connection of its own and one operation at a time, for so long. */
 

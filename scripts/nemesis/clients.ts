@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Operation } from '../../conformance/linearizability/index.ts';
 import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import { randomOf } from '../../src/replica/random.ts';
+import { RedisClient, type Reply } from './cluster/redis-client.ts';
 import { Problem } from './faults/fault.ts';
-import { RedisClient, type Reply } from './redis-client.ts';
 import { Work } from './work.ts';
 
 export type History = readonly Operation<KeyOp, KeyResponse>[];

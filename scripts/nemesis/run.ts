@@ -8,9 +8,9 @@ import { judgeHistory, violationText } from '../../conformance/linearizability/i
 import { keyValueModel } from '../../conformance/linearizability/key-value.ts';
 import { type Random, randomOf } from '../../src/replica/random.ts';
 import { Clients, type History } from './clients.ts';
-import { Cluster, type ServerArgs } from './cluster.ts';
+import { Cluster, type ServerArgs } from './cluster/cluster.ts';
+import { RedisClient } from './cluster/redis-client.ts';
 import { type Fault, Problem, type RunVerdict, type Witness, worst } from './faults/fault.ts';
-import { RedisClient } from './redis-client.ts';
 
 export interface RunOptions {
   readonly protocol: string;

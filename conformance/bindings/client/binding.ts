@@ -31,7 +31,7 @@ import {
 import { asMap, asName, asNames, asNumber, asNumbers, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { historyOf, processesOf } from '../common/systems.ts';
-import type { Action, Variable } from '../generated/client.ts';
+import type { Action, Variable } from './generated.ts';
 
 /** The table is total: a variable or an action of the specification that is missing in it does not compile. */
 type Table = Refinement<ObservedClients, ClientAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };

@@ -31,7 +31,7 @@ import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../..
 import { rememberingModel } from '../../system/model.ts';
 import { kept } from '../../system/remember.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf } from '../common/systems.ts';
-import type { Action, Variable } from '../generated/multi-paxos.ts';
+import type { Action, Variable } from './generated.ts';
 
 /**
  * MultiPaxos: spec/multi-paxos/MultiPaxos.tla and src/multi-paxos, variable by variable and action by action; and the same with snapshots,

@@ -21,7 +21,6 @@ import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../
 import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { once, strangersOf } from '../common/systems.ts';
-import type { Variable } from '../generated/multi-paxos.ts';
 import {
   multiPaxosConfig,
   multiPaxosDefinitions,
@@ -32,6 +31,7 @@ import {
   snapshotsSpecStep,
   snapshotsVariables,
 } from './binding.ts';
+import type { Variable } from './generated.ts';
 
 /** Whoever begins to lead, or commits, sends a heartbeat; so these models allow for more of them. */
 const models: readonly BoundModel[] = [

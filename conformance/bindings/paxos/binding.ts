@@ -14,7 +14,7 @@ import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } f
 import { asMap, asName, asNames, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { processesOf } from '../common/systems.ts';
-import type { Action, Variable } from '../generated/paxos.ts';
+import type { Action, Variable } from './generated.ts';
 
 /** The table is total: a variable or an action of the specification that is missing in it does not compile. */
 type Table = Refinement<PaxosSystem, PaxosAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };

@@ -32,7 +32,7 @@ import {
 import { asMap, asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
-import type { Action, Variable } from '../generated/pull-raft.ts';
+import type { Action, Variable } from './generated.ts';
 
 /** Pull-based Raft: spec/pull-raft/PullRaft.tla and src/pull-raft, variable by variable and action by action. */
 

@@ -18,8 +18,8 @@ import { type Binding, ofPart, type Plain, type Refinement, type SpecStep } from
 import { asMaps, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { processesOf, renamed, specStepOf } from '../common/systems.ts';
-import type { Variable as PullRaftVariable } from '../generated/pull-raft.ts';
 import { configIdOf, pullRaftMessage, variablesWith } from './binding.ts';
+import type { Variable as PullRaftVariable } from './generated.ts';
 import { pullRaftSyncConfig } from './parts.ts';
 
 export const SPEC = 'spec/pull-raft/MCPullRaftReconfig.tla';

@@ -24,8 +24,8 @@ import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockst
 import { rememberingModel } from '../../system/model.ts';
 import { perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, processesOf, renamed, specStepOf, strangersOf } from '../common/systems.ts';
-import type { Variable as PullRaftVariable } from '../generated/pull-raft.ts';
 import { pullRaftConfig, pullRaftVariables } from './binding.ts';
+import type { Variable as PullRaftVariable } from './generated.ts';
 
 const SPEC = 'spec/pull-raft/MCPullRaftInitialSync.tla';
 const ACTIONS = 'src/pull-raft/actions.ts';

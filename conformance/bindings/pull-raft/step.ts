@@ -23,8 +23,8 @@ import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { kept, perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, specStepOf, strangersOf } from '../common/systems.ts';
-import type { Variable } from '../generated/pull-raft.ts';
 import { pullRaftConfig, pullRaftDefinitions, pullRaftVariables } from './binding.ts';
+import type { Variable } from './generated.ts';
 
 /** One event sends several messages, so these models allow for more of them, and have fewer states nevertheless. */
 const models: readonly BoundModel[] = [

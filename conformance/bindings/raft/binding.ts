@@ -32,7 +32,7 @@ import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockst
 import type { Story } from '../../mutation/catalogue.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
-import type { Action, Variable } from '../generated/raft.ts';
+import type { Action, Variable } from './generated.ts';
 
 /** The table is total: a variable or an action of the specification that is missing in it does not compile. */
 type Table = Omit<Refinement<ObservedRaft, code.joint.Action, Variable>, 'strangers'> & {

@@ -19,8 +19,8 @@ import { asNames, asNumber, asNumbers, type Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { kept } from '../../system/remember.ts';
 import { networkOf, processesOf, specStepOf } from '../common/systems.ts';
-import type { Variable as RaftVariable } from '../generated/raft.ts';
 import { raftConfig, raftMessages, raftVariables } from './binding.ts';
+import type { Variable as RaftVariable } from './generated.ts';
 
 type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
 

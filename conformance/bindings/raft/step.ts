@@ -22,8 +22,8 @@ import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { kept, perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, specStepOf, strangersOf } from '../common/systems.ts';
-import type { Variable } from '../generated/raft.ts';
 import { raftConfig, raftDefinitions, raftVariables } from './binding.ts';
+import type { Variable } from './generated.ts';
 
 /** A step sends to all members what they lack, so these models allow for more messages, and have fewer states nevertheless. */
 const models: readonly BoundModel[] = [

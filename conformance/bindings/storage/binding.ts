@@ -3,9 +3,9 @@ import type { Model } from '../../../src/core/index.ts';
 import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
 import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
-import type { Action as LogFileSpecAction, Variable as LogFileVariable } from '../generated/log-file.ts';
-import type { Action as PageStoreSpecAction, Variable as PageStoreVariable } from '../generated/page-store.ts';
-import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } from '../generated/raft-on-disk.ts';
+import type { Action as LogFileSpecAction, Variable as LogFileVariable } from './generated-log-file.ts';
+import type { Action as PageStoreSpecAction, Variable as PageStoreVariable } from './generated-page-store.ts';
+import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } from './generated-raft-on-disk.ts';
 
 type LogFileState = logFile.LogFileState;
 type LogFileAction = logFile.LogFileAction;

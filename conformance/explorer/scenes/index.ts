@@ -1,11 +1,11 @@
 /** Which protocol is drawn by which table. Storage other than that of Raft has no processes. */
 
-import type { Variable as ClientVariable } from '../../bindings/generated/client.ts';
-import type { Variable as MultiPaxosVariable } from '../../bindings/generated/multi-paxos.ts';
-import type { Variable as PaxosVariable } from '../../bindings/generated/paxos.ts';
-import type { Variable as PullRaftVariable } from '../../bindings/generated/pull-raft.ts';
-import type { Variable as RaftVariable } from '../../bindings/generated/raft.ts';
-import type { Variable as RaftOnDiskVariable } from '../../bindings/generated/raft-on-disk.ts';
+import type { Variable as ClientVariable } from '../../bindings/client/generated.ts';
+import type { Variable as MultiPaxosVariable } from '../../bindings/multi-paxos/generated.ts';
+import type { Variable as PaxosVariable } from '../../bindings/paxos/generated.ts';
+import type { Variable as PullRaftVariable } from '../../bindings/pull-raft/generated.ts';
+import type { Variable as RaftVariable } from '../../bindings/raft/generated.ts';
+import type { Variable as RaftOnDiskVariable } from '../../bindings/storage/generated-raft-on-disk.ts';
 import type { Scene, ServerScene, Value } from '../api/types.ts';
 import { at, type Get, itemsOf, keysOf, numberOf, type Picture, picture, type SceneTable, textOf, told, unless } from './table.ts';
 

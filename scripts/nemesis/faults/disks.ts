@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { MARK, MarkFile } from '../../../src/node/server/disk/high-water-mark.ts';
 import { BLOCK, encodeRecord, HEAD, headOf, seedOf, spaceFor } from '../../../src/node/server/disk/records.ts';
 import type { Random } from '../../../src/replica/random.ts';
-import type { Cluster } from '../cluster.ts';
-import { RedisClient } from '../redis-client.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { RedisClient } from '../cluster/redis-client.ts';
 import { type Fault, Problem } from './fault.ts';
 import { replace } from './members.ts';
 

@@ -1,5 +1,5 @@
 import type { Random } from '../../../src/replica/random.ts';
-import type { Cluster, ServerArgs } from '../cluster.ts';
+import type { Cluster, ServerArgs } from '../cluster/cluster.ts';
 
 /** What a fault is, and what a run ends with. */
 

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../../src/replica/random.ts';
-import type { Cluster } from '../cluster.ts';
-import { RedisClient } from '../redis-client.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { RedisClient } from '../cluster/redis-client.ts';
 import { type Fault, Problem } from './fault.ts';
 import { kill, pause } from './processes.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Cluster, type Condition, ELECTION } from '../cluster.ts';
+import { type Cluster, type Condition, ELECTION } from '../cluster/cluster.ts';
 import type { Fault } from './fault.ts';
 
 /** Milliseconds between two looks at who leads. */

@@ -171,9 +171,9 @@ describe('lockstep codegen --engine apalache', () => {
 
 describe('the generated files of this repository', () => {
   it('say how they are made', () => {
-    const path = fileURLToPath(new URL('../../../conformance/bindings/generated/paxos.ts', import.meta.url));
+    const path = fileURLToPath(new URL('../../../conformance/bindings/paxos/generated.ts', import.meta.url));
     expect(readFileSync(path, 'utf8')).toContain(
-      'lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/generated/paxos.ts\n',
+      'lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/paxos/generated.ts\n',
     );
   });
 });

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ACTIONS as PAXOS } from '../../../conformance/bindings/generated/paxos.ts';
-import { ACTIONS as PULL_RAFT } from '../../../conformance/bindings/generated/pull-raft.ts';
-import { ACTIONS as RAFT } from '../../../conformance/bindings/generated/raft.ts';
+import { ACTIONS as PAXOS } from '../../../conformance/bindings/paxos/generated.ts';
+import { ACTIONS as PULL_RAFT } from '../../../conformance/bindings/pull-raft/generated.ts';
+import { ACTIONS as RAFT } from '../../../conformance/bindings/raft/generated.ts';
 import { loadModule } from '../../../conformance/checker/index.ts';
 import type { ResolvedModule } from '../../../conformance/checker/internal.ts';
 import { moduleReader } from '../../../conformance/engines/embedded/load.ts';

@@ -3,9 +3,9 @@ import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { commandOf, responseOf } from '../../../scripts/nemesis/clients.ts';
-import { Links } from '../../../scripts/nemesis/cluster.ts';
+import { Links } from '../../../scripts/nemesis/cluster/cluster.ts';
+import { RedisClient, readReply } from '../../../scripts/nemesis/cluster/redis-client.ts';
 import { optionsOf, UsageError } from '../../../scripts/nemesis/options.ts';
-import { RedisClient, readReply } from '../../../scripts/nemesis/redis-client.ts';
 
 describe('answers of the Redis protocol', () => {
   it.each([

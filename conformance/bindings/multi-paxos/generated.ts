@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCMultiPaxos as types. Generated, do not edit:
  *
- *     lockstep codegen spec/multi-paxos/MCMultiPaxos.tla --config spec/multi-paxos/models/MCMultiPaxos_small.cfg --out conformance/bindings/generated/multi-paxos.ts
+ *     lockstep codegen spec/multi-paxos/MCMultiPaxos.tla --config spec/multi-paxos/models/MCMultiPaxos_small.cfg --out conformance/bindings/multi-paxos/generated.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 984 reachable states of that model.

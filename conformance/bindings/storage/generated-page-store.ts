@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCPageStore as types. Generated, do not edit:
  *
- *     lockstep codegen spec/storage/MCPageStore.tla --config spec/storage/models/MCPageStore_small.cfg --out conformance/bindings/generated/page-store.ts
+ *     lockstep codegen spec/storage/MCPageStore.tla --config spec/storage/models/MCPageStore_small.cfg --out conformance/bindings/storage/generated-page-store.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 95 reachable states of that model.

@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCLogFile as types. Generated, do not edit:
  *
- *     lockstep codegen spec/storage/MCLogFile.tla --config spec/storage/models/MCLogFile_small.cfg --out conformance/bindings/generated/log-file.ts
+ *     lockstep codegen spec/storage/MCLogFile.tla --config spec/storage/models/MCLogFile_small.cfg --out conformance/bindings/storage/generated-log-file.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 188 reachable states of that model.

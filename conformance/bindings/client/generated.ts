@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCClientSessions as types. Generated, do not edit:
  *
- *     lockstep codegen spec/client/MCClientSessions.tla --config spec/client/models/MCClientSessions_together.cfg --out conformance/bindings/generated/client.ts
+ *     lockstep codegen spec/client/MCClientSessions.tla --config spec/client/models/MCClientSessions_together.cfg --out conformance/bindings/client/generated.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 2241 reachable states of that model.

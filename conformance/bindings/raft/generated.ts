@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCRaft as types. Generated, do not edit:
  *
- *     lockstep codegen spec/raft/MCRaft.tla --config spec/raft/models/MCRaft_joint_together.cfg --out conformance/bindings/generated/raft.ts
+ *     lockstep codegen spec/raft/MCRaft.tla --config spec/raft/models/MCRaft_joint_together.cfg --out conformance/bindings/raft/generated.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 8417 reachable states of that model.

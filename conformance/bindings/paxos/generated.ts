@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCPaxos as types. Generated, do not edit:
  *
- *     lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/generated/paxos.ts
+ *     lockstep codegen spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg --out conformance/bindings/paxos/generated.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 6521 reachable states of that model.

@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCPullRaft as types. Generated, do not edit:
  *
- *     lockstep codegen spec/pull-raft/MCPullRaft.tla --config spec/pull-raft/models/MCPullRaft_together.cfg --out conformance/bindings/generated/pull-raft.ts
+ *     lockstep codegen spec/pull-raft/MCPullRaft.tla --config spec/pull-raft/models/MCPullRaft_together.cfg --out conformance/bindings/pull-raft/generated.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 2117 reachable states of that model.

@@ -1,7 +1,7 @@
 /**
  * The variables, messages and actions of module MCRaftOnDisk as types. Generated, do not edit:
  *
- *     lockstep codegen spec/storage/MCRaftOnDisk.tla --config spec/storage/models/MCRaftOnDisk_small.cfg --out conformance/bindings/generated/raft-on-disk.ts
+ *     lockstep codegen spec/storage/MCRaftOnDisk.tla --config spec/storage/models/MCRaftOnDisk_small.cfg --out conformance/bindings/storage/generated-raft-on-disk.ts
  *
  * Names, and the order of parameters, are those of the specification. The shapes of values are those that occur in all
  * 303 reachable states of that model.
