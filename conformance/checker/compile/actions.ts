@@ -492,5 +492,5 @@ export class ActionCompiler {
   }
 }
 
-/** Compiles an action outside the next-state relation, such as one inside ENABLED. */
+/** Compiles an action whose steps the search does not count, such as an operand of `\cdot`. */
 export const compileAction: CompileAction = (g, action, ctx, emit) => new ActionCompiler(g, false, emit).compile(action, ctx);

@@ -2,7 +2,7 @@
 import type { Loc, ModuleReader, Source } from '../../checker/index.ts';
 import type { Place } from './types.ts';
 
-/** Texts by their path from the root of the package. */
+/** File contents, keyed by their path from the package root. */
 export type Texts = ReadonlyMap<string, string>;
 
 export interface Host {
@@ -17,7 +17,7 @@ export function folderOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
-/** Joins a path to a folder, `..` taken away. */
+/** Joins a path to a folder and resolves `..`. */
 export function joined(folder: string, path: string): string {
   const out: string[] = [];
   for (const part of `${folder}/${path}`.split('/')) {
@@ -27,14 +27,14 @@ export function joined(folder: string, path: string): string {
   return out.join('/');
 }
 
-/** A text as a source of the engine. @throws Error where there is none */
+/** A file as a source for the engine. @throws Error if the file is missing */
 export function sourceOf(texts: Texts, path: string): Source {
   const text = texts.get(path);
   if (text === undefined) throw new Error(`There is no file ${path}`);
   return { path, text };
 }
 
-/** Finds modules beside the one that names them, and then in the folders. */
+/** Looks for a module beside the module that refers to it, and then in `folders`. */
 export function readerOf(texts: Texts, folders: readonly string[]): ModuleReader {
   return (name, from) => {
     for (const folder of [folderOf(from.path), ...folders]) {
@@ -66,7 +66,7 @@ export function definitionPlace({ loc, body }: Definition): Place {
   return { path: loc.source.path, line, endLine: Math.max(loc.endLine, body?.loc.endLine ?? 0) };
 }
 
-/** An exported function with the comment above it, in a text as the formatter leaves it. */
+/** The location of an exported function, including its comment. The text must be formatted as the formatter writes it. */
 export function functionPlace(path: string, text: string, name: string): Place | undefined {
   const lines = text.split('\n');
   const head = lines.findIndex((line) => line.startsWith(`export function ${name}(`) || line.startsWith(`export function ${name}<`));

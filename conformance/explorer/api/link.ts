@@ -1,7 +1,7 @@
 /** The address of the page: what is open, and the whole way to the state that is shown. To copy it is to share it. */
 import type { Path, Subject, TextFile } from './types.ts';
 
-/** What became of a message without a step of the specification: `at` is the number of steps that were taken before. */
+/** A message that the user dropped or duplicated, which is not a step of the specification. `at` is the number of earlier steps. */
 export interface Mark {
   readonly at: number;
   readonly kind: 'drop' | 'duplicate';
@@ -16,7 +16,7 @@ export interface Trail {
   readonly marks: readonly Mark[];
 }
 
-/** What the part of the address after `#` says. */
+/** The contents of a URL's fragment, the part after `#`. */
 export interface Link {
   /** The subject as text: `raft/replication`, `raft/replication/MUTANT`, `file/subject.json`, `spec/` and the packed files, or `logs/` and their names. */
   readonly subject: string;
@@ -36,7 +36,7 @@ export function formatLink({ subject, trail, state, story }: Link): string {
   return `#${subject}?${words.join('&')}`;
 }
 
-/** @returns undefined for the start: an address that names nothing */
+/** Parses a URL fragment. Returns undefined if it names no subject, which means the start page. */
 export function parseLink(hash: string): Link | undefined {
   const [subject = '', query = ''] = hash.replace(/^#/, '').split('?', 2);
   if (subject === '' || subject === '/') return undefined;
@@ -61,7 +61,7 @@ function parseMark(text: string): readonly Mark[] {
   return [{ at: Number(at), kind: kind === 'd' ? 'drop' : 'duplicate', message: Number(message) }];
 }
 
-/** What is packed into a link to a specification: raw DEFLATE, in the alphabet of base64 for addresses. */
+/** The text that a link to a specification carries. The link compresses it with raw DEFLATE and encodes it as base64url. */
 export function specText({ module, config, files }: Extract<Subject, { readonly kind: 'spec' }>): string {
   return JSON.stringify([module, config, ...files.flatMap((file) => [file.path, file.text])]);
 }
@@ -72,7 +72,7 @@ export async function formatSubject(subject: Subject): Promise<string> {
   return [subject.protocol, subject.model, ...(subject.mutant === undefined ? [] : [subject.mutant])].map(encodeURIComponent).join('/');
 }
 
-/** @param beside reads a file beside the page, as JSON @throws Error where the text is no subject */
+/** Parses the subject of a link. @param beside reads a JSON file beside the page @throws Error if the text is not a valid subject */
 export async function parseSubject(text: string, beside: (name: string) => Promise<unknown>): Promise<Subject> {
   const [first = '', second = '', third, ...more] = text.split('/').map(decodeURIComponent);
   if (first === 'logs')

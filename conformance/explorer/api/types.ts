@@ -3,10 +3,7 @@
  * Nothing here knows of the page, or of a protocol.
  */
 
-/**
- * What is opened: a model of one of our protocols, with its code (or with the code of a mutant); a specification alone; or the trace logs of the
- * servers of a cluster.
- */
+/** The thing to explore: a model of one of our protocols with its code or a mutant, a specification alone, or the trace logs of a cluster. */
 export type Subject =
   | {
       readonly kind: 'model';
@@ -23,14 +20,14 @@ export interface TextFile {
   readonly text: string;
 }
 
-/** A region of a file that `Session.text` gives: lines from 1, the last one included. */
+/** A range of lines in a file from `Session.text`. Lines count from 1, and `endLine` is included. */
 export interface Place {
   readonly path: string;
   readonly line: number;
   readonly endLine: number;
 }
 
-/** What does not change while a subject is open. */
+/** The facts about a subject that do not change while it is open. */
 export interface About {
   readonly subject: Subject;
   /** `Raft`, or the name of the module. */
@@ -47,7 +44,7 @@ export interface About {
   readonly recording: Recording | undefined;
 }
 
-/** Lines of a file that stand in the place of others. */
+/** Lines of a file that a mutant replaces. */
 export interface Change {
   readonly place: Place;
   /** The lines as they should be. */
@@ -80,15 +77,15 @@ export type Value =
   | { readonly kind: 'function'; readonly entries: readonly (readonly [key: Value, value: Value])[] };
 
 /**
- * How a state was reached: which initial state, then which step of each state's list `steps`. It is what a shared link holds, with the
- * fingerprint of the last state, so that a link to a specification that has changed since is told apart from one that still holds.
+ * How a state was reached: the index of the initial state, then an index into each state's `steps`. A shared link contains a path and the
+ * fingerprint of its last state, so the page can detect that the specification has changed.
  */
 export interface Path {
   readonly initial: number;
   readonly steps: readonly number[];
 }
 
-/** A state, and all that can be said of it. */
+/** A state with everything that the page shows about it. */
 export interface View {
   readonly path: Path;
   /** The engine's 64-bit fingerprint, in hexadecimal. */
@@ -128,10 +125,8 @@ export interface Step {
 }
 
 /**
- * What a protocol's state looks like: for drawing.
- *
- * In the specifications the network is a set of messages that only grows. So a message that was delivered stays, and may be delivered
- * again: that is a duplicate. One that nobody delivers is lost: to drop it is a decision of the reader, which changes no state.
+ * The data for drawing a protocol's state. In the specifications, the network is a set that only grows. A delivered message therefore
+ * stays, and delivering it again is a duplicate. Dropping a message only means that the user does not deliver it, so it changes no state.
  */
 export interface Scene {
   /** What the protocol calls the numbers that its leaders have. */
@@ -163,8 +158,8 @@ export interface MessageScene {
 }
 
 /**
- * A guard of an action in a state. In the code a guard is an early `return undefined`: it holds where the action goes on. What each side
- * says was evaluated, by the engine and by the code itself.
+ * A guard of an action, evaluated in one state by the engine or by the code itself. In the code a guard is an early `return undefined`, and
+ * it holds if the action continues past it.
  */
 export interface Guard {
   readonly side: 'spec' | 'code';
@@ -174,7 +169,7 @@ export interface Guard {
   readonly result: 'holds' | 'fails' | 'both' | 'not reached';
 }
 
-/** One subject, open. */
+/** An open subject. */
 export interface Session {
   readonly about: About;
   /** The state at the end of a path. @throws Error with a clear message where the path leads nowhere */
@@ -201,7 +196,7 @@ export type SearchResult =
   /** `complete`: there is no such state within the model. */
   | { readonly found: false; readonly states: number; readonly complete: boolean };
 
-/** Open something else without a file. */
+/** The built-in protocols and stories, and the functions that open a subject. */
 export interface Library {
   readonly protocols: readonly {
     readonly name: string;
@@ -229,7 +224,7 @@ export interface AboutMutant {
   readonly model: string;
 }
 
-/** A way through a subject, told step by step. */
+/** A path through a subject, with a text for each step. */
 export interface Chapter {
   readonly subject: Subject;
   readonly path: Path;
@@ -237,7 +232,7 @@ export interface Chapter {
   readonly texts: readonly string[];
 }
 
-/** A guided counterexample, and what saves the protocol from it. */
+/** A guided counterexample, and the rule of the protocol that prevents it. */
 export interface Story extends Chapter {
   readonly id: string;
   readonly title: string;
@@ -260,7 +255,7 @@ export interface Rule {
   readonly code: string | undefined;
 }
 
-/** What the model checker says of a specification. */
+/** The result of model checking a specification. */
 export interface Checked {
   readonly verdict: 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness' | 'incomplete' | 'error';
   readonly counts: { readonly distinct: number; readonly generated: number; readonly depth: number };

@@ -7,7 +7,7 @@ import { type Compiler, importsOf, loadCompiler } from '../../mutation/sources-n
 import type { Texts } from '../api/host.ts';
 import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
 
-/** TypeScript and JavaScript by path from the root of the package, and the changes of the mutants. @throws MutationSetupError */
+/** The protocols' TypeScript and compiled JavaScript by path, and the patches of their mutants. @throws MutationSetupError */
 export async function codeTexts(root: string, catalogues: readonly Catalogue[]): Promise<Texts> {
   const ts = await loadCompiler();
   const texts = new Map<string, string>();

@@ -20,7 +20,7 @@ export interface CodeGuard {
   readonly text: string;
 }
 
-/** What is known of the functions of a file. */
+/** The guards and line ranges of the functions in a file. */
 export interface Listing {
   readonly guards: readonly CodeGuard[];
   /** Functions whose last word is that of another one of the file (`return Other(...)`): the guards of that are theirs, too. */
@@ -35,9 +35,9 @@ export interface Patch {
   readonly text: string;
 }
 
-/** The name by which the compiled code tells of its guards. */
+/** The name of the function through which compiled code reports its guards. */
 export const GUARD = 'lockstepGuard';
-/** What all protocols stand on is the same for all variants. */
+/** The entry point of src/core, which all variants share. */
 export const CORE = 'src/core/index.ts';
 /** A compiled text begins with its listing, as JSON. */
 const LISTED = '//guards ';
@@ -46,7 +46,7 @@ export function compiledPath(path: string): string {
   return path.replace(/\.ts$/, '.js');
 }
 
-/** Where the changes of a mutant are kept. */
+/** The path under which a mutant's patches are stored. */
 export function patchesPath(protocol: string, id: string): string {
   return `mutants/${protocol}/${id}.json`;
 }

@@ -1,7 +1,7 @@
 /** Reads the texts of specifications and code: which words have which colour, and what a name stands for, so that definitions can be opened where they are used. */
 import type { Place } from '../api/types.ts';
 
-/** A line is read by itself, which is enough to see what is what. */
+/** A token for syntax highlighting. Each line is tokenized separately, which is accurate enough for that. */
 export interface Token {
   readonly kind: 'comment' | 'string' | 'number' | 'keyword' | 'operator' | 'name' | 'text';
   readonly text: string;
@@ -32,7 +32,7 @@ export type Texts = ReadonlyMap<string, string>;
 
 export const languageOf = (path: string): Language => (path.endsWith('.tla') ? 'tla' : 'ts');
 
-/** The files that a file names: what it uses may stand there. */
+/** The files that a file imports or extends, in which its names may be defined. */
 export function neighbours(path: string, text: string): readonly string[] {
   const folder = path.slice(0, path.lastIndexOf('/') + 1);
   if (languageOf(path) === 'ts') return [...text.matchAll(/from '\.\/([\w-]+\.ts)'/g)].map(([, name = '']) => folder + name);
@@ -64,7 +64,7 @@ function definitionsIn(text: string, language: Language): ReadonlyMap<string, Li
   return found;
 }
 
-/** Where a definition stands, without the comment above it. */
+/** The location of a definition, without the comment above it. */
 export function definitionOf(texts: Texts, language: Language, name: string): Place | undefined {
   for (const [path, text] of texts) {
     const lines = languageOf(path) === language ? definitionsIn(text, language).get(name) : undefined;
@@ -78,7 +78,7 @@ export const linesOf = (texts: Texts, { path, line, endLine }: Place): readonly 
 
 const MAX_DEPTH = 3;
 
-/** The names to open, one after another, from a place to the definition in which something stands; undefined where it is out of reach. */
+/** The chain of names to open in order to get from `from` to a definition that satisfies `isThere`, or undefined if there is none. */
 export function wayTo(texts: Texts, from: Place, isThere: (place: Place) => boolean): readonly string[] | undefined {
   let ways: readonly { readonly place: Place; readonly names: readonly string[] }[] = [{ place: from, names: [] }];
   const seen = new Set<string>();

@@ -1,7 +1,7 @@
 /** What a step changed within a value. */
 import type { Value } from '../api/types.ts';
 
-/** A value, with what it was before where that differs. */
+/** A value, compared with its value in the previous state. */
 export type Changed =
   | { readonly kind: 'same'; readonly value: Value }
   | { readonly kind: 'added'; readonly value: Value }

@@ -18,7 +18,7 @@ import { Toolbar } from './toolbar.tsx';
 import { carried, pathTo, START, type Travel, useTravel } from './trail.ts';
 import { Variables } from './variables.tsx';
 
-/** What is open, from where on. */
+/** The open session and the position at which the page starts. */
 export interface Opened {
   readonly library: Library;
   readonly session: Session;

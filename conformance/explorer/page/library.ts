@@ -47,7 +47,7 @@ async function openSession(ask: Ask, subject: Subject, progress: (lines: number)
 
 const newWorker = (): Worker => new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });
 
-/** Starts the worker, and reads what there is to open. */
+/** Starts the worker, and loads the list of protocols and stories. */
 export async function openLibrary(): Promise<Library> {
   const ask = callsTo(newWorker());
   const known = await ask<'start'>({ to: 'start', base: document.baseURI });
@@ -70,7 +70,7 @@ async function check(subject: Extract<Subject, { readonly kind: 'spec' }>, progr
   }
 }
 
-/** What the page asks its worker, and what it is told. Each call brings a port of its own for the answer. */
+/** A request from the page to its worker. Each request has its own port for the reply. */
 export type Call =
   | { readonly to: 'start'; readonly base: string }
   | { readonly to: 'open'; readonly subject: Subject }
@@ -89,7 +89,7 @@ export type Call =
   | { readonly to: 'search'; readonly session: number; readonly path: Path; readonly expression: string }
   | { readonly to: 'load'; readonly session: number; readonly file: TextFile };
 
-/** What each call is answered with. */
+/** The reply to each kind of request. */
 export interface Results {
   readonly start: Pick<Library, 'protocols' | 'stories' | 'running'>;
   readonly open: { readonly session: number; readonly about: About };

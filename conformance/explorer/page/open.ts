@@ -7,7 +7,7 @@ import type { Opened } from './explorer.tsx';
 import { usualFirst } from './start.tsx';
 import { pathTo, START } from './trail.ts';
 
-/** Opens what an address names, with the state that it was made in. */
+/** Opens the subject of a link at the state in which the link was made. */
 export async function openLink(library: Library, link: Link, known: Opened | undefined): Promise<Opened> {
   // `story/ID` begins a story, `/end` is its last state, and `/cure` what saves the protocol.
   const [id, part] = (link.story ?? storyIn(link.subject))?.split('/') ?? [];
@@ -87,13 +87,13 @@ async function openTrace(opened: Opened, file: TextFile): Promise<Opened> {
   return { ...opened, story: undefined, isCure: false, trail, view: await opened.session.view(pathTo(path, 0)), notice };
 }
 
-/** Opens what somebody typed, on the way to its counterexample where there is one. */
+/** Opens a specification that the user typed, and follows its counterexample if there is one. */
 export async function openTyped(library: Library, subject: Subject, trace: TextFile | undefined): Promise<Opened> {
   const opened = await openSubject(library, subject, () => {});
   return trace === undefined ? opened : openTrace(opened, trace);
 }
 
-/** Opens files that someone drops on the page or chooses. @param latest what was open before, for a trace */
+/** Opens files that the user dropped or chose. @param latest the subject that was open before, to which a dropped trace belongs */
 export async function openFiles(
   library: Library,
   files: readonly File[],

@@ -19,7 +19,7 @@ export interface Playing {
   faster(): void;
 }
 
-/** Takes one step after another, as far as the path goes; from its end on it begins anew. */
+/** A hook that plays the steps of the path in turn. Started at the end of the path, it plays from the beginning. */
 export function usePlaying({ trail, seek }: Pick<Travel, 'trail' | 'seek'>): Playing {
   const [playing, setPlaying] = useState(false);
   const [speed, setSpeed] = useState(USUAL);

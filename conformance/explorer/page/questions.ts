@@ -56,7 +56,7 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
   ],
 };
 
-/** Those of a protocol; and, wherever there are invariants, a state that violates one. */
+/** The suggested searches for a protocol, plus one for a violated invariant if the model has any. */
 export function questionsFor(protocol: string | undefined, properties: readonly string[]): readonly Question[] {
   const broken = properties.length === 0 ? [] : [{ title: 'A violated invariant', expression: `~(${properties.join(' /\\ ')})` }];
   return [...(QUESTIONS[protocol ?? ''] ?? []), ...broken];

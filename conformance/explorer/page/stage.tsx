@@ -22,7 +22,7 @@ export const isLeader = ({ role }: ServerScene): boolean => /lead|primary/i.test
 /** The last index of a log, what its snapshot stands for included. */
 const lastIndex = ({ log, snapshot = 0 }: ServerScene): number => snapshot + log.length;
 
-/** How many indices the logs of these states have at most: while one goes from state to state, the columns stay where they are. */
+/** The number of log columns that these states need. Using the maximum keeps the columns still while the user moves between states. */
 export function columnsOf(views: readonly (View | undefined)[]): number {
   const servers = views.flatMap((view) => view?.scene?.servers ?? []);
   const last = Math.max(0, ...servers.map(lastIndex));

@@ -5,7 +5,7 @@ import type { Chapter, Story as StoryData } from '../api/types.ts';
 import { Icon } from './parts.tsx';
 import { keyOf, pathTo } from './trail.ts';
 
-/** Is this a state of the chapter, and not of a path that left it? */
+/** Whether the current state is on the chapter's path, and the user has not branched off. */
 export function isOnStory({ path: told }: Chapter, { path, at }: Trail): boolean {
   const last = told.steps.length;
   return at <= last && keyOf(pathTo(path, at)) === keyOf(pathTo(told, at)) && path.steps.length >= last;

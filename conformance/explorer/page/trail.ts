@@ -6,7 +6,7 @@ import type { MessageScene, Path, Session, View } from '../api/types.ts';
 
 export const START: Trail = { path: { initial: 0, steps: [] }, at: 0, marks: [] };
 
-/** The path to the state after so many steps. */
+/** The first `steps` steps of a path. */
 export function pathTo(path: Path, steps: number): Path {
   return { initial: path.initial, steps: path.steps.slice(0, steps) };
 }
@@ -41,9 +41,8 @@ export interface Carried {
 }
 
 /**
- * The messages of the last view, each with its copies. Where a specification keeps every message that was ever sent (a set that only
- * grows), a loss is a message that nobody handles any more, and a duplicate one that is handled again. So copies are counted here: one when
- * it is sent, one less when it is handled or dropped, one more when it is duplicated.
+ * The messages of the last view, each with its number of copies. A specification keeps every message that was ever sent, so the page counts
+ * copies itself: sending or duplicating adds one, and handling or dropping removes one.
  */
 export function carried(views: readonly (View | undefined)[], trail: Trail): readonly Carried[] {
   const copies = new Map<string, { count: number; dropped: boolean }>();
@@ -66,7 +65,7 @@ export function carried(views: readonly (View | undefined)[], trail: Trail): rea
   });
 }
 
-/** The way through a session as a hook: where one is, what is known of the states on the way, and how to go on. */
+/** The result of the navigation hook: the current position, the views along the path, and the functions that move. */
 export interface Travel {
   readonly trail: Trail;
   /** Each state of the path, as far as it was asked for. */

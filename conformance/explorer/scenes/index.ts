@@ -331,7 +331,7 @@ const MAX_PROCESSES = 12;
 const FROM = ['from', 'src', 'source', 'sender', 'msource', 'candidateid', 'leaderid'];
 const TO = ['to', 'dst', 'dest', 'receiver', 'mdest'];
 
-/** @returns undefined where nothing looks like a process */
+/** Draws an unknown specification by guessing its processes from the domains of its variables. Returns undefined if it finds none. */
 export function genericScene(variables: readonly { readonly name: string; readonly value: Value }[]): Scene | undefined {
   const byKeys = new Map<string, { readonly name: string; readonly value: Value }[]>();
   for (const variable of variables) {
@@ -445,7 +445,7 @@ const PICTURES: Readonly<Record<string, Picture>> = {
   'storage/raft-on-disk': picture(raftOnDiskScene),
 };
 
-/** How a protocol is drawn; undefined where nothing is. */
+/** How a protocol is drawn, or undefined if it has no picture. */
 export function pictureOf(protocol: string): Picture | undefined {
   return PICTURES[protocol];
 }

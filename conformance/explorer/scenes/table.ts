@@ -4,13 +4,13 @@ import type { MessageScene, Scene, ServerScene, Value } from '../api/types.ts';
 /** Reads a variable of the specification in a state, or one of its constants. */
 export type Get<N extends string> = (name: N) => Value;
 
-/** Who sent a message, and to whom; to several receivers there are several arrows. */
+/** The sender and receivers of a message. Each receiver gets an arrow. */
 export interface Sent {
   readonly from: string;
   readonly to: readonly string[];
 }
 
-/** `V`: the variables of the specification, `C`: the constants that it reads. */
+/** How to draw one specification. `V` are the names of its variables, and `C` the names of the constants that the table reads. */
 export interface SceneTable<V extends string, C extends string = never> {
   servers(s: Get<V>, c: Get<C>): readonly ServerScene[];
   /** The variable that holds the messages in flight, and how each is addressed; undefined where there is none. */
@@ -21,7 +21,7 @@ export interface SceneTable<V extends string, C extends string = never> {
   readonly keep: readonly string[];
 }
 
-/** A table whose names have been forgotten. */
+/** A `SceneTable` without its type parameters. */
 export interface Picture {
   readonly network: string | undefined;
   readonly keep: readonly string[];
@@ -59,27 +59,27 @@ export function itemsOf(value: Value | undefined): readonly Value[] {
   return value?.kind === 'set' || value?.kind === 'sequence' ? value.items : [];
 }
 
-/** The keys of a function, as texts. One from strings is a record. */
+/** The keys of a function or record, as strings. */
 export function keysOf(value: Value): readonly string[] {
   if (value.kind === 'record') return value.fields.map(([name]) => name);
   if (value.kind === 'function') return value.entries.map(([key]) => textOf(key));
   return value.kind === 'sequence' ? value.items.map((_, i) => String(i + 1)) : [];
 }
 
-/** The value of a function at a key, of a record in a field, of a sequence at an index. */
+/** Looks up a key in a function, a field in a record, or an index in a sequence. */
 export function at(value: Value | undefined, key: string): Value | undefined {
   if (value?.kind === 'function') return value.entries.find(([k]) => textOf(k) === key)?.[1];
   if (value?.kind === 'record') return value.fields.find(([name]) => name === key)?.[1];
   return value?.kind === 'sequence' ? value.items[Number(key) - 1] : undefined;
 }
 
-/** The text, or undefined for the value that says that there is none. */
+/** The text of a value, or undefined if it equals `none`. */
 export function unless(none: string, value: Value | undefined): string | undefined {
   const text = textOf(value);
   return text === none ? undefined : text;
 }
 
-/** Those that say something: with a text that is not empty. */
+/** Keeps the name and text pairs whose text is not empty, `{}` or an empty sequence. */
 export function told(...all: readonly (readonly [name: string, text: string | undefined])[]): readonly (readonly [string, string])[] {
   return all.flatMap(([name, text]) =>
     text === undefined || text === '' || text === '{}' || text === '⟨⟩' ? [] : [[name, text] as const],

@@ -119,7 +119,7 @@ function manifestOf(texts: Texts, binding: AnyBinding): readonly Listed[] {
   });
 }
 
-/** The folders in which modules are looked up besides that of the specification: its manifest names them. */
+/** The folders in which to look for modules: the specification's own, and the libraries in its manifest. */
 export function librariesOf(texts: Texts, spec: string): readonly string[] {
   const folder = folderOf(spec);
   const library = member(manifestFile(texts, spec), 'library');

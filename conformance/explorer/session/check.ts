@@ -9,7 +9,11 @@ import type { Checked, Subject } from '../api/types.ts';
 /** So many states a page keeps in memory. More are for the command line. */
 const MAX_STATES = 3_000_000;
 
-/** @param progress is told how many distinct states there are so far @throws TlaError for a specification that cannot be checked */
+/**
+ * Model checks a specification.
+ * @param progress is called with the number of distinct states so far
+ * @throws TlaError if the specification cannot be checked
+ */
 export function check(subject: Extract<Subject, { readonly kind: 'spec' }>, progress: (states: number) => void): Checked {
   const texts: Texts = new Map(subject.files.map(({ path, text }) => [path, text]));
   const read = readerOf(texts, [...new Set(subject.files.map(({ path }) => folderOf(path)))]);
@@ -67,7 +71,7 @@ function sentence({ verdict, property, message, distinct, depth, trace }: CheckR
   }
 }
 
-/** What went wrong; of a mistake in a specification with its place, the line there and a caret. */
+/** The message of an error. For an error in a specification, it includes the location, the line and a caret. */
 export function errorText(error: unknown): string {
   if (error instanceof TlaError) return error.render();
   return error instanceof Error ? error.message : String(error);

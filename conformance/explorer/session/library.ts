@@ -26,7 +26,7 @@ import { OpenSession } from './session.ts';
 
 export { check, errorText };
 
-/** Reads what there is to open. */
+/** Loads the built-in protocols and stories. */
 export async function createLibrary(host: Host): Promise<Library> {
   const texts = await host.specifications();
   return {

@@ -270,14 +270,15 @@ function summaryOf({ verdict, message, events, at }: ValidationResult, spec: str
   return shown < events ? `${found} Here are the first ${shown}: go forward to follow them.` : `${found} Go forward to follow them.`;
 }
 
-/** The protocol that the logs name. @throws TlaError where they are no logs, or not of one cluster */
+/** The protocol and the processes that the logs name. @throws TlaError if the files are not trace logs of one cluster */
 export function protocolOfLogs(files: readonly TextFile[]): { readonly protocol: string; readonly processes: readonly string[] } {
   return commonHeader(openLogs(files, 0));
 }
 
 /**
- * Looks for a behaviour of each group, until one has none. The servers take turns, so that it reads as it may have happened.
- * @throws TlaError where the logs cannot be read
+ * Looks for a behaviour that explains each group's logs, and stops at the first group without one. The servers' steps are interleaved in a
+ * plausible order.
+ * @throws TlaError if the logs cannot be read
  */
 export function behaviourOf(files: readonly TextFile[], spec: SpecificationFiles, progress: (lines: number) => void): LogBehaviour {
   const { groups } = commonHeader(openLogs(files, 0));

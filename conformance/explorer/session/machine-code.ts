@@ -17,7 +17,7 @@ import { type Machine, type Move, resultOf } from './machine.ts';
 /** A step with its label in the specification. */
 type Labelled<S> = Move<Pair<S>> & { readonly label: number };
 
-/** The code that is walked through, and the variant of it that tells of its guards. */
+/** The code being explored, and an instrumented variant that reports its guards. */
 export interface Code<S, A extends Tagged> {
   readonly binding: Binding<S, A>;
   readonly telling: Binding<S, A>;

@@ -20,7 +20,7 @@ import {
 } from '../../checker/internal.ts';
 import type { Guard, Place, Step, Value } from '../api/types.ts';
 
-/** A state of the specification; a machine with code knows that of the code, too. */
+/** A state of the specification. A machine that runs code extends it with the code's state. */
 export interface State {
   /** The variables, as ids of the model's heap. */
   readonly values: readonly number[];
@@ -58,7 +58,7 @@ export function loadState(program: Program, { values, fpA, fpB }: State): void {
   program.advance(fpA, fpB);
 }
 
-/** Does a step stay within the constraints of the model? */
+/** Whether a step satisfies the constraints of the model. */
 export function isWithin(program: Program, from: State, to: State): boolean {
   const { constraints, actionConstraints } = program;
   if (constraints.length + actionConstraints.length === 0) return true;
@@ -146,7 +146,7 @@ function distinct(states: readonly State[]): State[] {
 
 // Which guards of an action hold in a state: the specification's, counted by the engine as it evaluates the action.
 
-/** A program of its own, as one that counts is slower. */
+/** Evaluates the guards of a specification. It has a separate program, because counting guards makes a program slower. */
 export class SpecGuards {
   private readonly program: Program;
 
@@ -170,13 +170,13 @@ export class SpecGuards {
   }
 }
 
-/** What a guard was seen to be. */
+/** Summarizes how often a guard held and failed. */
 export function resultOf(held: number, failed: number): Guard['result'] {
   if (held === 0 && failed === 0) return 'not reached';
   return failed === 0 ? 'holds' : held === 0 ? 'fails' : 'both';
 }
 
-/** `file:line:col`. */
+/** Parses `file:line:col`. */
 export function placeAt(at: string): Guard['place'] {
   const [, path = at, line = '1'] = /^(.*):(\d+):\d+$/.exec(at) ?? [];
   return { path, line: Number(line), endLine: Number(line) };
@@ -185,7 +185,7 @@ export function placeAt(at: string): Guard['place'] {
 // Which message a step handles. A specification does not say it; but where a step can be taken with one message alone in the network,
 // and not without it, this is the one.
 
-/** @returns for each move the message, as a value of the heap; undefined where it needs none, or several */
+/** For each move, the message that it handles, as a value in the heap. It is undefined if the move needs no message, or several. */
 export function handledMessages(
   program: Program,
   from: State,
@@ -259,7 +259,7 @@ function leadsTo(program: Program, instance: number, from: State, to: State, net
 
 // Values of the engine as trees that can be shown, compared and sent to another thread.
 
-/** A value as a tree. A set that is not enumerated is one atom, in the words of TLC. */
+/** Converts a value to a tree. A lazy set becomes one atom with the text that TLC would print. */
 export function treeOf(heap: Heap, id: number): Value {
   switch (heap.kind(id)) {
     case K_BOOL:

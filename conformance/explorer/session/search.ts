@@ -8,7 +8,7 @@ import { openTraces } from '../../traces/index.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
 
-/** What a model was made of; needed to evaluate something new in its words. */
+/** The files that a model was built from. They are needed to evaluate a new expression in its scope. */
 export interface ModelFiles {
   readonly config: Config;
   readonly read: ModuleReader;
@@ -18,7 +18,7 @@ const MODULE = 'TheExpression';
 /** The line on which the expression begins, in the module that is made for it. */
 const HEAD = 3;
 
-/** Compiles a state predicate in the words of a model's module. @throws TlaError with the place in the expression where it is none */
+/** Compiles a state predicate in the scope of a model's module. @throws TlaError with a location in the expression if it is not valid */
 export function predicateOf(model: Model, { config, read }: ModelFiles, expression: string): (state: State) => boolean {
   const text = `---- MODULE ${MODULE} ----\nEXTENDS ${model.module.name}\nWanted ==\n${expression}\n====\n`;
   const source = { path: 'expression', text };
@@ -66,7 +66,7 @@ const PROGRESS_EVERY = 500;
 /** More states than this are not kept in memory. */
 const MAX_STATES = 1_000_000;
 
-/** Breadth-first, within the constraints of the model. `progress` says whether to go on. */
+/** Searches breadth-first, within the constraints of the model. `progress` returns whether to continue. */
 export async function search<T extends State>(
   machine: Machine<T>,
   start: T,
@@ -110,8 +110,9 @@ export interface Way<T> {
 }
 
 /**
- * Goes through states one after another. @param isAt is this the n-th of them?
- * @returns all that may be meant by the last one; or how many of them there are in the model, where it has not all
+ * Finds the paths that match a sequence of `count` states.
+ * @param isAt whether a state matches the n-th one
+ * @returns the matching paths, or the number of states that matched if there is no complete path
  */
 export function waysThrough<T extends State>(
   machine: Machine<T>,
@@ -135,7 +136,7 @@ function initialOf(reached: Reached<unknown>): number {
   return r.step;
 }
 
-/** Follows the first trace of a file. @throws Error, TlaError with the place and the reason */
+/** Follows the first trace in a file. @throws Error or TlaError with the location and the reason */
 export function recordedWay<T extends State>(machine: Machine<T>, model: Model, file: TextFile): Way<T> {
   const [open] = openTraces(file.text, file.path);
   if (open === undefined) throw new Error(`${file.path} has no trace`);

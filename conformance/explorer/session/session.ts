@@ -18,7 +18,7 @@ interface Known<T extends State> {
 /** So many states are remembered: those of a path and what was looked at beside it. */
 const REMEMBERED = 2000;
 
-/** What a session is made of. */
+/** The parts of a session. */
 export interface Opened<T extends State> {
   readonly about: About;
   readonly machine: Machine<T>;

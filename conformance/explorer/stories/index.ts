@@ -261,8 +261,8 @@ const staleRead: Story = story({
 export const stories: readonly Story[] = [missingTerm, figure8, duel, missingSync, staleRead];
 
 /**
- * What there is to see before anything was opened: a leader replicates, is replaced, and has an entry that the next leader does not have.
- * The numbers are those of steps, as in the stories.
+ * The animation on the start page: a leader replicates, is replaced, and has an entry that the next leader lacks. The numbers are step
+ * indexes, as in the stories.
  */
 export const running: Pick<Story, 'subject' | 'path'> = {
   subject: { kind: 'model', protocol: 'raft', model: 'replication' },
