@@ -40,9 +40,9 @@ export type ErrorClass = 'usage' | 'parse' | 'config' | 'evaluation' | 'unsuppor
 /** An error with its location. `message` is one sentence, and `render()` adds the location, the source line and a caret. */
 export class TlaError extends Error {
   readonly errorClass: ErrorClass;
-  /** The place; evaluation errors get it from the innermost expression that knows one. */
+  /** The location. An evaluation error gets it from the innermost expression that has one. */
   loc: Loc | undefined;
-  /** The name of the construct that is refused, for `unsupported` (the yardstick prints it). */
+  /** For `unsupported`, the name of the refused construct. */
   readonly feature: string | undefined;
 
   constructor(errorClass: ErrorClass, message: string, loc?: Loc, feature?: string) {
@@ -53,7 +53,7 @@ export class TlaError extends Error {
     this.feature = feature;
   }
 
-  /** `file:line:col: message`, then the source line and a caret under the region; so for all mistakes that were found together. */
+  /** Formats this error and all errors found with it: `file:line:col: message`, the source line and a caret. */
   render(): string {
     return allOf(this)
       .map(({ loc, message }) => (loc === undefined ? message : `${formatLoc(loc)}: ${message}\n${caretLines(loc)}`))

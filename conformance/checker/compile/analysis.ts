@@ -103,7 +103,7 @@ export class Analysis {
     this.model = model;
   }
 
-  /** What a called symbol really is: the configuration may replace it by an operator. */
+  /** The operator that a call really runs, because the configuration may replace it. */
   target(op: Callee): Callee {
     if (op.k === 'param') return op;
     const { replaced, replacedIn, replacedWithin } = this.model;
@@ -113,34 +113,34 @@ export class Analysis {
     return replacedIn.get(name) ?? (op.outside === true ? undefined : replacedWithin.get(name)) ?? op;
   }
 
-  /** A constant expression without free parameters: the same value wherever it stands. */
+  /** Whether it is a constant expression without free parameters, so that it has the same value everywhere. */
   isClosedConstant(x: X): boolean {
     const i = this.info(x);
     return !i.varies && !i.impure && isClosed(i);
   }
 
-  /** Does its value depend on nothing but the parameters and local definitions in it? */
+  /** Whether its value depends only on its parameters and local definitions. */
   isStable(x: X): boolean {
     const i = this.info(x);
     return !i.varies && !i.impure;
   }
 
-  /** Does it read a variable or contain a prime? */
+  /** Whether it reads a variable or contains a prime. */
   varies(x: X): boolean {
     return this.info(x).varies;
   }
 
-  /** Is its value a matter of the run, not of the state alone: of registers, of counts, of chance? */
+  /** Whether its value depends on registers, counters or random operators, and not only on the state. */
   dependsOnRun(x: X): boolean {
     return this.info(x).run;
   }
 
-  /** Does it show if it is evaluated once more than the search needs it: in what is printed, drawn, stored or counted? */
+  /** Whether an extra evaluation would be visible, because it prints, draws a random value, or changes a register or counter. */
   shows(x: X): boolean {
     return this.info(x).shows;
   }
 
-  /** Does the value depend on this parameter? */
+  /** Whether its value depends on this parameter. */
   mentions(x: X, p: ParamSym): boolean {
     return this.info(x).params.has(p);
   }
@@ -205,14 +205,14 @@ export class Analysis {
     if (!this.isDrawn(t)) this.addOperator(t, out);
   }
 
-  /** Is it a constant definition without parameters that is a matter of chance, or prints? It is evaluated once for the whole run. */
+  /** Whether it is a constant definition without parameters that prints or uses random operators. Such a definition is evaluated once per run. */
   isDrawn(op: OpSym): boolean {
     if (op.captures || op.params.length > 0 || op.recursive || op.body === undefined || op.native !== undefined) return false;
     const info = this.info(op.body);
     return info.shows && !info.varies && isClosed(info) && !this.model.values.has(op);
   }
 
-  /** Is it constant, and yet another value each time that it is evaluated? */
+  /** Whether it reads no variable, but may still have a different value at each evaluation. */
   isChance(x: X): boolean {
     const info = this.info(x);
     return info.run && !info.varies && isClosed(info);
@@ -230,7 +230,7 @@ export class Analysis {
     return this.deep(x, this.primes, isAction);
   }
 
-  /** Does evaluating it walk through a set? */
+  /** Whether evaluating it iterates over a set. */
   loops(x: X): boolean {
     return this.deep(x, this.loopSets, (y) => {
       if (y.k === 'call') {
@@ -241,28 +241,28 @@ export class Analysis {
     });
   }
 
-  /** Does it contain a disjunction or an `\E`? */
+  /** Whether it contains a disjunction or an `\E`. */
   hasChoice(x: X): boolean {
     return this.deep(x, this.choices, (y) => (y.k === 'prim' && y.op === '\\/') || (y.k === 'quant' && y.q === 'E'));
   }
 
-  /** Does it call a RECURSIVE operator? */
+  /** Whether it calls a RECURSIVE operator. */
   recurses(x: X): boolean {
     return this.deep(x, this.recursions, (y) => y.k === 'call' && y.op.k === 'op' && y.op.recursive);
   }
 
-  /** The body that a call of this symbol evaluates, where the compiler may inline it. */
+  /** The body of a called operator, or undefined if the compiler may not inline it. */
   inlined(op: Callee): X | undefined {
     const t = this.target(op);
     return t.k !== 'op' || t.native !== undefined || t.recursive || this.model.values.has(t) ? undefined : t.body;
   }
 
-  /** Is an interval a..b written in the expression, or in an operator that it calls? */
+  /** Whether the expression, or an operator that it calls, contains an interval a..b. */
   hasInterval(x: X): boolean {
     return this.deep(x, this.intervals, (y) => calledBy(y).some((op) => op.k === 'op' && op.native === 'Naturals!..'));
   }
 
-  /** Does `test` hold of the expression, of a part of it, or of the body of an operator that it calls? */
+  /** Whether `test` holds for the expression, one of its parts, or the body of an operator that it calls. */
   deep(x: X, known: WeakMap<X, boolean>, test: (x: X) => boolean): boolean {
     const before = known.get(x);
     if (before !== undefined) return before;
@@ -363,7 +363,7 @@ export class Analysis {
     return x.args.some((a, i) => a.k !== 'opArg' && (strict === undefined || strict.has(i)) && this.forces(a, p));
   }
 
-  /** Does `f[x \in S] == e` use f in e? */
+  /** Whether `f[x \in S] == e` uses f in e. */
   isSelfRecursive(op: OpSym): boolean {
     const known = this.selfRecursive.get(op);
     if (known !== undefined) return known;

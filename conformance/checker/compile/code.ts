@@ -13,7 +13,7 @@ export type Rep = 'id' | 'int' | 'bool';
 export interface Code {
   readonly js: string;
   readonly rep: Rep;
-  /** The value, where it is known while compiling. */
+  /** The value, if it is known at compile time. */
   readonly konst?: number;
   /** `id` only: may be a set in lazy form, which must be enumerated before it is stored or compared. */
   readonly lazy?: boolean;
@@ -21,7 +21,7 @@ export interface Code {
   readonly pos?: { readonly set: number; readonly js: string };
   /** The value is a parameter that each instance of an action has a constant for. */
   readonly instance?: Instances;
-  /** The value is an element of a set variable with a segment. */
+  /** Set if the value is an element of a set variable that is stored as a segment. */
   readonly member?: Member;
 }
 
@@ -33,7 +33,7 @@ export interface Member {
   readonly js: string;
   /** JavaScript: the number of the element, once it is asked for. */
   ordinal: string | undefined;
-  /** Where it can be declared. */
+  /** The output in which `ordinal` can be declared. */
   readonly head: Out;
 }
 
@@ -57,7 +57,7 @@ export interface Placeholder {
 /** A point in the generated code at which functions can be declared, so that they see the names in scope there. */
 export interface Home {
   readonly slot: Placeholder;
-  /** Grows with each new home, so of two homes in scope the later one sees the names of both. */
+  /** Increases with each new home. Of two homes in scope, the later one sees the names of both. */
   readonly serial: number;
 }
 
@@ -110,7 +110,7 @@ export interface Closure extends Home {
   readonly x: X;
   readonly env: Env | undefined;
   readonly block: Block;
-  /** The variables that had their next value where it was declared. */
+  /** The variables that were already assigned where the closure was declared. */
   readonly assigned: Assigned;
   /** It makes a recursive call from within a recursion, so each repeated evaluation would multiply the work. */
   readonly recurses: boolean;
@@ -139,7 +139,7 @@ export interface Env {
   readonly sym: ParamSym | OpSym;
   readonly binding: Binding;
   readonly outer: Env | undefined;
-  /** For a definition of a LET: all of its definitions, and the environment around it. A long LET is passed in one step. */
+  /** For a LET definition: all definitions of that LET, and the environment around it. This lets a lookup skip a long LET in one step. */
   readonly let?: { readonly definitions: ReadonlyMap<ParamSym | OpSym, Env>; readonly outer: Env | undefined };
 }
 
@@ -173,7 +173,7 @@ export interface Ctx {
   readonly block: Block;
   /** The next state is complete and does not change while this code runs (invariants, constraints, action properties). */
   readonly frozen: boolean;
-  /** Variables that the action has fixed so far on this path, and where their next value stands. */
+  /** The variables that the action has assigned so far on this path, with the buffer of each. */
   readonly assigned: Assigned;
   /** The state that is being built is an initial state. */
   readonly initial?: boolean;
@@ -183,7 +183,7 @@ export interface Ctx {
   readonly inEpoch?: boolean;
   /** Within an expression whose values are kept in a table. */
   readonly tabulating?: boolean;
-  /** Only where guards are counted. */
+  /** Set only if guards are counted. */
   readonly path?: GuardPath | undefined;
 }
 

@@ -41,12 +41,12 @@ export class CallCache {
     this.args = new Int32Array(arity);
   }
 
-  /** One more argument of the call that the next `find` or `keep` is about. */
+  /** Adds an argument of the call for the next `find` or `keep`. */
   push(id: number): void {
     this.args[this.n++] = id;
   }
 
-  /** The result of the call, or -2, which is no value's id. */
+  /** The cached result of the call, or -2 if there is none. */
   find(): number {
     const entry = this.entry();
     const at = entry * this.width;
@@ -55,7 +55,7 @@ export class CallCache {
     return this.words[at + this.args.length] as number;
   }
 
-  /** Keeps the result of the call. */
+  /** Caches the result of the call. */
   keep(result: number): void {
     const entry = this.entry();
     const at = entry * this.width;

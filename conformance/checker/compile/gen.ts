@@ -45,7 +45,7 @@ export interface Linkage {
   readonly globals: Out;
   /** Values that the text refers to as `R[i]`: typed arrays of set elements, caches. */
   readonly refs: unknown[];
-  /** Places for evaluation errors: generated code sets `P = index` before what can fail. */
+  /** Locations for evaluation errors. Generated code sets `P = index` before anything that can fail. */
   readonly locs: Loc[];
 }
 
@@ -57,11 +57,11 @@ export class Gen {
   readonly link: Linkage;
   readonly analysis: Analysis;
   readonly weights: Weights;
-  /** Calls of the functions that large definitions have become, by what they compute. */
+  /** The calls of the functions that were generated for large definitions, by key. */
   readonly large: Map<string, Code> = new Map();
-  /** Global functions made so far, by what they compute. */
+  /** The names of the global functions generated so far, by key. */
   readonly functions: Map<string, string> = new Map();
-  /** An alternative with at least so many nodes, those of called operators included, becomes a function of its own (`outlined`). */
+  /** A disjunct with at least this many nodes, including called operators, gets its own function (`outlined`). */
   heavy = 150;
   private readonly handlers: Handlers;
   private readonly evaluate: (g: Gen, x: X) => number | undefined;
@@ -114,7 +114,7 @@ export class Gen {
     return `${prefix}${this.counter}`;
   }
 
-  /** Compiles an expression in the representation that comes naturally. */
+  /** Compiles an expression in its cheapest representation. */
   gen(x: X, ctx: Ctx): Code {
     const known = ctx.recursive === true && this.analysis.recurses(x) ? this.recursiveConstant(x) : this.constantOf(x);
     const outer = this.site;
@@ -125,7 +125,7 @@ export class Gen {
     return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
   }
 
-  /** The value of a closed constant expression, computed once while compiling; undefined where it is none, or fails. */
+  /** The value of a closed constant expression, computed once at compile time. It is undefined for other expressions, or if evaluation fails. */
   constantOf(x: X): number | undefined {
     if (x.k === 'ref' && x.sym.k !== 'const') return undefined;
     if (x.k === 'str') return this.heap.str(x.value);
@@ -151,7 +151,7 @@ export class Gen {
     }
   }
 
-  /** The value of an expression that is evaluated once, for whom it belongs to; undefined where that fails. */
+  /** The value of an expression that is evaluated once per run and cached under `owner`, or undefined if evaluation fails. */
   drawn(owner: OpSym | X, x: X): number | undefined {
     const { heap } = this;
     const { run } = this.model;
@@ -164,12 +164,12 @@ export class Gen {
     return value;
   }
 
-  /** An interned value, sets in lazy form enumerated: what may be stored and compared. */
+  /** Compiles to an interned value that may be stored and compared. Lazy sets are enumerated. */
   id(x: X, ctx: Ctx): string {
     return this.toId(this.gen(x, ctx), x.loc);
   }
 
-  /** A value that becomes a part of another one, or a variable's: as `id`, but Nat and what else cannot be listed may be in it. */
+  /** Like `id`, for a variable or a part of another value. Sets that cannot be enumerated, such as Nat, are allowed. */
   part(x: X, ctx: Ctx): string {
     return this.toPart(this.gen(x, ctx), x.loc);
   }
@@ -219,7 +219,7 @@ export class Gen {
     return c.rep === 'bool' ? `N(${this.toId(c)}, ${this.loc(loc)})` : `N(${c.js}, ${this.loc(loc)})`;
   }
 
-  /** Names a value, so that its text can be repeated. */
+  /** Stores a value in a temporary variable, so that it can be used several times. */
   tmp(ctx: Ctx, c: Code): Code {
     if (isSimple(c.js)) return c;
     const name = this.name('t');
@@ -236,7 +236,7 @@ export class Gen {
     return { ...ctx, block: { out: new Out(), parent: ctx.block, region: ctx.block.region, memo: new Map() } };
   }
 
-  /** The same block again with memos of its own: for code that is repeated with other bindings. */
+  /** The same block with a fresh cache, for code that is repeated with other bindings. */
   branchInto(ctx: Ctx): Ctx {
     return { ...ctx, block: { out: ctx.block.out, parent: ctx.block, region: ctx.block.region, memo: new Map() } };
   }
@@ -273,7 +273,7 @@ export class Gen {
     return { slot: ctx.block.out.placeholder(), serial: this.counter };
   }
 
-  /** Is it too large to be inlined at each use? */
+  /** Whether an expression is too large to inline at each use. */
   isLarge(x: X): boolean {
     return this.weights.of(x) > this.thresholds.inlinedDefinition;
   }
@@ -299,7 +299,7 @@ export class Gen {
     return name;
   }
 
-  /** The index of a place, for errors. */
+  /** The index of a location, for error messages. */
   loc(place: Loc | undefined): number {
     if (place === undefined) return -1;
     const loc = this.usersPlace(place);
@@ -326,7 +326,7 @@ export class Gen {
     return konst(FALSE);
   }
 
-  /** A number for an expression. */
+  /** A unique number for an expression. */
   ordinal(x: X): number {
     const known = this.ordinals.get(x) ?? this.ordinals.size;
     this.ordinals.set(x, known);
@@ -340,7 +340,7 @@ export class Gen {
     return this.opKeys.size - 1;
   }
 
-  /** The buffer that holds a variable here. @throws where TLC would find it undefined. */
+  /** The buffer that holds a variable at this point. @throws if TLC would find the variable undefined */
   buffer(v: VarSym, ctx: Ctx, loc: Loc): Ctx['mode'] | undefined {
     if (ctx.mode === 'S' || ctx.frozen) return ctx.mode;
     const where = ctx.assigned.get(v.index);

@@ -35,12 +35,12 @@ export interface GuardCoverage {
   readonly text: string;
   readonly kind: 'guard' | 'branch';
   /**
-   * How often it was evaluated, everything before it having held, and was true or false: once for each state that was expanded,
-   * each instance of the action and each witness of an \E around it. Only the difference between none and some says much.
+   * How often the guard was reached and was true (`false` counts the other outcome). It is evaluated once per expanded state, action
+   * instance and witness of an enclosing \E, so mainly the difference between zero and more matters.
    */
   readonly true: number;
   readonly false: number;
-  /** Absent where it was not asked for, of a branch, and in an action that prints, draws or stores something: it is not evaluated more often than it has to be. */
+  /** Absent if it was not requested, for a branch, and in an action with side effects, which must not be evaluated more often than needed. */
   readonly decides?: Decides;
 }
 
@@ -72,7 +72,7 @@ export class GuardTable {
   private readonly decisive: boolean;
   private readonly slot: number;
   private size = 0;
-  /** What was counted so far; the program's code adds to it. */
+  /** The counts so far, which the generated code increments. */
   counts: Float64Array = new Float64Array(0);
 
   constructor(g: Gen, decisive: boolean) {
@@ -109,13 +109,13 @@ export class GuardTable {
     return this.size - 1;
   }
 
-  /** Makes room for the counts, once all of the program's text is there. */
+  /** Allocates the counts. Call it after the whole program has been generated. */
   close(g: Gen): void {
     this.counts = new Float64Array(this.size);
     g.link.refs[this.slot] = this.counts;
   }
 
-  /** What these counts say. */
+  /** Converts counts to a coverage report. */
   read(counts: Float64Array): readonly ActionCoverage[] {
     const count = (i: number): number => counts[i] ?? 0;
     return [...this.actions].map(([name, { fired, guards }]) => ({
@@ -136,7 +136,7 @@ export class GuardTable {
 
 /** The coverage counters that the action compiler uses for one action. */
 export class ActionCounters {
-  /** Counts a successor, which `write` writes. */
+  /** Counts a successor, whose code `write` emits. */
   readonly step: (out: Out, write: () => void) => void;
   private readonly root: X;
   private readonly counter: (loc: Loc, calls: readonly Loc[], kind: GuardCoverage['kind']) => Counter;
@@ -147,7 +147,7 @@ export class ActionCounters {
     this.counter = counter;
   }
 
-  /** The counter of an expression; undefined for what is no guard, and within one. */
+  /** The counter of an expression, or undefined if it is not a guard or is inside one. */
   of(x: X, ctx: Ctx, kind: GuardCoverage['kind']): Counter | undefined {
     const path = ctx.path ?? DIRECT;
     if (path.whole || neverDecides(x)) return undefined;
@@ -287,7 +287,7 @@ function countStep(common: Counting, index: number, out: Out, step: () => void):
 
 /** The four counters of one guard, starting at `index`: true, false, the only false guard, and false where only an error would have followed. */
 export class Counter {
-  /** Statements that count it as true and as false. */
+  /** The statements that count the guard as true and as false. */
   readonly yes: string;
   readonly no: string;
   private readonly common: Counting;
@@ -321,7 +321,10 @@ export class Counter {
     out.line('}');
   }
 
-  /** Writes what follows a guard that led on by itself wherever it held: its count, and a trial. `rest` compiles the rest of the action. */
+  /**
+   * Emits the code after a guard that has already run the rest of the action wherever it held: its count, and a trial run without it.
+   * `rest` compiles the rest of the action.
+   */
   after(g: Gen, held: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
     const { out } = ctx.block;
     out.line(`if (!${held}) { ${this.no} }`);

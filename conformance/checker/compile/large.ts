@@ -17,7 +17,7 @@ export interface LargeCall {
   readonly body: X;
   /** Calls with the same key can share a function. */
   readonly key: string;
-  /** Where the function has to be declared; undefined: anywhere. */
+  /** Where the function must be declared, or undefined if that can be anywhere. */
   readonly home: Home | undefined;
   /** The arguments that are passed at run time, as a value or as a function that computes it. */
   readonly passed: readonly { readonly arg: X; readonly isStrict: boolean }[];

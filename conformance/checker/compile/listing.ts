@@ -9,7 +9,7 @@ export interface Listing {
   readonly SET: (id: number, loc: number) => number;
   /** `Heap.settle`. */
   readonly SETTLE: (id: number, loc: number) => number;
-  /** Fails if a value of a state cannot be listed. TLC finds that out when it computes the fingerprint, so the state counts. */
+  /** Fails if a value of a state cannot be enumerated. TLC notices that only when it computes the fingerprint, so the state is still counted. */
   readonly LISTED: (sink: { passed?(states: number): void }, slots: Int32Array, from: number, n: number) => void;
 }
 

@@ -34,7 +34,7 @@ const MOST = 1 << 14;
 export class Selection {
   private readonly known: Map<number, number> = new Map();
 
-  /** The elements of which the test holds. */
+  /** The elements that pass the test. */
   of(heap: Heap, s: number, test: (element: number) => boolean): number {
     const known = this.known.get(s);
     if (known !== undefined) return known;

@@ -21,13 +21,13 @@ import { type Atom, type AtomKind, type Formula, TemporalCompiler } from './temp
 export interface Sink {
   /** Index of the action instance that is being evaluated; -1 for initial states. Set by the program. */
   action: number;
-  /** Are action properties to be checked: must steps to known states be completed that could violate one? */
+  /** Whether to complete steps to known states too, because they could violate an action property. */
   readonly steps: boolean;
-  /** A state with this fingerprint was generated; true: complete it and call `take`. */
+  /** Called with the fingerprint of each generated state. If it returns true, the program completes the state and calls `take`. */
   offer(fpA: number, fpB: number): boolean;
   /** The number of states between the two states of a step. They count as generated. */
   passed?(states: number): void;
-  /** The next state is complete; `fresh`: `offer` asked for it. */
+  /** Called when the next state is complete. `fresh` says whether `offer` asked for it. */
   take(fresh: boolean): void;
 }
 
@@ -40,9 +40,9 @@ export interface Predicate {
 /** An atom of a temporal formula: a predicate on the current state, or on the step to the next state. */
 export interface TemporalAtom {
   readonly kind: AtomKind;
-  /** Is it true of a step that changes nothing? */
+  /** Whether the atom holds for a stuttering step. */
   readonly ofStutter: boolean;
-  /** Does it show how often it is evaluated? Then that is once for each state that can be next, the same one included. */
+  /** Whether evaluating the atom has a visible effect. If so, it is evaluated once for each possible next state, including the current one. */
   readonly shows?: boolean;
   readonly holds: () => boolean;
 }
@@ -50,7 +50,7 @@ export interface TemporalAtom {
 /** The temporal formulas of a model. Evaluating a state atom may overwrite the next state. */
 export interface Temporal {
   readonly atoms: readonly TemporalAtom[];
-  /** What the specification assumes of its behaviours beyond their steps. */
+  /** The fairness conditions of the specification. */
   readonly fairness: readonly Formula[];
   /** The negations of the properties. */
   readonly negated: readonly { readonly name: string; readonly formula: Formula }[];
@@ -60,12 +60,12 @@ export interface Program {
   readonly model: Model;
   readonly layout: Layout;
   readonly instances: readonly ActionInstance[];
-  /** The generated source, for those who want to read it. */
+  /** The generated JavaScript, for debugging. */
   readonly text: string;
   setSink(sink: Sink): void;
   /** Makes the row at `offset` the current state, with its fingerprint; returns the row's length. */
   load(rows: Int32Array, offset: number, fpA: number, fpB: number): number;
-  /** Computes the fingerprint of the current state from its slots (where the one given to `load` is another). */
+  /** Recomputes the fingerprint of the current state from its slots, in case the one given to `load` was different. */
   rehash(): void;
   /** Length of the next state's row. */
   rowLength(): number;
@@ -73,9 +73,9 @@ export interface Program {
   store(rows: Int32Array, offset: number): number;
   /** Makes the next state the current one, with its fingerprint. */
   advance(fpA: number, fpB: number): void;
-  /** Sets the next state from values, one id for each variable; returns nothing. @throws LayoutMismatch */
+  /** Sets the next state from one value for each variable. @throws LayoutMismatch */
   assign(values: readonly number[]): void;
-  /** The fingerprint of the next state, in full. */
+  /** Computes the fingerprint of the next state from scratch. */
   hash(): void;
   readonly hashA: () => number;
   readonly hashB: () => number;
@@ -97,11 +97,11 @@ export interface Program {
   readonly actionConstraints: readonly Predicate[];
   readonly impliedActions: readonly Predicate[];
   readonly view: (() => number) | undefined;
-  /** Where they were asked for. */
+  /** The temporal formulas, if they were requested. */
   readonly temporal: Temporal | undefined;
   /** The place of the expression that was being evaluated when an error came up. */
   position(): Loc | undefined;
-  /** The counts of the guards so far, to be copied or set back; undefined unless they are counted. The same model gives them the same order in every thread. */
+  /** The guard counts so far, or undefined if guards are not counted. Their order is the same in every thread, so they can be copied or restored. */
   readonly guardCounts: Float64Array | undefined;
   /** The coverage of the guards, from the counts so far or from these; undefined unless guards are counted. */
   coverage(counts?: Float64Array): readonly ActionCoverage[] | undefined;
@@ -113,11 +113,11 @@ export interface ProgramOptions {
   readonly onPrint?: ((text: string) => void) | undefined;
   /** Count how often each guard of an action is true and false. */
   readonly coverage?: Counted | undefined;
-  /** Compile the temporal formulas, too; `as TLC`: with its cases, which may be more than are needed. */
+  /** Also compiles the temporal formulas. `as TLC` splits them into TLC's cases, which may be more than necessary. */
   readonly temporal?: boolean | 'as TLC' | undefined;
   /** Definitions that are to be called with arguments. */
   readonly calls?: Calls | undefined;
-  /** From which weight on an alternative becomes a function of its own (`outlined`); tests ask for it where it would not be done. */
+  /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
   readonly heavy?: number | undefined;
 }
 

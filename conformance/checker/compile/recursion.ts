@@ -36,11 +36,11 @@ interface Written {
 /** How the parts of a call are compiled. */
 export interface Parts {
   readonly args: readonly string[];
-  /** Arguments that are actions: there is a function for each that is given. */
+  /** The arguments that are actions. Each combination of them gets its own function. */
   readonly given?: ReadonlyMap<ParamSym, Binding> | undefined;
-  /** The body, with JavaScript names for its parameters; `end` is the code for where it holds. */
+  /** Emits the body, given JavaScript names for its parameters. `end` returns the code to run where the body holds. */
   readonly body: (names: readonly string[], inner: Ctx, end: (at: Ctx) => string) => void;
-  /** What follows the call. */
+  /** Emits the code after the call. */
   readonly then: (after: Ctx) => void;
 }
 

@@ -24,7 +24,7 @@ export const MAX_FIELDS = 3;
  * is in doubt, the caller scans them all.
  */
 export class SegmentIndex {
-  /** Where the walk that `first` began goes on: the position after each position, or -1. */
+  /** For each position, the next position in the same bucket, or -1. */
   next: Int32Array = new Int32Array(64);
   private readonly heap: Heap;
   private readonly fields: readonly number[];
@@ -50,8 +50,8 @@ export class SegmentIndex {
   }
 
   /**
-   * The position of the first of the `n` elements that may have the values `a`, `b`, `c` in the index's fields (0 where it has fewer);
-   * -1: none has. `state`: the number of the state whose elements these are.
+   * The position of the first of the `n` elements whose indexed fields may be `a`, `b` and `c`, or -1. Unused fields are 0, and `state` is
+   * the number of the state that has these elements.
    */
   first(state: number, elements: Int32Array, n: number, a: number, b: number, c: number): number {
     if (this.state !== state) this.read(state, elements, n);

@@ -15,9 +15,9 @@ export interface ActionInstance {
   /** Names and values of the parameters of the definition. */
   readonly parameters: readonly { readonly name: string; readonly value: number }[];
   readonly x: X;
-  /** The part of `x` that is the action itself: all of it, except where an \E over an empty set stands around a call. */
+  /** The part of `x` that is the action itself. This is all of `x`, unless the call is inside an \E over an empty set. */
   readonly root: X;
-  /** Constants that stand for parameters and bound variables, the outermost first. */
+  /** The constant values of parameters and bound variables, outermost first. */
   readonly bindings: readonly { readonly sym: ParamSym; readonly value: number }[];
   readonly loc: Loc;
 }

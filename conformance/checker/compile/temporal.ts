@@ -28,13 +28,13 @@ export type AtomKind = 'state' | 'step';
 /** A function of the program's current state, or of the step from it to the next one. */
 export interface Atom {
   readonly kind: AtomKind;
-  /** Is it true of a step that changes nothing? */
+  /** Whether the atom holds for a stuttering step. */
   readonly ofStutter: boolean;
   /** The name of the generated function. */
   readonly js: string;
-  /** For ENABLED, where the action stands. */
+  /** For ENABLED, the location of the action. */
   readonly enabled?: Loc;
-  /** Does it show how often it is evaluated? TLC asks for ENABLED with each step, and with the one that changes nothing. */
+  /** Whether evaluating the atom has a visible effect. TLC evaluates ENABLED for every step, including the stuttering step. */
   readonly shows?: boolean;
 }
 
@@ -55,13 +55,13 @@ export class TemporalCompiler {
   private readonly asTlc: boolean;
   private readonly known: Map<X, { readonly scope: Scope; readonly what: string; readonly atom: number }[]> = new Map();
 
-  /** @param asTlc the negation of IF has all cases that TLC makes of it */
+  /** @param asTlc whether to split a negated IF into all the cases that TLC makes */
   constructor(g: Gen, asTlc: boolean) {
     this.g = g;
     this.asTlc = asTlc;
   }
 
-  /** @throws TlaError `unsupported` for what TLC does not check either */
+  /** @throws TlaError `unsupported` for a formula that TLC cannot check either */
   formula(x: X, negated = false, scope: Scope = undefined): Formula {
     if (!this.isTemporal(x, scope)) return this.predicate(x, negated, scope);
     switch (x.k) {

@@ -7,11 +7,11 @@ import type { Formula } from '../compile/temporal.ts';
 
 /** A state of an automaton. */
 export interface Node {
-  /** What a step must satisfy that is read here: formulas without [] and <>. */
+  /** The formulas that a step must satisfy at this node. They contain neither [] nor <>. */
   readonly must: readonly Formula[];
-  /** Where the run may go on, by number. */
+  /** The numbers of the successor nodes. */
   readonly next: readonly number[];
-  /** Nothing is asked here, nor of what follows: whatever comes after a run has come here, it is accepted. */
+  /** Whether every run that reaches this node is accepted, whatever follows. */
   readonly isFree: boolean;
 }
 

@@ -22,7 +22,7 @@ export class BehaviourGraph {
   private readonly ofStates: readonly number[];
   private readonly ofSteps: readonly number[];
   private readonly shown: readonly TemporalAtom[];
-  /** States that were expanded, and their steps. */
+  /** The number of expanded states. */
   states = 0;
   steps = 0;
 
@@ -35,7 +35,7 @@ export class BehaviourGraph {
     this.shown = atoms.filter((a) => a.shows === true);
   }
 
-  /** The program's current state is the next one to be expanded. */
+  /** Starts recording the steps of the program's current state. */
   begin(): void {
     const n = this.states;
     this.states += 1;
@@ -58,7 +58,7 @@ export class BehaviourGraph {
     for (const { holds } of this.shown) for (let i = 0; i < others.size; i++) holds();
   }
 
-  /** The program's next state is a successor of that state: the one with the number `target`. */
+  /** Records the step to the program's next state, which has the number `target`. */
   step(target: number): void {
     const m = this.steps;
     if (m + 1 > this.to.length) this.to = grown(this.to);
@@ -77,7 +77,7 @@ export class BehaviourGraph {
     return true;
   }
 
-  /** The numbers of the steps of a state: from the first one to before the second one. The step that changes nothing has the number -1. */
+  /** The steps of a state have the numbers from `begins(state)` up to `ends(state)`, exclusive. The stuttering step has the number -1. */
   begins(state: number): number {
     return this.first[state] ?? 0;
   }
@@ -98,7 +98,7 @@ export class BehaviourGraph {
     return step < 0 ? a?.ofStutter === true : get(this.stepBits, step * this.words, atom);
   }
 
-  /** Is a formula without temporal operators true of a step? */
+  /** Whether a formula without temporal operators holds for a step. */
   satisfies(f: Formula, state: number, step: number): boolean {
     switch (f.k) {
       case 'const':
@@ -127,7 +127,7 @@ export class BehaviourGraph {
     return false;
   }
 
-  /** Does a formula without temporal operators speak of states only? */
+  /** Whether a formula without temporal operators depends only on the state, not on the step. */
   isOfState(f: Formula): boolean {
     if (f.k === 'atom') return this.atoms[f.atom]?.kind === 'state';
     return f.k === 'const' || ('parts' in f && f.parts.every((part) => this.isOfState(part)));
@@ -152,7 +152,7 @@ export class GrowingRuns {
     this.words = Math.ceil(automaton.nodes.length / 32);
   }
 
-  /** The last state has been expanded. @returns whether a run has come to where it is free */
+  /** Advances the runs after a state was expanded. @returns whether a run has reached a node that accepts everything */
   goOn(isInitial: boolean): boolean {
     const { nodes, initial } = this.automaton;
     const last = this.graph.states - 1;

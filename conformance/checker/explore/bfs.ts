@@ -23,7 +23,7 @@ export type CyclesLookedFor = 'at the end' | 'never';
 export interface TlcStates {
   /** The numbers of the variables, in TLC's order. */
   readonly variables: readonly number[];
-  /** States that one of these turns into one another count as one. */
+  /** States that one of these permutations maps to each other count as one. */
   readonly symmetry?: readonly Permutation[];
 }
 
@@ -33,13 +33,13 @@ export interface SearchOptions extends ExpandOptions {
   /** Stop, incomplete, after this many levels. */
   readonly maxDepth: number;
   readonly onProgress: ((p: Progress) => void) | undefined;
-  /** Go on after a violation, and tell of each with its behaviour. Only a search by one thread does. */
+  /** If given, the search continues after a violation and reports each one with its trace. This works only on one thread. */
   readonly onViolation?: ((stop: Stop, trace: Trace | undefined) => void) | undefined;
   readonly countDegrees?: boolean | undefined;
   readonly cycles?: CyclesLookedFor | undefined;
-  /** Show of a violated temporal property what TLC shows. */
+  /** If given, a violated temporal property gets the counterexample that TLC would show. */
   readonly showAsTlc?: TlcStates | undefined;
-  /** Told once that the initial states are there, without a violation. */
+  /** Called once the initial states have been computed without a violation. */
   readonly onInitial?: ((found: { readonly generated: number; readonly distinct: number }) => void) | undefined;
 }
 
@@ -52,25 +52,25 @@ export interface Explored {
   readonly depth: number;
   readonly queue: number;
   readonly complete: boolean;
-  /** How many states each level has, as far as they were begun; a search by several threads does not count them. */
+  /** The number of states on each level that was started. A search on several threads does not count them. */
   readonly levels?: readonly number[];
   /** States generated and states found, by action instance. */
   readonly taken: Float64Array;
   readonly found: Float64Array;
-  /** Bytes of what is known of the states, and of those that waited at most. */
+  /** The size in bytes of the visited set, and of the queue at its largest. */
   readonly tableBytes: number;
   readonly frontierBytes: number;
   /** Bytes that went to disk. */
   readonly diskBytes: number;
-  /** States that wait to be expanded: without the one in hand, and without one that violates something. A search by several threads does not count them. */
+  /** The states in the queue, excluding the current state and a violating one. A search on several threads does not count them. */
   readonly waiting?: number;
   /** What had no value, either, in the other steps from a state with a successor for which an invariant has none. */
   readonly otherError?: CheckResult['otherError'];
-  /** Where it was asked for: for each number of new states, how many states led to so many. */
+  /** If requested, the distribution of out-degrees: how many states led to each number of new states. */
   readonly degrees?: ReadonlyMap<number, number> | undefined;
-  /** Where degrees were asked for: the least distance between two fingerprints. */
+  /** If degrees were requested, the smallest distance between two fingerprints. */
   readonly closest?: number | undefined;
-  /** What the guards were seen to be; undefined unless they were counted. */
+  /** The coverage of the guards, or undefined if they were not counted. */
   coverage(): readonly ActionCoverage[] | undefined;
   trace(): Trace | undefined;
 }
@@ -102,7 +102,7 @@ export class Search implements Explored {
   readonly visited: Visited = new Visited();
   readonly levels: number[] = [];
   frontierBytes = 0;
-  /** All is in memory. */
+  /** Always 0, because this search keeps everything in memory. */
   readonly diskBytes = 0;
   private readonly program: Program;
   private readonly options: SearchOptions;
@@ -253,7 +253,7 @@ export class Search implements Explored {
     return { generated, distinct: visited.count, initial, queue, diameter: Math.max(1, depth + deeper) };
   }
 
-  /** As in TLC an initial state waits before it is checked, and a successor after that. */
+  /** As in TLC, an initial state is queued before it is checked, and a successor afterwards. */
   get waiting(): number {
     const { expanding } = this.expander;
     if (this.complete) return 0;
@@ -297,7 +297,7 @@ export class Search implements Explored {
     return Math.max(0, this.visited.count - Math.max(0, this.stop === ENDED ? expanding + 1 : expanding));
   }
 
-  /** The states with these numbers, one after another, with the actions between them. */
+  /** Rebuilds the states with these numbers, and the actions between them. */
   behaviour(numbers: readonly number[]): Trace['states'] {
     return behaviourOf(this.program, this.visited, this.expander.canonical, numbers);
   }

@@ -34,28 +34,28 @@ export interface CheckOptions {
   readonly maxDepth?: number;
   /** Overrides CHECK_DEADLOCK. */
   readonly checkDeadlock?: boolean;
-  /** `plain`: one slot a variable. The answer must be the same; the tests hold the two against each other. Default: learned. */
+  /** How states are stored. The default is `learned`; `plain` uses one slot per variable. The result is the same. */
   readonly layout?: 'learned' | 'plain' | Layout;
   readonly onProgress?: (p: Progress) => void;
   /** Where TLC's Print and PrintT write. */
   readonly onPrint?: (text: string) => void;
   /** Count how often each guard of an action is true and false. */
   readonly coverage?: Counted;
-  /** For RandomElement and its like: the same seed, the same choices. Default: 0. */
+  /** The seed for RandomElement and the other random operators. Default: 0. */
   readonly seed?: number;
-  /** Where large formulas are divided (see `ProgramOptions`). The answer must be the same; the tests ask for it everywhere. */
+  /** The size at which large formulas are split (see `ProgramOptions`). The result is the same. */
   readonly heavy?: number;
-  /** Told of each step of a search by one thread. States then have one slot a variable. */
+  /** Observes each step of a search on one thread. It forces the plain layout. */
   readonly witness?: Witness;
-  /** Go on after a violation of safety, and tell of each with its behaviour. The verdict does not speak of them. */
+  /** If given, the search continues after a safety violation and reports each one with its trace. The verdict ignores these violations. */
   readonly onViolation?: SearchOptions['onViolation'];
   /** Count how many new states each state leads to. */
   readonly countDegrees?: boolean;
-  /** Default: at the end, and now and then before it. */
+  /** When to look for cycles. By default, that happens periodically and at the end. */
   readonly cycles?: SearchOptions['cycles'];
-  /** Where a temporal property is violated, show the behaviour that TLC shows. Default: a shortest way to a cycle. */
+  /** If given, a violated temporal property gets the counterexample that TLC would show. The default is a shortest path to a cycle. */
   readonly showAsTlc?: SearchOptions['showAsTlc'];
-  /** Told when the assumptions hold and the initial states are computed, and by a search of one thread when they are there. */
+  /** Called when the assumptions hold and the search starts. `onInitial` follows once the initial states are known, on one thread only. */
   readonly onSearch?: () => void;
   readonly onInitial?: SearchOptions['onInitial'];
 }

@@ -34,12 +34,12 @@ export interface Stop {
   readonly property?: string;
   readonly message?: string;
   readonly error?: TlaError;
-  /** Number of the last state of the trace, or -1: the state in the program's T buffers alone. */
+  /** The number of the last state of the trace, or -1 if the trace is only the state in the program's T buffers. */
   readonly at: number;
-  /** A state after `at` that is not in the table of its own (it is the violating successor). */
+  /** The violating successor of `at`, which has no number because it is not in the table. */
   readonly last?: readonly number[];
   readonly action?: number;
-  /** Was the violating state new? */
+  /** Whether the violating state was new. */
   readonly fresh?: boolean;
 }
 
@@ -60,18 +60,18 @@ class Halt extends Error {
 
 /** Callbacks that observe a running search. */
 export interface Witness {
-  /** The next state of the program is within the constraints. `from`: the number of the state that the step is from, -1 for an initial one; `to`: its own. */
+  /** Called for each step to a state within the constraints. `from` and `to` are state numbers, and `from` is -1 for an initial state. */
   step?(program: Program, step: { readonly from: number; readonly to: number; readonly action: number; readonly isNew: boolean }): void;
-  /** Something is violated; with this the search goes on all the same. */
+  /** Called for each violation. If it is given, the search continues afterwards. */
   violation?(stop: Stop): void;
 }
 
 export interface ExpandOptions {
   readonly checkDeadlock: boolean;
   readonly permutations: readonly Permutation[];
-  /** Where all steps are written down. */
+  /** If given, all steps are recorded here. */
   readonly graph?: BehaviourGraph | undefined;
-  /** Told that the next state of the graph is complete. @returns why the search ends with it, if it does */
+  /** Called after each state of the graph has been expanded. @returns the reason to stop the search, if any */
   readonly onExpanded?: (() => Stop | undefined) | undefined;
   readonly witness?: Witness | undefined;
   /** Stop, incomplete, in the middle of a state's successors or of the initial states, when more states than this were found. */
@@ -243,13 +243,13 @@ export class Expander implements Sink {
     witness.violation(stop);
   }
 
-  /** Generates the initial states. @returns why the search ends with them, if it does */
+  /** Generates the initial states. @returns the reason to stop the search, if any */
   init(): Stop | undefined {
     this.program.model.run.begin(false);
     return this.guarded(() => this.program.init());
   }
 
-  /** Expands the state with the number `n` of this level, whose row stands at `offset`. @returns why the search ends with it, if it does */
+  /** Expands the state with the number `n`, whose row starts at `offset`. @returns the reason to stop the search, if any */
   expand(rows: Int32Array, offset: number, n: number, a: number, b: number, level: number): Stop | undefined {
     const { program, options } = this;
     this.expanding = n;
@@ -292,7 +292,7 @@ export class Expander implements Sink {
     return this.n < 0 ? stop : { ...stop, last: this.program.readT(), action: this.action, fresh: true };
   }
 
-  /** Goes on counting from what another one counted. */
+  /** Continues from the counts of an earlier search. */
   resume(tally: Tally): void {
     this.generated = tally.generated;
     this.distinct = tally.distinct;
@@ -301,7 +301,7 @@ export class Expander implements Sink {
     this.found.set(tally.found);
   }
 
-  /** Bytes of the tables that are this expander's own. */
+  /** The size in bytes of this expander's own tables. */
   bytes(): number {
     return this.canonical === undefined ? 0 : this.plain.bytes();
   }

@@ -13,12 +13,12 @@ import { loadValues } from './stepper.ts';
 
 /** A part of a violated formula. */
 export interface Reason {
-  /** As the specification has it, on one line. */
+  /** The formula's source text, on one line. */
   readonly formula: string;
   readonly loc: Loc;
-  /** A part may be true and should not be: in `~(\E p \in P : A(p))` it is `A(p)`. */
+  /** The value of the part. It can be true, as `A(p)` is when `~(\E p \in P : A(p))` is violated. */
   readonly value: boolean;
-  /** What the names stand for that are bound around it, as TLA+ text. */
+  /** The values of the bound variables around the part, as TLA+ text. */
   readonly names: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -257,10 +257,10 @@ function textAt({ source, line, col, endLine, endCol }: Loc): string {
 /** Which part of a value keeps it out of a set: of a function that is not in [P -> S] it is a value that is not in S. */
 
 export interface Misfit {
-  /** Where the part is, as TLA+ text: `votes[p1].term`; an element of a set by itself. */
+  /** The path to the part as TLA+ text, such as `votes[p1].term`. An element of a set is shown as its value. */
   readonly path: string;
   readonly value: Id;
-  /** What it is not in. */
+  /** The set that the part is not an element of. */
   readonly set: X;
 }
 

@@ -12,7 +12,7 @@ import type { InParts } from './parts.ts';
 export interface Lasso {
   /** From an initial state to the cycle's first state. */
   readonly prefix: readonly number[];
-  /** The rest of the cycle, back to its first state, which is not repeated; empty: that state stays as it is for ever. */
+  /** The rest of the cycle, without repeating its first state. If it is empty, that state stutters forever. */
   readonly cycle: readonly number[];
 }
 
@@ -81,7 +81,7 @@ export class Product {
     this.size = question.automaton.nodes.length;
   }
 
-  /** The shortest path to a node from which on a run is free. */
+  /** The shortest path to a node from which every run is accepted. */
   pathToFree(initial: number): readonly number[] | undefined {
     const { nodes } = this.question.automaton;
     this.begin(initial);

@@ -16,9 +16,9 @@ export interface ActionLabel {
 export interface Trace {
   readonly variables: readonly string[];
   readonly states: readonly { readonly values: readonly number[]; readonly action: ActionLabel | undefined }[];
-  /** For a behaviour without end: the position of the state that follows the last one. It may be the last one itself. */
+  /** For an infinite behaviour, the index of the state that follows the last one. It may be the last state itself. */
   readonly loop?: number;
-  /** The action that leads back there; none where the last state stays as it is. */
+  /** The action that closes the loop, or undefined if the last state stutters. */
   readonly back?: ActionLabel | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface CheckResult {
   readonly distinct: number;
   /** Length of the longest shortest path from an initial state, counted in states. */
   readonly depth: number;
-  /** States that still waited when the search ended. */
+  /** The states still in the queue when the search ended. */
   readonly queue: number;
   readonly complete: boolean;
   readonly seconds: number;
@@ -50,23 +50,23 @@ export interface CheckResult {
   /** Bytes of the visited set, the frontier at its largest, the interned values, and of what went to disk. */
   readonly memory: { readonly visited: number; readonly frontier: number; readonly values: number; readonly disk: number };
   readonly trace: Trace | undefined;
-  /** The guards of the actions, if they were to be counted. */
+  /** The coverage of the actions and their guards, if it was requested. */
   readonly coverage?: readonly ActionCoverage[];
   /** How many states each level has, from the initial ones on, if they were counted. */
   readonly levels?: readonly number[];
-  /** States that waited when the search ended, as TLC counts them: without the one in hand, and without one that violates something. */
+  /** The states in the queue at the end, counted as TLC does: without the current state and a violating one. */
   readonly waiting?: number;
-  /** Where it was asked for: for each number of new states, how many states led to so many. */
+  /** If requested, the distribution of out-degrees: how many states led to each number of new states. */
   readonly degrees?: ReadonlyMap<number, number>;
-  /** Where degrees were asked for, and there are many states: the least distance between two fingerprints. */
+  /** If degrees were requested and there are many states, the smallest distance between two fingerprints. */
   readonly closest?: number;
   /** All temporal properties that the counterexample violates, where there are several. */
   readonly properties?: readonly string[];
-  /** What the last state of a deadlock violates, too. */
+  /** A property that the deadlocked state also violates. */
   readonly besides?: Pick<CheckResult, 'verdict' | 'property' | 'properties' | 'trace'>;
   /** Where an invariant has no value, the same step is not all that failed: TLC goes on to the other successors of its state, and this failed there. */
   readonly otherError?: { readonly error: TlaError; readonly trace: Trace | undefined; readonly isOfAction: boolean } | undefined;
-  /** The temporal properties, where they hold for want of any behaviour: none that is fair stays within the constraints. */
+  /** The temporal properties that hold only because no fair behaviour stays within the constraints. */
   readonly vacuous?: readonly string[];
 }
 
@@ -110,9 +110,9 @@ export interface CoverageSummary {
   readonly guards: number;
   /** Guards that were seen both true and false. */
   readonly both: number;
-  /** Guards without which, as far as was seen, the actions would have been the same. */
+  /** Guards that never prevented anything in this run. */
   readonly idle: number;
-  /** Every action fired, every guard was seen both true and false, and there was something to see. */
+  /** Whether there is at least one action, every action fired, and every guard was both true and false. */
   readonly full: boolean;
 }
 

@@ -15,19 +15,19 @@ import { Visited } from './visited.ts';
 import { isLast, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
 
 export interface SimulateOptions {
-  /** How many behaviours. */
+  /** The number of behaviours. */
   readonly runs: number;
-  /** The steps of one behaviour. */
+  /** The maximum number of steps in one behaviour. */
   readonly depth: number;
-  /** The same seed, the same behaviours. */
+  /** The same seed gives the same behaviours. */
   readonly seed: number;
   /** Keep the behaviours for the result. */
   readonly keep?: boolean;
-  /** No behaviours begin later than this. Default: no limit. */
+  /** No new behaviour starts after this many seconds. Default: no limit. */
   readonly seconds?: number | undefined;
   /** Overrides CHECK_DEADLOCK. */
   readonly checkDeadlock?: boolean;
-  /** As TLC does, leave out what properties say of the initial state. Default: false. */
+  /** Skips the parts of properties that constrain the initial state, as TLC does. Default: false. */
   readonly skipsInitial?: boolean;
   readonly onProgress?: (p: Progress) => void;
   /** Where TLC's Print and PrintT write. */
@@ -47,11 +47,11 @@ export interface SimulateResult extends CheckResult {
 
 /** The threads that run the behaviours of a simulation. */
 export interface Crew {
-  /** Goes through `count` behaviours, from the `first` on. @returns them in this order; after one that is the last of the simulation some may be missing */
+  /** Runs `count` behaviours, starting with number `first`, and returns them in order. Those after one that ends the simulation may be missing. */
   round(first: number, count: number): readonly Run[];
   /** States generated so far. */
   generated(): number;
-  /** To be called when nothing more is to be done. */
+  /** Releases the threads. */
   close(): void;
 }
 

@@ -43,14 +43,14 @@ export class KeptProgram {
   }
 
   /**
-   * For states that come from elsewhere as values, such as those of code. Each variable has one slot, so values are not taken apart, and no search has to
-   * learn a layout first. A step costs more this way, which pays off up to some ten thousand states.
+   * A program for states that arrive as values, such as the states of code. It uses the plain layout, so no search has to learn one first.
+   * Each step is slower, but this is faster overall for up to some ten thousand states.
    */
   static ofValues(model: Model, options: ProgramOptions = {}): KeptProgram {
     return new KeptProgram(model, options, plainLayout(model.module));
   }
 
-  /** What says whether states are within the bounds of a model; it has neither actions nor properties. */
+  /** A program that only tests whether states satisfy a model's constraints. It has no actions or properties. */
   static ofBounds(model: Model): KeptProgram {
     return KeptProgram.ofValues({ ...withoutProperties(model), next: undefined });
   }
@@ -172,7 +172,7 @@ export class Repeated {
     this.isSeen = [model.init, model.next].some((part) => part !== undefined && analysis.shows(part.x));
   }
 
-  /** All steps from a state; undefined: the initial predicate. @returns how many successors there were before it failed, if it did */
+  /** Repeats all steps from a state, or the initial predicate if `now` is undefined. @returns the number of successors before any failure */
   all(now: readonly number[] | undefined): number {
     let found = 0;
     this.within(now, (program) => {
@@ -183,7 +183,7 @@ export class Repeated {
     return found;
   }
 
-  /** The actions of a state up to the one that leads to the next. */
+  /** Repeats the actions from `now`, up to the one that leads to `next`. */
   step(now: readonly number[], next: readonly number[]): void {
     if (!this.isSeen) return;
     this.within(now, (program) => {
@@ -196,7 +196,7 @@ export class Repeated {
     });
   }
 
-  /** A behaviour from its beginning. */
+  /** Repeats a whole behaviour. */
   follow(states: readonly (readonly number[])[]): void {
     if (!this.isSeen || states.length === 0) return;
     this.all(undefined);
@@ -223,7 +223,7 @@ export class Steps {
     this.program = compileProgram(withoutProperties(model), plainLayout(model.module));
   }
 
-  /** All that the next-state relation is made of. */
+  /** All action instances of the next-state relation. */
   get actions(): readonly ActionInstance[] {
     return this.program.instances;
   }
@@ -301,7 +301,7 @@ export class ValueIn {
     return program.value(NAME, ...values.map(({ id }) => id));
   }
 
-  /** Why there is no value; undefined: there is one. */
+  /** The error from evaluating an expression, or undefined if it has a value. */
   failure(x: X, env: Env, step: Step): TlaError | undefined {
     try {
       this.of(x, env, step);

@@ -106,7 +106,10 @@ export class Canonical {
     for (let i = 0; i < this.permutations.length; i++) this.permuted(nth(this.permutations, i), nth(this.slotMaps, i));
   }
 
-  /** What a VIEW shows of the state that stands for the next one: as in TLC, the least by its variables. @param view what it shows of the next state itself */
+  /**
+   * The VIEW of the representative of the next state. As in TLC, that is the permutation with the smallest variable values.
+   * @param view the VIEW of the next state itself
+   */
   representative(view: number): number {
     const { heap } = this.program.model;
     const values = this.program.readT();

@@ -5,18 +5,18 @@
 import type { Formula } from '../compile/temporal.ts';
 
 export interface TableauNode {
-  /** What must hold of a state that is here. */
+  /** The formulas that must hold in a state at this node. */
   readonly holds: readonly Formula[];
   readonly next: readonly number[];
-  /** For each promise: was it not made, or is it kept here? */
+  /** For each eventuality, whether it is absent from this node or fulfilled here. */
   readonly keeps: readonly boolean[];
-  /** Nothing is asked of what follows. */
+  /** Whether the node puts no conditions on later states. */
   readonly isFree: boolean;
 }
 
 export interface Tableau {
   readonly nodes: readonly TableauNode[];
-  /** The first nodes, so many, are those to begin with. */
+  /** The number of initial nodes, which come first. */
   readonly initial: number;
 }
 

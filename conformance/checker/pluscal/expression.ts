@@ -49,7 +49,7 @@ export class Expression {
     return result;
   }
 
-  /** One line, with so many spaces between the words. */
+  /** One line, with `spaces` spaces between the words. */
   static line(words: readonly NewWord[], spaces: number = 0): Expression {
     let column = 0;
     const placed = words.map(([kind, text]): NewWord => {
@@ -89,7 +89,7 @@ export class Expression {
     return this.lines.flat();
   }
 
-  /** The names and symbols that the algorithm has here, without strings and names of fields. */
+  /** The names and symbols in the expression, excluding strings and field names. */
   mentions(): readonly Mention[] {
     const found: Mention[] = [];
     let position: Position | undefined = this.isEmpty ? undefined : { line: 0, index: 0 };
@@ -102,7 +102,7 @@ export class Expression {
     return found;
   }
 
-  /** The words of each line, for what shows the structure. */
+  /** The words of each line. */
   wordLines(): readonly (readonly Readonly<Word>[])[] {
     return this.lines;
   }
@@ -121,7 +121,7 @@ export class Expression {
     });
   }
 
-  /** The same with its first column at 0, and lines bound anew to the words that they stand under. */
+  /** A copy that starts at column 0, with each line aligned again to the word above it. */
   normalized(): Expression {
     const result = new Expression();
     result.lines = this.lines.map((line) => line.map((word) => ({ ...word })));
@@ -129,7 +129,7 @@ export class Expression {
     return result;
   }
 
-  /** With other expressions for names. Names of fields stay. @param brackets puts parentheses around what has more than one word */
+  /** A copy in which names are replaced by expressions. Field names stay. @param brackets puts parentheses around a replacement of several words */
   with(replacements: ReadonlyMap<string, Expression>, brackets: boolean): Expression {
     const result = this.copy();
     let at: Position | undefined = result.lines.length === 0 ? undefined : { line: 0, index: 0 };

@@ -8,10 +8,10 @@ import type { Assignment, Statement, Step } from './tree.ts';
 /** The context that all formulas of an algorithm share. */
 export interface Scope {
   readonly variables: readonly string[];
-  /** Variables of which each process has one; `pc` and `stack` are besides. */
+  /** The variables of which each process has its own copy, excluding `pc` and `stack`. */
   readonly indexed: ReadonlySet<string>;
   readonly hasProcesses: boolean;
-  /** Lines are at most so long where they can be broken. */
+  /** The width at which lines are wrapped where possible. */
   readonly width: number;
 }
 

@@ -6,7 +6,7 @@ export type WordKind = 'name' | 'number' | 'string' | 'symbol' | 'end';
 
 export interface Token {
   readonly kind: WordKind;
-  /** Of a string what is between the quotes. */
+  /** The token's text. For a string, it excludes the quotes. */
   readonly text: string;
   /** From 0. */
   readonly line: number;

@@ -21,7 +21,7 @@ const NOWHERE: Place = { line: 0, col: 0 };
 
 export interface Renamed {
   readonly algorithm: Algorithm<Step>;
-  /** Comments that tell of the changes. */
+  /** Comment lines that list the renamings. */
   readonly report: readonly string[];
 }
 

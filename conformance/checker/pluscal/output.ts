@@ -16,7 +16,7 @@ export class Output {
   private current: string = '';
   private words: Mention[] = [];
 
-  /** How long the line is that is being written. */
+  /** The length of the current line. */
   get column(): number {
     return this.current.length;
   }
@@ -25,7 +25,7 @@ export class Output {
     this.current += text;
   }
 
-  /** Its further lines begin below its first. */
+  /** Writes an expression, with its later lines aligned under its first. */
   expression(expression: Expression): void {
     const indent = ' '.repeat(this.column);
     for (const [i, text] of expression.texts().entries()) {
@@ -56,7 +56,7 @@ export class Output {
     this.words = [];
   }
 
-  /** A list that goes on in further lines, each below the first name. */
+  /** Writes a list over several lines, each aligned under the first name. */
   names(before: string, lines: readonly string[], after: string): void {
     const indent = ' '.repeat(before.length);
     lines.forEach((text, i) => {
@@ -81,19 +81,19 @@ export class Changes {
     return (this.counts.get(variable) ?? 0) > 0;
   }
 
-  /** @returns how often it is now */
+  /** Records an assignment. @returns the number of assignments to this variable so far */
   add(variable: string): number {
     const count = (this.counts.get(variable) ?? 0) + 1;
     this.counts.set(variable, count);
     return count;
   }
 
-  /** Takes over what another way through the action has changed. */
+  /** Adds the assignments of another branch of the action. */
   merge(other: Changes): void {
     for (const [name, count] of other.counts) this.counts.set(name, Math.max(count, this.counts.get(name) ?? 0));
   }
 
-  /** What has not changed here; of these, where another way is given, what changes there. */
+  /** The variables that are not assigned here. With `other`, only those that it assigns. */
   unchanged(other?: Changes): readonly string[] {
     return [...this.counts].filter(([name, count]) => count === 0 && (other === undefined || other.has(name))).map(([name]) => name);
   }

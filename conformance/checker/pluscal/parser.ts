@@ -17,7 +17,7 @@ export interface Parsed {
   readonly hasGotoDone: boolean;
   /** A variable has no initial value. */
   readonly hasDefault: boolean;
-  /** The body of an algorithm without processes is fair, as version 1.5 had it. */
+  /** Whether the body of an algorithm without processes is fair, as in version 1.5. */
   readonly isFairBody: boolean;
 }
 
@@ -73,7 +73,7 @@ export class Parser {
     return { algorithm, macros, labels, fairLabel, hasGoto, hasGotoDone, hasDefault, isFairBody };
   }
 
-  /** The end is read apart, since the Java translator tells other mistakes before one that is there. */
+  /** Reads the end of the algorithm. This is a separate step, because the Java translator reports other errors before an error here. */
   end(hasProcesses: boolean): void {
     if (this.isBraced && !hasProcesses) this.reader.expect('}');
     this.endOf('algorithm');

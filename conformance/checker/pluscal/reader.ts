@@ -62,7 +62,7 @@ export class Reader {
     if (found !== text && found !== otherwise) this.fail(`Expected "${text}" but found "${found}"`);
   }
 
-  /** @returns whether it was there */
+  /** Consumes the next token if it has this text. @returns whether it did */
   skip(text: string): boolean {
     const isThere = this.isNext(text);
     if (isThere) this.take();
@@ -117,7 +117,7 @@ export class Reader {
     }
   }
 
-  /** An expression that has to be there. */
+  /** Reads an expression that must not be empty. */
   value(what: string): Expression {
     const found = this.expression();
     if (found.isEmpty) this.fail(`${what} is missing`);

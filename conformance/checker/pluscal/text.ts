@@ -3,7 +3,7 @@ import { Mistake, type Place } from './mistake.ts';
 
 /** The lines of a file, with the positions of its algorithm and its translation. */
 export interface Located {
-  /** As they were, without the old translation. */
+  /** The original lines, without the old translation. */
   readonly lines: readonly string[];
   /** The same lines as they are read: without tabs, and without comments in the algorithm. */
   readonly plain: readonly string[];

@@ -19,7 +19,7 @@ export interface Translation {
   readonly labels: readonly AddedLabel[];
   /** Variables, labels, procedures and processes that have another name in the translation. */
   readonly renamed: readonly string[];
-  /** With those of the file. */
+  /** The options, including those in the file. */
   readonly options: PlusCalOptions;
   /** A variable has no initial value; the configuration says what `defaultInitValue` is. */
   readonly hasDefault: boolean;
@@ -79,7 +79,7 @@ export function linesOf(text: string): readonly string[] {
 export interface Analysed {
   readonly file: Located;
   readonly read: Read;
-  /** With those of the file. */
+  /** The options, including those in the file. */
   readonly options: PlusCalOptions;
   readonly report: readonly string[];
   readonly actions: Algorithm<Step>;

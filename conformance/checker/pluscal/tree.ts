@@ -71,7 +71,7 @@ export interface Part {
   readonly name: string;
   readonly at: Place;
   readonly declarations: readonly Declaration[];
-  /** Labels with a plus, which want strong fairness, and with a minus, which want none. */
+  /** The labels marked `+`, which get strong fairness, and those marked `-`, which get none. */
   readonly plus: readonly string[];
   readonly minus: readonly string[];
   readonly calls: readonly string[];
@@ -85,7 +85,7 @@ export interface Procedure<B> extends Part {
 export type Fairness = 'unfair' | 'wf' | 'sf';
 
 export interface Process<B> extends Part {
-  /** One process with this identifier; otherwise one for each element of a set. */
+  /** True for one process with this identifier, and false for one process per element of a set. */
   readonly isEqual: boolean;
   readonly id: Expression;
   readonly fairness: Fairness;
@@ -100,7 +100,7 @@ export interface Algorithm<B> {
   readonly procedures: readonly Procedure<B>[];
   /** Undefined for an algorithm without processes. */
   readonly processes: readonly Process<B>[] | undefined;
-  /** Of an algorithm without processes. */
+  /** The body of an algorithm without processes. */
   readonly body: readonly B[];
 }
 

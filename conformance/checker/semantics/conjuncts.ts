@@ -9,9 +9,9 @@ type Place =
 
 /** A conjunct, with the name of the definition that it was found in. */
 export interface Conjunct extends Named {
-  /** Is it one of each element of a set, as in `\A p \in P : Copy(p)!Spec`? */
+  /** Whether the conjunct is inside a quantifier, as in `\A p \in P : Copy(p)!Spec`. */
   readonly isOfMany: boolean;
-  /** A formula in it, so that it means the same by itself. */
+  /** Wraps a part of the conjunct in the definitions and quantifiers around it, so that it can be evaluated alone. */
   close(part: X): X;
 }
 

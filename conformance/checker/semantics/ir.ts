@@ -43,13 +43,13 @@ export interface OpSym {
   recursive: boolean;
   /** Defined in a LET or as a LAMBDA: it may refer to parameters of its surroundings. */
   readonly captures: boolean;
-  /** The definition of an instance, as the module that instantiates it has it. */
+  /** Set for a definition of an instance as it appears in the instantiating module. */
   readonly outside?: true;
-  /** The INSTANCEs through which a module has it, from the outermost on. */
+  /** The INSTANCE statements through which the definition was imported, outermost first. */
   readonly instances?: readonly Loc[];
-  /** It is the name of an assumption or theorem, which formulas can use and configurations cannot. */
+  /** Set for a named assumption or theorem, which formulas can use but configurations cannot. */
   readonly isFact?: true;
-  /** It is what an INSTANCE puts in the place of a variable. */
+  /** Set for an expression that an INSTANCE substitutes for a variable. */
   readonly substitute?: true;
 }
 
@@ -87,7 +87,7 @@ export interface OwnAction {
   /** The subscript, for fairness. */
   readonly sub: X | undefined;
   readonly variables: readonly VarSym[];
-  /** What stands for the variables. */
+  /** The expressions that are substituted for the variables. */
   readonly values: readonly X[];
 }
 
@@ -152,15 +152,15 @@ export interface ResolvedModule {
   lookup(name: string): OpSym | ConstSym | VarSym | undefined;
   /** Definitions of this module in textual order (its own only). */
   readonly definitions: readonly OpSym[];
-  /** Those of the modules that it extends or instantiates as they are, too: module by module, each after what it reads. */
+  /** The definitions of this module and of those that it extends or instantiates unchanged. Each module follows its dependencies. */
   readonly allDefinitions: readonly OpSym[];
   /** Names of all modules that were read, the root first. */
   readonly modules: readonly string[];
-  /** Is the module part of the specification, those that the engine has itself included? */
+  /** Whether a module, possibly a built-in one, is part of the specification. */
   has(module: string): boolean;
-  /** What a name stands for in one of its modules, where that is a definition. */
+  /** The definition of a name in one of the specification's modules, if it has one. */
   definitionIn(module: string, name: string): OpSym | undefined;
-  /** Identifiers and strings in the order in which TLC comes to know them, which is the order of strings (see names.ts). */
+  /** Identifiers and strings in the order in which TLC first meets them, which is also how it sorts strings (see names.ts). */
   readonly names: readonly string[];
 }
 

@@ -32,18 +32,18 @@ export interface ImpliedAction {
 export interface Model {
   readonly module: ResolvedModule;
   readonly heap: Heap;
-  /** What the specification can see, and change, of the run that checks it. */
+  /** The state of the run that the specification can read and change, such as TLC's registers. */
   readonly run: Run;
   /** Values that the configuration gives to constants and to definitions. */
   readonly values: ReadonlyMap<Callee, number>;
-  /** Operators that stand for constants and definitions (`C <- Op`). */
+  /** The operators that replace constants and definitions (`C <- Op`). */
   readonly replaced: ReadonlyMap<Callee, OpSym>;
   /** The same for definitions of one module only (`C <-[Mod] Op`): by "Mod!C". */
   readonly replacedIn: ReadonlyMap<string, OpSym>;
-  /** What `replaced` has for definitions of extended modules, as these are used within instances of the modules: by "Mod!C", too. */
+  /** The entries of `replaced` for definitions of extended modules, as they apply inside instances of those modules. The key is "Mod!C". */
   readonly replacedWithin: ReadonlyMap<string, OpSym>;
   readonly modelValues: ReadonlySet<string>;
-  /** What the configuration says that has no effect. */
+  /** Warnings about parts of the configuration that have no effect. */
   readonly warnings: readonly string[];
   readonly assumes: readonly Named[];
   readonly init: Named | undefined;
@@ -58,7 +58,7 @@ export interface Model {
   readonly liveness: readonly Named[];
   readonly constraints: readonly Named[];
   readonly actionConstraints: readonly Named[];
-  /** What `_POSSIBLE` names, so that it is counted: always true. */
+  /** The predicates of `_POSSIBLE`, wrapped so that they are counted and always return TRUE. */
   readonly possible?: readonly Named[];
   readonly symmetry: Named | undefined;
   readonly view: Named | undefined;

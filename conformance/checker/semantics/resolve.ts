@@ -30,7 +30,7 @@ export interface ResolveContext {
   readonly moduleName: string;
   /** Parameters of the instance being expanded; they lead the parameters of every definition in it. */
   readonly instanceParams: readonly ParamSym[];
-  /** In an instance that replaces variables by expressions: the same place of the module by itself, with its own variables. */
+  /** In an instance that substitutes expressions for variables, the same scope with the module's own variables. */
   own(scope: Scope): { readonly scope: Scope; readonly variables: readonly VarSym[]; readonly values: readonly X[] } | undefined;
   /** Expands `INSTANCE` in a LET or at the top of a module. */
   instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope, ctx: ResolveContext): Entry;

@@ -17,7 +17,7 @@ export interface Statistics {
   readonly diameter: number;
   /** Behaviours so far; in a simulation only. */
   readonly traces?: number;
-  /** In a simulation, too: how often each action was taken in this behaviour, and how long those before it were. */
+  /** In a simulation: how often each action was taken in this behaviour, and the lengths of earlier behaviours. */
   readonly simulated?: { readonly steps: ReadonlyMap<string, number>; readonly mean: number; readonly variance: number };
 }
 
@@ -25,7 +25,7 @@ export interface Statistics {
 export interface RunOptions {
   readonly mode: 'bfs' | 'simulate';
   readonly checkDeadlock: boolean;
-  /** For RandomElement and its like. */
+  /** The seed for RandomElement and the other random operators. */
   readonly seed: number;
   /** In a simulation: steps of a behaviour, and how many behaviours. */
   readonly depth?: number;
@@ -39,11 +39,11 @@ export interface Outside {
   readonly installation?: string;
   /** The text of a file. @throws TlaError `evaluation` where there is none */
   read(path: string): string;
-  /** Is there such a file? Where this cannot be asked, there is. */
+  /** Whether a file exists. If this method is absent, every file is assumed to exist. */
   exists?(path: string): boolean;
   /** The bytes of a file, which may be compressed by gzip. @throws TlaError `evaluation` */
   bytes?(path: string, isCompressed: boolean): Uint8Array;
-  /** What the specification may change; undefined: nothing. */
+  /** The allowed side effects, or undefined if none are allowed. */
   readonly effects?: Effects;
 }
 
@@ -52,7 +52,7 @@ export type OpenOption = 'WRITE' | 'APPEND' | 'CREATE' | 'CREATE_NEW' | 'TRUNCAT
 
 /** The side effects that a specification may have if the user allows I/O. */
 export interface Effects {
-  /** @param how with `folders` those that lead to the file are made, too @throws TlaError `evaluation` */
+  /** Writes a file. With `how.folders`, it also creates the missing parent folders. @throws TlaError `evaluation` */
   write(
     path: string,
     content: string | Uint8Array,
@@ -77,24 +77,24 @@ const NOTHING: Statistics = { generated: 0, distinct: 0, initial: 0, queue: 0, d
 /** The mutable state of the current run, such as its options and TLC's registers. */
 export class Run {
   options: RunOptions = { mode: 'bfs', checkDeadlock: true, seed: 0 };
-  /** By number, or by a name that begins with "s:" or "-D": ids of the model's heap. */
+  /** TLC's registers, keyed by number or by a name that starts with "s:" or "-D". The values are ids in the model's heap. */
   registers: Map<number | string, number> = new Map();
   /** How often each predicate of `_POSSIBLE` was true. */
   readonly possible: Map<string, number> = new Map();
-  /** Values that chance gave to definitions without parameters, and to what stands in TLCEval: they are drawn once. */
+  /** The random values of parameterless definitions and of TLCEval expressions, which are drawn only once. */
   readonly drawn: Map<OpSym | X, number | undefined> = new Map();
-  /** Values of definitions without parameters that print something when they are evaluated: that is once. Undefined: it fails. */
+  /** The values of parameterless definitions that print, so that they print only once. The value is undefined if evaluation failed. */
   readonly printed: Map<OpSym | X, number | undefined> = new Map();
   chance: Chance = new Chance(0n);
   /** The level of the current state; 0 where there is none. */
   level = 0;
   /** The step that led to the current state, in a simulation. */
   action: StepTaken | undefined;
-  /** Is nothing printed? */
+  /** Whether printing is suppressed. */
   isQuiet = false;
   /** The specification asked the run to end. */
   ended = false;
-  /** The behaviour up to the current state: of each state the values of the variables. */
+  /** The behaviour up to the current state, as the variables' values in each state. */
   behaviour: () => readonly (readonly number[])[] = () => [];
   /** The violation that was found, as a value, while postconditions are evaluated. */
   counterexample: number | undefined;
@@ -102,19 +102,19 @@ export class Run {
   polynomial = 0;
   /** Java's system properties from the command line of `lockstep tlc`. */
   properties: ReadonlyMap<string, string> = new Map();
-  /** Where there is an outside. */
+  /** Access to files and the environment, if the run has any. */
   outside: Outside | undefined;
   statistics: () => Statistics = () => NOTHING;
-  /** What the configuration makes of the specification, as a value. */
+  /** The value of TLCGet("spec"). */
   specification: () => number | undefined = () => undefined;
-  /** What the user should know of the specification, by its place or its subject: each is said once. */
+  /** Warnings for the user, keyed by location or subject so that each appears once. */
   readonly warnings: Map<string, string> = new Map();
   private started = 0;
   /** Chance as it was before the initial states. */
   private first: Chance | undefined;
   private saved: { readonly registers: Run['registers']; readonly chance: Chance } | undefined;
 
-  /** Forgets everything: a new run begins. */
+  /** Resets everything for a new run. */
   start(options: RunOptions): void {
     this.options = options;
     this.registers = new Map();
@@ -136,7 +136,7 @@ export class Run {
     this.saved = { registers: new Map(this.registers), chance: this.chance.copy() };
   }
 
-  /** Back to what was kept: what a trial run of the model has set must not show in the real one. */
+  /** Restores the saved state, so that a trial run does not affect the real one. */
   restore(): void {
     this.registers = new Map(this.saved?.registers);
     this.possible.clear();
@@ -144,19 +144,19 @@ export class Run {
     this.leave();
   }
 
-  /** Another state is the current one, `level` states into the behaviour. @param fingerprint of the current state; asked for where chance matters */
+  /** Moves to a new current state at this level. @param fingerprint computes that state's fingerprint, which only random operators need */
   enter(level: number, fingerprint: () => bigint): void {
     this.level = level;
     this.chance.forState(fingerprint);
   }
 
-  /** The initial states are looked for, or (`again`) the same ones once more. */
+  /** Called before the initial states are computed. With `again`, the random choices of the first time are repeated. */
   begin(again: boolean): void {
     if (again && this.first !== undefined) this.chance = this.first.copy();
     else this.first = this.chance.copy();
   }
 
-  /** Does what the specification must not notice: nothing of it is printed, and what it sets and counts is as it was before. */
+  /** Runs `work` without visible effects: nothing is printed, and registers and counts are restored afterwards. */
   aside<T>(work: () => T): T {
     const { registers, isQuiet } = this;
     const possible = [...this.possible];
@@ -172,7 +172,7 @@ export class Run {
     }
   }
 
-  /** Does that as if the search began anew. */
+  /** Like `aside`, but starts from the state at the beginning of the search. */
   anew<T>(work: () => T): T {
     const kept = { ...this };
     try {

@@ -128,10 +128,10 @@ export class LevelError extends TlaError {
 /** The error for a name that is already defined. */
 export class Redefinition extends TlaError {
   readonly other: Loc | undefined;
-  /** The module that the other one is from, if that has no text here. */
+  /** The module that has the other definition, if that module has no source text. */
   readonly module: string | undefined;
   readonly symbol: string;
-  /** Is the name that of a definition, and the other one, too, for as many arguments? */
+  /** Whether both names are definitions, and whether they have the same arity. */
   readonly isDefinition: boolean;
   readonly isAlike: boolean;
 
@@ -155,7 +155,7 @@ export class Mistakes {
   private readonly levels: TlaError[] = [];
   private readonly seen: Set<string> = new Set();
 
-  /** Goes on after a mistake. */
+  /** Runs `f`. If it throws an error in the specification, this records the error and returns `instead`. */
   keeping<T>(f: () => T, instead: T): T {
     try {
       return f();
@@ -165,7 +165,7 @@ export class Mistakes {
     }
   }
 
-  /** @throws what is no mistake in the text */
+  /** Records an error in the specification, and rethrows any other error. */
   keep(error: unknown): void {
     if (!(error instanceof TlaError) || error instanceof Unreadable) throw error;
     const key = `${error.loc === undefined ? '' : formatLoc(error.loc)}: ${error.message}`;
@@ -201,7 +201,7 @@ export class Unreadable extends TlaError {}
 export class Scope {
   readonly names: Map<string, Entry> = new Map();
   readonly outer: Scope | undefined;
-  /** Undefined: the first mistake is thrown. */
+  /** Collects errors. If it is undefined, the first error is thrown. */
   readonly mistakes: Mistakes | undefined;
 
   constructor(outer?: Scope, mistakes: Mistakes | undefined = outer?.mistakes) {
@@ -217,13 +217,13 @@ export class Scope {
     return undefined;
   }
 
-  /** Tells of a mistake after which one can go on. */
+  /** Reports an error after which resolution can continue. */
   refuse(error: TlaError): void {
     if (this.mistakes === undefined) throw error;
     this.mistakes.keep(error);
   }
 
-  /** The names that are known by now: a nested module does not see what follows it. */
+  /** A copy with the names defined so far, because a nested module cannot see later ones. */
   soFar(): Scope {
     const copy = new Scope(this.outer, this.mistakes);
     for (const [name, entry] of this.names) copy.names.set(name, entry);
@@ -239,14 +239,14 @@ export class Scope {
     return undefined;
   }
 
-  /** Is a constant or variable declared once more, here or in a module that this one extends? As in SANY, the first declaration counts. */
+  /** Whether a constant or variable is already declared, here or in an extended module. As in SANY, the first declaration counts. */
   declares(name: string, { k, arity = 0 }: { readonly k: 'const' | 'var'; readonly arity?: number }): boolean {
     const old = this.taken(name);
     if (old?.k === 'subst' || old?.k === 'substOp') return this.names.has(name);
     return old?.k === 'sym' && old.sym.k === k && (old.sym.k === 'var' || old.sym.arity === arity);
   }
 
-  /** Binds a name; the same thing twice is fine (a module extended along two paths), another thing is an error as in SANY. */
+  /** Binds a name. Binding it to the same thing again is allowed, because a module can be extended along two paths. Any other redefinition is an error. */
   define(name: string, entry: Entry, loc: Loc): void {
     if (PRIMITIVES.has(name) && entry.k === 'op') return this.refuse(new Redefinition(name, loc, undefined, entry));
     const old = this.taken(name);
@@ -262,8 +262,8 @@ export class Scope {
   }
 
   /**
-   * Binds a name that EXTENDS or INSTANCE brings in. As in SANY, a definition that is there already stays and the other one is
-   * passed over; only names of different kinds (and with INSTANCE, of different arities) are an error.
+   * Binds a name that EXTENDS or INSTANCE imports. As in SANY, an existing definition wins. It is an error only if the kinds differ or,
+   * with INSTANCE, the arities.
    */
   import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): void {
     const old = isLent(entry) ? this.lookup(name) : this.taken(name);

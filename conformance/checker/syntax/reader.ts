@@ -13,11 +13,11 @@ export interface Reader {
   readonly tokens: readonly Token[];
   /** The number of the next token. */
   at: number;
-  /** The column of the innermost list's bullets: what belongs to an item stands to the right of it. */
+  /** The column of the innermost bulleted list. The tokens of an item must be to the right of it. */
   bullet: number;
-  /** The level of the innermost proof; 0 outside of proofs, where the numbers of steps are no names. */
+  /** The level of the innermost proof. It is 0 outside proofs, where step numbers are not names. */
   level: number;
-  /** An expression; what a LET and a proof define. They tie the knot between the parts. */
+  /** The parsers for expressions and definitions. They are passed in here to avoid circular imports. */
   readonly expr: (r: Reader) => Expr;
   readonly definition: (r: Reader, local: Token | undefined) => Unit;
 }

@@ -9,14 +9,14 @@ export interface Token {
    * module, or the end of the text. `strange`: a character that begins no token.
    */
   readonly kind: 'word' | 'number' | 'string' | 'symbol' | 'step' | 'line' | 'end' | 'strange';
-  /** The canonical form of a symbol; of everything else the text as it is written. */
+  /** The canonical form of a symbol, or the source text of any other token. */
   readonly text: string;
-  /** Where it stands; a token never goes over the end of a line. */
+  /** The token's offset in the text. A token never spans lines. */
   readonly start: number;
   readonly length: number;
   readonly line: number;
   readonly col: number;
-  /** The column that decides about lists: a tab goes to the next multiple of eight. */
+  /** The column used for aligning bulleted lists. A tab advances to the next multiple of eight. */
   readonly column: number;
 }
 

@@ -43,10 +43,7 @@ export class Chance {
     return this.state >> BigInt(48 - n);
   }
 
-  /**
-   * From here on the numbers belong to the state with this fingerprint: the steps from a state are the same whenever they are looked
-   * for, and those of TLC.
-   */
+  /** Reseeds the generator from a state's fingerprint, as TLC does, so that a state always has the same successors. */
   forState(fingerprint: () => bigint): void {
     this.fresh = true;
     this.key = fingerprint;
@@ -107,9 +104,9 @@ const NOVELTY = 4;
 /** The properties of a step that influence the random choice among steps. */
 export interface StepViews<T> {
   readonly name: (step: T) => string;
-  /** Does it lead to another state? If not, it is taken only where no other is. */
+  /** Whether the step leads to a different state. If not, it is taken only when no other step is possible. */
   readonly changes: (step: T) => boolean;
-  /** Does it lead to a state that was not met before? */
+  /** Whether the step leads to a state that has not been visited. */
   readonly fresh: (step: T) => boolean;
 }
 
@@ -135,8 +132,8 @@ export class Random {
   }
 
   /**
-   * One of the steps that lead on, mostly one to a state that was not met before, as chance alone comes back to the same few. First an
-   * action's name is drawn, then one of its steps: an action with many parameters would otherwise leave little room for the others.
+   * Picks a step, preferring one to an unvisited state, because uniform choice keeps returning to a few states. It draws an action name
+   * first and then one of its steps, so that an action with many parameters does not crowd out the others.
    */
   step<T>(steps: readonly T[], views: StepViews<T>): T | undefined {
     const unseen = this.below(NOVELTY) === 0 ? [] : steps.filter(views.fresh);
@@ -151,7 +148,7 @@ export class Random {
     return this.pick(this.pick([...byName.values()]) ?? []);
   }
 
-  /** A generator of its own for the `index`-th of several runs, which does not depend on how long the others are. */
+  /** A separate generator for run number `index`, which does not depend on the lengths of other runs. */
   static forRun(seed: number, index: number): Random {
     return new Random(Math.imul(seed ^ Math.imul(index + 1, 0x9e3779b1), 0x85ebca6b) ^ (seed >>> 13));
   }

@@ -74,7 +74,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return this.lazy(L_SUBSET, s);
   }
 
-  /** [s -> t]. There is one function on the empty set, whatever it goes to, and none from another set to the empty one. */
+  /** [s -> t]. An empty domain gives exactly one function, and otherwise an empty range gives none. */
   fcnSet(s: Id, t: Id): Id {
     if (s === this.emptySet) {
       const base = this.begin();
@@ -128,8 +128,9 @@ export abstract class HeapEnumerate extends HeapSizes {
   private deferrals = 0;
 
   /**
-   * A set or a function over `set`, which cannot be listed. `f` gives the value for an element: of a set, whether it is one.
-   * @param constant keeps the id of a constant expression from state to state, so that it is listed only once
+   * A lazy subset of `set`, or a lazy function on it, where `set` cannot be enumerated. `f` gives the membership or the value for an
+   * element.
+   * @param constant caches the id of a constant expression between states, so that it is listed only once
    */
   protected defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id, constant: { id?: Id } = {}): Id {
     constant.id ??= this.lazy2(kind, set, this.int(++this.deferrals));
@@ -138,13 +139,13 @@ export abstract class HeapEnumerate extends HeapSizes {
     return id;
   }
 
-  /** The value for an element of the set below. */
+  /** Evaluates a value from `defer` for one element. */
   protected ask(id: Id, x: Id): Id {
     const f = this.deferred.get(id);
     return f === undefined ? fail(`internal: ${this.toText(id)} was kept for longer than its state`) : f(x);
   }
 
-  /** Is it one of these, or made of them? They are good for one state only. */
+  /** Whether a value comes from `defer` or contains one that does. Such values are valid for one state only. */
   protected isDeferred(id: Id): boolean {
     if (this.isSettled(id)) return false;
     if (this.kindOf(id) === L_FILTER || this.kindOf(id) === L_FUNCTION) return true;
@@ -171,7 +172,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return heap.intVal(k) < 0 ? heap.emptySet : heap.lazy2(L_KSUBSET, set, k);
   }
 
-  /** Another state is looked at. */
+  /** Called between states, to limit the number of deferred values. */
   static forget({ deferred }: HeapEnumerate): void {
     if (deferred.size > DEFERRED) deferred.clear();
   }
@@ -255,8 +256,8 @@ export abstract class HeapEnumerate extends HeapSizes {
   protected abstract fnFrom(domain: Id, base: number): Id;
 
   /**
-   * What may stand in another value, or be a variable's: the explicit set of a lazy one that can be listed. As in TLC, Nat may, too, as long as
-   * nobody asks for its elements; no state of the search may have it (`unlisted`).
+   * Enumerates a lazy set if possible, so that it can be part of another value. As in TLC, an infinite set such as Nat stays lazy, but no
+   * state may contain it (`unlisted`).
    */
   protected settle(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;
@@ -272,7 +273,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return kind === L_SUBSET || kind === L_KSUBSET ? maxPowerSet : maxSet;
   }
 
-  /** The elements one by one, in TLC's order. Raises TLC's error when the set cannot be enumerated, or is not a set. */
+  /** The elements one by one, in TLC's order. Throws when the set cannot be enumerated, or is not a set. */
   cursor(s: Id): Cursor {
     const kind = this.kind(s);
     const known = kind === K_SET ? s : this.explicit.get(s);
@@ -366,7 +367,7 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   /**
-   * Calls `f` with the elements in TLC's order until it returns true; returns whether it did. Raises TLC's error when the set
+   * Calls `f` with the elements in TLC's order until it returns true; returns whether it did. Throws when the set
    * cannot be enumerated.
    */
   forEachElem(s: Id, f: (x: Id) => boolean): boolean {
@@ -375,7 +376,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     return false;
   }
 
-  /** Cardinality(s), without listing the set where possible. Raises TLC's errors for what is not a finite set, and on overflow. */
+  /** Cardinality(s), without listing the set where possible. Throws for what is not a finite set, and on overflow. */
   cardinality(s: Id): number {
     const kind = this.kind(s);
     if (kind === K_SET) return this.words(s);

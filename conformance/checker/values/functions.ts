@@ -39,8 +39,8 @@ export abstract class HeapFunctions extends HeapLazy {
   }
 
   /**
-   * The shape with these field names, in any order: the set of the names. The fields of a record, and the values given to
-   * `recFrom`, stand in the order of the shape.
+   * The shape of a record with these field names, which is the set of the names. A record stores its fields in the order of its shape, and
+   * `recFrom` expects that order.
    */
   shape(names: readonly string[]): Id {
     const base = this.begin();
@@ -82,7 +82,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return kind >= K_SEQ && kind <= K_LONG;
   }
 
-  /** DOMAIN f, as an explicit set unless `f` is itself lazy. Raises TLC's error when `f` is not a function. */
+  /** DOMAIN f, as an explicit set unless `f` is itself lazy. Throws when `f` is not a function. */
   domain(f: Id): Id {
     return this.isSeq(f) ? this.norm(this.lazyDomain(f)) : this.lazyDomain(f);
   }
@@ -130,7 +130,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return this.kindOf(f) === K_LONG ? this.itemOf(f, at) : this.part(f, at);
   }
 
-  /** f[x]. Raises TLC's error when `f` is not a function or `x` is not in its domain. */
+  /** f[x]. Throws when `f` is not a function or `x` is not in its domain. */
   apply(f: Id, x: Id): Id {
     if ((f & 1) === 0) {
       // The fast paths read each word once; everything else, and every error, is in `applySlow`.
@@ -159,7 +159,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return at < 0 ? this.notInDomain(f, x) : this.valueAt(f, at);
   }
 
-  /** f[x], or `NONE` when `x` is not in the domain of `f`. Raises TLC's error when `f` is not a function. */
+  /** f[x], or `NONE` when `x` is not in the domain of `f`. Throws when `f` is not a function. */
   applyOr(f: Id, x: Id): Id {
     if (!this.isFn(f)) {
       if (!this.isAsked(f)) return fail(`Attempted to apply EXCEPT construct to the value ${this.toText(f)}.`);
@@ -190,7 +190,7 @@ export abstract class HeapFunctions extends HeapLazy {
     }
   }
 
-  /** [f EXCEPT ![x] = v]. As in TLC, `f` itself when `x` is not in its domain. Raises TLC's error when `f` is not a function. */
+  /** [f EXCEPT ![x] = v]. As in TLC, `f` itself when `x` is not in its domain. Throws when `f` is not a function. */
   except(f: Id, x: Id, v: Id): Id {
     if (!this.isFn(f)) {
       if (!this.isAsked(f)) return fail(`Attempted to apply EXCEPT construct to the value ${this.toText(f)}.`);
@@ -201,7 +201,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return this.kindOf(f) === K_LONG ? this.replacedIn(f, at, v) : this.internReplaced(f, at, v);
   }
 
-  /** r.field. Raises TLC's error when `r` is not a record, or has no such field. */
+  /** r.field. Throws when `r` is not a record, or has no such field. */
   field(r: Id, field: Id): Id {
     if ((r & 1) === 0) {
       const kind = this.kindOf(r);
@@ -223,7 +223,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return this.except(r, field, v);
   }
 
-  /** f @@ g. Raises TLC's error when one of the two is not a function. */
+  /** f @@ g. Throws when one of the two is not a function. */
   fnMerge(f: Id, g: Id): Id {
     if (this.isAsked(f) || this.isAsked(g)) return this.fnMerge(this.norm(f), this.norm(g));
     if (!this.isFn(f)) fail(`The first argument of @@ should be a function, but instead it is:\n${this.toText(f)}`);
@@ -269,7 +269,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return (id & 1) === 0 && (this.kindOf(id) === K_SEQ || this.kindOf(id) === K_LONG);
   }
 
-  /** Len(s), as a JavaScript number; of a string too, as in TLC. Raises TLC's error when `s` is not a sequence. */
+  /** Len(s), as a JavaScript number; of a string too, as in TLC. Throws when `s` is not a sequence. */
   len(s: Id): number {
     const kind = this.kind(s);
     if (kind === K_SEQ) return this.words(s);
@@ -278,7 +278,7 @@ export abstract class HeapFunctions extends HeapLazy {
     return fail(`The argument of Len should be a sequence, but instead it is:\n${this.toText(s)}`);
   }
 
-  /** Element `i` of a sequence, from 1. Raises TLC's error when `s` is not a sequence or has no such element. */
+  /** Element `i` of a sequence, from 1. Throws when `s` is not a sequence or has no such element. */
   at(s: Id, i: number): Id {
     const kind = this.kind(s);
     if (kind === K_SEQ) return i > 0 && i <= this.words(s) ? this.part(s, i - 1) : this.notInDomain(s, this.int(i));

@@ -46,7 +46,7 @@ export abstract class HeapOrder extends HeapScalars {
 
   // ---- order ------------------------------------------------------------------------------------------------------------
 
-  /** Negative, 0 or positive, in TLC's order. Raises TLC's error when the two values are not comparable. */
+  /** Negative, 0 or positive, in TLC's order. Throws when the two values are not comparable. */
   cmp(a: Id, b: Id): number {
     if (a === b) return 0;
     if ((a & b & 1) !== 0) return a < b ? -1 : 1;
@@ -209,7 +209,7 @@ export abstract class HeapOrder extends HeapScalars {
 
   // ---- equality ---------------------------------------------------------------------------------------------------------
 
-  /** Whether two values are equal. Raises TLC's error when they are not comparable, such as 1 = "a". */
+  /** Whether two values are equal. Throws when they are not comparable, such as 1 = "a". */
   eq(a: Id, b: Id): boolean {
     if (a === b) return true;
     if ((a & b & 1) !== 0) return false;
@@ -315,7 +315,7 @@ export abstract class HeapOrder extends HeapScalars {
     }
   }
 
-  /** What a value in lazy form is made of, in the order in which its constructor takes them. */
+  /** The operands of a lazy value, in the order in which its constructor takes them. */
   parts(id: Id): readonly Id[] {
     return Array.from({ length: this.words(id) }, (_, i) => this.part(id, i));
   }

@@ -47,7 +47,7 @@ export abstract class HeapScalars extends HeapTrees {
   /** One line, as TLC prints the value. */
   abstract toText(id: Id): string;
 
-  /** The id of an integer. Raises TLC's overflow error outside the 32-bit range. */
+  /** The id of an integer. Throws an overflow error outside the 32-bit range. */
   int(n: number): Id {
     const twice = n << 1;
     return twice >> 1 === n ? twice | 1 : this.bigInt(n);
@@ -164,8 +164,8 @@ export abstract class HeapScalars extends HeapTrees {
   }
 
   /**
-   * Names registered later (strings that the specification computes) come after all others, in alphabetical order. Without
-   * it they come in the order of their creation, as in TLC, which differs between workers.
+   * Makes strings that are created later sort after all others, alphabetically. Otherwise they would sort by creation time, as in TLC,
+   * which differs between threads.
    */
   sealNames(): void {
     this.sealed = true;

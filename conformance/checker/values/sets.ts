@@ -153,7 +153,7 @@ export abstract class HeapSets extends HeapOrder {
     return this.arena[this.offset(set) + i] as number;
   }
 
-  /** The index of an element in an explicit set, or -1. Raises TLC's error when `x` cannot be compared with an element. */
+  /** The index of an element in an explicit set, or -1. Throws when `x` cannot be compared with an element. */
   posIn(set: Id, x: Id): number {
     const { arena } = this;
     const o = this.offset(set);
@@ -215,7 +215,7 @@ export abstract class HeapSets extends HeapOrder {
     cache[slot + 3] = result;
   }
 
-  /** x \in set, for explicit and lazy sets; a lazy set is not enumerated. Raises TLC's errors, also when `set` is not a set. */
+  /** x \in set, for explicit and lazy sets; a lazy set is not enumerated. Throws for incomparable values, and when `set` is not a set. */
   has(set: Id, x: Id): boolean {
     if ((set & 1) === 0 && this.kindOf(set) === K_SET) return this.posIn(set, x) >= 0;
     return this.hasLazy(set, x);
@@ -366,7 +366,7 @@ export abstract class HeapSets extends HeapOrder {
     return result;
   }
 
-  /** a \subseteq b. Raises TLC's error when `a` cannot be enumerated. */
+  /** a \subseteq b. Throws when `a` cannot be enumerated. */
   subseteq(a: Id, b: Id): boolean {
     if (!this.bothExplicit(a, b)) return this.subseteqLazy(a, b);
     if (a === b) return true;

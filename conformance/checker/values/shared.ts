@@ -48,7 +48,7 @@ export class Gate {
     Atomics.notify(this.words, INSIDE);
   }
 
-  /** A safe place: lets a thread that asked to be alone work. @returns whether one did, and may have replaced something */
+  /** A safe point, at which a thread that asked for exclusive access may run. @returns whether one did, in which case structures may have been replaced */
   poll(): boolean {
     if (this.words[CLOSED] === 0) return false;
     this.leave();
@@ -57,8 +57,8 @@ export class Gate {
   }
 
   /**
-   * Waits until no other thread is inside, and works alone. To be called from inside, at a safe place.
-   * @param needed asked again when the thread's turn has come: another one may have done it in the meantime
+   * Waits until no other thread is inside, then runs `work`. Call it from inside, at a safe point.
+   * @param needed is checked again after the wait, because another thread may have done the work
    */
   alone(needed: () => boolean, work: () => void): void {
     const { words } = this;

@@ -62,7 +62,7 @@ export abstract class HeapSizes extends HeapSets {
     }
   }
 
-  /** IsFiniteSet(s). As in TLC, a function counts as finite. Raises TLC's error for other values that are not sets. */
+  /** IsFiniteSet(s). As in TLC, a function counts as finite. Throws for other values that are not sets. */
   isFiniteSet(s: Id): boolean {
     const kind = this.kind(s);
     if (kind >= K_SET && kind < K_LAZY) return true;

@@ -93,13 +93,13 @@ export abstract class HeapStorage {
   private outB = 0;
   /** Values that contain a set which cannot be enumerated, such as [a |-> Nat]. Nearly always empty. */
   protected readonly unsettled: Set<Id> = new Set();
-  /** Has a value been made that is, or contains, such a set? No state may have it. */
+  /** Whether any such value has been created. No state may contain one. */
   protected unlisted = false;
-  /** Where the values are shared between threads: `top` and `limit` are the ends of this thread's part of the arena. */
+  /** Set if the values are shared between threads. Then `top` and `limit` bound this thread's part of the arena. */
   protected shared: { readonly buffers: SharedValues; readonly control: Int32Array; readonly gate: Gate } | undefined;
   private limit = 0;
 
-  /** @param buffers the values of another thread, which are to be this one's too */
+  /** @param buffers the shared values of another thread, to attach to */
   constructor(buffers: SharedValues | undefined, thresholds: Thresholds) {
     this.thresholds = thresholds;
     this.arena = new Int32Array(thresholds.initialWords);
@@ -139,7 +139,7 @@ export abstract class HeapStorage {
     return (id << 1) + BLOCK;
   }
 
-  /** The number of payload words: of elements, for a set or a sequence; one more than the values, for other functions. */
+  /** The number of payload words. For a set or sequence it is the number of elements, and for other functions the number of values plus one. */
   protected words(id: Id): number {
     return (this.arena[id << 1] as number) >>> HEADER_BITS;
   }
@@ -154,7 +154,7 @@ export abstract class HeapStorage {
     return (id & 1) !== 0 ? smallHashB(id) : (this.arena[(id << 1) + 3] as number);
   }
 
-  /** Whether the value contains no set that cannot be enumerated; only such values may stand in a state. */
+  /** Whether every set in the value can be enumerated. Only such values may be in a state. */
   isSettled(id: Id): boolean {
     if ((id & 1) !== 0) return true;
     if (this.kindOf(id) >= K_LAZY) return false;
@@ -185,9 +185,9 @@ export abstract class HeapStorage {
   // ---- sharing ----------------------------------------------------------------------------------------------------------
 
   /**
-   * Moves the values to shared memory, where other threads can attach to them. Every thread that makes values must be inside of their gate; this
-   * one is from now on.
-   * @param bytes the size that they may grow to
+   * Moves the values to shared memory, where other threads can attach to them. A thread must enter the gate before it creates values, and
+   * this thread enters it here.
+   * @param bytes the maximum size
    */
   share(bytes: number): SharedValues {
     if (this.shared !== undefined) return this.shared.buffers;
@@ -208,7 +208,7 @@ export abstract class HeapStorage {
     return buffers;
   }
 
-  /** The names follow the values. */
+  /** Moves the names to shared memory too. */
   protected abstract shareNames(): void;
 
   /** The gate of shared values. */
@@ -240,7 +240,7 @@ export abstract class HeapStorage {
     this.tableShift = 32 - bits;
   }
 
-  /** `create` where other threads may be making the same value: whoever comes first enters it. */
+  /** Like `create`, for a shared heap. If two threads create the same value, the first one's id wins. */
   protected createShared(shared: NonNullable<HeapStorage['shared']>, header: number, base: number, hash: number): Id {
     const { control, gate } = shared;
     gate.poll();

@@ -7,7 +7,7 @@ import { K_BOOL, K_FN, K_INT, K_LAZY, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_ST
 
 /** Values as plain data. */
 export interface PackedValues {
-  /** For each value its kind, the number of its words, and these: references for what has parts, otherwise what the value is. */
+  /** For each value: its kind, its number of words, and those words. They are references for a composite value, and the data itself for a scalar. */
   readonly words: Int32Array;
   readonly names: readonly string[];
 }
@@ -23,7 +23,7 @@ export class ValuePacker {
     this.heap = heap;
   }
 
-  /** Takes a value in. @returns what it can be found by on the other side: a small integer is its own reference, others are numbered by even numbers */
+  /** Adds a value. @returns its reference in the packed form: the id itself for a small integer, and an even number otherwise */
   add(id: number): number {
     if ((id & 1) !== 0) return id;
     const known = this.known.get(id);

@@ -18,7 +18,7 @@ const BLOCKS = 1;
 const REST = 2;
 
 export abstract class HeapTrees extends HeapStore {
-  /** Are there long lists, which are to be trees? To be set before there is any. */
+  /** Whether long sequences are stored as trees. Set it before any is created. */
   lists = false;
   private readonly bits: number = this.thresholds.treeBits;
   /** The elements of a block, and the children of a node. */
@@ -193,7 +193,7 @@ export abstract class HeapTrees extends HeapStore {
     return this.intern(K_SEQ, base);
   }
 
-  /** A long sequence without the elements after its last full block: sequences that grow have it in common for a while. */
+  /** A long sequence up to its last full block. Successive versions of a growing sequence share that prefix. */
   beginningOf(s: Id): Id {
     return this.beginning(s, this.blocksOf(s) * this.width);
   }
@@ -206,7 +206,7 @@ export abstract class HeapTrees extends HeapStore {
     return this.sequenceFrom(base);
   }
 
-  /** Two sequences, one after the other. */
+  /** The concatenation of two sequences. */
   protected joined(s: Id, t: Id): Id {
     const n = this.lengthOf(t);
     if (this.kindOf(s) === K_LONG && n < this.lengthOf(s)) {
@@ -220,7 +220,7 @@ export abstract class HeapTrees extends HeapStore {
     return this.sequenceFrom(base);
   }
 
-  /** A long sequence with another element at a place, from 0. */
+  /** A long sequence with the element at index `i`, from 0, replaced. */
   protected replacedIn(s: Id, i: number, word: Id): Id {
     const blocks = this.blocksOf(s);
     if (i >= blocks * this.width) return this.internReplaced(s, REST + i - blocks * this.width, word);

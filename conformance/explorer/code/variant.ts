@@ -20,10 +20,10 @@ export interface CodeGuard {
   readonly text: string;
 }
 
-/** The guards and line ranges of the functions in a file. */
+/** The guards of the functions in a file. */
 export interface Listing {
   readonly guards: readonly CodeGuard[];
-  /** Functions whose last word is that of another one of the file (`return Other(...)`): the guards of that are theirs, too. */
+  /** The functions that each function ends by calling (`return Other(...)`). Their guards count as its own. */
   readonly ends: Readonly<Record<string, readonly string[]>>;
 }
 
