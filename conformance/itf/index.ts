@@ -1,4 +1,4 @@
-/** The Informal Trace Format (Apalache ADR-015), read and written. */
+/** Reads and writes the Informal Trace Format (ITF, Apalache ADR-015). */
 
 export type { JsonNode } from './json.ts';
 export { parseJson } from './json.ts';

@@ -1,6 +1,6 @@
 /**
- * JSON that remembers where each value stands, so that every complaint about a trace names a line and a column; and integers keep
- * all their digits.
+ * A JSON parser that records the position of every value, so that errors can name a line and a column. Numbers are kept as text, so
+ * large integers lose no digits.
  */
 
 import { TlaError } from '../checker/common/errors.ts';
@@ -18,7 +18,7 @@ export type JsonNode =
 const [QUOTE, BACKSLASH, COMMA] = [34, 92, 44];
 const [OPEN_BRACE, CLOSE_BRACE, OPEN_BRACKET, CLOSE_BRACKET] = [123, 125, 91, 93];
 
-/** Nesting beyond this is refused before it exhausts the stack. */
+/** Deeper nesting is rejected, because it could overflow the stack. */
 const MAX_DEPTH = 500;
 
 const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
@@ -32,17 +32,17 @@ const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
   t: '\t',
 };
 
-/** The error for a place in a JSON text: a TlaError of class 'usage' whose message starts with `path:line:col`. */
+/** Creates a TlaError of class 'usage' for an offset in a text. Its message starts with `path:line:col`. */
 export function jsonError(path: string, text: string, at: number, message: string): TlaError {
   const line = lineAt({ text }, at);
   const col = at - text.slice(0, at).lastIndexOf('\n');
   return new TlaError('usage', `${path}:${line}:${col}: ${message}`);
 }
 
-/** The offsets of the line ends of each file. They are kept, because one file may contain thousands of traces. */
+/** Caches the offsets of each file's line endings, because one file may contain thousands of traces. */
 const lineEnds = new WeakMap<object, readonly number[]>();
 
-/** The line of an offset, counted from 1. */
+/** Returns the 1-based line of an offset. */
 export function lineAt(source: { readonly text: string }, at: number): number {
   const ends = lineEnds.get(source) ?? Array.from(source.text.matchAll(/\n/g), ({ index }) => index);
   lineEnds.set(source, ends);
@@ -55,19 +55,19 @@ export function lineAt(source: { readonly text: string }, at: number): number {
   return low + 1;
 }
 
-/** Parses a JSON document (RFC 8259). Raises a TlaError of class 'usage' at the first thing that is wrong. */
+/** Parses a JSON document (RFC 8259). @throws TlaError `usage` at the first syntax error */
 export function parseJson(text: string, path: string): JsonNode {
   const parser = new JsonParser(text, path);
   return parser.document();
 }
 
-/** Parses JSON documents that follow one another, as in newline-delimited JSON. Raises a TlaError as `parseJson` does. */
+/** Parses a sequence of JSON documents, such as newline-delimited JSON. @throws TlaError `usage` at the first syntax error */
 export function parseJsonLines(text: string, path: string): readonly JsonNode[] {
   const parser = new JsonParser(text, path);
   return parser.documents();
 }
 
-/** A document as text, the same for the same one: without white space, the keys of objects in order. */
+/** Serializes a value without white space and with sorted keys, so that equal values give equal strings. */
 export function canonicalJson(node: JsonNode): string {
   switch (node.kind) {
     case 'null':
@@ -87,18 +87,18 @@ export function canonicalJson(node: JsonNode): string {
   }
 }
 
-/** Where a value stands that was passed over and not looked into: whether it is well-formed is not known. */
+/** The range of text of a value that was skipped. Its syntax has not been checked. */
 export interface JsonExtent {
   readonly at: number;
   readonly end: number;
 }
 
-/** The value of an extent. @throws TlaError `usage` where it is none */
+/** Parses a value that was skipped earlier. @throws TlaError `usage` if it is malformed */
 export function parseExtent(text: string, path: string, { at, end }: JsonExtent): JsonNode {
   return new JsonParser(text, path, at).extent(end);
 }
 
-/** Reads JSON piece by piece. Every method raises a TlaError of class 'usage' at the first thing that is wrong. */
+/** A JSON parser that lets the caller read or skip each value. Every method throws a TlaError of class 'usage' on a syntax error. */
 export class JsonParser {
   private readonly text: string;
   private readonly path: string;
@@ -118,14 +118,14 @@ export class JsonParser {
     return node;
   }
 
-  /** Comes to the beginning of the document. @returns its first character */
+  /** Moves to the start of the document and returns its first character. */
   begin(): string {
     if (this.text.startsWith('\uFEFF')) this.at = 1;
     this.space();
     return this.text[this.at] ?? this.fail('the file is empty');
   }
 
-  /** The next character. */
+  /** Returns the next character without consuming it. */
   peek(): string | undefined {
     return this.text[this.at];
   }
@@ -135,22 +135,22 @@ export class JsonParser {
     return this.peek() === '{';
   }
 
-  /** Makes sure that the document ends here. */
+  /** Checks that only white space follows. */
   finish(): void {
     this.space();
     if (this.at < this.text.length) this.fail(`${this.found()} after the end of the JSON document`);
   }
 
-  /** The value that ends at `end`. */
+  /** Parses a value that must end at the offset `end`. */
   extent(end: number): JsonNode {
     const node = this.value();
-    // A word is followed by the white space after it.
+    // The extent of a number or keyword includes the white space after it.
     if (this.at < end) this.space();
     if (this.at !== end) this.fail(`${this.found()} after the end of a value`);
     return node;
   }
 
-  /** Passes over a value. */
+  /** Skips a value without parsing it. */
   skip(): JsonExtent {
     const { at, text } = this;
     let open = 0;
@@ -161,11 +161,11 @@ export class JsonParser {
       else if (c === CLOSE_BRACE || c === CLOSE_BRACKET) open--;
       else if (c !== COMMA) continue;
       if (open > 0) continue;
-      // A value of one word ends before the comma or the bracket that follows it, any other with its last character.
+      // A number or keyword ends before the next comma or closing bracket. Other values end with their own closing character.
       this.at = open < 0 || c === COMMA ? i : i + 1;
       return { at, end: this.at };
     }
-    // What is wrong is found where it is looked into.
+    // The value has no end, so parse it to locate the error.
     this.value();
     return this.expected('the end of this value');
   }
@@ -189,7 +189,7 @@ export class JsonParser {
     throw jsonError(this.path, this.text, at, message);
   }
 
-  /** What stands here, for a message. */
+  /** Describes the next character for an error message. */
   private found(): string {
     const c = this.text[this.at];
     return c === undefined ? 'end of file' : `unexpected ${JSON.stringify(c)}`;
@@ -298,7 +298,7 @@ export class JsonParser {
     return this.fail(`the key ${JSON.stringify(key)} occurs twice in this object`, at);
   }
 
-  /** Reads an array; `element` is called where an element begins, and reads it or passes over it. */
+  /** Reads an array. `element` is called at the start of each element, and must read or skip it. */
   elements(element: (at: number) => void): void {
     this.need('[', 'an array');
     this.space();
@@ -312,7 +312,7 @@ export class JsonParser {
     }
   }
 
-  /** Reads an object; `value` is called where a value begins, and reads it or passes over it. */
+  /** Reads an object. `value` is called at the start of each value, and must read or skip it. */
   entries(value: (key: string, keyAt: number) => void): void {
     this.need('{', 'an object');
     this.space();

@@ -1,10 +1,9 @@
 /**
- * Traces in the Informal Trace Format: `{"#meta"?, params?, vars, states, loop?}`. Our own traces name the action that led to a
- * state in that state's `#meta`: `{"index": 3, "action": {"name": "Timeout", "parameters": [...]}}`; Quint's in a variable.
+ * Traces in the Informal Trace Format: `{"#meta"?, params?, vars, states, loop?}`. Lockstep stores the action that led to a state in
+ * that state's `#meta`, as in `{"index": 3, "action": {"name": "Timeout", "parameters": [...]}}`. Quint stores it in a variable.
  *
- * Lassos: `loop` is the index of the state that follows the last one. Apalache does not write it: in its traces of temporal
- * properties the last state repeats the one in which the loop begins, so that a replay of the states takes the loop once; which one
- * that is, is told by variables of Apalache's own.
+ * In a lasso, `loop` is the index of the state that follows the last one. Apalache does not write `loop`. Instead, its last state
+ * repeats the first state of the loop, so a replay goes round the loop once.
  */
 
 import { orUndefined, TlaError } from '../checker/common/errors.ts';
@@ -23,9 +22,9 @@ export interface ItfAction {
 }
 
 export interface ItfState {
-  /** The position in the behaviour, from 0. */
+  /** The 0-based position in the behaviour. */
   readonly index: number;
-  /** Undefined in the initial state, and when the writer of the trace did not say. */
+  /** Undefined for the initial state, and if the trace does not name the action. */
   readonly action: ItfAction | undefined;
   /** One value for each variable, in the order of `vars`. */
   readonly values: readonly Id[];
@@ -36,7 +35,7 @@ export interface ItfTrace {
   readonly states: readonly ItfState[];
   /** For a lasso: the index of the state that follows the last one. */
   readonly loop: number | undefined;
-  /** What the trace shows, for `#meta.description`. */
+  /** A description of the trace, stored in `#meta.description`. */
   readonly description: string | undefined;
 }
 
@@ -45,16 +44,16 @@ export interface ReadOptions {
   readonly path?: string;
   /** Strings with these names are read as model values. */
   readonly modelValues?: ReadonlySet<string>;
-  /** The variables of the specification; what tools add to them is left out. Default: all that the trace has. */
+  /** The specification's variables. Auxiliary variables that tools add are dropped unless they are listed here. By default all are kept. */
   readonly variables?: ReadonlySet<string>;
-  /** What was decoded before, with the same heap and the same names. */
+  /** A cache of decoded values. It may be shared only between traces with the same heap and the same model values. */
   readonly texts?: KnownTexts;
 }
 
-/** A trace that was parsed; what its values are depends on the model. */
+/** A parsed trace whose values are not decoded yet, because their meaning depends on the model. */
 export interface OpenItf {
   readonly vars: readonly string[];
-  /** @throws TlaError `usage` for a form that is not a TLA+ value, or values that cannot stand in one set */
+  /** @throws TlaError `usage` for JSON that is not a TLA+ value, or for a set of incomparable elements */
   decode(heap: Heap, options: Omit<ReadOptions, 'path'>): ItfTrace;
 }
 
@@ -64,16 +63,16 @@ const ACTION_TAKEN = 'mbt::actionTaken';
 const FORMAT_URL = 'https://apalache-mc.org/docs/adr/015adr-trace.html';
 
 /**
- * Reads a trace. Raises a TlaError of class 'usage', with path, line and column, at the first thing that is wrong: the syntax,
- * a missing or unknown variable, a form that is not a TLA+ value, values that cannot stand in one set.
+ * Parses and decodes a trace.
+ * @throws TlaError `usage`, with path, line and column, for a syntax error, a missing or unknown variable, or an invalid value
  */
 export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}): ItfTrace {
   return openItfTrace(text, options.path ?? 'trace').decode(heap, options);
 }
 
 /**
- * Parses a trace, but for the values in it: most of them are in another state, too, and are decoded once.
- * @throws TlaError `usage` for what is no trace, or has a state with missing or unknown variables
+ * Parses a trace's structure and skips its values. Most values occur in several states, so `decode` parses each distinct text once.
+ * @throws TlaError `usage` if the text is not a trace, or a state has missing or unknown variables
  */
 export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[] } {
   const source: TraceSource = { path, text };
@@ -123,17 +122,17 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
 
 const FORM = 'a trace is a JSON object with "vars" and "states"';
 
-/** A state whose values were not looked into. */
+/** A state whose values have not been parsed yet. */
 interface StateText {
   readonly at: number;
   readonly meta: JsonNode | undefined;
   readonly values: ReadonlyMap<string, JsonExtent>;
 }
 
-/** What states are decoded with. */
+/** The context for decoding states. */
 interface StateContext extends DecodeContext {
   readonly texts: KnownTexts;
-  /** The types of the variables, as far as the trace tells them. */
+  /** The types of the variables, if the trace declares them. */
   readonly types: ReadonlyMap<string, VariableType>;
 }
 
@@ -142,10 +141,10 @@ interface VariableType {
   readonly type: ApalacheType;
 }
 
-/** Apalache writes the types of the variables into the head of a trace. One that cannot be read is as good as none. */
+/** Reads the variable types that Apalache writes into a trace's header. A type that cannot be parsed is ignored. */
 function typesOf(meta: JsonNode | undefined): ReadonlyMap<string, VariableType> {
-  const told = meta?.kind === 'object' ? meta.entries.get('varTypes') : undefined;
-  const entries = told?.kind === 'object' ? [...told.entries] : [];
+  const declared = meta?.kind === 'object' ? meta.entries.get('varTypes') : undefined;
+  const entries = declared?.kind === 'object' ? [...declared.entries] : [];
   return new Map(
     entries.flatMap(([name, node]) => {
       const type = node.kind === 'string' ? orUndefined(() => readType(node.value)) : undefined;
@@ -154,7 +153,7 @@ function typesOf(meta: JsonNode | undefined): ReadonlyMap<string, VariableType> 
   );
 }
 
-/** The values that texts were decoded to, for one model. When there are too many, they are forgotten. */
+/** Caches decoded values by their JSON text, for one model. The cache is cleared when it is full. */
 export class KnownTexts {
   private readonly known: Map<string, Id> = new Map();
   private size = 0;
@@ -164,18 +163,18 @@ export class KnownTexts {
   }
 
   set(text: string, value: Id): void {
-    if (this.size > MAX_KNOWN) {
+    if (this.size > MAX_CACHED_CHARS) {
       this.known.clear();
       this.size = 0;
     }
     this.size += text.length;
-    // A copy: as a part of the text of the file it would keep the whole of it.
+    // The key is copied, because a substring would keep the whole file in memory.
     this.known.set(JSON.parse(JSON.stringify(text)), value);
   }
 }
 
-/** So many characters of texts are kept. */
-const MAX_KNOWN = 1 << 26;
+/** The limit on the total length of the cached texts. */
+const MAX_CACHED_CHARS = 1 << 26;
 
 function readStates(parser: JsonParser): readonly StateText[] {
   const states: StateText[] = [];
@@ -193,12 +192,12 @@ function readStates(parser: JsonParser): readonly StateText[] {
   return states;
 }
 
-/** Is this a variable that a tool adds to those of the specification: Apalache's for temporal properties, Quint's for its actions? */
+/** Returns true for a variable that a tool adds to a trace. Apalache adds some for temporal properties, and Quint for action names. */
 export function isAuxiliary(variable: string): boolean {
   return variable.startsWith('__') || variable.startsWith('mbt::');
 }
 
-/** Where a trace comes from, for messages. */
+/** The file name and text of a trace, for error messages. */
 type TraceSource = Pick<DecodeContext, 'path' | 'text'>;
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
@@ -231,7 +230,7 @@ function decodeLoop(context: TraceSource, node: JsonNode | undefined, length: nu
   return loop;
 }
 
-/** Has the state all variables, and no other? */
+/** Checks that a state has exactly the declared variables. It may also have constants. */
 function checkState(source: TraceSource, state: StateText, position: number, vars: readonly string[], known: ReadonlySet<string>): void {
   for (const [key, extent] of state.values) {
     if (!known.has(key)) refuse(source, extent, `state ${position + 1} has the variable ${key}, which "vars" does not name`);
@@ -254,17 +253,22 @@ function decodeState(context: StateContext, state: StateText, position: number, 
 
 function decodeText(context: StateContext, state: StateText, position: number, name: string): Id {
   const extent = state.values.get(name) ?? refuse(context, state, `state ${position + 1} lacks the variable ${name}`);
-  const told = context.types.get(name);
-  // The same text may stand for another value of another type.
-  const text = `${told?.text ?? ''}${context.text.slice(extent.at, extent.end)}`;
+  const declared = context.types.get(name);
+  // The key includes the type, because the same JSON can mean different values for different types.
+  const text = `${declared?.text ?? ''}${context.text.slice(extent.at, extent.end)}`;
   const known = context.texts.get(text);
   if (known !== undefined) return known;
-  const value = decodeAt(context, parseExtent(context.text, context.path, extent), `state ${position + 1}, variable ${name}`, told?.type);
+  const value = decodeAt(
+    context,
+    parseExtent(context.text, context.path, extent),
+    `state ${position + 1}, variable ${name}`,
+    declared?.type,
+  );
   context.texts.set(text, value);
   return value;
 }
 
-/** The action that Quint names in a variable, unless that is one of the specification; in the initial state there is none. */
+/** Reads the action from Quint's `mbt::actionTaken`, unless that variable is kept as part of the state. The initial state has no action. */
 function actionTaken(context: StateContext, state: StateText, position: number, vars: readonly string[]): ItfAction | undefined {
   const extent = state.values.get(ACTION_TAKEN);
   if (position === 0 || extent === undefined || vars.includes(ACTION_TAKEN)) return undefined;
@@ -272,7 +276,7 @@ function actionTaken(context: StateContext, state: StateText, position: number, 
   return taken.kind !== 'string' || taken.value === '' ? undefined : { name: taken.value, parameters: [] };
 }
 
-/** Decodes a value; an error of the heap, such as {1, "a"}, becomes an error of the file. */
+/** Decodes a value. A heap error, such as for the set {1, "a"}, is reported with its position in the file. */
 function decodeAt(context: DecodeContext, node: JsonNode, what: string, type?: ApalacheType): Id {
   try {
     return decodeValue(context, node, type);
@@ -295,7 +299,7 @@ function decodeAction(context: DecodeContext, node: JsonNode | undefined, positi
   return { name: name.value, parameters: parameters.items.map((item) => decodeAt(context, item, what)) };
 }
 
-/** The text of a trace, one line for each state, with a line feed at the end. Each state has a value for each variable. */
+/** Serializes a trace, with one line per state and a final line feed. Every state must have a value for every variable. */
 export function writeItfTrace(trace: ItfTrace, heap: Heap): string {
   const format = { format: 'ITF', 'format-description': FORMAT_URL };
   const meta = trace.description === undefined ? format : { ...format, description: trace.description };

@@ -1,17 +1,17 @@
-/** The types in the head of a trace, in Apalache's notation (its Type System 1.2): `Set(Int)`, `Some(Int) | None(UNIT)`. */
+/** Parses the types in a trace's header, which use Apalache's Type System 1.2: `Set(Int)`, `Some(Int) | None(UNIT)`. */
 import { TlaError } from '../checker/common/errors.ts';
 
 /** A type, as Apalache's type checker writes it. */
 export type ApalacheType =
   | { readonly k: 'Bool' | 'Int' | 'Str' }
-  /** An uninterpreted type: its values have names and nothing else. */
+  /** An uninterpreted type, whose values are only names. */
   | { readonly k: 'sort'; readonly name: string }
-  /** A type variable: any type, the same wherever it stands. */
+  /** A type variable. */
   | { readonly k: 'variable'; readonly name: string }
   | { readonly k: 'set' | 'seq'; readonly of: ApalacheType }
   | { readonly k: 'tuple'; readonly items: readonly ApalacheType[] }
   | { readonly k: 'fn'; readonly key: ApalacheType; readonly value: ApalacheType }
-  /** `partial`: an old record type, `[a: Int]`, of which a value may lack fields; one of a new type, `{ a: Int }`, has them all. */
+  /** `partial` marks the old record syntax `[a: Int]`, whose values may lack fields. Values of `{ a: Int }` have every field. */
   | {
       readonly k: 'record';
       readonly partial: boolean;
@@ -27,7 +27,7 @@ const SORT = /^[A-Z_][A-Z0-9_]*$/;
 const VARIABLE = /^[a-z]\w*$/;
 const WORD = /^[A-Za-z_]\w*$/;
 
-/** Reads a type. @throws TlaError `unsupported` for a text that is none */
+/** Parses a type. @throws TlaError `unsupported` if the text is not a valid type */
 export function readType(text: string): ApalacheType {
   return new TypeReader(text).whole();
 }
@@ -72,7 +72,7 @@ class TypeReader {
     if (!this.eat(token)) throw this.wrong();
   }
 
-  /** The arrow of functions binds to the right. */
+  /** The function arrow is right-associative. */
   private type(): ApalacheType {
     const [token = '', bracket] = this.tokens.slice(this.at, this.at + 2);
     const tagged = bracket === '(' && !['Set', 'Seq'].includes(token) && WORD.test(token);
@@ -109,7 +109,7 @@ class TypeReader {
     }
   }
 
-  /** Types up to a closing bracket. */
+  /** Parses comma-separated types up to a closing bracket. */
   private list(close: string): readonly ApalacheType[] {
     const items: ApalacheType[] = [];
     while (!this.eat(close)) {

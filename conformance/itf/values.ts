@@ -1,5 +1,5 @@
 /**
- * TLA+ values in the Informal Trace Format (Apalache ADR-015), both directions.
+ * Converts TLA+ values to and from the Informal Trace Format (Apalache ADR-015).
  *
  * | TLA+ | ITF |
  * |---|---|
@@ -8,8 +8,8 @@
  * | set | `{"#set": [...]}` |
  * | other function | `{"#map": [[key, value], ...]}` |
  * | record | object |
- * | `Variant("Tag", value)` | `{"tag": "Tag", "value": value}`, where the trace says that this is its type; a record otherwise |
- * | model value | its name as a string, or `name_OF_TYPE`; decoding needs to be told which names are model values |
+ * | `Variant("Tag", value)` | `{"tag": "Tag", "value": value}`, if the trace declares a variant type; otherwise this is a record |
+ * | model value | its name as a string, or `name_OF_TYPE`; the decoder needs the list of model values |
  * | set that cannot be enumerated | `{"#unserializable": text}`; refused when decoding |
  */
 import type { Heap } from '../checker/index.ts';
@@ -20,7 +20,7 @@ import type { ApalacheType } from './types.ts';
 /** A JSON value, as `JSON.stringify` takes it. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** The ITF form of a value. */
+/** Converts a TLA+ value to ITF. */
 export function encodeValue(heap: Heap, id: Id): Json {
   switch (heap.kind(id)) {
     case K_BOOL:
@@ -60,21 +60,21 @@ function encodeRecord(heap: Heap, r: Id): Json {
   return Object.fromEntries(names.map((name, i) => [name, encodeValue(heap, heap.fnValue(r, i))]));
 }
 
-/** What decoding needs besides the JSON. */
+/** The context for decoding a value. */
 export interface DecodeContext {
   readonly heap: Heap;
   /** The name of the file, for messages. */
   readonly path: string;
-  /** The whole text, for the place in messages. */
+  /** The text of the file, for computing line and column in messages. */
   readonly text: string;
   /** Strings with these names are model values. */
   readonly modelValues: ReadonlySet<string>;
 }
 
-/** The type of a part of a value; undefined where it is not known. */
-type Known = ApalacheType | undefined;
+/** The type of a value, or undefined if the trace does not declare it. */
+type MaybeType = ApalacheType | undefined;
 
-/** The value of an ITF form. Raises a TlaError of class 'usage' that names the place when it is not one. */
+/** Converts ITF to a TLA+ value. @throws TlaError `usage`, with the position, if the JSON is not a valid value */
 export function decodeValue(context: DecodeContext, node: JsonNode, type?: ApalacheType): Id {
   switch (node.kind) {
     case 'null':
@@ -92,7 +92,7 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
   }
 }
 
-/** A string or a model value; Apalache writes a value of the uninterpreted type T as `name_OF_T`. */
+/** Decodes a string or a model value. Apalache writes a value of the uninterpreted type T as `name_OF_T`. */
 export function decodeName(heap: Heap, modelValues: ReadonlySet<string> | undefined, text: string): Id {
   if (modelValues?.has(text) === true) return heap.model(text);
   const [, name = ''] = /^(.+)_OF_[A-Z][A-Z0-9_]*$/.exec(text) ?? [];
@@ -110,18 +110,18 @@ function decodeInteger(context: DecodeContext, node: JsonNode, text: string): Id
   return context.heap.int(n);
 }
 
-function decodeItems(context: DecodeContext, items: readonly JsonNode[], type: Known): readonly Id[] {
+function decodeItems(context: DecodeContext, items: readonly JsonNode[], type: MaybeType): readonly Id[] {
   return items.map((item, i) => decodeValue(context, item, itemType(type, i)));
 }
 
-function itemType(type: Known, index: number): Known {
+function itemType(type: MaybeType, index: number): MaybeType {
   if (type?.k === 'tuple') return type.items[index];
   return type?.k === 'seq' || type?.k === 'set' ? type.of : type?.k === 'fn' ? type.value : undefined;
 }
 
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
-function decodeObject(context: DecodeContext, node: ObjectNode, type: Known): Id {
+function decodeObject(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
   for (const [key, value] of node.entries) {
     if (!key.startsWith('#')) continue;
     if (node.entries.size > 1) return refuse(context, node, `"${key}" must be the only key of its object`);
@@ -130,7 +130,7 @@ function decodeObject(context: DecodeContext, node: ObjectNode, type: Known): Id
   return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
 }
 
-function decodeSpecial(context: DecodeContext, key: string, value: JsonNode, type: Known): Id {
+function decodeSpecial(context: DecodeContext, key: string, value: JsonNode, type: MaybeType): Id {
   switch (key) {
     case '#bigint':
       if (value.kind !== 'string' && value.kind !== 'number') return refuse(context, value, '"#bigint" needs a string of digits');
@@ -152,7 +152,7 @@ function listOf(context: DecodeContext, key: string, node: JsonNode): readonly J
   return node.kind === 'array' ? node.items : refuse(context, node, `"${key}" needs an array`);
 }
 
-function decodeMap(context: DecodeContext, pairs: readonly JsonNode[], type: Known): Id {
+function decodeMap(context: DecodeContext, pairs: readonly JsonNode[], type: MaybeType): Id {
   const { heap } = context;
   const fn = type?.k === 'fn' ? type : undefined;
   const values = new Map<Id, Id>();
@@ -168,54 +168,53 @@ function decodeMap(context: DecodeContext, pairs: readonly JsonNode[], type: Kno
   return functionOf(heap, values);
 }
 
-/** A variant is the record of its value under its tag, as our module Variants has it. */
-function decodeVariant(context: DecodeContext, { entries }: ObjectNode, type: Known): Id | undefined {
+/** Decodes a variant as a record with a single field named after the tag, as our module Variants represents it. */
+function decodeVariant(context: DecodeContext, { entries }: ObjectNode, type: MaybeType): Id | undefined {
   const [tag, value] = [entries.get('tag'), entries.get('value')];
   if (type?.k !== 'variant' || entries.size !== 2 || tag?.kind !== 'string' || value === undefined) return undefined;
   return recordOf(context.heap, new Map([[tag.value, decodeValue(context, value, type.options.get(tag.value))]]));
 }
 
-function decodeRecord(context: DecodeContext, node: ObjectNode, type: Known): Id {
-  const typeOf = (name: string): Known => (type?.k === 'record' ? type.fields.get(name) : type?.k === 'fn' ? type.value : undefined);
+function decodeRecord(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
+  const typeOf = (name: string): MaybeType => (type?.k === 'record' ? type.fields.get(name) : type?.k === 'fn' ? type.value : undefined);
   const fields = [...node.entries].map(([name, field]): [string, Id] => [name, decodeValue(context, field, typeOf(name))]);
   return recordOf(context.heap, new Map(fields));
 }
-
-// Values from their parts: what every reader of a trace format ends with.
 
 /** `<<x1, ..., xn>>`. */
 export function sequenceOf(heap: Heap, items: readonly Id[]): Id {
   return heap.seqFrom(pushed(heap, items));
 }
 
-/** `{x1, ..., xn}`. @throws TlaError where the elements cannot stand in one set */
+/** `{x1, ..., xn}`. @throws TlaError if the elements are not comparable */
 export function setOf(heap: Heap, items: readonly Id[]): Id {
   return heap.setFrom(pushed(heap, items));
 }
 
-/** The function with these values. @throws TlaError where the keys cannot stand in one set */
+/** Builds a function from its entries. @throws TlaError if the keys are not comparable */
 export function functionOf(heap: Heap, values: ReadonlyMap<Id, Id>): Id {
   const domain = setOf(heap, [...values.keys()]);
-  return heap.fnFrom(domain, pushed(heap, heap.shapeFields(domain).map(valueIn(values))));
+  const base = heap.begin();
+  for (let i = 0; i < heap.size(domain); i++) heap.push(valueAt(values, heap.elem(domain, i)));
+  return heap.fnFrom(domain, base);
 }
 
-/** The record with these fields. */
+/** Builds a record from its fields. */
 export function recordOf(heap: Heap, fields: ReadonlyMap<string, Id>): Id {
   const shape = heap.shape([...fields.keys()]);
-  const names = heap.shapeFields(shape).map((name) => heap.strVal(name));
-  return heap.recFrom(shape, pushed(heap, names.map(valueIn(fields))));
+  const values = heap.shapeFields(shape).map((name) => valueAt(fields, heap.strVal(name)));
+  return heap.recFrom(shape, pushed(heap, values));
 }
 
-function pushed(heap: Heap, items: readonly Id[]): number {
+/** Pushes the parts of a value onto the heap's stack, and returns the position of the first one. */
+export function pushed(heap: Heap, items: readonly Id[]): number {
   const base = heap.begin();
   for (const item of items) heap.push(item);
   return base;
 }
 
-function valueIn<K>(values: ReadonlyMap<K, Id>): (key: K) => Id {
-  return (key) => {
-    const value = values.get(key);
-    if (value === undefined) throw new Error('internal: a function has no value for an element of its domain');
-    return value;
-  };
+function valueAt<K>(values: ReadonlyMap<K, Id>, key: K): Id {
+  const value = values.get(key);
+  if (value === undefined) throw new Error('internal: a function has no value for an element of its domain');
+  return value;
 }

@@ -1,23 +1,23 @@
 /**
- * Turns the bytes of a text file into a string, however the file was saved: with a byte order mark, in UTF-16 (as Windows PowerShell redirects
- * output), or with the line ends of another system. Every reader of users' text goes through `Decoder`, in Node and in the browser.
+ * Decodes text files however they were saved: with a byte order mark, in UTF-16 (as Windows PowerShell redirects output), or with any
+ * line endings. All of the user's files are read through `Decoder`, in Node and in the browser.
  *
- * A byte that is not valid UTF-8 becomes a lone surrogate, one per byte value. So different bytes never become the same character, a comment
- * may contain them, and a parser can refuse them where they matter.
+ * An invalid UTF-8 byte becomes a lone surrogate, with a different one for each byte value. Such bytes therefore stay distinct and
+ * may appear in comments, and a parser can still reject them elsewhere.
  */
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-const MARK = '\ufeff';
+const BOM = '\ufeff';
 
-/** The reason to give for text that `hasInvalidBytes`. */
+/** The error message for text in which `hasInvalidBytes` finds something. */
 export const NOT_UTF8 = 'contains bytes that are not UTF-8; save the file as UTF-8';
 
 export function hasInvalidBytes(text: string): boolean {
   return /\p{Surrogate}/u.test(text);
 }
 
-/** Decodes a whole file. A lone CR becomes LF. CRLF stays, so that text that is written next to it can look the same. */
+/** Decodes a whole file. A lone CR becomes LF. CRLF is kept, so that text added to the file can use the same line endings. */
 export function decodeText(bytes: Uint8Array): string {
   return new Decoder().decode(bytes, true).replace(/\r(?!\n)/g, '\n');
 }
@@ -28,17 +28,17 @@ export class LineDecoder {
   private rest = '';
   private endedWithReturn = false;
 
-  /** The length of the line that has no end yet. */
+  /** The length of the unfinished last line. */
   get pending(): number {
     return this.rest.length;
   }
 
-  /** @returns the lines that this piece completes, without their ends */
+  /** Returns the lines that this piece completes, without their line endings. */
   push(bytes: Uint8Array): readonly string[] {
     return this.split(this.decoder.decode(bytes, false));
   }
 
-  /** @returns the remaining lines. As with `split`, the last one is what follows the last line end, so it is usually empty */
+  /** Returns the remaining lines. The last one is the text after the final line ending, so it is usually empty. */
   end(): readonly string[] {
     return [...this.split(this.decoder.decode(new Uint8Array(), true)), this.rest];
   }
@@ -50,8 +50,8 @@ export class LineDecoder {
     const lines = text.split(text.includes('\r') ? /\r\n?|\n/ : '\n');
     lines[0] = this.rest + lines[0];
     this.rest = lines.pop() ?? '';
-    // Files that were joined with `cat` keep their marks.
-    return lines.map((line) => (line.startsWith(MARK) ? line.slice(1) : line));
+    // Files that were joined with `cat` have byte order marks in the middle.
+    return lines.map((line) => (line.startsWith(BOM) ? line.slice(1) : line));
   }
 }
 
@@ -68,9 +68,9 @@ class Decoder {
     this.held = Uint8Array.from(bytes.subarray(end));
     if (encoding === undefined || end === 0) return '';
     const text = decoded(bytes.subarray(0, end), encoding);
-    const hasMark = this.isAtStart && text.startsWith(MARK);
+    const hasBom = this.isAtStart && text.startsWith(BOM);
     this.isAtStart = false;
-    return hasMark ? text.slice(1) : text;
+    return hasBom ? text.slice(1) : text;
   }
 }
 
@@ -81,14 +81,14 @@ function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Without a mark, UTF-16 shows by the zero byte of its first character, which is ASCII in all our formats. */
+/** Without a byte order mark, UTF-16 is recognized by a zero byte, because all our formats start with an ASCII character. */
 function encodingOf([first, second]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined)) return 'utf-16be';
   return 'utf-8';
 }
 
-/** The length of the bytes without a last character that the next piece completes. */
+/** Returns the number of bytes up to the end of the last complete character. */
 function endOfWholeCharacters(bytes: Uint8Array, encoding: Encoding): number {
   if (encoding !== 'utf-8') {
     const end = bytes.length - (bytes.length % 2);
@@ -99,7 +99,7 @@ function endOfWholeCharacters(bytes: Uint8Array, encoding: Encoding): number {
   return bytes.length;
 }
 
-/** The length of the UTF-8 sequence that begins with a byte. */
+/** Returns the length of the UTF-8 sequence that starts with this byte. */
 function sequenceLength(byte: number): number {
   return byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : byte >= 0xc0 ? 2 : 1;
 }

@@ -1,12 +1,12 @@
 /**
- * Keeps users' text (names, strings, paths, messages) from acting in our output. There is one function for each format.
- * A character that would act is written as `\uXXXX`, which means the same character inside a JSON string.
+ * Escapes the user's text (names, strings, paths, messages) for each output format, so that it cannot inject markup or commands.
+ * Unsafe characters are written as `\uXXXX`, which is also valid inside a JSON string.
  */
 
-/** Control characters but tab and LF, the separators of Unicode, and the controls that reverse the direction of text. */
-const ACTIVE = /[^\P{Cc}\t\n]|[\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu;
+/** Matches control characters except tab and LF, Unicode's line and paragraph separators, and text direction controls. */
+const UNSAFE = /[^\P{Cc}\t\n]|[\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu;
 
-/** The runner of GitHub Actions reads `::command::` after any white space at the start of a line, and `##[command]` anywhere. */
+/** GitHub Actions interprets `::command::` at the start of a line, even after white space, and `##[command]` anywhere. */
 const COMMAND = /^([^\S\n]*:)(:)|(##)(\[)/gm;
 
 function code(character: string): string {
@@ -14,33 +14,36 @@ function code(character: string): string {
 }
 
 function visible(text: string): string {
-  return text.replaceAll('\r\n', '\n').replace(ACTIVE, code);
+  return text.replaceAll('\r\n', '\n').replace(UNSAFE, code);
 }
 
 function withoutCommands(text: string, escaped: (character: string) => string): string {
   return text.replace(COMMAND, (found) => found.slice(0, -1) + escaped(found.slice(-1)));
 }
 
-/** A name that must stay on its line, in any format. */
+/** Escapes line breaks, so that a name stays on one line. */
 export function oneLine(text: string): string {
   return text.replace(/[\n\r]/g, (end) => (end === '\n' ? '\\n' : '\\r'));
 }
 
-/** Text or JSON for a terminal or the log of a CI job. @param own matches, in one group, the control sequences that the program writes itself */
+/**
+ * Escapes text or JSON for a terminal or a CI log.
+ * @param own matches the program's own control sequences, which are kept. It must have exactly one capture group.
+ */
 export function terminalText(text: string, own?: RegExp): string {
   const parts = own === undefined ? [text] : text.split(own);
   return withoutCommands(parts.map((part, i) => (i % 2 === 0 ? visible(part) : part)).join(''), code);
 }
 
-/** The message of a workflow command of GitHub Actions. */
+/** Escapes the message of a GitHub Actions workflow command. */
 export function annotationText(text: string): string {
   return text
     .replace(/[%\r\n]/g, encodeURIComponent)
-    .replace(ACTIVE, code)
+    .replace(UNSAFE, code)
     .replaceAll('##[', `##${code('[')}`);
 }
 
-/** The value of a property of a workflow command. */
+/** Escapes a property value of a workflow command. */
 export function annotationProperty(text: string): string {
   return annotationText(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
@@ -49,12 +52,12 @@ function reference(character: string): string {
   return `&#${character.charCodeAt(0)};`;
 }
 
-/** XML 1.0 has no form for most control characters, nor for half of a surrogate pair, so they are left out. */
+/** XML 1.0 cannot represent most control characters or lone surrogates, so they are dropped. */
 const NOT_XML = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu;
 
 export function xmlText(text: string): string {
   const escaped = text.replace(NOT_XML, '').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-  return withoutCommands(escaped.replace(ACTIVE, reference), reference);
+  return withoutCommands(escaped.replace(UNSAFE, reference), reference);
 }
 
 export function xmlAttribute(text: string): string {
@@ -63,17 +66,17 @@ export function xmlAttribute(text: string): string {
     .replace(/[\n\t]/g, reference);
 }
 
-/** The content of an element. */
+/** Escapes the content of an HTML element. */
 export function htmlText(text: string): string {
   return xmlText(visible(text));
 }
 
-/** The same within Markdown, where an empty line would end the HTML. */
+/** Escapes the content of an HTML element inside Markdown, where an empty line would end the HTML block. */
 export function htmlLine(text: string): string {
   return htmlText(oneLine(text));
 }
 
-/** One line of Markdown: a paragraph, a heading, an item or a cell. GitHub would also make links of bare addresses. */
+/** Escapes one line of Markdown, such as a heading or a table cell. Bare URLs are escaped too, because GitHub would link them. */
 export function markdownText(text: string): string {
   return visible(text)
     .replace(/\s+/g, ' ')
@@ -84,7 +87,7 @@ export function markdownText(text: string): string {
     .replaceAll('>', '&gt;');
 }
 
-/** A fence of this character that is longer than any run of it in the text. */
+/** Returns a code fence that is longer than any run of its character in the text. */
 function fenceFor(text: string, character: '`' | '~', least: number): string {
   const runs = text.match(new RegExp(`${character}+`, 'g')) ?? [];
   return character.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), least));

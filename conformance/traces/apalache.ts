@@ -1,4 +1,7 @@
-/** Apalache's traces other than ITF: `violation.tla`, and the same module in its intermediate form, `violation.json`. They name no actions. */
+/**
+ * Reads Apalache's trace formats other than ITF: `violation.tla`, and `violation.json` in its intermediate representation. Neither
+ * format names the actions.
+ */
 import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
 import { isAuxiliary } from '../itf/trace.ts';
 import { printedState } from './tlc-text.ts';
@@ -9,7 +12,10 @@ const apalacheText: Decoding<TlaNode> = (source, { heap, modelValues }) => ({
   value: (node) => decodeTla({ heap, modelValues, source, quotesModelValues: true }, node),
 });
 
-/** Apalache lists the constants of `--cinit` in every state, like variables. So any name whose value never changes may be a constant. */
+/**
+ * Apalache lists the constants of `--cinit` in every state, like variables. Any name whose value never changes may therefore be a
+ * constant.
+ */
 export function openApalacheStates(source: TraceText, states: readonly WrittenState<TlaNode>[]): OpenTrace {
   const extras = [...(states[0]?.values ?? [])].flatMap(([name, first]) => {
     const text = textOfNode(first);
@@ -35,7 +41,7 @@ export function openApalacheModules(source: TraceText): readonly OpenTrace[] {
   return splitAtFirstStates(states).map((behaviour) => openApalacheStates(source, behaviour));
 }
 
-/** Apalache writes whole specifications in its intermediate form too. The module of a trace is named `counterexample`. */
+/** Recognizes a trace by its module name, because Apalache also writes whole specifications in this format. */
 export const APALACHE_JSON: RegExp = /"name":\s*"counterexample"/;
 
 /** @throws TlaError `usage` */
@@ -97,7 +103,7 @@ class IntermediateForm {
     );
   }
 
-  /** Names and values alternate. */
+  /** The items alternate between field names and values. */
   private fields(record: JsonNode, items: readonly TlaNode[]): ReadonlyMap<string, TlaNode> {
     const fields = new Map<string, TlaNode>();
     for (let i = 0; i < items.length; i += 2) {

@@ -1,15 +1,15 @@
 /**
- * With `-difftrace`, TLC prints only the variables that changed. This fills in the others.
+ * With `-difftrace`, TLC prints only the variables that changed. This module fills in the others.
  *
- * Versions after 1.7.4 compare the last but one state of a breadth-first counterexample with the state two steps before it, and print the
- * last state in full.
+ * TLC versions after 1.7.4 treat the end of a breadth-first counterexample differently. They print the last state in full, and
+ * compare the second-to-last state with the state two steps before it.
  */
 import { jsonError } from '../itf/json.ts';
 import type { TraceText, WrittenState } from './trace.ts';
 import { type TlaNode, textOfNode } from './value.ts';
 
 export interface PrintedState extends WrittenState<TlaNode> {
-  /** An empty line follows the state, so its end was not cut off. */
+  /** True if an empty line follows the state, which shows that it was not truncated. */
   readonly hasEnd: boolean;
 }
 
@@ -19,8 +19,9 @@ type Values = ReadonlyMap<string, TlaNode>;
 const COMPARES_WITH_PREDECESSOR = /TLC2 Version 2\.\d+ of \d|as lockstep has it|Simulation using seed|Deadlock reached/;
 
 /**
- * Completes the states. A state that merely lost some lines stays as it is, to be reported: it has no end, or it repeats an unchanged value.
- * @throws TlaError `usage` if a value depends on which state TLC compared with
+ * Fills in the omitted variables. A damaged state is left incomplete, so that it is reported later; it is recognized because it is
+ * truncated or repeats an unchanged value.
+ * @throws TlaError `usage` if a value depends on which earlier state TLC compared with
  */
 export function completed(source: TraceText, printed: readonly PrintedState[]): readonly WrittenState<TlaNode>[] {
   const states: WrittenState<TlaNode>[] = [];
@@ -39,7 +40,7 @@ export function completed(source: TraceText, printed: readonly PrintedState[]): 
   return states;
 }
 
-/** The state after the changes. Undefined if one of them changes nothing, because TLC would not have printed it. */
+/** Applies the changes to a state. Returns undefined if one of them changes nothing, because TLC would not have printed it. */
 function changed(base: Values, changes: Values): Values | undefined {
   return [...changes].some(([name, node]) => isSame(base.get(name), node)) ? undefined : new Map([...base, ...changes]);
 }

@@ -1,4 +1,4 @@
-/** Tells the format of a trace by its content, and opens it with the reader of that format. */
+/** Detects the format of a trace from its content, and opens it with the matching reader. */
 
 import { orUndefined } from '../checker/common/errors.ts';
 import type { Model } from '../checker/index.ts';
@@ -21,26 +21,28 @@ export interface NoTrace {
 }
 
 /**
- * Parses the traces in the text of a file, whose format is told by its content: ITF; TLC's output, also inside a CI log; the files of TLC's
- * `-dumpTrace` and `-simulate`, and its `_TTrace` modules; Apalache's `.tla`, `.json` and `MC.out` files; and newline-delimited JSON.
+ * Parses the traces in a file, detecting the format from the content. The supported formats are:
+ * - ITF and newline-delimited JSON
+ * - TLC's output (also inside a CI log), the files of `-dumpTrace` and `-simulate`, and `_TTrace` modules
+ * - Apalache's `.tla`, `.json` and `MC.out` files
  * @param path the name of the file in messages
  * @returns at least one trace; pass each to `decodeTrace`
- * @throws TlaError `usage`, with path, line and column, for a damaged trace. For a format without states, it names the option to use instead
+ * @throws TlaError `usage`, with path, line and column, for a damaged trace or a format that contains no states
  */
 export function openTraces(text: string, path: string): readonly OpenTrace[] {
   const format = formatOf(text);
   if (typeof format === 'function') return [format({ path, text })].flat();
-  // The ITF reader says best what is wrong with an empty file or with JSON.
+  // The ITF reader gives the best error message for an empty file or unknown JSON.
   if (format === UNKNOWN && /^\s*([{[]|$)/.test(text)) return [openItf({ path, text })];
   throw jsonError(path, text, 0, format.reason);
 }
 
-/** Gives the values of a trace their meaning in a model, for `replay`. @throws TlaError `usage` for a value that the model does not have */
+/** Decodes a trace's values for a model, so that `replay` can use it. @throws TlaError `usage` for a value that the model lacks */
 export function decodeTrace(trace: OpenTrace, { heap, modelValues, module }: Model): RecordedTrace {
   return trace.decode({ heap, modelValues, variables: new Set(module.variables.map(({ name }) => name)), texts: new KnownTexts() });
 }
 
-/** Why `openTraces` finds no trace in a text. Undefined if the text is a trace, even a damaged one. */
+/** Explains why `openTraces` would find no trace in a text. Returns undefined if the text is a trace, even a damaged one. */
 export function whyNoTrace(text: string): NoTrace | undefined {
   const format = formatOf(text);
   return typeof format === 'function' ? undefined : format;
@@ -102,13 +104,13 @@ function textFormat(text: string): Reader | NoTrace {
   return FORMATS.find(([pattern]) => text.search(pattern) >= 0)?.[1] ?? UNKNOWN;
 }
 
-/** JSON is known by the keys of its first object, in any order, and by whether another object follows. */
+/** Detects a JSON format from the keys of the first object, and from whether another object follows. */
 function jsonReader(text: string): Reader | undefined {
   if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
   if (!/^\s*\{/.test(text)) return undefined;
   const parser = new JsonParser(text, '');
   const keys = new Set<string>();
-  // The reader of the format reports what is malformed.
+  // Syntax errors are ignored here, because the format's reader reports them.
   const isFollowed = orUndefined(() => {
     parser.begin();
     parser.entries((key) => {

@@ -3,12 +3,12 @@
 /** Escape sequences, and the byte order marks of files that were joined. */
 const INVISIBLE = new RegExp(`${String.fromCharCode(27)}\\[[\\d;?]*[A-Za-z]|\\ufeff`, 'g');
 
-/** Lines that only TLC prints. Whatever precedes one on its line is a prefix. */
+/** Matches lines that only TLC prints. Any text before the match on the same line is a prefix. */
 const ANCHOR = /TLC2 Version \d|@!@!@STARTMSG \d+:\d+ @!@!@[ \t]*$|State 1: <Init.{0,200}>[ \t]*$/gm;
 
 const LONGEST_PREFIX = 300;
 
-/** The log with blanks in place of its prefixes, so that errors still name the right line and column. */
+/** Cleans a log. Prefixes are replaced by blanks, so that errors still name the right line and column. */
 export function plainLog(log: string): string {
   const text = withPlainSpaces(log.replace(INVISIBLE, ''));
   const prefixes = new Set<string>();
@@ -22,13 +22,13 @@ export function plainLog(log: string): string {
   return text.replace(new RegExp(`^[ \\t]*(?:${longestFirst.join('|')})`, 'gm'), (prefix) => ' '.repeat(prefix.length));
 }
 
-/** A no-break space in a string is part of the value. */
+/** Replaces no-break spaces, except inside strings, where they are part of the value. */
 function withPlainSpaces(text: string): string {
   if (!text.includes('\u00a0')) return text;
   return text.replace(/"(?:[^"\\\n]|\\.)*"|\u00a0/g, (found) => (found === '\u00a0' ? ' ' : found));
 }
 
-/** Matches the same prefix with other numbers in it, however they are padded. */
+/** Returns a pattern that matches the prefix with any numbers in it, however they are padded. */
 function patternOf(prefix: string): string {
   return prefix
     .trim()

@@ -1,7 +1,7 @@
 /**
- * Values that TLC wrote as JSON. Something is lost there: sets, sequences and functions over 1..n are arrays, model values are strings, the
- * keys of other functions are text. So a value is not read but recognised: a state of the specification fits if TLC could have
- * written it so. That takes no types, and leaves open only what TLC left open.
+ * Reads the traces that TLC writes as JSON. That format is lossy: sets and sequences both become arrays, and model values and
+ * function keys become strings. Values are therefore matched instead of decoded. A state of the specification matches if TLC could
+ * have written it as this JSON, so no type information is needed.
  */
 
 import type { Heap } from '../checker/index.ts';
@@ -21,12 +21,12 @@ import {
 } from './trace.ts';
 import { decodeTla, ValueReader } from './value.ts';
 
-/** How a line of newline-delimited JSON names the action that led to its state. */
+/** In newline-delimited JSON, this field names the action that led to the state. */
 const ACTION = '_action';
 
 const lossy: Decoding<JsonNode> = (source, model) => {
   const notation = new LossyJson(source, model);
-  return { value: (node) => notation.told(node), notation };
+  return { value: (node) => notation.idOf(node), notation };
 };
 
 const JSON_PARTS: NodeParts<JsonNode> = {
@@ -39,20 +39,20 @@ const JSON_PARTS: NodeParts<JsonNode> = {
   decoding: lossy,
 };
 
-/** A counterexample of TLC's. @throws TlaError `usage` */
+/** Opens a counterexample from `-dumpTrace json`. @throws TlaError `usage` */
 export function openJsonDump(source: TraceText): OpenTrace {
   const root = parseJson(source.text, source.path);
   const found = root.kind === 'object' ? root.entries.get('counterexample') : undefined;
   return openCounterexample(source, JSON_PARTS, found ?? root);
 }
 
-/** An array of states, as `JsonSerialize(file, Trace)` writes it. @throws TlaError `usage` */
+/** Opens an array of states, as `JsonSerialize(file, Trace)` writes it. @throws TlaError `usage` */
 export function openJsonSequence(source: TraceText): OpenTrace {
   return openSequence(source, JSON_PARTS, parseJson(source.text, source.path));
 }
 
 /**
- * Newline-delimited JSON: a state on each line, and in `_action` the name of the action that led to it, or TLC's record of it.
+ * Opens newline-delimited JSON with one state per line. The field `_action` may contain the action's name or TLC's record for it.
  * @throws TlaError `usage`
  */
 export function openJsonLines(source: TraceText): OpenTrace {
@@ -73,15 +73,13 @@ function actionOf(source: TraceText, node: JsonNode | undefined): WrittenAction<
   return { name: name.value, parameters: [] };
 }
 
-// What TLC loses when it writes values as JSON, and how a value is recognised nevertheless (see tlc-json.ts).
-
-/** The JSON of one trace. The same JSON has the same number. */
+/** The notation of one JSON trace. It assigns an id to each distinct JSON value, and matches TLA+ values against those. */
 class LossyJson implements Notation {
   private readonly source: TraceText;
   private readonly model: TraceModel;
   private readonly nodes: JsonNode[] = [];
   private readonly numbers: Map<string, number> = new Map();
-  /** What was asked before, for each number. */
+  /** For each id, the cached results of `matches`. */
   private readonly answers: Map<Id, boolean>[] = [];
 
   constructor(source: TraceText, model: TraceModel) {
@@ -89,12 +87,12 @@ class LossyJson implements Notation {
     this.model = model;
   }
 
-  /** The number of a node. @throws TlaError `usage` for what TLC does not write */
-  told(node: JsonNode): number {
+  /** Returns the id of a JSON value. @throws TlaError `usage` for JSON that TLC would never write */
+  idOf(node: JsonNode): number {
     const text = canonicalJson(node);
     const known = this.numbers.get(text);
     if (known !== undefined) return known;
-    this.refuseOthers(node);
+    this.validate(node);
     this.numbers.set(text, this.nodes.length);
     this.answers.push(new Map());
     return this.nodes.push(node) - 1;
@@ -117,7 +115,7 @@ class LossyJson implements Notation {
     try {
       return this.read(node, like);
     } catch {
-      // Values that cannot stand in one set: it was meant otherwise, and as text it can be shown all the same.
+      // The guess failed, for example on a set of incomparable elements. The raw JSON is still useful in a report.
       return this.model.heap.str(canonicalJson(node));
     }
   }
@@ -127,7 +125,7 @@ class LossyJson implements Notation {
     return node === undefined ? '' : canonicalJson(node);
   }
 
-  private refuseOthers(node: JsonNode): void {
+  private validate(node: JsonNode): void {
     const refuse = (message: string): never => {
       throw jsonError(this.source.path, this.source.text, node.at, message);
     };
@@ -135,8 +133,8 @@ class LossyJson implements Notation {
     if (node.kind === 'number' && !/^-?\d+$/.test(node.text)) refuse(`${node.text} is not an integer`);
     if (node.kind === 'number' && (Number(node.text) | 0) !== Number(node.text))
       refuse(`the integer ${node.text} does not fit into 32 bits, TLC's range`);
-    if (node.kind === 'array') for (const item of node.items) this.refuseOthers(item);
-    if (node.kind === 'object') for (const value of node.entries.values()) this.refuseOthers(value);
+    if (node.kind === 'array') for (const item of node.items) this.validate(item);
+    if (node.kind === 'object') for (const value of node.entries.values()) this.validate(value);
   }
 
   private fits(node: JsonNode, value: Id): boolean {
@@ -165,8 +163,8 @@ class LossyJson implements Notation {
   }
 
   /**
-   * The elements may stand in any order. The elements of a set can be compared with one another, so no two of them are written alike but for the order of
-   * what is in them: each item is taken by the first element that fits.
+   * Matches a set's elements with an array's items, in any order. Greedy matching is enough, because the elements of a set are
+   * comparable and so no item can match two of them.
    */
   private fitsSet(items: readonly JsonNode[], set: Id): boolean {
     const { heap } = this.model;
@@ -190,13 +188,13 @@ class LossyJson implements Notation {
     });
   }
 
-  /** The entry of a key that TLC writes otherwise than we do: with the elements of a set in another order. */
+  /** Finds the entry for a key that TLC formats differently, such as a set with its elements in another order. */
   private entryOf(entries: ReadonlyMap<string, JsonNode>, key: Id): JsonNode | undefined {
     for (const [text, node] of entries) if (this.keyValue(text) === key) return node;
     return undefined;
   }
 
-  /** The value of a key that is TLA+ text; undefined where it is none. */
+  /** Parses a key as a TLA+ value. Returns undefined if that fails. */
   private keyValue(text: string): Id | undefined {
     const source: TraceText = { path: this.source.path, text };
     const { heap, modelValues } = this.model;
@@ -209,7 +207,7 @@ class LossyJson implements Notation {
     }
   }
 
-  /** The value that was probably meant, where another one shows what kinds of values there are. */
+  /** Guesses which value the JSON means, using the similar value `like` to resolve ambiguities. */
   private read(node: JsonNode, like: Id | undefined): Id {
     const { heap, modelValues } = this.model;
     if (like !== undefined && this.fits(node, like)) return like;
@@ -266,7 +264,7 @@ class LossyJson implements Notation {
   }
 }
 
-/** How TLC writes the key of a function. */
+/** Formats a function's key as TLC does. */
 function keyText(heap: Heap, key: Id): string {
   return heap.kind(key) === K_STR ? heap.strVal(key) : heap.toText(key);
 }

@@ -1,4 +1,4 @@
-/** The counterexamples in TLC's console output, with and without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
+/** Reads the counterexamples in TLC's console output, with or without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
 import { jsonError } from '../itf/json.ts';
 import { openApalacheStates } from './apalache.ts';
 import { completed, type PrintedState } from './difftrace.ts';
@@ -6,27 +6,27 @@ import { printedAction, printedState, tlaText } from './tlc-text.ts';
 import { type OpenTrace, openStates, type TraceText, type WrittenAction, type WrittenLoop } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
-/** With `-tool`, a heading has no word before its number, and follows the line that starts its message. */
+/** With `-tool`, a state's heading omits the word "State" and follows a STARTMSG line. */
 const TOOL = String.raw`(?<tool>@!@!@STARTMSG (?:221[678]|2122):\d+ @!@!@\s+)`;
 const NUMBERED = String.raw`(?:State |${TOOL})(?<number>\d+):(?<how>.*)`;
 const BACK = String.raw`Back to state (?<back>\d+):?(?<backHow>.*)`;
-/** A behaviour of one state has no number. */
+/** TLC does not number the state of a behaviour that has only one. */
 const INITIAL = String.raw`(?:Error: )?(?:Invariant|Property) .* is violated by the initial state:[ \t]*`;
 const HEADING = new RegExp(String.raw`^[ \t]*(?:${NUMBERED}|${BACK}|${INITIAL})$`, 'gm');
 
 const BANNER = /^[ \t]*(?:TLC2 Version |@!@!@STARTMSG )/m;
 
-/** Is this the output of TLC, or a part of it that begins with a behaviour? */
+/** Returns true for TLC's output, or for an excerpt that contains the first state of a behaviour. */
 export function isOutput(text: string): boolean {
   return BANNER.test(text) || /^[ \t]*State 1: </m.test(text);
 }
 
-/** Is this the output of runs that ended without printing a behaviour? */
+/** Returns true if every run in the output finished without printing a behaviour. */
 export function showsNoBehaviour(text: string): boolean {
   return text.search(HEADING) < 0 && !/The (following )?behavior (up to|constitutes)/.test(text) && unfinishedRun(text) === undefined;
 }
 
-/** Where the first run ends that TLC did not finish. */
+/** Returns the offset at which the first unfinished run of TLC breaks off, if there is one. */
 function unfinishedRun(text: string): number | undefined {
   let isRunning = false;
   for (const { index, 1: start } of text.matchAll(/^[ \t]*(?:(TLC2 Version )|Finished(?: in |\. \())/gm)) {
@@ -41,7 +41,10 @@ interface Behaviour {
   loop?: WrittenLoop<TlaNode>;
 }
 
-/** The behaviours of an output; with `-continue`, or from several runs, there may be several. @throws TlaError `usage` if there is none */
+/**
+ * Opens the behaviours in TLC's output. There may be several, from `-continue` or from several runs. @throws TlaError `usage` if
+ * there is none
+ */
 export function openOutput(source: TraceText): readonly OpenTrace[] {
   const { path, text } = source;
   const cut = unfinishedRun(text);
@@ -68,7 +71,7 @@ function behavioursOf(source: TraceText): readonly Behaviour[] {
     const last = behaviours.at(-1);
     if (last === undefined) throw jsonError(source.path, source.text, at, `the behaviour begins with state ${index + 1}`);
     if (wayBack !== undefined) last.loop = { at, to: index, action: action() };
-    // A behaviour that stutters from here on takes no further step.
+    // A "Stuttering" heading has no state after it.
     else if (how.trim() !== 'Stuttering') {
       const reader = new ValueReader(source, end);
       last.states.push({ at, index, action: index === 0 ? undefined : action(), ...stateAt(source, reader) });

@@ -1,4 +1,4 @@
-/** The parts that TLC's formats share: a state and an action as TLA+ text, and the record or sequence that holds a whole trace. */
+/** Parsers that TLC's formats share: for states and actions as TLA+ text, and for the record or sequence that contains a whole trace. */
 import { jsonError } from '../itf/json.ts';
 import {
   type Decoding,
@@ -11,17 +11,15 @@ import {
 } from './trace.ts';
 import { decodeTla, NAME, type TlaNode, textOfNode, type ValueReader } from './value.ts';
 
-/** Values that are TLA+ text. */
+/** Decodes values that are written as TLA+ text. */
 export const tlaText: Decoding<TlaNode> = (source, { heap, modelValues }) => ({
   value: (node) => decodeTla({ heap, modelValues, source }, node),
 });
 
-// What TLC prints in the same words wherever it shows a behaviour: a state, and the action that led to it.
-
-/** The name of an action; one of an instance has the instance's before it. */
+/** Matches an action's name, including any instance prefix, as in `Inner!Send`. */
 const ACTION = new RegExp(`${NAME.source}(?:!${NAME.source})*`, 'uy');
 
-/** `/\ x = 1 /\ y = 2`; with a single variable `x = 1`. @throws TlaError `usage`, with its place, for anything else */
+/** Parses a state such as `/\ x = 1 /\ y = 2`, or `x = 1` if there is one variable. @throws TlaError `usage` on a syntax error */
 export function printedState(reader: ValueReader): ReadonlyMap<string, TlaNode> {
   const values = new Map<string, TlaNode>();
   reader.take('/\\');
@@ -35,23 +33,20 @@ export function printedState(reader: ValueReader): ReadonlyMap<string, TlaNode> 
 }
 
 /**
- * `<Phase1a(p1,1) line 111, col 5 to line 114, col 15 of module M>`; TLC 1.7.4 tells no parameters. Undefined where it names no action:
- * what has no name it calls Action. @throws TlaError `usage`, with its place, for a parameter that is no value
+ * Parses an action such as `<Phase1a(p1,1) line 111, col 5 to line 114, col 15 of module M>`. TLC 1.7.4 omits the parameters. Returns
+ * undefined for an unnamed action, which TLC calls `Action`.
+ * @throws TlaError `usage` if a parameter is not a value
  */
 export function printedAction(reader: ValueReader): WrittenAction<TlaNode> | undefined {
   if (!reader.take('<')) return undefined;
   const name = reader.match(ACTION);
   if (name === undefined || name === 'Action') return undefined;
   const parameters = reader.take('(') ? reader.list(')') : [];
-  // Other words stand here, too, such as `<Initial predicate>`.
+  // Other text can appear in the brackets too, such as `<Initial predicate>`.
   return reader.match(/>|line \d/y) === undefined ? undefined : { name, parameters };
 }
 
-// TLC's `-dumpTrace`: a record with the states, `<<1, [x |-> 0]>>, ...`, and the steps between them, `<<state, action, state>>`. As JSON
-// and as TLA+ text it is the same, but that in JSON sets are arrays. A lasso is a step whose target is not after its source; where it is the
-// source itself, TLC means that nothing happens any more, and names an action that was not taken.
-
-/** The parts of a node, in a format. */
+/** Accessors for the nodes of one format, so that the same code can read JSON and TLA+ text. */
 export interface NodeParts<N> {
   readonly at: (node: N) => number;
   readonly items: (node: N) => readonly N[] | undefined;
@@ -59,7 +54,7 @@ export interface NodeParts<N> {
   readonly integer: (node: N) => number | undefined;
   readonly string: (node: N) => string | undefined;
   readonly decoding: Decoding<N>;
-  /** The same text for the same value. */
+  /** Returns equal strings for equal values. */
   readonly text: (node: N) => string;
 }
 
@@ -73,7 +68,7 @@ export const TLA_PARTS: NodeParts<TlaNode> = {
   decoding: tlaText,
 };
 
-/** The trace of a sequence of states, each of which is a record. @throws TlaError `usage` for any other value */
+/** Opens a trace that is a sequence of records, one per state. @throws TlaError `usage` for any other value */
 export function openSequence<N>(source: TraceText, parts: NodeParts<N>, root: N, loop?: WrittenLoop<N>): OpenTrace {
   const refuse = (node: N, message: string): never => {
     throw jsonError(source.path, source.text, parts.at(node), message);
@@ -85,10 +80,14 @@ export function openSequence<N>(source: TraceText, parts: NodeParts<N>, root: N,
   return openStates(source, states, loop, parts.decoding);
 }
 
-/** The trace of a counterexample. @throws TlaError `usage` where it has not the form of one */
+/**
+ * Opens a counterexample from TLC's `-dumpTrace`. It is a record with the states (`<<1, [x |-> 0]>>`) and the steps between them
+ * (`<<state, action, state>>`). A step back to an earlier state closes a lasso. A step from the last state to itself means
+ * stuttering, and the action that TLC names for it is ignored.
+ * @throws TlaError `usage` if the value has another form
+ */
 export function openCounterexample<N>(source: TraceText, parts: NodeParts<N>, root: N): OpenTrace {
-  const reader = new CounterexampleReader(source, parts);
-  return reader.open(root);
+  return new CounterexampleReader(source, parts).open(root);
 }
 
 class CounterexampleReader<N> {
@@ -110,7 +109,7 @@ class CounterexampleReader<N> {
       const [from, how, to] = this.items(edge, 'a step');
       if (from === undefined || how === undefined || to === undefined)
         return this.refuse(edge, 'a step has a state, an action and a state');
-      const [a, b] = [this.known(from, numbered), this.known(to, numbered)];
+      const [a, b] = [this.checkedIndex(from, numbered), this.checkedIndex(to, numbered)];
       if (b === a + 1) actions.set(b, this.action(how));
       else if (b <= a && a === numbered.length - 1) loop = { at: parts.at(edge), to: b, action: a === b ? undefined : this.action(how) };
       else this.refuse(edge, `a step from state ${a + 1} to state ${b + 1}`);
@@ -133,7 +132,7 @@ class CounterexampleReader<N> {
     return this.parts.fields(node)?.get(name) ?? this.refuse(node, `a counterexample of TLC is a record with the field ${name}`);
   }
 
-  /** `<<1, [x |-> 0]>>`. */
+  /** Reads a numbered state, such as `<<1, [x |-> 0]>>`. */
   private numbered(node: N): { readonly node: N; readonly index: number; readonly values: ReadonlyMap<string, N> } {
     const [number, state] = this.items(node, 'a state with its number');
     const index = number === undefined ? undefined : this.parts.integer(number);
@@ -142,8 +141,8 @@ class CounterexampleReader<N> {
     return { node, index: index - 1, values };
   }
 
-  /** The index of a state that was told before; told again, it must be the same. */
-  private known(node: N, states: readonly { readonly node: N; readonly index: number }[]): number {
+  /** Returns the index of a state that a step refers to, after checking that it equals the state in the list. */
+  private checkedIndex(node: N, states: readonly { readonly node: N; readonly index: number }[]): number {
     const { index } = this.numbered(node);
     const before = states[index];
     if (before === undefined || this.parts.text(before.node) !== this.parts.text(node))
@@ -151,7 +150,7 @@ class CounterexampleReader<N> {
     return index;
   }
 
-  /** `[name |-> "Phase1a", context |-> [p |-> p1], parameters |-> <<"p">>]`. */
+  /** Reads an action, such as `[name |-> "Phase1a", context |-> [p |-> p1], parameters |-> <<"p">>]`. */
   private action(node: N): WrittenAction<N> {
     const fields = this.parts.fields(node);
     const name = fields?.get('name');

@@ -1,93 +1,91 @@
-/** Traces of any tool, before and after it is known which model they are of. */
+/** The types that all trace readers share, and the checks that turn a list of parsed states into a trace. */
 
 import type { Heap } from '../checker/index.ts';
 import type { Id } from '../checker/internal.ts';
 import { jsonError, lineAt } from '../itf/json.ts';
 import type { ItfState, ItfTrace, KnownTexts } from '../itf/trace.ts';
 
-/** What the values of a trace are read with. */
+/** The parts of a model that are needed to decode a trace's values. */
 export interface TraceModel {
   readonly heap: Heap;
   /** The names that are model values. */
   readonly modelValues: ReadonlySet<string>;
   /** The variables of the specification. */
   readonly variables: ReadonlySet<string>;
-  /** What was read before, for this model. */
+  /** The cache of decoded values for this model. */
   readonly texts: KnownTexts;
 }
 
 /**
- * How a trace writes values, where more than one value may have been written so. What stands in the trace for a value is then a number
- * of the notation's own.
+ * Interprets the values of a trace in a lossy format, where the same text can mean several values. Such a trace contains the
+ * notation's own ids instead of heap ids.
  */
 export interface Notation {
-  /** Could this value of the heap have been written so? */
+  /** Returns true if the heap value could have been written as the trace's value `told`. */
   matches(told: number, value: Id): boolean;
-  /** What was written as a value, of the form of another one as far as that goes. */
+  /** Converts a value of the trace to a heap value, using the similar value `like` to resolve ambiguities. */
   valueLike(told: number, like: Id): Id;
   toText(told: number): string;
 }
 
-/** A trace that was read: its values are those of the model's heap, unless it has a notation. */
+/** A decoded trace. Its values are ids in the model's heap, unless it has a `notation`. */
 export interface RecordedTrace extends ItfTrace {
   readonly notation?: Notation;
   /** For a trace from a file: the line on which each state begins, counted from 1. */
   readonly lines?: readonly number[];
 }
 
-/** A trace that was parsed; what its values are depends on the model. */
+/** A parsed trace whose values are not decoded yet, because their meaning depends on the model. */
 export interface OpenTrace {
   /** The names to which each state gives a value. */
   readonly vars: readonly string[];
-  /** The names in `vars` that the specification need not have: a tool's own variables, and constants. Decoding drops those it lacks. */
+  /** The names in `vars` that may be a tool's own variables or constants. Decoding drops them unless the specification declares them. */
   readonly extras: readonly string[];
   /** The line of the file on which each state begins, counted from 1. */
   readonly lines: readonly number[];
   /** The trace is in ITF, which numbers its states from 0. */
   readonly isItf?: true;
-  /** @throws TlaError `usage`, with path, line and column, for what is no value */
+  /** @throws TlaError `usage`, with path, line and column, for an invalid value */
   decode(model: TraceModel): RecordedTrace;
 }
 
-/** Where a trace comes from, for messages. */
+/** The file name and text of a trace. */
 export interface TraceText {
   readonly path: string;
   readonly text: string;
 }
 
-// States as they were written, made into a trace: which belong together, and whether any is missing.
-
-/** The action that led to a state; parameters in order. */
+/** The action that led to a state, with its parameters in order. */
 export interface WrittenAction<N> {
   readonly name: string;
   readonly parameters: readonly N[];
 }
 
-/** A state as it was written, its values as nodes of the format. */
+/** A parsed state. Its values are syntax nodes of the trace's format. */
 export interface WrittenState<N> {
   readonly at: number;
-  /** The position in the behaviour, from 0. */
+  /** The 0-based position in the behaviour. */
   readonly index: number;
   readonly action: WrittenAction<N> | undefined;
   readonly values: ReadonlyMap<string, N>;
 }
 
-/** Where a lasso goes on after its last state. */
+/** The step that closes a lasso, from the last state back to the state at index `to`. */
 export interface WrittenLoop<N> {
   readonly at: number;
   readonly to: number;
   readonly action: WrittenAction<N> | undefined;
 }
 
-/** How the values of a format are read for a model. */
+/** Creates the decoder of a format's values for one model. */
 export type Decoding<N> = (
   source: TraceText,
   model: TraceModel,
 ) => { readonly value: (node: N) => Id; readonly notation?: RecordedTrace['notation'] };
 
 /**
- * The trace of these states. The step that closes a lasso is one more step, to the values of the state where the loop begins.
- * @throws TlaError `usage` where a state is missing, or has not the variables of the first one
+ * Builds a trace from parsed states. A lasso gets one more state, which repeats the first state of the loop.
+ * @throws TlaError `usage` if a state is missing, or its variables differ from the first state's
  */
 export function openStates<N>(
   source: TraceText,
@@ -102,9 +100,9 @@ export function openStates<N>(
   written.forEach((state, i) => {
     if (state.index !== i)
       throw jsonError(source.path, source.text, state.at, `this is state ${state.index + 1}, where state ${i + 1} is expected`);
-    sameVariables(source, state, vars);
+    checkVariables(source, state, vars);
   });
-  const states = loop === undefined ? written : [...written, closing(source, written, loop)];
+  const states = loop === undefined ? written : [...written, loopState(source, written, loop)];
   const lines = states.map(({ at }) => lineAt(source, at));
   const decode = (model: TraceModel): RecordedTrace => {
     const { value, notation } = decoding(source, model);
@@ -128,13 +126,13 @@ export function openStates<N>(
   return { vars, extras, lines, decode };
 }
 
-/** Splits the states of files that were joined into their behaviours. */
+/** Splits the states of concatenated files into separate behaviours. */
 export function splitAtFirstStates<N>(states: readonly WrittenState<N>[]): readonly (readonly WrittenState<N>[])[] {
   const starts = [0, ...states.flatMap(({ index }, i) => (index === 0 && i > 0 ? [i] : []))];
   return starts.map((start, i) => states.slice(start, starts[i + 1]));
 }
 
-function sameVariables<N>(source: TraceText, state: WrittenState<N>, vars: readonly string[]): void {
+function checkVariables<N>(source: TraceText, state: WrittenState<N>, vars: readonly string[]): void {
   const here = [...state.values.keys()];
   const missing = vars.find((name) => !state.values.has(name));
   if (missing !== undefined)
@@ -144,7 +142,7 @@ function sameVariables<N>(source: TraceText, state: WrittenState<N>, vars: reado
     throw jsonError(source.path, source.text, state.at, `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`);
 }
 
-function closing<N>(source: TraceText, states: readonly WrittenState<N>[], loop: WrittenLoop<N>): WrittenState<N> {
+function loopState<N>(source: TraceText, states: readonly WrittenState<N>[], loop: WrittenLoop<N>): WrittenState<N> {
   const target = states[loop.to];
   if (target === undefined)
     throw jsonError(source.path, source.text, loop.at, `the trace goes back to state ${loop.to + 1}, which it does not have`);

@@ -1,7 +1,6 @@
 /**
- * TLA+ values as TLC prints them: integers, strings, booleans, model values, sets, intervals, tuples, records and functions. A reader
- * for these alone, and not the parser of modules: traces have many of them, a trace is not a module, and the `:>` and `@@` of a function
- * with thousands of keys would be nested as deeply there.
+ * Parses TLA+ values as TLC prints them: integers, strings, booleans, model values, sets, intervals, tuples, records and functions.
+ * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
  */
 
 import { TlaError } from '../checker/common/errors.ts';
@@ -12,7 +11,7 @@ import { decodeName, functionOf, recordOf, sequenceOf, setOf } from '../itf/valu
 import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
 import type { TraceText } from './trace.ts';
 
-/** A value as it was written; `at` is the offset of its first character in the text. */
+/** A parsed value. `at` is the offset of its first character in the text. */
 export type TlaNode = { readonly at: number } & (
   | { readonly k: 'int'; readonly text: string }
   | { readonly k: 'bool'; readonly value: boolean }
@@ -26,7 +25,7 @@ export type TlaNode = { readonly at: number } & (
   | { readonly k: 'interval'; readonly from: TlaNode; readonly to: TlaNode }
 );
 
-/** The same text for nodes that were written alike, wherever they stand. */
+/** Formats a node without its position, so that equally written values give equal strings. */
 export function textOfNode(node: TlaNode): string {
   switch (node.k) {
     case 'int':
@@ -50,7 +49,10 @@ export function textOfNode(node: TlaNode): string {
   }
 }
 
-/** Apalache writes a function as `SetAsFun({<<key, value>>})` and a variant as `Variant("Tag", value)`. Undefined for any other call. */
+/**
+ * Converts Apalache's `SetAsFun({<<key, value>>})` to a function and `Variant("Tag", value)` to a record. Returns undefined for other
+ * calls.
+ */
 export function apalacheCall(at: number, name: string, [first, second]: readonly TlaNode[]): TlaNode | undefined {
   if (name === 'Variant' && first?.k === 'str' && second !== undefined)
     return { k: 'record', at, fields: new Map([[first.value, second]]) };
@@ -62,16 +64,16 @@ export function apalacheCall(at: number, name: string, [first, second]: readonly
   return pairs.length === first.items.length ? { k: 'function', at, pairs } : undefined;
 }
 
-/** Nesting beyond this is refused before it exhausts the stack. */
+/** Deeper nesting is rejected, because it could overflow the stack. */
 const MAX_DEPTH = 500;
-/** An identifier of TLA+; that of a model value may begin with a digit. */
+/** A TLA+ identifier. It may begin with a digit. */
 export const NAME: RegExp = /[\p{L}\p{Nd}_]*\p{L}[\p{L}\p{Nd}_]*/uy;
 const INTEGER = /-?\d+(?![\p{L}\p{Nd}_])/uy;
 const ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', t: '\t', n: '\n', f: '\f', r: '\r' };
 
 /** Reads values from a text, one after another. Every error is a TlaError of class 'usage' with path, line and column. */
 export class ValueReader {
-  /** Where the next thing is read. */
+  /** The current offset in the text. */
   at: number;
   private readonly source: TraceText;
   private depth = 0;
@@ -85,14 +87,14 @@ export class ValueReader {
     throw jsonError(this.source.path, this.source.text, at, message);
   }
 
-  /** Passes over white space. @returns whether there is more */
+  /** Skips white space, and returns true if any text remains. */
   space(): boolean {
     const { text } = this.source;
     while (this.at < text.length && text.charCodeAt(this.at) <= 32) this.at++;
     return this.at < text.length;
   }
 
-  /** Passes over white space and then a word of punctuation, if it stands there. */
+  /** Skips white space, and consumes `word` if it comes next. */
   take(word: string): boolean {
     this.space();
     if (!this.source.text.startsWith(word, this.at)) return false;
@@ -104,7 +106,7 @@ export class ValueReader {
     if (!this.take(word)) this.expected(JSON.stringify(word));
   }
 
-  /** What a pattern (with the flag `y`) finds after white space. */
+  /** Skips white space, and consumes and returns a match of the pattern, which must have the flag `y`. */
   match(pattern: RegExp): string | undefined {
     this.space();
     pattern.lastIndex = this.at;
@@ -119,7 +121,7 @@ export class ValueReader {
     return this.fail(`unexpected ${JSON.stringify(text[this.at])} where ${what} is expected`);
   }
 
-  /** Makes sure that there is no more. */
+  /** Checks that only white space remains. */
   end(): void {
     if (this.space()) this.expected('the end');
   }
@@ -132,7 +134,7 @@ export class ValueReader {
     return node;
   }
 
-  /** Values up to a closing bracket. */
+  /** Parses comma-separated values up to a closing bracket. */
   list(close: string): readonly TlaNode[] {
     const items: TlaNode[] = [];
     if (this.take(close)) return items;
@@ -173,7 +175,7 @@ export class ValueReader {
     }
   }
 
-  /** `\uXXXX` is how `lockstep tlc` prints a character that would act on a terminal. */
+  /** Parses an escape sequence. `lockstep tlc` prints control characters as `\uXXXX`. */
   private escaped(): string {
     const { text } = this.source;
     const digits = /^u([0-9a-f]{4})/.exec(text.slice(this.at, this.at + 5))?.[1];
@@ -194,7 +196,7 @@ export class ValueReader {
     return fields;
   }
 
-  /** `(k1 :> v1 @@ k2 :> v2)`, or a value in parentheses. */
+  /** Parses `(k1 :> v1 @@ k2 :> v2)`, or a value in parentheses. */
   private function(at: number): TlaNode {
     const first = this.value();
     if (this.take(')')) return first;
@@ -210,17 +212,17 @@ export class ValueReader {
   }
 }
 
-/** What a name or a string means is a matter of the model. */
+/** The context for decoding a value. The model decides which names are model values. */
 export interface ValueContext {
   readonly heap: Heap;
-  /** The names that are model values; undefined: any name is one. */
+  /** The names that are model values. If undefined, every name is accepted. */
   readonly modelValues: ReadonlySet<string> | undefined;
   readonly source: TraceText;
   /** Apalache writes model values as strings. */
   readonly quotesModelValues?: boolean;
 }
 
-/** The value that was written. @throws TlaError `usage`, with its place, for names that are no model values, and for sets that cannot be */
+/** Converts a parsed value to a heap value. @throws TlaError `usage` for an unknown model value or a set of incomparable elements */
 export function decodeTla(context: ValueContext, node: TlaNode): Id {
   const mark = context.heap.begin();
   try {
@@ -271,7 +273,7 @@ function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNod
   const values = new Map<Id, Id>();
   for (const [key, value] of pairs) {
     const x = decode(context, key);
-    // In `f @@ g` the left one counts; but TLC writes every key once.
+    // `f @@ g` would keep the left value, but TLC never repeats a key, so a repeated key means that the trace is damaged.
     if (values.has(x)) return refuse(context, key, `the key ${context.heap.toText(x)} occurs twice in this function`);
     values.set(x, decode(context, value));
   }
@@ -282,6 +284,6 @@ function decodeInterval(context: ValueContext, from: TlaNode, to: TlaNode): Id {
   if (from.k !== 'int' || to.k !== 'int') return refuse(context, to, 'an interval has two integers');
   const [a, b] = [integer(context, from, from.text), integer(context, to, to.text)];
   const set = context.heap.interval(a, b);
-  // As in the states of our own engine: a set that is too large for its elements to be listed stays an interval.
+  // As in the engine's own states, an interval is expanded unless it is too large to enumerate.
   return context.heap.isEnumerable(set) ? context.heap.norm(set) : set;
 }

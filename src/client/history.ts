@@ -1,34 +1,34 @@
 import { at, insert, none, type Observer } from '../core/index.ts';
 import type { Answered, Client, ClientAction, ClientHistory, ClientSystem, Serial } from './types.ts';
 
-/** The history variables of ClientSessions.tla: what its properties speak of, and no process knows. */
+/** The history variables of ClientSessions.tla. Only properties read them; no process does. */
 
-/** ClientSessions!Init, the history: nothing was asked for, nothing answered. */
+/** The history's part of ClientSessions!Init. */
 export function initHistory(): ClientHistory {
   return { asked: none(), answers: none() };
 }
 
-/** The state of a client; a name that is no client's is a defect of the caller. */
+/** Returns the state of a client. Throws if the name does not belong to a client. */
 export function clientOf(s: ClientSystem, name: string): Client {
   const found = at(s.processes, name);
   if (found.role !== 'client') throw new Error(`${name} is no client`);
   return found;
 }
 
-/** ClientSessions!Ask: an operation is asked for now; whatever any client has been told by now comes before it. */
+/** ClientSessions!Ask: records a new operation, which must be ordered after every response that any client has received so far. */
 function Ask(h: ClientHistory, client: string, serial: Serial): ClientHistory {
   const after = h.answers.reduce((most, a) => Math.max(most, a.response), 0);
   return { ...h, asked: insert(h.asked, { client, serial, after }) };
 }
 
-/** ClientSessions!ReceiveAnswer, the history: an answer that its client waits for is remembered. */
+/** The history's part of ClientSessions!ReceiveAnswer: records an answer if the client was waiting for it. */
 function remember(h: ClientHistory, before: Client, a: Answered): ClientHistory {
   if (!before.outstanding.some((o) => o.serial === a.serial)) return h;
   const answers = insert(h.answers, a);
   return answers === h.answers ? h : { ...h, answers };
 }
 
-/** The history variables as an observer of the whole system. */
+/** Maintains the history variables for the whole system. */
 export const clientObserver: Observer<ClientSystem, ClientAction, ClientHistory> = {
   init: initHistory,
   next: (h, before, action) => {

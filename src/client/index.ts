@@ -1,4 +1,4 @@
-/** Clients of a replicated log, exactly once: spec/client/ClientSessions.tla as pure functions. */
+/** Client sessions, which let a replicated log execute each command exactly once: spec/client/ClientSessions.tla as pure functions. */
 export * as actions from './actions.ts';
 export { clientObserver, initHistory } from './history.ts';
 export {

@@ -14,8 +14,8 @@ import {
 } from './types.ts';
 
 /**
- * The invariants and action properties of spec/client/ClientSessions.tla, with its names: what the code can check of itself. The
- * refinement is between specifications and is checked there, and so is EventualReply, which needs fairness.
+ * An invariant of spec/client/ClientSessions.tla. The refinement and the liveness property EventualReply are checked only in the
+ * specification.
  */
 
 export type Invariant = (c: ClientModelConfig, s: ObservedClients) => boolean;
@@ -31,7 +31,7 @@ function clusterOf(s: ObservedClients): Cluster {
 
 const isUpTo = (x: number, most: number, least = 0): boolean => Number.isInteger(x) && x >= least && x <= most;
 
-/** ClientSessions!Entries: may this stand in the log? */
+/** ClientSessions!Entries: returns true if the entry is well formed for this model. */
 function isEntry(c: ClientModelConfig, e: Entry<Op>): boolean {
   if (!c.clients.includes(e.client) || !c.time.includes(e.time)) return false;
   if (e.type === 'register') return true;
@@ -47,13 +47,13 @@ function isMachine(c: ClientModelConfig, m: Machine<readonly Op[], number>, appl
   return isTime(m.time) && m.value.length <= applied && Object.values(m.sessions).every(isSession);
 }
 
-/** The values are such as the model has: entries, indexes, times, numbers of operations. */
+/** Entries, indexes, times and serial numbers are within the model's bounds. */
 export const TypeOK: Invariant = (c, s) => {
   const { log, suffix, leader, applied, machine } = clusterOf(s);
   const entries = [...log, ...suffix];
-  const fits = entries.length <= c.bounds.maxLog && entries.every((e) => isEntry(c, e)) && c.servers.includes(leader);
-  const serve = c.servers.every((x) => isUpTo(at(applied, x), log.length) && isMachine(c, at(machine, x), at(applied, x)));
-  const ask = c.clients.every((name) => {
+  const logOK = entries.length <= c.bounds.maxLog && entries.every((e) => isEntry(c, e)) && c.servers.includes(leader);
+  const serversOK = c.servers.every((x) => isUpTo(at(applied, x), log.length) && isMachine(c, at(machine, x), at(applied, x)));
+  const clientsOK = c.clients.every((name) => {
     const { session, next, outstanding } = clientOf(s, name);
     const known = [...(c.bounds.writes[name] ?? []), ...(c.bounds.reads[name] ?? [])];
     const used = Array.from({ length: next - 1 }, (_, n) => n + 1);
@@ -61,7 +61,7 @@ export const TypeOK: Invariant = (c, s) => {
       ? outstanding.every((o) => used.includes(o.serial))
       : false;
   });
-  return fits && serve && ask;
+  return logOK && serversOK && clientsOK;
 };
 
 /** No server ever executes an operation twice. */
@@ -71,13 +71,13 @@ export const AtMostOnceApplied: Invariant = (c, s) =>
     return value.every((op, j) => value.every((other, k) => j === k || compare(op, other) !== 0));
   });
 
-/** ClientSessions!AllAnswers: the answers to commands that clients have, or may get. */
+/** ClientSessions!AllAnswers: the answers to commands that have been received or are in flight. */
 function AllAnswers(c: ClientModelConfig, s: ObservedClients): readonly Answered[] {
   const inFlight = s.network.flatMap((m) => (m.type === 'Answer' ? [m] : []));
   return [...s.history.answers, ...inFlight].filter((a) => c.bounds.writes[a.client]?.includes(a.serial) === true);
 }
 
-/** Whoever asks for a command again is told what it was told before; also by other servers, from their tables. */
+/** All answers to one command are equal, including the answers stored in any server's session table. */
 export const SameSerialSameResponse: Invariant = (c, s) => {
   const all = AllAnswers(c, s);
   return all.every((a) => {
@@ -87,7 +87,7 @@ export const SameSerialSameResponse: Invariant = (c, s) => {
   });
 };
 
-/** What was answered was executed, and is never lost: every machine that is long enough has the command where the answer says. */
+/** An answered command is never lost. Every state machine that has advanced far enough contains it at the position in the answer. */
 export const AnsweredIsApplied: Invariant = (c, s) =>
   AllAnswers(c, s).every(({ client, serial, response }) =>
     c.servers.every((x) => {
@@ -109,7 +109,7 @@ export const SessionAgreement: Invariant = (c, s) => {
   );
 };
 
-/** An operation that was asked for when another had been answered comes after it; a read may see just what the other one saw. */
+/** An operation that starts after another was answered is ordered after it. A read may see the same state as the earlier operation. */
 export const Linearizable: Invariant = (c, s) =>
   s.history.answers.every((a) =>
     s.history.asked.every((q) => {
@@ -118,7 +118,7 @@ export const Linearizable: Invariant = (c, s) =>
     }),
   );
 
-/** The session that a client has was registered for it, and for nobody else. */
+/** A client's session was registered by that client. */
 export const SessionIsOwn: Invariant = (c, s) =>
   c.clients.every((name) => {
     const { session } = clientOf(s, name);
@@ -126,21 +126,21 @@ export const SessionIsOwn: Invariant = (c, s) =>
     return session === 0 || (entry?.type === 'register' && entry.client === name);
   });
 
-/** An answer goes to who asked: each one in flight is to an operation of its client. */
+/** Every answer in flight belongs to an operation that its client requested. */
 export const AnswersWereAsked: Invariant = (_, s) =>
   s.network.every((m) => m.type !== 'Answer' || s.history.asked.some((q) => q.client === m.client && q.serial === m.serial));
 
-/** What the consensus layer achieves as long as no session expires: no command stands in the log twice. */
+/** No command occurs twice in the log. This holds if the leader refuses duplicates and no session expires. */
 export const LogHasNoDuplicates: Invariant = (_, s) => {
   const { log, suffix } = clusterOf(s);
   const commands = [...log, ...suffix].flatMap((e) => (e.type === 'command' ? [e] : []));
   return commands.every((e, j) => commands.every((f, k) => j === k || e.client !== f.client || e.serial !== f.serial));
 };
 
-/** A client never counts back, not even in a crash. */
+/** A client's serial number never decreases, even across a crash. */
 export const MonotonicSerial: StepProperty = (c, s, t) => c.clients.every((x) => clientOf(t, x).next >= clientOf(s, x).next);
 
-/** As long as a server leads, it takes back no entry, and nothing that it has applied. */
+/** While a server remains the leader, it removes no entry from its log and its applied index never decreases. */
 export const LeaderForgetsNothing: StepProperty = (_, s, t) => {
   const [before, after] = [clusterOf(s), clusterOf(t)];
   if (after.leader !== before.leader) return true;
@@ -162,5 +162,5 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   LogHasNoDuplicates,
 };
 
-/** The properties of steps by name. */
+/** The step properties by name. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = { MonotonicSerial, LeaderForgetsNothing };

@@ -12,7 +12,7 @@ import type {
   Time,
 } from './types.ts';
 
-/** The messages of ClientSessions.tla. Each is made here alone, in one order of fields. */
+/** Constructors for the messages of ClientSessions.tla. `compare` depends on the order of fields, so messages are built only here. */
 
 /** `RegisterRequest(c)`. */
 export function registerRequest(client: string): RegisterRequest {
@@ -44,7 +44,7 @@ export function sessionExpired(client: string, session: Index): SessionExpired {
   return { type: 'SessionExpired', client, session };
 }
 
-/** `EntryOf(m, t)`: what a request is in the log, with the time that the leader's clock shows. */
+/** `EntryOf(m, t)`: the log entry for a request, stamped with the leader's time. */
 export function EntryOf<O>(m: LoggedRequest<O>, time: Time): Entry<O> {
   if (m.type === 'RegisterRequest') return { type: 'register', client: m.client, time };
   const { client, session, serial, lowest, op } = m;

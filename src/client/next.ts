@@ -11,8 +11,8 @@ import {
 } from './types.ts';
 
 /**
- * ClientSessions!Next: the domains of its quantifiers, and what each action is made of. The domains are constants, as in the
- * specification, but for the messages, which are taken from the network; whether an action is enabled is said by its guards alone.
+ * ClientSessions!Next: lists the instances of each action, and maps each one to a step of a process. Messages come from the network;
+ * all other parameters range over constants, as in the specification. Only the guards decide whether an action is enabled.
  */
 
 /** `Serial`: the numbers of all operations. */
@@ -38,8 +38,8 @@ export function actions(config: ClientModelConfig): readonly ClientAction[] {
   ];
 }
 
-/** What may become of a message in flight when it is received. */
-function received({ servers, time }: ClientModelConfig, m: Message): readonly ClientAction[] {
+/** Returns the actions that can receive a message. */
+function receiveActions({ servers, time }: ClientModelConfig, m: Message): readonly ClientAction[] {
   const c = m.client;
   switch (m.type) {
     case 'RegisterRequest':
@@ -60,12 +60,12 @@ function received({ servers, time }: ClientModelConfig, m: Message): readonly Cl
   }
 }
 
-/** What a message in flight gives rise to: it is received, or lost. */
+/** Returns the actions that receive or lose a message in flight. */
 export function deliveries(config: ClientModelConfig, m: Message): readonly ClientAction[] {
-  return [...received(config, m), { type: 'Lose', m }];
+  return [...receiveActions(config, m), { type: 'Lose', m }];
 }
 
-/** Whose step an action is, and what that process receives. An action says what its process can be asked to do, so it is its input. */
+/** Maps an action to the process that takes it. The action itself serves as that process's input. */
 export function move(_: ClientModelConfig, action: ClientAction): Move<ProcessInput, Message> {
   switch (action.type) {
     case 'Lose':
@@ -92,7 +92,7 @@ export function move(_: ClientModelConfig, action: ClientAction): Move<ProcessIn
   }
 }
 
-/** Clients, and the log with its servers, ready to be lifted to a whole system. In its network nothing is there twice, as in `msgs`. */
+/** The system of clients and the cluster. Its network has at most one copy of each message, like the set `msgs`. */
 export const client: Assembly<ClientModelConfig, ProcessState, ProcessInput, Message, ProcessDurable, ClientAction> = {
   protocol,
   network: 'once',

@@ -35,16 +35,16 @@ import {
   type StateMachine,
 } from './types.ts';
 
-/** The system that is checked, as a protocol: clients, and the log with its servers as one process. */
+/** The checked system as a `Protocol`. Each client is a process, and the log with all its servers is one more process. */
 
-/** The state machine that shows every execution: a list to which a command appends itself; it says how long the list is. */
+/** A state machine that makes every execution visible. Each command appends itself to a list, and the response is the list's length. */
 export const list: StateMachine<readonly Op[], Op, number> = {
   init: none(),
   execute: (value, op) => ({ value: [...value, op], response: value.length + 1 }),
   query: (value) => value.length,
 };
 
-/** ClientSessions!Init, for one process: nothing is in the log, and nobody has asked for anything. */
+/** ClientSessions!Init for one process: an empty log, or a client that has sent nothing. */
 export function init(c: ClientModelConfig, self: string): ProcessState {
   if (self !== CLUSTER) return RestartClient({ role: 'client', next: 1 });
   const machine = mapOf(c.servers, () => InitMachine(c));
@@ -55,7 +55,7 @@ function isClientInput(i: ProcessInput): i is ClientInput {
   return ['Register', 'SendCommand', 'SendRead', 'Retry', 'ReceiveSession', 'ReceiveAnswer', 'ReceiveExpired'].includes(i.type);
 }
 
-/** ClientSessions!Op: what a client asks for next. Its number and its serial number are the same. */
+/** ClientSessions!Op: the client's next operation, which is identified by its serial number. */
 function nextOp(self: string, s: Client): Op {
   return { client: self, number: s.next };
 }
@@ -102,28 +102,28 @@ function clusterStep(c: ClientModelConfig, s: Cluster, i: ClusterInput): Outcome
   }
 }
 
-/** One step of one process. An input that is not for its role is not enabled, whatever else it says. */
+/** Takes one step of one process. An input for the other role is not enabled. */
 export function step(c: ClientModelConfig, self: string, s: ProcessState, i: ProcessInput): Outcome<ProcessState, Message> {
   if (isClientInput(i)) return s.role === 'client' ? clientStep(c, self, s, i) : undefined;
   return s.role === 'cluster' ? clusterStep(c, s, i) : undefined;
 }
 
-/** What has to be on disk before any message of the step leaves: of a client, the serial number. The log is another protocol's affair. */
+/** The state that must be on disk before a step's messages are sent. A client stores its serial number; the cluster keeps everything. */
 export function durable(s: ProcessState): ProcessDurable {
   return s.role === 'client' ? { role: s.role, next: s.next } : s;
 }
 
-/** The process after a crash, from what was on disk. The log with all its servers is never down; single servers are, in `RestartServer`. */
+/** Restarts a process from its durable state. The cluster as a whole never crashes; `RestartServer` restarts a single server. */
 export function restart(_: ClientModelConfig, __: string, d: ProcessDurable): ProcessState {
   return d.role === 'client' ? RestartClient(d) : d;
 }
 
-/** The four functions together, as a driver or a system wants them. */
+/** The protocol's four functions, for a driver or a system. */
 export const protocol: Protocol<ClientModelConfig, ProcessState, ProcessInput, Message, ProcessDurable> = { init, step, durable, restart };
 
 /**
- * Whom a client asks: any server may lead, so it goes round. After a server that does not answer, or that says that it does not lead,
- * comes the one that was hinted at, if it is another one, or else the next of the list.
+ * Chooses the server that a client tries next, after `asked` has timed out or denied being the leader. It follows a hint that names
+ * another known server, and otherwise goes round the list.
  */
 export function NextServer(servers: readonly string[], asked: string | undefined, hint?: string): string | undefined {
   if (hint !== undefined && hint !== asked && servers.includes(hint)) return hint;

@@ -1,49 +1,48 @@
 import type { Observed, System } from '../core/index.ts';
 
 /**
- * The data of clients and their sessions: what spec/client/ClientSessions.tla declares, with its names. How the state of the code
- * corresponds to the variables of the specification, where `s` is a `ClientSystem`, and the log with its servers is the process
- * `CLUSTER`:
+ * The types of spec/client/ClientSessions.tla, with the same names. The table shows where each variable of the specification is in
+ * a `ClientSystem` `s`. The process `CLUSTER` represents the log and its servers.
  *
- * | ClientSessions.tla | code                                  | where they differ in form                             |
+ * | ClientSessions.tla | code                                  | differences in form                                   |
  * |--------------------|---------------------------------------|-------------------------------------------------------|
  * | `log`              | `s.processes[CLUSTER].log`            |                                                       |
  * | `leader`           | `s.processes[CLUSTER].leader`         |                                                       |
  * | `suffix`           | `s.processes[CLUSTER].suffix`         |                                                       |
  * | `applied[s]`       | `s.processes[CLUSTER].applied[s]`     |                                                       |
- * | `machine[s]`       | `s.processes[CLUSTER].machine[s]`     | a client without a session is not among its `sessions`|
+ * | `machine[s]`       | `s.processes[CLUSTER].machine[s]`     | `sessions` omits clients without a session            |
  * | `session[c]`       | `s.processes[c].session`              |                                                       |
  * | `next[c]`          | `s.processes[c].next`                 |                                                       |
- * | `outstanding[c]`   | `s.processes[c].outstanding`          | with what was asked, to ask it again; sorted          |
- * | `msgs`             | `s.network`                           | a set of messages: here sorted, none twice            |
- * | `asked`            | `s.history.asked`                     | a set: here sorted                                    |
- * | `answers`          | `s.history.answers`                   | a set: here sorted                                    |
+ * | `outstanding[c]`   | `s.processes[c].outstanding`          | sorted; includes each operation, for retries          |
+ * | `msgs`             | `s.network`                           | a sorted list without duplicates                      |
+ * | `asked`            | `s.history.asked`                     | a sorted list                                         |
+ * | `answers`          | `s.history.answers`                   | a sorted list                                         |
  *
- * Three types are the application's, and parameters here: `O`, what a client asks of the state machine; `R`, what it says to that; `V`,
- * its value. All must be plain data. Serial numbers, indexes of the log and times are numbers.
+ * The application supplies three types, which must be plain data: `O` is an operation, `R` is a response, and `V` is the value of
+ * the state machine.
  */
 
-/** The place of an entry in the log, from 1. */
+/** A position in the log, starting at 1. */
 export type Index = number;
 
-/** The number that a client gives to an operation, from 1. */
+/** A client's sequence number for an operation, starting at 1. */
 export type Serial = number;
 
-/** What clocks show, in whatever unit the timeout has. */
+/** A clock reading, in the same unit as the session timeout. */
 export type Time = number;
 
-/** In place of the number of a session: none. No entry has this index. */
+/** The session id that means "no session". No entry has this index. */
 export const NO_SESSION: Index = 0;
 
-/** The name of the process that is the log with its servers. */
+/** The name of the process that represents the log and its servers. */
 export const CLUSTER = 'cluster';
 
-/** What sessions are put around: the application's state machine, which must be deterministic. */
+/** The application's state machine, which the session layer wraps. It must be deterministic. */
 export interface StateMachine<V, O, R> {
   readonly init: V;
-  /** `time`: the latest of any entry up to this one. It never goes back, and is the same for all servers. */
+  /** Executes a command. `time` is the latest time of any entry so far, so it never decreases and is the same on all servers. */
   execute(value: V, op: O, time?: Time): { readonly value: V; readonly response: R };
-  /** What it says without changing. */
+  /** Answers a read without changing the value. */
   query(value: V, op: O, time?: Time): R;
 }
 
@@ -53,7 +52,7 @@ export interface RegisterRequest {
   readonly client: string;
 }
 
-/** A client asks for a command, under its session and serial number; it waits for no answer to a number below `lowest`. */
+/** A client submits a command. `lowest` confirms that it no longer waits for answers to lower serial numbers. */
 export interface CommandRequest<O> {
   readonly type: 'CommandRequest';
   readonly client: string;
@@ -74,14 +73,14 @@ export interface ReadRequest<O> {
 /** The requests that go through the log. */
 export type LoggedRequest<O> = RegisterRequest | CommandRequest<O>;
 
-/** The client has this session. */
+/** Tells a client its session id. */
 export interface RegisterReply {
   readonly type: 'RegisterReply';
   readonly client: string;
   readonly session: Index;
 }
 
-/** What the state machine said to the operation of this number. */
+/** The state machine's response to one operation. */
 export interface Answer<R> {
   readonly type: 'Answer';
   readonly client: string;
@@ -89,7 +88,7 @@ export interface Answer<R> {
   readonly response: R;
 }
 
-/** The session is not there. Of its commands without an answer nobody knows whether they were executed. */
+/** The session no longer exists. Its unanswered commands may or may not have been executed. */
 export interface SessionExpired {
   readonly type: 'SessionExpired';
   readonly client: string;
@@ -104,7 +103,7 @@ export type ClientMessage<O, R> = LoggedRequest<O> | ReadRequest<O> | Reply<R>;
 export interface RegisterEntry {
   readonly type: 'register';
   readonly client: string;
-  /** What the clock of the leader showed that appended it. */
+  /** The leader's time when it appended the entry. */
   readonly time: Time;
 }
 
@@ -121,25 +120,25 @@ export interface CommandEntry<O> {
 
 export type Entry<O> = RegisterEntry | CommandEntry<O>;
 
-/** What a session answered to one serial number. */
+/** A stored response to the command with this serial number. */
 export interface Response<R> {
   readonly serial: Serial;
   readonly response: R;
 }
 
-/** What the state machine knows of a client. */
+/** The state machine's record of one client. */
 export interface Session<R> {
-  /** The index of the entry that registered it: no other session ever has this number. */
+  /** The index of the entry that registered the session, which makes the id unique. */
   readonly id: Index;
-  /** The client waits for no answer below. */
+  /** The client no longer waits for answers to serial numbers below this. */
   readonly lowest: Serial;
   /** Sorted by serial number. */
   readonly responses: readonly Response<R>[];
-  /** The time of its last command. */
+  /** The time of the session's last command. */
   readonly active: Time;
 }
 
-/** A state machine with its sessions. All of it is plain data, and all of it belongs into a snapshot. */
+/** A state machine with its sessions. It is plain data, and a snapshot must contain all of it. */
 export interface Machine<V, R> {
   /** The latest time of any entry. */
   readonly time: Time;
@@ -147,16 +146,16 @@ export interface Machine<V, R> {
   readonly value: V;
 }
 
-/** What the session layer is told: the same on all servers, or they would not agree. */
+/** The settings of the session layer. They must be the same on all servers. */
 export interface SessionConfig<V, O, R> {
   readonly machine: StateMachine<V, O, R>;
-  /** A session without a command for so long expires. */
+  /** A session expires after this much time without a command. */
   readonly timeout: Time;
-  /** Does the state machine pass over what it has executed before? Off only to show what happens then. */
+  /** If true, the state machine skips commands that it has already executed. Turn it off only to demonstrate the resulting bug. */
   readonly filters: boolean;
 }
 
-/** The bounds of a model; without them everything may be done. */
+/** The bounds of a model. Without them, no action is restricted. */
 export interface Bounds {
   readonly writes: Readonly<Record<string, readonly Serial[]>>;
   readonly reads: Readonly<Record<string, readonly Serial[]>>;
@@ -165,75 +164,73 @@ export interface Bounds {
   readonly crashable: readonly string[];
 }
 
-/** What clients are told. */
+/** The settings of a client. */
 export interface ClientConfig {
-  /** So many operations of a client may be outstanding at once. */
+  /** The maximum number of outstanding operations per client. */
   readonly window: number;
-  /** Does a client ask again? Off only to show what happens then. */
+  /** If true, a client resends unanswered requests. Turn it off only to demonstrate the resulting bug. */
   readonly retries: boolean;
   readonly bounds?: Bounds;
 }
 
-/** What the log with its servers is told. */
+/** The settings of the cluster. */
 export interface ClusterConfig<V, O, R> extends SessionConfig<V, O, R> {
   readonly servers: readonly string[];
-  /** The server that leads at first. */
+  /** The initial leader. */
   readonly first: string;
-  /** Does the leader refuse to append what is in the log before? */
+  /** If true, the leader refuses to append a request that is already in the log. */
   readonly refuses: boolean;
   readonly bounds?: Bounds;
 }
 
-/** An operation without an answer, with all that is needed to ask again. */
+/** An unanswered operation, with everything needed to resend it. */
 export interface Outstanding<O> {
   readonly serial: Serial;
   readonly kind: 'command' | 'read';
   readonly op: O;
 }
 
-/** A client. */
+/** The state of a client. */
 export interface ClientState<O> {
   readonly role: 'client';
-  /** The session that it believes to have. */
+  /** The client's session id. The session may already have expired on the servers. */
   readonly session: Index;
-  /** The serial number of its next operation: durable, or a number would be used twice. */
+  /** The serial number of the next operation. It is durable, so that no number is used twice. */
   readonly next: Serial;
   /** Sorted by serial number. */
   readonly outstanding: readonly Outstanding<O>[];
 }
 
-/** What a client must have on disk. One that keeps nothing needs a name that nobody had before. */
+/** The state that a client must keep on disk. A client without a disk needs a new name after every restart. */
 export interface ClientDurable {
   readonly role: 'client';
   readonly next: Serial;
 }
 
-/** A replicated log, in the abstract, and the state machines of its servers. */
+/** An abstract replicated log, and the state machine of each server. */
 export interface ClusterState<V, O, R> {
   readonly role: 'cluster';
   /** The committed entries. */
   readonly log: readonly Entry<O>[];
   readonly leader: string;
-  /** What the leader has appended and is not committed. */
+  /** The leader's uncommitted entries. */
   readonly suffix: readonly Entry<O>[];
-  /** So many entries are in the machine of each server. */
+  /** The number of entries that each server has applied. */
   readonly applied: Readonly<Record<string, Index>>;
   readonly machine: Readonly<Record<string, Machine<V, R>>>;
 }
 
-// The system that is checked: with the state machine that shows every execution.
-
-/** The number-th operation of a client. */
+/** An operation in the checked system, identified by its client and a number. */
 export interface Op {
   readonly client: string;
   readonly number: number;
 }
 
-/** All the constants, and the bounds of a model. */
+/** The constants and bounds of a model. */
 export interface ClientModelConfig extends ClientConfig, ClusterConfig<readonly Op[], Op, number> {
   readonly clients: readonly string[];
   readonly time: readonly Time[];
-  /** The clients that restart. */
+  /** The clients that may restart. */
   readonly forgetful: readonly string[];
   readonly bounds: Bounds;
 }
@@ -245,7 +242,7 @@ export type ProcessState = Cluster | Client;
 export type ProcessDurable = Cluster | ClientDurable;
 export type ClientSystem = System<ProcessState, Message>;
 
-/** When an operation was first asked for, the highest response that any client had was `after`. */
+/** An operation that a client started. `after` is the highest response that any client had received at that time. */
 export interface Asked {
   readonly client: string;
   readonly serial: Serial;
@@ -259,7 +256,7 @@ export interface Answered {
   readonly response: number;
 }
 
-/** What properties speak of, and no process knows. */
+/** The history variables, which only properties read. */
 export interface ClientHistory {
   readonly asked: readonly Asked[];
   readonly answers: readonly Answered[];
@@ -267,7 +264,7 @@ export interface ClientHistory {
 
 export type ObservedClients = Observed<ClientSystem, ClientHistory>;
 
-/** What a client does, as its protocol takes it. */
+/** The inputs of a client. */
 export type ClientInput =
   | { readonly type: 'Register' }
   | { readonly type: 'SendCommand' }
@@ -277,7 +274,7 @@ export type ClientInput =
   | { readonly type: 'ReceiveAnswer'; readonly m: Answer<number> }
   | { readonly type: 'ReceiveExpired'; readonly m: SessionExpired };
 
-/** What the log and its servers do. */
+/** The inputs of the cluster. */
 export type ClusterInput =
   | { readonly type: 'AppendEntry'; readonly t: Time; readonly m: LoggedRequest<Op> }
   | { readonly type: 'AnswerDuplicate'; readonly m: LoggedRequest<Op> }
@@ -291,7 +288,7 @@ export type ClusterInput =
 
 export type ProcessInput = ClientInput | ClusterInput;
 
-/** The actions of the whole system: those of clients say whose, and those that receive say what. */
+/** The actions of the whole system. `c` names the client, and `m` is the message that is received or lost. */
 export type ClientAction =
   | (ClientInput & { readonly c: string })
   | (Extract<ClusterInput, { readonly m: unknown }> & { readonly c: string })

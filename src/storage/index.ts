@@ -1,6 +1,6 @@
 /**
- * What storage does when machines stop: a virtual disk whose crash keeps any part of what was not synced, two layouts of a file on it, and
- * the core of Raft on such disks. The specifications are in spec/storage.
+ * Models of storage under crashes: a virtual disk on which a crash keeps any part of the unsynced data, two file layouts on that
+ * disk, and the core of Raft on such disks. The specifications are in spec/storage.
  */
 export {
   type Blocks,

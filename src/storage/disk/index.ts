@@ -1,42 +1,42 @@
 import { assert, insert, type Model, none, type Tagged } from '../../core/index.ts';
 
 /**
- * A file on a disk behind the cache of the operating system, as in spec/storage/Disk.tla: pure, so that a checker can try all that a crash
- * may leave, and a simulator can draw it. What can go wrong is an argument: which of the dirty blocks have reached the disk, and which in part.
+ * A file behind the operating system's page cache, as in spec/storage/Disk.tla. The functions are pure: the caller says which dirty
+ * blocks a failure leaves written or torn. A checker can therefore try every outcome, and a simulator can pick one at random.
  */
 
-/** The blocks of a file by their numbers. */
+/** The blocks of a file, by block number. */
 export type Blocks<C> = Readonly<Record<number, C>>;
 
-/** `C` is what a block holds. */
+/** A file whose blocks have contents of type `C`. */
 export interface Disk<C> {
-  /** What a read gives. Volatile. */
+  /** The contents that a read returns. Volatile. */
   readonly cache: Blocks<C>;
-  /** What is on the disk. Durable. */
+  /** The contents on the disk. Durable. */
   readonly disk: Blocks<C>;
-  /** The numbers of the blocks that the kernel knows it has to write, sorted. Volatile. */
+  /** The sorted numbers of the blocks that the kernel still has to write. Volatile. */
   readonly dirty: readonly number[];
 }
 
-/** What a crash, or an fsync that fails, has left of the dirty blocks: those written as a whole, and those written in part. */
+/** The effect of a crash or a failed fsync on the dirty blocks: `kept` blocks were written completely, `torn` blocks only in part. */
 export interface Left {
   readonly kept: readonly number[];
   readonly torn: readonly number[];
 }
 
-/** A disk on which nothing is on its way. */
+/** Returns a disk with these blocks and no pending writes. */
 export function clean<C>(blocks: Blocks<C>): Disk<C> {
   return { cache: blocks, disk: blocks, dirty: none() };
 }
 
-/** A block that must be there: numbers come from the configuration, so a missing one is a defect. */
+/** Returns a block, which must exist. Block numbers come from the configuration, so a missing block is a bug. */
 export function blockOf<C>(blocks: Blocks<C>, b: number): C {
   const content = blocks[b];
   assert(content !== undefined, `there is no block ${b}`);
   return content;
 }
 
-/** Disk!Partly. The disk when of the dirty blocks some have been written, and some in part: `torn` is what those hold. */
+/** Disk!Partly. The disk's contents after some dirty blocks were written. Each torn block gets the content `torn`. */
 function partly<C>(d: Disk<C>, left: Left, torn: C): Blocks<C> {
   const after: Record<number, C> = { ...d.disk };
   for (const b of left.kept) after[b] = blockOf(d.cache, b);
@@ -44,44 +44,44 @@ function partly<C>(d: Disk<C>, left: Left, torn: C): Blocks<C> {
   return after;
 }
 
-/** Disk!CanBeLeft. Only what is dirty is written, and no block both as a whole and in part. */
+/** Disk!CanBeLeft. Only dirty blocks can be written, and no block is both kept and torn. */
 function canBeLeft<C>(d: Disk<C>, { kept, torn }: Left): boolean {
   if (!kept.every((b) => d.dirty.includes(b))) return false;
   return torn.every((b) => d.dirty.includes(b) && !kept.includes(b));
 }
 
-/** Disk!Write. The program writes blocks: into the cache, and to the disk some time. */
+/** Disk!Write. The program writes blocks to the cache. They reach the disk later. */
 export function write<C>(d: Disk<C>, blocks: Blocks<C>): Disk<C> {
   const numbers = Object.keys(blocks).map(Number);
   return { cache: { ...d.cache, ...blocks }, disk: d.disk, dirty: numbers.reduce<readonly number[]>(insert, d.dirty) };
 }
 
-/** Disk!Fsync. All that was dirty is on the disk. */
+/** Disk!Fsync. Every dirty block reaches the disk. */
 export function fsync<C>(d: Disk<C>): Disk<C> {
   const after: Record<number, C> = { ...d.disk };
   for (const b of d.dirty) after[b] = blockOf(d.cache, b);
   return { cache: d.cache, disk: after, dirty: none() };
 }
 
-/** Disk!FsyncFails. Some of it is on the disk, and the kernel has forgotten what is not. `undefined` if that cannot be left. */
+/** Disk!FsyncFails. Some dirty blocks reach the disk, and the kernel marks them all clean. Returns `undefined` if `left` is impossible. */
 export function fsyncFails<C>(d: Disk<C>, left: Left, torn: C): Disk<C> | undefined {
   if (!canBeLeft(d, left)) return undefined;
   return { cache: d.cache, disk: partly(d, left, torn), dirty: none() };
 }
 
-/** Disk!KernelWrites. The kernel writes a dirty block because it likes to. `undefined` if the block is not dirty. */
+/** Disk!KernelWrites. The kernel writes a dirty block in the background. Returns `undefined` if the block is not dirty. */
 export function kernelWrites<C>(d: Disk<C>, b: number): Disk<C> | undefined {
   if (!d.dirty.includes(b)) return undefined;
   return { cache: d.cache, disk: { ...d.disk, [b]: blockOf(d.cache, b) }, dirty: d.dirty.filter((other) => other !== b) };
 }
 
-/** Disk!PowerFails. The machine stops and starts again: what is read now comes from the disk. `undefined` if that cannot be left. */
+/** Disk!PowerFails. The machine restarts and loses its cache. Returns `undefined` if `left` is impossible. */
 export function powerFails<C>(d: Disk<C>, left: Left, torn: C): Disk<C> | undefined {
   if (!canBeLeft(d, left)) return undefined;
   return clean(partly(d, left, torn));
 }
 
-/** A block goes bad on a machine that is down: what was written long ago cannot be read any more. */
+/** A block becomes unreadable while the machine is down (bit rot). */
 export function rots<C>(d: Disk<C>, b: number, torn: C): Disk<C> {
   const after = { ...d.disk, [b]: torn };
   return { cache: after, disk: after, dirty: d.dirty };
@@ -94,22 +94,22 @@ export function subsets<T>(all: readonly T[]): readonly (readonly T[])[] {
   return found;
 }
 
-/** All that may be said of what is left of these blocks, possible or not. */
+/** Returns every combination of kept and torn blocks, including impossible ones. */
 export function lefts(blocks: readonly number[]): readonly Left[] {
   const all = subsets(blocks);
   return all.flatMap((kept) => all.map((torn) => ({ kept, torn })));
 }
 
-/** A storage as a whole system: where it starts, the domains of its Next, and what each action does. */
+/** A storage model: its initial state, its actions, and the effect of each action. */
 export interface Storage<C, S, A extends Tagged> {
   init(config: C): S;
   /** Every instance of every action, in the order of Next. */
   actions(config: C): readonly A[];
-  /** `undefined`: not enabled. */
+  /** Returns `undefined` if the action is not enabled. */
   step(config: C, state: S, action: A): S | undefined;
 }
 
-/** A storage with its constants. */
+/** Builds the model of a storage for one configuration. */
 export function storageModel<C, S, A extends Tagged>(storage: Storage<C, S, A>, config: C): Model<S, A> {
   const all = storage.actions(config);
   return { init: () => [storage.init(config)], actions: () => all, next: (s, action) => storage.step(config, s, action) };

@@ -17,13 +17,13 @@ import {
 } from './types.ts';
 
 /**
- * The actions of spec/storage/LogFile.tla, in its order and with its names: one function for each. A guard is an early
- * `return undefined`, one for each conjunct, in the order of the conjuncts.
+ * The actions of spec/storage/LogFile.tla, one function each, with the same names and in the same order. Each guard is an early
+ * `return undefined`, in the order of the conjuncts.
  */
 
 type After = LogFileState | undefined;
 
-/** LogFile!WriteRecord. The server writes a record behind the last one; its mark says how many are durable now. */
+/** LogFile!WriteRecord. The server appends a record, whose mark is the number of records that are durable so far. */
 export function WriteRecord(c: LogFileConfig, s: LogFileState, v: Value): After {
   if (s.status !== 'up') return undefined;
   if (s.length >= c.blocks.length) return undefined;
@@ -36,18 +36,18 @@ export function WriteRecord(c: LogFileConfig, s: LogFileState, v: Value): After 
   };
 }
 
-/** LogFile!MaySync: not after fsync has failed, as it would have nothing to do, and succeed. */
+/** LogFile!MaySync. The server must not retry a failed fsync, because the retry would find nothing dirty and report success. */
 function MaySync(s: LogFileState): boolean {
   return (s.status === 'up' || s.status === 'repair') && s.file.dirty.length > 0;
 }
 
-/** LogFile!Sync. fsync says that all of it is on the disk. If a tail had to be erased, that is done now. */
+/** LogFile!Sync. A successful fsync makes every record durable, and completes a repair if one is in progress. */
 export function Sync(s: LogFileState): After {
   if (!MaySync(s)) return undefined;
   return { ...s, file: fsync(s.file), status: 'up', synced: s.length };
 }
 
-/** LogFile!SyncFails. What the disk has now cannot be found out from the cache: the server must go down. */
+/** LogFile!SyncFails. The cache no longer shows what is on the disk, so the server must stop. */
 export function SyncFails(s: LogFileState, kept: readonly number[], torn: readonly number[]): After {
   if (!MaySync(s)) return undefined;
   const file = fsyncFails(s.file, { kept, torn }, TORN);
@@ -55,7 +55,7 @@ export function SyncFails(s: LogFileState, kept: readonly number[], torn: readon
   return { ...s, file, status: 'failed' };
 }
 
-/** LogFile!WriteBack. The kernel writes a block that nobody has asked it to write. */
+/** LogFile!WriteBack. The kernel writes a dirty block in the background. */
 export function WriteBack(c: LogFileConfig, s: LogFileState, b: number): After {
   if (!c.mapped) return undefined;
   const file = kernelWrites(s.file, b);
@@ -63,12 +63,12 @@ export function WriteBack(c: LogFileConfig, s: LogFileState, b: number): After {
   return { ...s, file };
 }
 
-/** LogFile!Acknowledgeable: which records may be acknowledged. */
+/** LogFile!Acknowledgeable: the number of records that may be acknowledged. */
 function Acknowledgeable(s: LogFileState): number {
   return s.synced;
 }
 
-/** LogFile!Ack. The client of the first n records is told: they are durable. */
+/** LogFile!Ack. The server tells the client that the first n records are durable. */
 export function Ack(s: LogFileState, n: number): After {
   if (s.status !== 'up') return undefined;
   if (n <= s.history.acked.length) return undefined;
@@ -76,7 +76,7 @@ export function Ack(s: LogFileState, n: number): After {
   return { ...s, history: { ...s.history, acked: log(s).slice(0, n) } };
 }
 
-/** LogFile!Applicable: a page that is mapped may be saved as soon as it is changed, so it must not know of what a crash may take away. */
+/** LogFile!Applicable. The kernel may save a memory-mapped page at any time, so such a page may reflect only durable records. */
 function Applicable(c: LogFileConfig, s: LogFileState): number {
   return c.mapped ? s.synced : s.length;
 }
@@ -89,12 +89,12 @@ export function Apply(c: LogFileConfig, s: LogFileState): After {
   return { ...s, memory: { state: [...state, log(s)[index]], index: index + 1 } };
 }
 
-/** LogFile!Saved: the page as it is saved, state and index at once. */
+/** LogFile!Saved: the contents of the saved page. State and index are saved atomically. */
 function Saved(s: LogFileState): Machine {
   return s.memory;
 }
 
-/** LogFile!Save. The page is saved: by the program, when the log is durable as far as the page goes; or by the kernel, whenever it likes. */
+/** LogFile!Save. The program saves the page once every applied record is durable. The kernel may save a mapped page at any time. */
 export function Save(c: LogFileConfig, s: LogFileState): After {
   if (s.status !== 'up') return undefined;
   if (compare(s.page, s.memory) === 0) return undefined;
@@ -102,7 +102,7 @@ export function Save(c: LogFileConfig, s: LogFileState): After {
   return { ...s, page: Saved(s) };
 }
 
-/** LogFile!Crash. The machine stops. What was dirty is there, or not, or torn. */
+/** LogFile!Crash. The machine stops. Each dirty block is written, lost or torn. */
 export function Crash(s: LogFileState, kept: readonly number[], torn: readonly number[]): After {
   if (s.status === 'down') return undefined;
   const file = powerFails(s.file, { kept, torn }, TORN);
@@ -110,7 +110,7 @@ export function Crash(s: LogFileState, kept: readonly number[], torn: readonly n
   return { ...s, file, status: 'down', length: 0, synced: 0, memory: s.page };
 }
 
-/** LogFile!Rot. The disk loses a record that it had, so that it can be noticed. */
+/** LogFile!Rot. A record on the disk becomes unreadable. Only losses that recovery can detect are modelled. */
 export function Rot(c: LogFileConfig, s: LogFileState, b: number): After {
   if (s.status !== 'down') return undefined;
   if (s.history.rotten) return undefined;
@@ -119,7 +119,7 @@ export function Rot(c: LogFileConfig, s: LogFileState, b: number): After {
   return { ...s, file: rots(s.file, b, TORN), history: { ...s.history, rotten: true } };
 }
 
-/** LogFile!Recover. The log is read. What was durable once is there; what follows was being written, and is cut off. */
+/** LogFile!Recover. The server reads the log and finds every record that was durable. It erases the unfinished writes after them. */
 export function Recover(c: LogFileConfig, s: LogFileState): After {
   const { disk } = s.file;
   const readable = Readable(c, disk);
@@ -130,7 +130,7 @@ export function Recover(c: LogFileConfig, s: LogFileState): After {
   return { ...s, file, status: behind.length === 0 ? 'up' : 'repair', length: readable, synced: readable };
 }
 
-/** LogFile!Refuse. The log is read, and a record is missing that was durable once: the server does not serve. */
+/** LogFile!Refuse. A record that was durable is missing, so the server refuses to start. */
 export function Refuse(c: LogFileConfig, s: LogFileState): After {
   if (s.status !== 'down') return undefined;
   if (Readable(c, s.file.disk) >= Marked(c, s.file.disk)) return undefined;

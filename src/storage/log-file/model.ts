@@ -14,12 +14,12 @@ import {
   type Machine,
 } from './types.ts';
 
-/** LogFile!Init and LogFile!Next: where the file starts, the domains of the quantifiers, and which function each action is. */
+/** The initial state, the next-state relation and the properties of spec/storage/LogFile.tla. */
 
 /** LogFile!Fresh: the state machine that has applied nothing. */
 const FRESH: Machine = { state: none(), index: 0 };
 
-/** LogFile!Init: the file is there, and has no record. */
+/** LogFile!Init: the file exists and contains no records. */
 function init(c: LogFileConfig): LogFileState {
   return {
     file: clean(Object.fromEntries(c.blocks.map((b) => [b, EMPTY]))),
@@ -79,13 +79,10 @@ function step(c: LogFileConfig, s: LogFileState, a: LogFileAction): LogFileState
   }
 }
 
-/** The log file as a whole system. */
+/** The model of the log file. */
 export const logFile: Storage<LogFileConfig, LogFileState, LogFileAction> = { init, actions, step };
 
-/**
- * The invariants and action properties of spec/storage/LogFile.tla, with its names: what the code can check of itself, in tests and in running
- * systems.
- */
+/** An invariant of the specification. */
 
 export type Invariant = (c: LogFileConfig, s: LogFileState) => boolean;
 
@@ -97,12 +94,12 @@ function Serves(s: LogFileState): boolean {
   return s.status === 'up';
 }
 
-/** The records 1 to n. */
+/** The numbers 1 to n. */
 function upTo(n: number): readonly number[] {
   return Array.from({ length: n }, (_, i) => i + 1);
 }
 
-/** Records, logs and counters are such as the file has room for. */
+/** Records, logs and counters are within the bounds of the file. */
 export const TypeOK: Invariant = (c, s) => {
   const last = c.blocks.length;
   const isValue = (v: Content): boolean => c.values.some((known) => known === v);
@@ -117,19 +114,19 @@ export const TypeOK: Invariant = (c, s) => {
   return isMachine(s.memory) && isMachine(s.page) && isLog(s.history.wrote) && isLog(s.history.acked);
 };
 
-/** While the server serves, what the kernel holds to be written is written. */
+/** While the server is up, every block that is not dirty is the same on the disk as in the cache. */
 export const CleanIsDurable: Invariant = (c, s) => {
   const { cache, disk, dirty } = s.file;
   return !Serves(s) || c.blocks.every((b) => dirty.includes(b) || compare(disk[b], cache[b]) === 0);
 };
 
-/** What the server holds to be durable is on the disk. */
+/** Every record that the server considers durable is on the disk. */
 export const SyncedIsDurable: Invariant = (_, s) => {
   const { cache, disk } = s.file;
   return !Serves(s) || upTo(s.synced).every((n) => Good(blockOf(disk, n)) && compare(disk[n], cache[n]) === 0);
 };
 
-/** What a mark covers is on the disk, unless the disk has lost it since. */
+/** Every record that a mark covers is on the disk, unless it has rotted. */
 export const MetaImpliesData: Invariant = (c, s) => {
   const { disk } = s.file;
   const covered = (b: number): readonly number[] => upTo(blockOf(disk, b).mark).filter((n) => n !== b);
@@ -137,38 +134,38 @@ export const MetaImpliesData: Invariant = (c, s) => {
   return s.history.rotten || c.blocks.every((b) => !Good(blockOf(disk, b)) || isTrue(b));
 };
 
-/** What a client was told is durable is in the log, after any crash. */
+/** Acknowledged records remain in the log after any crash. */
 export const AckedSurvivesCrash: Invariant = (_, s) => !Serves(s) || IsPrefix(s.history.acked, log(s));
 
-/** What stands in the log at an index is what was appended there. */
+/** Each index of the log contains the value that was appended there. */
 export const LogMatching: Invariant = (_, s) => {
   const { wrote } = s.history;
   return !Serves(s) || log(s).every((value, n) => n >= wrote.length || value === wrote[n]);
 };
 
-/** The log after a crash is a beginning of the log before it. */
+/** The log after a crash is a prefix of the log before it. */
 export const RecoveredIsPrefix: Invariant = (_, s) => !Serves(s) || IsPrefix(log(s), s.history.wrote);
 
-/** The state machine has applied what is in the log, in memory as on the disk. */
+/** The state machine has applied a prefix of the log, both in memory and on the disk. */
 export const StateMatchesLog: Invariant = (_, s) => !Serves(s) || [s.memory, s.page].every((m) => IsPrefix(m.state, log(s)));
 
-/** Each record has been applied once: as many as the index says. */
+/** No record is applied twice, so the number of applied values equals the index. */
 export const AppliedOnce: Invariant = (_, s) => !Serves(s) || s.memory.state.length === s.memory.index;
 
-/** A server refuses to serve only if the disk has lost what it had. */
+/** The server refuses to start only if a record has rotted. */
 export const RefusesOnlyCorrupt: Invariant = (_, s) => s.status !== 'refused' || s.history.rotten;
 
-/** What a client was told it is told for good. */
+/** An acknowledgement is never withdrawn. */
 export const MonotonicAcked: StepProperty = (_, s, t) => IsPrefix(s.history.acked, t.history.acked);
 
-/** Fail-stop: who does not serve tells nobody anything and saves nothing, and its state machine does not move until the machine stops. */
+/** A server that is not up writes, acknowledges and saves nothing. Its state machine changes only by a crash. */
 export const FailStop: StepProperty = (_, s, t) => {
   if (Serves(s)) return true;
   const isSilent = compare([t.page, t.history.wrote, t.history.acked], [s.page, s.history.wrote, s.history.acked]) === 0;
   return isSilent && (t.status === 'down' || compare(t.memory, s.memory) === 0);
 };
 
-/** A server does not go down by itself while it has nothing to write. */
+/** The server fails only while it has unsynced writes. */
 export const FailsOnlyWriting: StepProperty = (_, s, t) => s.status === 'failed' || t.status !== 'failed' || s.file.dirty.length > 0;
 
 /** The invariants by name, in the order of the specification. */
@@ -185,5 +182,5 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   RefusesOnlyCorrupt,
 };
 
-/** The properties of steps by name, in the order of the specification. */
+/** The step properties by name, in the order of the specification. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = { MonotonicAcked, FailStop, FailsOnlyWriting };

@@ -1,73 +1,73 @@
 import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 
 /**
- * The data of a log file: what spec/storage/LogFile.tla declares, with its names. How the state of the code corresponds to the variables of
- * the specification, where `s` is a `LogFileState`:
+ * The types and operators of spec/storage/LogFile.tla, with the same names. The table shows where each variable of the
+ * specification is in a `LogFileState` `s`.
  *
- * | LogFile.tla                 | code                             | where they differ in form                                |
+ * | LogFile.tla                 | code                             | differences in form                                      |
  * |-----------------------------|----------------------------------|----------------------------------------------------------|
  * | `cache`, `disk`, `dirty`    | `s.file.cache`, `.disk`, `.dirty` | `None` is `undefined`, `Garbage` is `null`              |
  * | `status`, `length`, `synced` | `s.status`, `s.length`, `s.synced` |                                                      |
  * | `memory`, `page`            | `s.memory`, `s.page`             |                                                          |
  * | `wrote`, `acked`, `rotten`  | `s.history`                      |                                                          |
  *
- * Constants of the specification are in the configuration. Records are numbered from 1, as their blocks are.
+ * Records and blocks are numbered from 1.
  */
 
-/** What is logged. */
+/** A value in the log. */
 export type Value = string;
 
-/** What is read where a value should be: `undefined` where nothing was written, `null` where the checksum is wrong. */
+/** The result of reading a value: `undefined` if nothing was written, and `null` if the checksum is wrong. */
 export type Content = Value | undefined | null;
 
 /** A record of the file. */
 export interface LogRecord {
   readonly value: Content;
-  /** How many records were durable when it was written. */
+  /** The number of records that were durable when this record was written. */
   readonly mark: number;
 }
 
-/** The place of a record that was never written, or that was erased: `Empty`. */
+/** `Empty`: a block that was never written or was erased. */
 export const EMPTY: LogRecord = { value: undefined, mark: 0 };
 
-/** What is read where a record was torn: `TornRecord`. */
+/** `TornRecord`: the result of reading a torn record. */
 export const TORN: LogRecord = { value: null, mark: 0 };
 
-/** A state machine that applies the log: its state, which here is all that it has applied, and the index of the last record applied. */
+/** A state machine that applies the log. Its state is the list of applied values, and `index` is the last applied record. */
 export interface Machine {
   readonly state: readonly Content[];
   readonly index: number;
 }
 
-/** The constants. */
+/** The constants of the specification. */
 export interface LogFileConfig {
-  /** `Block`: the numbers of the places for records, from 1. */
+  /** `Block`: the block numbers, starting at 1. Each block stores one record. */
   readonly blocks: readonly number[];
   /** `Value`. */
   readonly values: readonly Value[];
-  /** `Mapped`: may the kernel write any dirty block at any time? */
+  /** `Mapped`: if true, the kernel may write any dirty block at any time. */
   readonly mapped: boolean;
 }
 
-/** `repair`: a tail is being cut off. `failed`: an fsync has failed. `refused`: the log has lost what it had. */
+/** `repair`: the log's tail is being erased. `failed`: an fsync has failed. `refused`: recovery found that a durable record is missing. */
 export type Status = 'up' | 'repair' | 'failed' | 'down' | 'refused';
 
-/** What properties speak of, and no server knows. */
+/** The history variables, which only properties read. */
 export interface LogFileHistory {
-  /** The log as it was when something was appended to it the last time. */
+  /** The log as of the most recent append. */
   readonly wrote: readonly Content[];
-  /** What clients were told is durable. */
+  /** The records that were acknowledged to clients. */
   readonly acked: readonly Content[];
-  /** Has the disk lost a record that it had? */
+  /** True once a record has rotted. */
   readonly rotten: boolean;
 }
 
 export interface LogFileState {
   readonly file: Disk<LogRecord>;
   readonly status: Status;
-  /** How many records the log has. */
+  /** The number of records in the log. */
   readonly length: number;
-  /** How many of them are known to be durable. */
+  /** The number of records that are known to be durable. */
   readonly synced: number;
   /** The state machine in memory. */
   readonly memory: Machine;
@@ -76,7 +76,7 @@ export interface LogFileState {
   readonly history: LogFileHistory;
 }
 
-/** An action: the names of the specification, for the action and for its parameters. */
+/** An action, with the same name and parameter names as in the specification. */
 export type LogFileAction =
   | { readonly type: 'WriteRecord'; readonly v: Value }
   | { readonly type: 'Sync' }
@@ -90,9 +90,7 @@ export type LogFileAction =
   | { readonly type: 'Recover' }
   | { readonly type: 'Refuse' };
 
-/** What can be read off the records of a log file: the operators of spec/storage/LogFile.tla that look at them. */
-
-/** LogFile!Good: is the checksum right? */
+/** LogFile!Good: the record's checksum is valid. */
 export function Good(r: LogRecord): boolean {
   return typeof r.value === 'string';
 }
@@ -102,18 +100,18 @@ export function log(s: LogFileState): readonly Content[] {
   return Array.from({ length: s.length }, (_, n) => blockOf(s.file.cache, n + 1).value);
 }
 
-/** LogFile!IsPrefix: is `r` the beginning of `s`? */
+/** LogFile!IsPrefix: `r` is a prefix of `s`. */
 export function IsPrefix(r: readonly Content[], s: readonly Content[]): boolean {
   return r.length <= s.length && r.every((value, n) => value === s[n]);
 }
 
-/** LogFile!Readable: how many records can be read from the beginning until one cannot. */
+/** LogFile!Readable: the number of good records before the first bad one. */
 export function Readable(c: LogFileConfig, disk: Blocks<LogRecord>): number {
   const bad = c.blocks.findIndex((b) => !Good(blockOf(disk, b)));
   return bad < 0 ? c.blocks.length : bad;
 }
 
-/** LogFile!Marked: how many records were durable once, as the good ones say. */
+/** LogFile!Marked: the highest mark of any good record. At least this many records were durable. */
 export function Marked(c: LogFileConfig, disk: Blocks<LogRecord>): number {
   const marks = c.blocks
     .map((b) => blockOf(disk, b))
@@ -122,12 +120,12 @@ export function Marked(c: LogFileConfig, disk: Blocks<LogRecord>): number {
   return Math.max(0, ...marks);
 }
 
-/** LogFile!Behind: the blocks behind the log that are not empty. */
+/** LogFile!Behind: the non-empty blocks after the readable records. */
 export function Behind(c: LogFileConfig, disk: Blocks<LogRecord>): readonly number[] {
   return c.blocks.filter((b) => b > Readable(c, disk) && blockOf(disk, b).value !== undefined);
 }
 
-/** LogFile!CanRot: can the record rot so that it is noticed? The mark of another good one has to cover it. */
+/** LogFile!CanRot: the loss of record b would be detected, because the mark of another good record covers it. */
 export function CanRot(c: LogFileConfig, disk: Blocks<LogRecord>, b: number): boolean {
   return c.blocks.some((n) => n !== b && Good(blockOf(disk, n)) && blockOf(disk, n).mark >= b);
 }

@@ -2,13 +2,13 @@ import { fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../dis
 import { CanRot, DataPage, MetaPage, Newest, NOTHING, type PageStoreConfig, type PageStoreState, type Phase } from './types.ts';
 
 /**
- * The actions of spec/storage/PageStore.tla, in its order and with its names: one function for each. A guard is an early
- * `return undefined`, one for each conjunct, in the order of the conjuncts.
+ * The actions of spec/storage/PageStore.tla, one function each, with the same names and in the same order. Each guard is an early
+ * `return undefined`, in the order of the conjuncts.
  */
 
 type After = PageStoreState | undefined;
 
-/** PageStore!WriteData. A transaction writes its data, where nothing points to yet. */
+/** PageStore!WriteData. A transaction writes its data to a page that the current meta page does not point to. */
 export function WriteData(c: PageStoreConfig, s: PageStoreState): After {
   if (s.status !== 'up') return undefined;
   if (s.phase !== 'idle') return undefined;
@@ -17,7 +17,7 @@ export function WriteData(c: PageStoreConfig, s: PageStoreState): After {
   return { ...s, file: write(s.file, { [DataPage(c, next)]: next }), phase: 'data' };
 }
 
-/** PageStore!MaySyncData: after an fsync that failed nothing is synced any more. */
+/** PageStore!MaySyncData. The server never syncs again after a failed fsync. */
 function MaySyncData(c: PageStoreConfig, s: PageStoreState): boolean {
   return c.dataSync && s.status === 'up' && s.phase === 'data';
 }
@@ -27,18 +27,18 @@ function MaySyncMeta(c: PageStoreConfig, s: PageStoreState): boolean {
   return c.metaSync && s.status === 'up' && s.phase === 'meta';
 }
 
-/** PageStore!SyncData, the first sync: the data are on the disk before the pointer to them is written. */
+/** PageStore!SyncData. The first sync puts the data on the disk before the meta page that points to it is written. */
 export function SyncData(c: PageStoreConfig, s: PageStoreState): After {
   if (!MaySyncData(c, s)) return undefined;
   return { ...s, file: fsync(s.file), phase: 'synced' };
 }
 
-/** PageStore!DataWritten: when the meta page is written. */
+/** PageStore!DataWritten: the phase in which the meta page may be written. */
 function DataWritten(c: PageStoreConfig): Phase {
   return c.dataSync ? 'synced' : 'data';
 }
 
-/** PageStore!WriteMeta. The pointer is written, over the older one of the two. */
+/** PageStore!WriteMeta. The transaction overwrites the older of the two meta pages. */
 export function WriteMeta(c: PageStoreConfig, s: PageStoreState): After {
   if (s.status !== 'up') return undefined;
   if (s.phase !== DataWritten(c)) return undefined;
@@ -46,13 +46,13 @@ export function WriteMeta(c: PageStoreConfig, s: PageStoreState): After {
   return { ...s, file: write(s.file, { [MetaPage(next)]: next }), phase: 'meta' };
 }
 
-/** PageStore!SyncMeta, the second sync: the pointer is on the disk before anybody is told. */
+/** PageStore!SyncMeta. The second sync puts the meta page on the disk before the client gets a reply. */
 export function SyncMeta(c: PageStoreConfig, s: PageStoreState): After {
   if (!MaySyncMeta(c, s)) return undefined;
   return { ...s, file: fsync(s.file), phase: 'durable' };
 }
 
-/** PageStore!SyncFails. One of the two syncs fails: the server must go down. */
+/** PageStore!SyncFails. One of the two syncs fails, so the server must stop. */
 export function SyncFails(c: PageStoreConfig, s: PageStoreState, kept: readonly number[], torn: readonly number[]): After {
   if (!(MaySyncData(c, s) || MaySyncMeta(c, s))) return undefined;
   const file = fsyncFails(s.file, { kept, torn }, NOTHING);
@@ -60,12 +60,12 @@ export function SyncFails(c: PageStoreConfig, s: PageStoreState, kept: readonly 
   return { ...s, file, status: 'failed' };
 }
 
-/** PageStore!Committed: when the client is told. */
+/** PageStore!Committed: the phase in which the client may get a reply. */
 function Committed(c: PageStoreConfig): Phase {
   return c.metaSync ? 'durable' : 'meta';
 }
 
-/** PageStore!Ack. The client is told that its transaction is there. */
+/** PageStore!Ack. The server tells the client that its transaction is committed. */
 export function Ack(c: PageStoreConfig, s: PageStoreState): After {
   if (s.status !== 'up') return undefined;
   if (s.phase !== Committed(c)) return undefined;
@@ -73,7 +73,7 @@ export function Ack(c: PageStoreConfig, s: PageStoreState): After {
   return { ...s, txn, phase: 'idle', history: { ...s.history, acked: txn } };
 }
 
-/** PageStore!WriteBack. The kernel writes a page that nobody has asked it to write. */
+/** PageStore!WriteBack. The kernel writes a dirty page in the background. */
 export function WriteBack(c: PageStoreConfig, s: PageStoreState, b: number): After {
   if (!c.mapped) return undefined;
   const file = kernelWrites(s.file, b);
@@ -81,7 +81,7 @@ export function WriteBack(c: PageStoreConfig, s: PageStoreState, b: number): Aft
   return { ...s, file };
 }
 
-/** PageStore!Crash. The machine stops. What was dirty is there, or not, or torn. */
+/** PageStore!Crash. The machine stops. Each dirty page is written, lost or torn. */
 export function Crash(s: PageStoreState, kept: readonly number[], torn: readonly number[]): After {
   if (s.status === 'down') return undefined;
   const file = powerFails(s.file, { kept, torn }, NOTHING);
@@ -89,7 +89,7 @@ export function Crash(s: PageStoreState, kept: readonly number[], torn: readonly
   return { ...s, file, status: 'down', phase: 'idle', txn: 0 };
 }
 
-/** PageStore!Rot. The disk loses a meta page that it had, so that it can be noticed. */
+/** PageStore!Rot. A meta page on the disk becomes unreadable. Only losses that recovery can detect are modelled. */
 export function Rot(c: PageStoreConfig, s: PageStoreState, b: number): After {
   if (s.status !== 'down') return undefined;
   if (!CanRot(c, s.file.disk, b)) return undefined;
@@ -104,7 +104,7 @@ export function Recover(c: PageStoreConfig, s: PageStoreState): After {
   return { ...s, status: 'up', txn: newest };
 }
 
-/** PageStore!Refuse. No meta page can be read: the server does not serve. */
+/** PageStore!Refuse. No meta page is readable, so the server refuses to start. */
 export function Refuse(c: PageStoreConfig, s: PageStoreState): After {
   if (s.status !== 'down') return undefined;
   if (Newest(c, s.file.disk) !== undefined) return undefined;

@@ -3,9 +3,9 @@ import { blockOf, clean, lefts, type Storage } from '../disk/index.ts';
 import { Ack, Crash, Recover, Refuse, Rot, SyncData, SyncFails, SyncMeta, WriteBack, WriteData, WriteMeta } from './actions.ts';
 import { DataPage, MetaPage, Newest, NOTHING, type PageStoreAction, type PageStoreConfig, type PageStoreState, type Txn } from './types.ts';
 
-/** PageStore!Init and PageStore!Next: where the file starts, the domains of the quantifiers, and which function each action is. */
+/** The initial state, the next-state relation and the properties of spec/storage/PageStore.tla. */
 
-/** PageStore!Init: transaction 0, as if it had been committed. */
+/** PageStore!Init: the file contains transaction 0, the empty database. */
 function init(c: PageStoreConfig): PageStoreState {
   const used = [MetaPage(0), DataPage(c, 0)];
   return {
@@ -63,13 +63,10 @@ function step(c: PageStoreConfig, s: PageStoreState, a: PageStoreAction): PageSt
   }
 }
 
-/** The page store as a whole system. */
+/** The model of the page store. */
 export const pageStore: Storage<PageStoreConfig, PageStoreState, PageStoreAction> = { init, actions, step };
 
-/**
- * The invariants and action properties of spec/storage/PageStore.tla, with its names: what the code can check of itself, in tests and in running
- * systems.
- */
+/** An invariant of the specification. */
 
 export type Invariant = (c: PageStoreConfig, s: PageStoreState) => boolean;
 
@@ -81,7 +78,7 @@ function Serves(s: PageStoreState): boolean {
   return s.status === 'up';
 }
 
-/** Pages hold transactions that there are, or nothing. */
+/** Every page contains a valid transaction number or `NOTHING`. */
 export const TypeOK: Invariant = (c, s) => {
   const isTxn = (n: Txn): boolean => Number.isInteger(n) && n >= 0 && n <= c.maxTxn;
   const isContent = (n: Txn): boolean => n === NOTHING || isTxn(n);
@@ -90,32 +87,32 @@ export const TypeOK: Invariant = (c, s) => {
   return dirty.every((b) => c.blocks.includes(b)) && isTxn(s.txn) && isTxn(s.history.acked);
 };
 
-/** While the server serves, what the kernel holds to be written is written. */
+/** While the server is up, every page that is not dirty is the same on the disk as in the cache. */
 export const CleanIsDurable: Invariant = (c, s) => {
   const { cache, disk, dirty } = s.file;
   return !Serves(s) || c.blocks.every((b) => dirty.includes(b) || disk[b] === cache[b]);
 };
 
-/** Atomicity: where a server that started now would begin, the data are. */
+/** Atomicity: the transaction that recovery would choose has its data on the disk. */
 export const MetaImpliesData: Invariant = (c, s) => {
   const newest = Newest(c, s.file.disk);
   return newest === undefined || blockOf(s.file.disk, DataPage(c, newest)) === newest;
 };
 
-/** Durability: no transaction is lost that a client was told of. */
+/** Durability: no acknowledged transaction is lost. */
 export const AckedSurvivesCrash: Invariant = (_, s) => !Serves(s) || s.txn >= s.history.acked;
 
-/** The database is that of a transaction as a whole: of the last one that the server knows of. */
+/** The server's current transaction has its data page intact. */
 export const RecoveredIsPrefix: Invariant = (c, s) => !Serves(s) || blockOf(s.file.cache, DataPage(c, s.txn)) === s.txn;
 
-/** A server refuses to serve only if the disk has lost what it had. */
+/** The server refuses to start only if a meta page has rotted. */
 export const RefusesOnlyCorrupt: Invariant = (_, s) => s.status !== 'refused' || s.history.rotten;
 
-/** Fail-stop: who does not serve tells nobody anything, and gets no further with its transaction. */
+/** A server that is not up acknowledges nothing and does not advance its transaction. */
 export const FailStop: StepProperty = (_, s, t) =>
   Serves(s) || (t.history.acked === s.history.acked && (t.phase === s.phase || t.phase === 'idle'));
 
-/** A server does not go down by itself between transactions. */
+/** The server fails only during a transaction. */
 export const FailsOnlyWriting: StepProperty = (_, s, t) => t.status !== 'failed' || s.phase !== 'idle';
 
 /** The invariants by name, in the order of the specification. */
@@ -128,5 +125,5 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   RefusesOnlyCorrupt,
 };
 
-/** The properties of steps by name, in the order of the specification. */
+/** The step properties by name, in the order of the specification. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = { FailStop, FailsOnlyWriting };

@@ -1,11 +1,11 @@
 import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 
 /**
- * The data of a page store: what spec/storage/PageStore.tla declares, with its names. Where `s` is a `PageStoreState`, the variables `cache`,
- * `disk` and `dirty` are `s.file`, `status`, `phase` and `txn` are fields of `s`, and `acked` and `rotten` are in `s.history`. What a page
- * holds is the number of the transaction that wrote it; `NOTHING` is read from a page that was torn, or never written.
+ * The types and operators of spec/storage/PageStore.tla, with the same names. For a `PageStoreState` `s`, the variables `cache`,
+ * `disk` and `dirty` are in `s.file`, `acked` and `rotten` are in `s.history`, and the others are fields of `s`.
  *
- * Constants of the specification are in the configuration. Pages 0 and 1 are the meta pages; the data pages follow.
+ * A page contains the number of the transaction that wrote it, or `NOTHING` if it is torn or was never written. Pages 0 and 1 are the
+ * meta pages, and the rest are data pages.
  */
 
 /** The number of a transaction; 0 is the empty database. */
@@ -14,35 +14,35 @@ export type Txn = number;
 /** The `Nothing` of the specification. */
 export const NOTHING: Txn = -1;
 
-/** The constants. */
+/** The constants of the specification. */
 export interface PageStoreConfig {
   /** `Block`: the numbers of all pages, from 0. */
   readonly blocks: readonly number[];
-  /** `DataPages`: how many of them are data pages, which transactions use in turn. */
+  /** `DataPages`: the number of data pages. Transactions use them in rotation. */
   readonly dataPages: number;
   /** `MaxTxn`: the last transaction. */
   readonly maxTxn: Txn;
-  /** `Mapped`: may the kernel write any dirty page at any time? */
+  /** `Mapped`: if true, the kernel may write any dirty page at any time. */
   readonly mapped: boolean;
-  /** `DataSync`: is there a sync between the data and the meta page? */
+  /** `DataSync`: if true, the server syncs between writing the data and writing the meta page. */
   readonly dataSync: boolean;
-  /** `MetaSync`: is there a sync between the meta page and the reply? */
+  /** `MetaSync`: if true, the server syncs between writing the meta page and replying. */
   readonly metaSync: boolean;
-  /** `Checksummed`: does the meta page have a checksum of the data that it points to? */
+  /** `Checksummed`: if true, a meta page contains a checksum of the data that it points to. */
   readonly checksummed: boolean;
 }
 
 /** `failed`: an fsync has failed. `refused`: no meta page could be read. */
 export type Status = 'up' | 'failed' | 'down' | 'refused';
 
-/** How far the transaction is that is being written; `idle`: there is none. */
+/** The progress of the transaction being written. `idle` means that there is none. */
 export type Phase = 'idle' | 'data' | 'synced' | 'meta' | 'durable';
 
-/** What properties speak of, and no server knows. */
+/** The history variables, which only properties read. */
 export interface PageStoreHistory {
-  /** The last transaction that a client was told of. */
+  /** The last acknowledged transaction. */
   readonly acked: Txn;
-  /** Has the disk lost a meta page that it had? */
+  /** True once a meta page has rotted. */
   readonly rotten: boolean;
 }
 
@@ -50,12 +50,12 @@ export interface PageStoreState {
   readonly file: Disk<Txn>;
   readonly status: Status;
   readonly phase: Phase;
-  /** The transaction that the server holds to be the last one. */
+  /** The server's latest committed transaction. */
   readonly txn: Txn;
   readonly history: PageStoreHistory;
 }
 
-/** An action: the names of the specification, for the action and for its parameters. */
+/** An action, with the same name and parameter names as in the specification. */
 export type PageStoreAction =
   | { readonly type: 'WriteData' }
   | { readonly type: 'SyncData' }
@@ -69,31 +69,29 @@ export type PageStoreAction =
   | { readonly type: 'Recover' }
   | { readonly type: 'Refuse' };
 
-/** Which pages a transaction has, and which transactions can be read: the operators of spec/storage/PageStore.tla that look at pages. */
-
-/** PageStore!MetaPage: the meta pages take turns. */
+/** PageStore!MetaPage: transactions alternate between the two meta pages. */
 export function MetaPage(n: Txn): number {
   return n % 2;
 }
 
-/** PageStore!DataPage: the data pages take turns, too. */
+/** PageStore!DataPage: transactions use the data pages in rotation. */
 export function DataPage(c: PageStoreConfig, n: Txn): number {
   return 2 + (n % c.dataPages);
 }
 
-/** PageStore!Readable: the transactions whose meta page can be read; if it has a checksum of its data, they must be there, too. */
+/** PageStore!Readable: the transactions whose meta page is readable. With checksums, their data must be intact too. */
 export function Readable(c: PageStoreConfig, disk: Blocks<Txn>): readonly Txn[] {
   const all = Array.from({ length: c.maxTxn + 1 }, (_, n) => n);
   const hasData = (n: Txn): boolean => blockOf(disk, DataPage(c, n)) === n;
   return all.filter((n) => blockOf(disk, MetaPage(n)) === n && (!c.checksummed || hasData(n)));
 }
 
-/** PageStore!Newest: the one that the server takes when it starts; `undefined` where none can be read. */
+/** PageStore!Newest: the transaction that recovery chooses, or `undefined` if none is readable. */
 export function Newest(c: PageStoreConfig, disk: Blocks<Txn>): Txn | undefined {
   return Readable(c, disk).at(-1);
 }
 
-/** PageStore!CanRot: can the meta page rot so that it is noticed? It must be the only one that can be read. */
+/** PageStore!CanRot: the loss of meta page b would be detected, because it is the only readable one. */
 export function CanRot(c: PageStoreConfig, disk: Blocks<Txn>, b: number): boolean {
   const readable = Readable(c, disk);
   return readable.some((n) => b === MetaPage(n) && readable.length === 1);

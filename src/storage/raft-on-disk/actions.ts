@@ -21,20 +21,21 @@ import {
 } from './types.ts';
 
 /**
- * The actions of spec/storage/RaftOnDisk.tla, in its order and with its names: one function for each. A guard is an early
- * `return undefined`, one for each conjunct, in the order of the conjuncts. The sections are those of Diego Ongaro and John Ousterhout,
- * "In Search of an Understandable Consensus Algorithm" (2014).
+ * The actions of spec/storage/RaftOnDisk.tla, one function each, with the same names and in the same order. Each guard is an early
+ * `return undefined`, in the order of the conjuncts.
+ *
+ * Section numbers refer to Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014).
  */
 
 type After = RaftOnDiskState | undefined;
 
-/** RaftOnDisk!NewTerm. The server comes to a term: with it its vote is free again. What is written of it is on its way. */
+/** RaftOnDisk!NewTerm. The server enters a new term, clears its vote, and starts writing the change to disk. */
 function NewTerm(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, term: number, role: Role): RaftOnDiskState {
   const p = server(s, i);
   return changed(s, i, { memory: { ...p.memory, term, vote: undefined }, dirty: dirtied(p, TermParts(c)), role });
 }
 
-/** RaftOnDisk!Timeout, section 5.2. The server stands for election in the next term. It votes for itself as it would for another. */
+/** RaftOnDisk!Timeout, section 5.2. The server runs for election in the next term. It votes for itself later, with `Vote`. */
 export function Timeout(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): After {
   const { memory, role } = server(s, i);
   if (role === 'Leader') return undefined;
@@ -42,7 +43,7 @@ export function Timeout(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): Aft
   return NewTerm(c, s, i, memory.term + 1, 'Candidate');
 }
 
-/** RaftOnDisk!UpdateTerm, section 5.1. Server i hears of the term of server j. */
+/** RaftOnDisk!UpdateTerm, section 5.1. Server i learns the higher term of server j. */
 export function UpdateTerm(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, j: string): After {
   const { memory, dirty } = server(s, j);
   if (memory.term <= server(s, i).memory.term) return undefined;
@@ -50,7 +51,7 @@ export function UpdateTerm(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, j
   return NewTerm(c, s, i, memory.term, 'Follower');
 }
 
-/** RaftOnDisk!Vote, sections 5.2 and 5.4.1. Server i votes for candidate j: it notes it down, and says nothing yet. */
+/** RaftOnDisk!Vote, sections 5.2 and 5.4.1. Server i records a vote for candidate j, but does not reply yet. */
 export function Vote(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, j: string): After {
   const p = server(s, i);
   if (!MayVote(p, server(s, j))) return undefined;
@@ -59,14 +60,14 @@ export function Vote(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, j: stri
   return changed(s, i, { memory: { ...p.memory, vote: j }, dirty: dirtied(p, VoteParts(c)) });
 }
 
-/** RaftOnDisk!Sync. All that the server has given to write is on its disk. */
+/** RaftOnDisk!Sync. All of the server's pending writes reach its disk. */
 export function Sync(s: RaftOnDiskState, i: string): After {
   const p = server(s, i);
   if (p.dirty.length === 0) return undefined;
   return changed(s, i, { disk: Partly(p, p.dirty), dirty: none() });
 }
 
-/** RaftOnDisk!Reply, section 5.2. Server i tells candidate j that it has voted for it: the vote is durable, or a crash could take it back. */
+/** RaftOnDisk!Reply, section 5.2. Server i sends its vote to candidate j. The vote must be durable, or a crash could undo it. */
 export function Reply(s: RaftOnDiskState, i: string, j: string): After {
   const p = server(s, i);
   if (!MayVote(p, server(s, j))) return undefined;
@@ -83,7 +84,7 @@ export function BecomeLeader(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string)
   return changed(s, i, { role: 'Leader' });
 }
 
-/** RaftOnDisk!Appended. The server gets the entry: its memory has it, its disk will. */
+/** RaftOnDisk!Appended. The server stores the entry in memory and starts writing it to disk. */
 function Appended(s: RaftOnDiskState, i: string, entry: number): RaftOnDiskState {
   const p = server(s, i);
   return changed(s, i, { memory: { ...p.memory, entry }, dirty: dirtied(p, ['entry']) });
@@ -97,7 +98,7 @@ export function ClientRequest(s: RaftOnDiskState, i: string): After {
   return Appended(s, i, memory.term);
 }
 
-/** RaftOnDisk!AppendEntries, section 5.3. Follower j takes over the entry of leader i; that the leader's own is durable is not asked. */
+/** RaftOnDisk!AppendEntries, section 5.3. Follower j copies the entry of leader i, even if the leader's copy is not yet durable. */
 export function AppendEntries(s: RaftOnDiskState, i: string, j: string): After {
   const leader = server(s, i);
   const follower = server(s, j);
@@ -108,7 +109,7 @@ export function AppendEntries(s: RaftOnDiskState, i: string, j: string): After {
   return changed(Appended(s, j, leader.memory.entry), j, { role: 'Follower' });
 }
 
-/** RaftOnDisk!Acknowledges. That the server has the entry of its term is known. */
+/** RaftOnDisk!Acknowledges. Records that the server has the entry of its current term. */
 function Acknowledges(s: RaftOnDiskState, i: string): After {
   const { memory } = server(s, i);
   if (memory.entry === 0) return undefined;
@@ -116,7 +117,7 @@ function Acknowledges(s: RaftOnDiskState, i: string): After {
   return { ...s, acks: insert(s.acks, { server: i, term: memory.term }) };
 }
 
-/** RaftOnDisk!Acknowledge, section 5.3. The follower tells the leader that it has the entry, which is durable. */
+/** RaftOnDisk!Acknowledge, section 5.3. The follower acknowledges the entry once it is durable. */
 export function Acknowledge(s: RaftOnDiskState, i: string): After {
   const p = server(s, i);
   if (p.role === 'Leader') return undefined;
@@ -124,7 +125,7 @@ export function Acknowledge(s: RaftOnDiskState, i: string): After {
   return Acknowledges(s, i);
 }
 
-/** RaftOnDisk!CountItself, section 5.3. The leader counts itself among those that have the entry: like the others, when it is durable. */
+/** RaftOnDisk!CountItself, section 5.3. The leader counts itself toward the quorum once its own copy is durable. */
 export function CountItself(s: RaftOnDiskState, i: string): After {
   const leader = server(s, i);
   if (leader.role !== 'Leader') return undefined;
@@ -132,7 +133,7 @@ export function CountItself(s: RaftOnDiskState, i: string): After {
   return Acknowledges(s, i);
 }
 
-/** RaftOnDisk!Commit, section 5.4.2. The leader commits the entry of its term: a quorum has it. The client is told. */
+/** RaftOnDisk!Commit, section 5.4.2. The leader commits the entry of its term once a quorum has it, and replies to the client. */
 export function Commit(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): After {
   const { role, memory } = server(s, i);
   if (role !== 'Leader') return undefined;
@@ -140,7 +141,7 @@ export function Commit(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): Afte
   return { ...s, committed: insert(s.committed, memory.term) };
 }
 
-/** RaftOnDisk!Crash, section 5.1. The server crashes and comes up again. Of what it had given to write any part is there. */
+/** RaftOnDisk!Crash, section 5.1. The server crashes and restarts. Any subset of its pending writes may have reached the disk. */
 export function Crash(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, kept: readonly Part[]): After {
   const p = server(s, i);
   if (!CanBeLeft(c, p, kept)) return undefined;

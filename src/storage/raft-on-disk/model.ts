@@ -26,7 +26,7 @@ import {
   VotedFor,
 } from './types.ts';
 
-/** RaftOnDisk!Init and RaftOnDisk!Next: where the servers start, the domains of the quantifiers, and which function each action is. */
+/** The initial state, the next-state relation and the properties of spec/storage/RaftOnDisk.tla. */
 
 /** RaftOnDisk!Init: every server is a follower in term 0, has voted for nobody, and has an empty log. */
 function init(c: RaftOnDiskConfig): RaftOnDiskState {
@@ -84,17 +84,17 @@ function step(c: RaftOnDiskConfig, s: RaftOnDiskState, a: RaftOnDiskAction): Raf
   }
 }
 
-/** The servers and their disks as a whole system. */
+/** The model of the servers and their disks. */
 export const raftOnDisk: Storage<RaftOnDiskConfig, RaftOnDiskState, RaftOnDiskAction> = { init, actions, step };
 
-/** The invariants and the action properties of spec/storage/RaftOnDisk.tla, with its names. */
+/** An invariant of the specification. */
 
 export type Invariant = (c: RaftOnDiskConfig, s: RaftOnDiskState) => boolean;
 
 /** A property of a step, from `s` to `t`. */
 export type StepProperty = (c: RaftOnDiskConfig, s: RaftOnDiskState, t: RaftOnDiskState) => boolean;
 
-/** Terms are those that the model has, and names those of servers and contenders. */
+/** All terms are within the model's bounds, and all names belong to servers or contenders. */
 export const TypeOK: Invariant = (c, s) => {
   const isTerm = (t: number): boolean => Number.isInteger(t) && t >= 0 && t <= c.maxTerm;
   const isContent = ({ term, vote, entry }: Content): boolean =>
@@ -104,47 +104,44 @@ export const TypeOK: Invariant = (c, s) => {
   return servers && votes && s.acks.every((a) => c.servers.includes(a.server) && isTerm(a.term)) && s.committed.every(isTerm);
 };
 
-/** What a voter has told a candidate is on its disk: in that term it has voted for this one, or it has left the term. */
+/** Every vote that was sent is on the voter's disk, unless that disk already has a later term. */
 export const VoteDurableBeforeReply: Invariant = (_, s) =>
   s.votes.every(({ voter, term, candidate }) => {
     const { disk } = server(s, voter);
     return disk.term > term || (disk.term === term && disk.vote === candidate);
   });
 
-/** Who follows in a term has heard of it from one whose disk has it: nobody stands in that term again, and asks for other votes. */
+/** A follower's term is durable on some server, so its candidate cannot forget the term and request votes in it again. */
 export const TermDurableBeforeRequest: Invariant = (c, s) =>
   c.servers.every((i) => {
     const { role, memory } = server(s, i);
     return role !== 'Follower' || c.servers.some((j) => server(s, j).disk.term >= memory.term);
   });
 
-/** What was acknowledged is on the disk of who said so, or an entry of a later leader in its place. */
+/** Every acknowledged entry is on the disk of the server that acknowledged it, unless a later leader's entry has replaced it. */
 export const AckDurableBeforeReply: Invariant = (_, s) => s.acks.every((a) => server(s, a.server).disk.entry >= a.term);
 
-/** Figure 3: nobody else is elected in a term in which somebody was. A leader that has crashed counts, too. */
+/** Figure 3: at most one server is elected in each term. Leaders that have since crashed count too. */
 export const ElectionSafety: Invariant = (c, s) => {
   const terms = [...new Set(s.votes.map((v) => v.term))];
   return terms.every((t) => c.contenders.filter((i) => HasQuorum(c, VotedFor(s, i, t))).length <= 1);
 };
 
-/**
- * Section 5.3: only a leader gets entries from clients, so that the term of each entry, and of each that is acknowledged, is one in which
- * somebody was elected.
- */
+/** Section 5.3: only leaders create entries, so every stored or acknowledged entry is from a term in which a leader was elected. */
 export const EntriesAreOfLeaders: Invariant = (c, s) => {
   const wasLed = (t: number): boolean => c.contenders.some((j) => HasQuorum(c, VotedFor(s, j, t)));
   const entries = c.servers.map((i) => server(s, i).memory.entry);
   return entries.every((entry) => entry === 0 || wasLed(entry)) && s.acks.every((a) => wasLed(a.term));
 };
 
-/** Figure 3: a leader of a later term has what was committed. A client was told of it. */
+/** Figure 3: a leader has every entry that was committed in its own term or earlier. */
 export const LeaderCompleteness: Invariant = (c, s) =>
   c.servers.every((i) => {
     const { role, memory } = server(s, i);
     return role !== 'Leader' || s.committed.every((t) => t > memory.term || memory.entry === t);
   });
 
-/** What a client was told of is on the disks of a quorum, whatever crashes. */
+/** Every committed entry is on the disks of a quorum, so it survives any crash. */
 export const AckedSurvivesCrash: Invariant = (c, s) =>
   s.committed.every((t) =>
     HasQuorum(
@@ -153,20 +150,17 @@ export const AckedSurvivesCrash: Invariant = (c, s) =>
     ),
   );
 
-/** The term that a server remembers never falls. */
+/** The term on a server's disk never decreases. */
 export const MonotonicTerm: StepProperty = (c, s, t) => c.servers.every((i) => server(t, i).disk.term >= server(s, i).disk.term);
 
-/** Section 5.2: a vote goes to a candidate of its term, which has that term on its disk and so cannot come back and ask for it again. */
+/** Section 5.2: a vote is sent only to a candidate whose disk has the vote's term, so the candidate cannot reuse that term. */
 export const VotesAnswerCandidates: StepProperty = (_, s, t) =>
   t.votes.every((v) => {
     const { role, disk } = server(s, v.candidate);
     return (role === 'Candidate' && disk.term === v.term) || s.votes.some((old) => compare(old, v) === 0);
   });
 
-/**
- * Figure 4: nobody but a candidate becomes a leader, and a leader becomes nothing but a follower: in a later term, or by a crash, after which
- * nothing waits to be written.
- */
+/** Figure 4: only a candidate becomes leader. A leader can only become a follower, by entering a later term or by crashing. */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
     const [before, after] = [server(s, i), server(t, i)];
@@ -175,7 +169,7 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
     return after.role === 'Follower' && (after.memory.term > before.memory.term || after.dirty.length === 0);
   });
 
-/** Section 5.3: an entry is committed by the leader of its term, and a log changes by the leader of its server's term, or by a crash. */
+/** Section 5.3: only the leader of a term commits that term's entry. A server's log changes only if its term has a leader or it crashes. */
 export const OnlyLeadersLead: StepProperty = (c, s, t) => {
   const isLed = (term: number): boolean => c.servers.some((i) => server(s, i).role === 'Leader' && server(s, i).memory.term === term);
   const isKept = (i: string): boolean => {
@@ -197,7 +191,7 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   AckedSurvivesCrash,
 };
 
-/** The properties of steps by name, in the order of the specification. */
+/** The step properties by name, in the order of the specification. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = {
   MonotonicTerm,
   VotesAnswerCandidates,

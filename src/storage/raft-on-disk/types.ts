@@ -1,17 +1,17 @@
 import { at, except } from '../../core/index.ts';
 
 /**
- * The data of a few servers that elect a leader and replicate one entry, on disks that do not write all at once: what
- * spec/storage/RaftOnDisk.tla declares, with its names. Where `s` is a `RaftOnDiskState`, the variables `memory`, `disk`, `dirty` and `role`
- * are fields of `s.servers[i]`, and the others are fields of `s`; `None` is `undefined`. Sets are sorted lists.
+ * The types and operators of spec/storage/RaftOnDisk.tla, with the same names. For a `RaftOnDiskState` `s`, the variables `memory`,
+ * `disk`, `dirty` and `role` are fields of `s.servers[i]`, and the others are fields of `s`. `None` is `undefined`, and sets are
+ * sorted lists.
  */
 
-/** The part of what a server must remember that are written apart from one another. */
+/** A part of a server's persistent state. Each part can reach the disk separately. */
 export type Part = 'term' | 'vote' | 'entry';
 
 export const PARTS: readonly Part[] = ['term', 'vote', 'entry'];
 
-/** What a server must remember. */
+/** A server's persistent state. */
 export interface Content {
   readonly term: number;
   readonly vote: string | undefined;
@@ -21,13 +21,13 @@ export interface Content {
 
 export type Role = 'Follower' | 'Candidate' | 'Leader';
 
-/** One server. */
+/** The state of one server. */
 export interface Server {
-  /** What it works with. Volatile. */
+  /** The values that the server works with. Volatile. */
   readonly memory: Content;
-  /** What is on its disk. Durable. */
+  /** The values on its disk. Durable. */
   readonly disk: Content;
-  /** What it has given to write, and does not know to be on the disk; in the order of `PARTS`. Volatile. */
+  /** The parts that were written but not yet synced, in the order of `PARTS`. Volatile. */
   readonly dirty: readonly Part[];
   readonly role: Role;
 }
@@ -49,23 +49,23 @@ export interface RaftOnDiskState {
   readonly servers: Readonly<Record<string, Server>>;
   readonly votes: readonly SentVote[];
   readonly acks: readonly SentAck[];
-  /** The entries that a leader has committed, by their terms. */
+  /** The terms of the committed entries. */
   readonly committed: readonly number[];
 }
 
-/** The constants. */
+/** The constants of the specification. */
 export interface RaftOnDiskConfig {
   readonly servers: readonly string[];
-  /** `Contender`: those of them that stand for election. */
+  /** `Contender`: the servers that may run for election. */
   readonly contenders: readonly string[];
-  /** `Quorum`: the sets of servers that elect and commit. */
+  /** `Quorum`: the sets of servers that can elect a leader or commit an entry. */
   readonly quorums: readonly (readonly string[])[];
   readonly maxTerm: number;
-  /** `OneRecord`: are term and vote one record on the disk? */
+  /** `OneRecord`: if true, term and vote are written atomically, as one record. */
   readonly oneRecord: boolean;
 }
 
-/** An action: the names of the specification, for the action and for its parameters. */
+/** An action, with the same name and parameter names as in the specification. */
 export type RaftOnDiskAction =
   | { readonly type: 'Timeout'; readonly i: string }
   | { readonly type: 'UpdateTerm'; readonly i: string; readonly j: string }
@@ -80,14 +80,12 @@ export type RaftOnDiskAction =
   | { readonly type: 'Commit'; readonly i: string }
   | { readonly type: 'Crash'; readonly i: string; readonly kept: readonly Part[] };
 
-/** One server and its disk: the operators of spec/storage/RaftOnDisk.tla that look at no other server but the one that asks. */
-
-/** The server of this name. */
+/** Returns the state of server i. */
 export function server(s: RaftOnDiskState, i: string): Server {
   return at(s.servers, i);
 }
 
-/** The state in which server i is different. */
+/** Returns the state with some fields of server i replaced. */
 export function changed(s: RaftOnDiskState, i: string, changes: Partial<Server>): RaftOnDiskState {
   return { ...s, servers: except(s.servers, i, { ...server(s, i), ...changes }) };
 }
@@ -97,7 +95,7 @@ export function dirtied(p: Server, parts: readonly Part[]): readonly Part[] {
   return PARTS.filter((part) => p.dirty.includes(part) || parts.includes(part));
 }
 
-/** RaftOnDisk!Partly: what the server has on disk when of what is dirty these parts have been written. */
+/** RaftOnDisk!Partly: the server's disk after the dirty parts in `kept` have been written. */
 export function Partly(p: Server, kept: readonly Part[]): Content {
   return {
     term: kept.includes('term') ? p.memory.term : p.disk.term,
@@ -106,23 +104,23 @@ export function Partly(p: Server, kept: readonly Part[]): Content {
   };
 }
 
-/** RaftOnDisk!CanBeLeft: can a crash leave that? One record is kept as a whole. */
+/** RaftOnDisk!CanBeLeft: a crash can keep exactly these parts. With `oneRecord`, it keeps both term and vote or neither. */
 export function CanBeLeft(c: RaftOnDiskConfig, p: Server, kept: readonly Part[]): boolean {
   if (!kept.every((part) => p.dirty.includes(part))) return false;
   return !c.oneRecord || kept.includes('term') === kept.includes('vote');
 }
 
-/** RaftOnDisk!TermParts: what is written when the term changes. */
+/** RaftOnDisk!TermParts: the parts that are written when the term changes. */
 export function TermParts(c: RaftOnDiskConfig): readonly Part[] {
   return c.oneRecord ? ['term', 'vote'] : ['term'];
 }
 
-/** RaftOnDisk!VoteParts: what is written when the vote changes. */
+/** RaftOnDisk!VoteParts: the parts that are written when the vote changes. */
 export function VoteParts(c: RaftOnDiskConfig): readonly Part[] {
   return c.oneRecord ? ['term', 'vote'] : ['vote'];
 }
 
-/** RaftOnDisk!MayWriteVote: a vote beside an older term would be taken for one of that term. */
+/** RaftOnDisk!MayWriteVote. A separately written vote must wait for the term, or a crash could pair it with an older term. */
 export function MayWriteVote(c: RaftOnDiskConfig, p: Server): boolean {
   return c.oneRecord || !p.dirty.includes('term');
 }
@@ -142,24 +140,24 @@ function UpToDate(p: Server, q: Server): boolean {
   return p.memory.entry >= q.memory.entry;
 }
 
-/** RaftOnDisk!MayVote: does the server have to answer to this candidate? */
+/** RaftOnDisk!MayVote: the candidate is in the server's term, has that term on disk, and has an up-to-date log. */
 export function MayVote(p: Server, candidate: Server): boolean {
   if (candidate.role !== 'Candidate') return false;
   if (candidate.memory.term !== p.memory.term) return false;
   return !candidate.dirty.includes('term') && UpToDate(candidate, p);
 }
 
-/** Does a quorum stand in this set? */
+/** Returns true if `found` contains a quorum. */
 export function HasQuorum(c: RaftOnDiskConfig, found: readonly string[]): boolean {
   return c.quorums.some((Q) => Q.every((i) => found.includes(i)));
 }
 
-/** RaftOnDisk!VotedFor: the servers that say they have voted for i in this term. */
+/** RaftOnDisk!VotedFor: the servers that have sent a vote for i in this term. */
 export function VotedFor(s: RaftOnDiskState, i: string, term: number): readonly string[] {
   return s.votes.filter((v) => v.term === term && v.candidate === i).map((v) => v.voter);
 }
 
-/** RaftOnDisk!Acknowledged: the servers that say they have the entry of this term. */
+/** RaftOnDisk!Acknowledged: the servers that have acknowledged the entry of this term. */
 export function Acknowledged(s: RaftOnDiskState, term: number): readonly string[] {
   return s.acks.filter((a) => a.term === term).map((a) => a.server);
 }
