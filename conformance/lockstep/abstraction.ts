@@ -1,40 +1,40 @@
 /**
- * The abstraction function at work: what the variables of the spec are in a state of the code. Variables that are functions of one
- * part of the state are computed once for each object that this part is; so a step costs what it changes.
+ * Applies a binding's abstraction function, which computes the specification's variables from a state of the code. Variables that
+ * depend on only one part of the state are cached by that part's identity, so a step recomputes only the parts that it changes.
  */
 import type { Program } from '../checker/internal.ts';
 import type { Abstraction } from './binding.ts';
 import type { TlaValue } from './cast.ts';
-import { type Misfit, misread, rawProperty } from './misfit.ts';
+import { errorText, type Misfit, misread, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
 
-/** So many objects are remembered for each part. */
-const REMEMBERED = 1 << 17;
+/** The number of cached results per part. */
+const CACHE_SIZE = 1 << 17;
 
-/** What the variables of one part are, and what they add to the fingerprint of the spec's state. */
+/** The values of one part's variables, and their contribution to the two halves of the specification's fingerprint. */
 export interface PartValue {
   readonly values: readonly TlaValue[];
   readonly a: number;
   readonly b: number;
 }
 
-/** Variables that depend on one part of a state. */
+/** The variables that depend on the same part of a state. */
 interface Group<S> {
-  /** `undefined`: on the state as a whole. */
+  /** Selects the part. Undefined if the variables depend on the whole state. */
   readonly part: ((s: S) => object) | undefined;
-  /** Their positions in the spec, and how each is read off a state. */
+  /** The variables' indexes in the specification. `read` has the function for each of them. */
   readonly variables: readonly number[];
   readonly read: readonly ((s: S) => TlaValue)[];
   readonly known: Recent<PartValue>;
 }
 
-/** A state of the code whose variables are known, for each group. */
+/** A state of the code together with its computed parts. */
 interface Known<S> {
   readonly state: S;
   readonly parts: readonly PartValue[];
 }
 
-/** Puts together what is known of the parts of a state. */
+/** Combines the parts of a state into the specification's state. */
 export interface Parts {
   /** The values of all variables, in the order of the spec. */
   values(parts: readonly PartValue[]): readonly TlaValue[];
@@ -47,10 +47,10 @@ export interface Parts {
 export class Abstractions<S> implements Parts {
   private readonly program: Program;
   private readonly groups: readonly Group<S>[];
-  /** Fingerprints are sums over the variables: what a part adds is how the fingerprint of this state changes with it. */
+  /** A reference state. A fingerprint is a sum over the variables, so each part's contribution is measured against this state. */
   private base: { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } | undefined;
 
-  /** @param table of the variables of the spec, all of them and no other */
+  /** @param table must have exactly one entry for each variable of the specification */
   constructor(program: Program, table: { readonly [name: string]: Abstraction<S> }) {
     this.program = program;
     const functions = program.model.module.variables.map(({ name }) => table[name]).filter((f) => f !== undefined);
@@ -61,12 +61,12 @@ export class Abstractions<S> implements Parts {
         part,
         variables: own.map(({ variable }) => variable),
         read: own.map(({ f }) => (typeof f === 'function' ? f : f.read)),
-        known: new Recent(REMEMBERED),
+        known: new Recent(CACHE_SIZE),
       };
     });
   }
 
-  /** The variables in a state; `from`: one that it shares much with. The program's next state may be overwritten. */
+  /** Computes the parts of a state, reusing any that it shares with `from`. May overwrite the program's next state. */
   parts(state: S, from?: Known<S>): readonly PartValue[] {
     this.base ??= this.hashed(this.all(state));
     const found: PartValue[] = [];
@@ -82,12 +82,12 @@ export class Abstractions<S> implements Parts {
     const known = object && group.known.get(object);
     if (known !== undefined) return known;
     const values = group.read.map((read) => read(state));
-    const value = { values, ...this.share(group, values) };
+    const value = { values, ...this.contribution(group, values) };
     if (object !== undefined) group.known.set(object, value);
     return value;
   }
 
-  /** The one part of a state that these variables depend on, as its position among the parts; undefined where there are several or none. */
+  /** Returns the index of the only part that these variables depend on, or undefined if there is not exactly one such part. */
   soleGroup(variables: readonly number[]): number | undefined {
     const found = this.groups.flatMap((group, g) => (group.variables.some((v) => variables.includes(v)) ? [g] : []));
     const [sole, ...others] = found;
@@ -99,19 +99,19 @@ export class Abstractions<S> implements Parts {
     return this.inOrder(({ read }) => read.map((f) => f(state)));
   }
 
-  /** What is wrong with the functions of the variables, as far as a state tells. `isOther`: the specification has no such state. */
-  unreadable(state: S, isOther: boolean): readonly Misfit[] {
+  /** Reports the variables whose functions fail in this state. @param isUnknownToSpec true if the specification has no such state */
+  unreadable(state: S, isUnknownToSpec: boolean): readonly Misfit[] {
     const names = this.program.model.module.variables.map((v) => v.name);
     return this.groups.flatMap(({ read, variables }) =>
       read.flatMap((f, i) => {
         const name = names[variables[i] ?? -1] ?? '';
-        const text = problemOf(f, state, isOther);
+        const text = readError(f, state, isUnknownToSpec);
         return text === undefined ? [] : [{ at: ['refinement', 'variables', name], text: `variables.${name}${text}` }];
       }),
     );
   }
 
-  /** Where a variable reads what is not there, though something of nearly the same name is: it may be why a state is another one. */
+  /** Returns a hint if a variable's function reads a missing property whose name is close to an existing one. */
   misspelled(state: S): string {
     const names = this.program.model.module.variables.map((v) => v.name);
     const found = this.groups.flatMap(({ read, variables }) =>
@@ -147,8 +147,8 @@ export class Abstractions<S> implements Parts {
     return sum;
   }
 
-  /** What the variables of a part add to the fingerprint. */
-  private share(group: Group<S>, values: readonly TlaValue[]): { readonly a: number; readonly b: number } {
+  /** Computes how much the values of one group's variables change the fingerprint of the reference state. */
+  private contribution(group: Group<S>, values: readonly TlaValue[]): { readonly a: number; readonly b: number } {
     const { base } = this;
     if (base === undefined) throw new Error('internal: there is no state to compare with');
     const other = [...base.values];
@@ -171,20 +171,20 @@ function partOf<S>(f: Abstraction<S>): ((s: S) => object) | undefined {
   return typeof f === 'function' ? undefined : f.part;
 }
 
-/** Is the part of both states the same object? */
+/** Returns true if both states have the same object for this part. */
 function isShared<S>({ part }: Group<S>, state: S, from: S): boolean {
   return part === undefined ? state === from : part(state) === part(from);
 }
 
-/** Why a function does not give a value of the specification. */
-function problemOf<S>(read: (s: S) => unknown, state: S, isOther: boolean): string | undefined {
+/** Returns an error message if a variable's function throws or does not return a TLA+ value. */
+function readError<S>(read: (s: S) => unknown, state: S, isUnknownToSpec: boolean): string | undefined {
   let value: unknown;
   try {
     value = read(state);
   } catch (error) {
-    return ` cannot be read: ${error instanceof Error ? error.message : String(error)}${misread(read, state)}`;
+    return ` cannot be read: ${errorText(error)}${misread(read, state)}`;
   }
-  if (typeof value === 'number' && (!isOther || rawProperty(read, '=> *') === undefined)) return undefined;
+  if (typeof value === 'number' && (!isUnknownToSpec || rawProperty(read, '=> *') === undefined)) return undefined;
   const found = typeof value === 'object' ? 'an object' : typeof value === 'string' ? JSON.stringify(value) : String(value);
   return ` must return a value built with t, such as t.int(...) or t.set([...]); it returns ${found}${misread(read, state)}`;
 }

@@ -1,6 +1,6 @@
 /**
- * A binding says how code corresponds to a specification: the abstraction function, from a state of the code to the
- * variables of the spec, and the table of actions. It is small, typed and total; everything else is general.
+ * A binding connects code to a specification. It consists of an abstraction function, which computes the specification's variables
+ * from a state of the code, and a table that maps the code's actions to the specification's steps. The rest of the runner is generic.
  */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
@@ -14,25 +14,28 @@ export interface SpecStep {
 }
 
 /**
- * A step of the specification that the code may not leave out. When the code has done what its action asks for, the specification must be
- * unable to take the step, or to get anywhere by it.
+ * A step of the specification that the code must not skip. After the code's action, this step must be disabled in the specification
+ * or leave the state unchanged.
  */
 export interface OwedStep<S> extends SpecStep {
-  /** It is enough that the code has taken one of these, wherever the step leads after that. */
+  /** The requirement is waived if the code's action took one of these steps. */
   readonly unless?: readonly SpecStep[];
-  /** The state in which it is judged, in place of the one that was reached: such as one without any message but the one that was received. */
+  /**
+   * The state in which to test the step, if not the state that the code reached. For example, a binding can remove all messages
+   * except the one that was received.
+   */
   readonly in?: S;
 }
 
-/** Something that comes from outside, and must be ignored. */
+/** An input from outside the model, such as a message from an unknown server, which the code must ignore. */
 export interface Stranger<S, A> {
-  /** A state in which it is there, such as one with a message of somebody unknown in flight. */
+  /** A state that contains the input, for example with the unknown server's message in flight. */
   readonly in: S;
-  /** What the code must refuse there, or change nothing by. */
+  /** The action to try in that state. The code must refuse it or leave the state unchanged. */
   readonly action: A;
 }
 
-/** What a definition of the specification is asked, and what the code's function of that name answers. */
+/** One call of a helper that exists both as a definition in the specification and as a function in the code. */
 export interface HelperCall {
   /** The arguments. */
   readonly of: readonly TlaValue[];
@@ -40,124 +43,124 @@ export interface HelperCall {
   readonly is: TlaValue;
 }
 
-/** What a variable that depends on one part of a state alone is: see `ofPart`. */
+/** A variable that depends on only one part of the state. See `ofPart`. */
 export interface OfPart<S> {
   readonly part: (s: S) => object;
   readonly read: (s: S) => TlaValue;
 }
 
-/** How a variable of the spec is read off a state of the code. */
+/** Computes one variable of the specification from a state of the code. */
 export type Abstraction<S> = ((s: S) => TlaValue) | OfPart<S>;
 
 /**
- * A variable that depends on one part of a state alone. Variables with the same `part` function are computed together, once for each
- * object that this part is: so a step costs what it changes. Parts must be immutable.
+ * Declares that a variable depends on only one part of the state. Variables with the same `part` function are computed together and
+ * cached by the part's identity, so a step recomputes only the parts that it changes. Parts must be immutable.
  */
 export function ofPart<S, P extends object>(part: (s: S) => P, read: (part: P) => TlaValue): OfPart<S> {
   return { part, read: (s) => read(part(s)) };
 }
 
-/** The correspondence between states `S` and actions `A` of the code, and variables `V` of the spec. */
+/** Maps the code's states `S` and actions `A` to the specification's variables `V` and steps. */
 export interface Refinement<S, A extends Tagged, V extends string> {
-  /** The value of each variable in a state. */
+  /** For each variable, a function that computes it from a state of the code. */
   readonly variables: { readonly [K in V]: Abstraction<S> };
   /**
-   * What step of the spec each action of the code is, taken in the state `from`; an empty list: none, the spec's state must not
-   * change. Several, one after another: only where the relation is `refines`. A function that does not ask for `from` is called
-   * once for each action that is the same object.
+   * Maps each action of the code, taken in the state `from`, to steps of the specification. An empty list means that the variables
+   * must not change. More than one step is allowed only with the relation `refines`.
+   *
+   * If a function does not declare the parameter `from`, its result is cached per action object.
    */
   readonly actions: { readonly [K in A['type']]: (a: Extract<A, { readonly type: K }>, from: S) => readonly SpecStep[] };
   /**
-   * What the code owes when an action has led it from one state to another, or when it has refused the action and stays where it is. Only
-   * where the relation is `refines`: without it, code that leaves out steps is no difference.
+   * Returns the steps that the code must not skip when it handles an action. If the code refuses the action, `to` equals `from`. This
+   * applies only to the relation `refines`, which otherwise allows the code to skip any step.
    */
   readonly owed?: ((a: A, to: S, from: S) => readonly OwedStep<S>[]) | undefined;
-  /**
-   * What holds of the code's own state, of which the specification says nothing, by names: asked after each action, and where the code has
-   * refused one and stays where it is.
-   */
+  /** Named properties of state that exists only in the code. They are checked after every action, including refused ones. */
   readonly properties?: { readonly [name: string]: (a: A, to: S, from: S) => boolean } | undefined;
-  /** What may come from outside in a state: a model has no strangers, and the code has to ignore them. */
+  /** Returns inputs from outside the model, which the code must ignore in this state. */
   readonly strangers?: ((s: S) => readonly Stranger<S, A>[]) | undefined;
   /**
-   * Definitions of the specification that the code has as functions, by their names: what an action asks them in a state. Where the two sides
-   * differ, and only then, both are asked, and the report names the innermost one that answers otherwise.
+   * For each definition of the specification that the code also implements, returns the calls that an action makes in a state. They
+   * are evaluated only after a divergence, so that the report can name the innermost helper whose results differ.
    */
   readonly helpers?: { readonly [name: string]: (s: S, a: A) => readonly HelperCall[] } | undefined;
 }
 
 /**
- * What is to be shown. `identical`: in every state, each side takes just the steps that the other one takes. `refines`, one way:
- * whatever the code does in one step, the specification can do in the steps that the binding names. It may do more, but for what the
- * binding says that the code owes.
+ * The relation that the check must establish.
+ *
+ * - `identical`: in every state, the code and the specification take exactly the same steps.
+ * - `refines`: the specification can match each step of the code with the steps that the binding names. It may also take steps that
+ *   the code does not, except for the steps listed in `owed`.
  */
 export type Relation = 'identical' | 'refines';
 
 /** One bounded model of a protocol. */
 export interface BoundModel {
   readonly name: string;
-  /** The configuration, beside the specification. */
+  /** The configuration file, in the same folder as the specification. */
   readonly config: string;
-  /** `default`: checked when nothing else is said; `small`: for quick tests; `large`, `walks`: only when asked for. */
+  /** `default` models are checked unless others are selected. `small` is for quick tests; `large` and `walks` run only on request. */
   readonly size: 'small' | 'default' | 'large' | 'walks';
 }
 
-/** A protocol's specification, code and correspondence. */
+/** A protocol's specification, its code, and the mapping between them. */
 export interface Binding<S, A extends Tagged, V extends string = string> {
   readonly protocol: string;
-  /** Which part of the protocol's code this is, where the protocol has more than one binding. */
+  /** Names the part of the code that this binding covers, if the protocol has several bindings. */
   readonly part?: string | undefined;
-  /** `identical`, unless something else is said. */
+  /** Defaults to `identical`. */
   readonly relation?: Relation | undefined;
-  /** The specification, from the root of the package. */
+  /** The path of the specification, relative to the root of the package. */
   readonly spec: string;
   readonly models: readonly BoundModel[];
-  /** The whole system as code; `constant` reads the model's constants, so that no bound is written twice. */
+  /** Builds the system from the code. `constant` reads the model's constants, so that bounds are written only in the configuration. */
   code(constant: (name: string) => Plain): CodeModel<S, A>;
   refinement(tla: Tla, constant: (name: string) => Plain): Refinement<S, A, V>;
-  /** Where the code of an action stands, for reports: file and function. */
+  /** Returns the file and function that implement an action, for reports. */
   source(action: A['type']): { readonly file: string; readonly name: string };
 }
 
-/** A binding whose state and action types have been forgotten, as lists of bindings hold them. */
+/** A binding with its type parameters erased, so that different bindings fit in one list. */
 export interface AnyBinding {
   readonly protocol: string;
   readonly part?: string | undefined;
   readonly relation?: Relation | undefined;
   readonly spec: string;
   readonly models: readonly BoundModel[];
-  /** The stack at the place where it was made, for who has to say where something in it is wrong. */
+  /** The stack trace from the binding's creation, which lets error messages point to its source. */
   readonly madeAt?: string | undefined;
-  /** Calls `use` with the binding at its own types. */
+  /** Calls `use` with the fully typed binding. */
   open<T>(use: <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => T): T;
 }
 
-/** Forgets the types of a binding. */
+/** Erases the type parameters of a binding. */
 export function anyBinding<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): AnyBinding {
   const { protocol, part, relation, spec, models } = binding;
   return { protocol, part, relation, spec, models, madeAt: new Error('here').stack, open: (use) => use(binding) };
 }
 
-/** The protocol, with its part if there is one: `raft`, `raft/step`. */
+/** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */
 export function titleOf(binding: { readonly protocol: string; readonly part?: string | undefined }): string {
   return binding.part === undefined ? binding.protocol : `${binding.protocol}/${binding.part}`;
 }
 
-/** Code that is still to be written. What `lockstep init --from` writes consists of it. */
-const NAME = 'NotWritten';
+/** The name of the error that `notWritten` throws. */
+const NOT_WRITTEN = 'NotWritten';
 
 /**
- * Stands for the body of a function that is not written yet: the check takes an action of the code for impossible until the specification takes it, and
- * then says that it is not written.
- * @param given what the function is given, so that nothing of it is unused
+ * A placeholder for a function body, as generated by `lockstep init --from`. The check treats the action as disabled, and reports it
+ * as not written once the specification takes it.
+ * @param _given the function's parameters, passed so that the compiler does not report them as unused
  */
 export function notWritten(what: string, ..._given: readonly unknown[]): never {
   const error = new Error(`${what} is not written yet`);
-  error.name = NAME;
+  error.name = NOT_WRITTEN;
   throw error;
 }
 
-/** By its name: the program and the code may have loaded this module each for itself. */
+/** Recognizes the error by its name, because the runner and the user's code may have loaded separate copies of this module. */
 export function isNotWritten(error: unknown): boolean {
-  return error instanceof Error && error.name === NAME;
+  return error instanceof Error && error.name === NOT_WRITTEN;
 }

@@ -1,16 +1,16 @@
-/** The casts of the lockstep check, each with its reason: everything else calls them by name. */
+/** Every cast of the lockstep check is in this file, with the reason why it is safe. */
 import type { Tagged } from '../../src/core/index.ts';
 
 declare const value: unique symbol;
-/** A TLA+ value: an id of the heap of the model that is being checked. */
+/** A TLA+ value, represented by its id in the heap of the model being checked. */
 export type TlaValue = number & { readonly [value]: true };
 
-/** Only what builds values in a heap may say that a number is one; bindings cannot pass a number by mistake. */
+/** Marks a heap id as a value. Only value builders call this, so a binding cannot pass a plain number by mistake. */
 export function tlaValue(id: number): TlaValue {
   return id as TlaValue;
 }
 
-/** Finds an action's entry by its type: that the entry takes just the actions of this type is what the table's own type says. */
+/** Looks up the entry for an action's type. The table's type guarantees that the entry accepts actions of that type. */
 export function entryOf<S, A extends Tagged, R>(
   table: { readonly [K in A['type']]: (a: Extract<A, { readonly type: K }>, from: S) => R },
   action: A,
@@ -19,12 +19,12 @@ export function entryOf<S, A extends Tagged, R>(
   return Object.hasOwn(table, action.type) ? entries[action.type] : undefined;
 }
 
-/** What a variant of a module exports: whoever loads it knows the module that it is a variant of, and so its types. */
+/** Types the exports of a mutated module. The caller knows the original module, which has the same types. */
 export function exportsOf<M>(module: object): M {
   return module as M;
 }
 
-/** A result holds a state of the code as `unknown`, because it outlives the binding's types. Only the same binding may take the state back. */
+/** Restores the type of a code state that a result stores as `unknown`. Only the binding that produced the state may call this. */
 export function stateOf<S>(codeState: unknown): S {
   return codeState as S;
 }

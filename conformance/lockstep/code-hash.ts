@@ -1,13 +1,12 @@
 /**
- * A fingerprint for states of the code, from all of their fields: a sum over the fields of the state. So a step costs what it changes:
- * a field that is the same object as in the state that it came from is not looked at. What stands in a field has a fingerprint of its own,
- * made in the same way, and is known by it when the same object comes again. Plain data only, as `Encoder`.
+ * Fingerprints the states of the code, which must be plain data. A fingerprint is a sum over all fields, so it can be updated
+ * incrementally: a step rehashes only the fields that it changes. The fingerprints of nested objects are cached by identity.
  */
 import { asRecord } from '../../src/core/assert.ts';
 import { TlaError } from '../checker/common/errors.ts';
 import { Recent } from './recent.ts';
 
-/** A place in a value, with two hashes of its own: the value itself, one of its fields or one of its items. */
+/** A position inside a value (the root, a field or an array index), with two hashes that identify the position. */
 class Path {
   readonly a: number;
   readonly b: number;
@@ -43,16 +42,16 @@ class Path {
   }
 }
 
-/** So many objects are known. */
-const KNOWN = 1 << 17;
+/** The number of nested objects whose fingerprints are cached. */
+const CACHE_SIZE = 1 << 17;
 
-/** What a fingerprint is made of: two sums. */
+/** A fingerprint, as two 32-bit sums. */
 export interface CodeKey {
   readonly keyA: number;
   readonly keyB: number;
 }
 
-/** Kinds of leaves: what is equal as text or number, but of different kinds, is different. */
+/** Type tags, so that values such as the number 1.5 and the string "1.5" get different hashes. */
 const KIND = {
   missing: 1,
   null: 2,
@@ -75,8 +74,8 @@ type Kind = (typeof KIND)[keyof typeof KIND];
 export class CodeHash {
   private readonly root: Path = new Path(0x2545f491, 0x1b873593);
   private readonly texts: Map<string, readonly [number, number]> = new Map();
-  /** The fingerprints of objects that stand in fields. */
-  private readonly contents: Recent<CodeKey> = new Recent(KNOWN);
+  /** The cached fingerprints of nested objects. */
+  private readonly contents: Recent<CodeKey> = new Recent(CACHE_SIZE);
   private a = 0;
   private b = 0;
 
@@ -88,7 +87,7 @@ export class CodeHash {
     return { keyA: this.a, keyB: this.b };
   }
 
-  /** The fingerprint of a state, from that of another one. */
+  /** Computes the fingerprint of `to` incrementally from `key`, the fingerprint of `from`. */
   moved(from: unknown, key: CodeKey, to: unknown): CodeKey {
     if (from === to) return key;
     if (!isRecord(from) || !isRecord(to)) return this.of(to);
@@ -98,19 +97,19 @@ export class CodeHash {
     return { keyA: this.a, keyB: this.b };
   }
 
-  /** Adds what stands at a place, or takes it away. */
+  /** Adds a field's or item's hash to the sums, or subtracts it if `sign` is -1. */
   private item(path: Path, x: unknown, sign: 1 | -1): void {
     if (!isObject(x)) return this.add(path, x, sign);
     let key = this.contents.get(x);
     if (key === undefined) {
-      key = this.apart(x);
+      key = this.nestedKey(x);
       this.contents.set(x, key);
     }
     this.put(path, KIND.item, key.keyA, key.keyB, sign);
   }
 
-  /** The fingerprint of what is part of the state whose sums are being made. */
-  private apart(x: unknown): CodeKey {
+  /** Computes the fingerprint of a nested value without disturbing the running sums. */
+  private nestedKey(x: unknown): CodeKey {
     const { a, b } = this;
     const key = this.of(x);
     this.a = a;
@@ -128,10 +127,10 @@ export class CodeHash {
     for (const name in after) {
       n += 1;
       const [x, y] = [before[name], after[name]];
-      const isThere = x !== undefined || Object.hasOwn(before, name);
-      if (isThere && Object.is(x, y)) continue;
+      const existed = x !== undefined || Object.hasOwn(before, name);
+      if (existed && Object.is(x, y)) continue;
       const path = this.root.field(name);
-      if (isThere) this.item(path, x, -1);
+      if (existed) this.item(path, x, -1);
       this.item(path, y, 1);
     }
     if (m !== n) {
@@ -140,7 +139,7 @@ export class CodeHash {
     }
   }
 
-  /** Adds a value itself, or takes it away (`sign` -1). */
+  /** Like `item`, but hashes an object's contents directly instead of using the cache. */
   private add(path: Path, x: unknown, sign: 1 | -1): void {
     switch (typeof x) {
       case 'undefined':
@@ -179,11 +178,11 @@ export class CodeHash {
     } else throw new TlaError('usage', 'A state of the code contains a class instance, which is not data');
   }
 
-  /** Collections in which order says nothing: a sum of what the entries are by themselves. */
+  /** Hashes a map or set. The entries' hashes are summed, so their order does not matter. */
   private entries(path: Path, kind: Kind, entries: readonly unknown[], sign: 1 | -1): void {
     this.leaf(path, kind, entries.length, sign);
     for (const entry of entries) {
-      const { keyA, keyB } = this.apart(entry);
+      const { keyA, keyB } = this.nestedKey(entry);
       this.put(path, kind, keyA, keyB, sign);
     }
   }
@@ -217,7 +216,7 @@ function isRecord(x: unknown): x is object {
   return proto === Object.prototype || proto === null;
 }
 
-/** The finalizer of MurmurHash3 over both numbers. */
+/** Mixes two numbers, using the finalizer of MurmurHash3. */
 function mix(h: number, k: number): number {
   let x = Math.imul(k ^ (k >>> 15), 0xcc9e2d51);
   x = (Math.imul(h ^ ((x << 15) | (x >>> 17)), 0x1b873593) + 0xe6546b64) | 0;

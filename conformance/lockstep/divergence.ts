@@ -1,14 +1,20 @@
-/** How a difference is put into a form that can be read: where it is, what each side does there, and in which definition it arises. */
+/**
+ * Turns the mismatches at a pair into a `Divergence`, which records where the sides differ, what each side does there, and which
+ * helper definition causes the difference.
+ */
+
 import { match, P } from 'ts-pattern';
 import type { Tagged } from '../../src/core/index.ts';
-import { formatLoc, type Heap } from '../checker/index.ts';
+import { formatLoc } from '../checker/index.ts';
 import { compileProgram, loadValues, type OpSym, type Program, successorsOf } from '../checker/internal.ts';
 import type { HelperCall } from './binding.ts';
 import { mentions, miscalled } from './fit.ts';
+import { errorText } from './misfit.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';
 import { type CodeSuccessor, callText, type LeftOut, type Mismatch, type Pair, type Sides, STUTTER } from './sides.ts';
+import { explicit } from './tla.ts';
 
-/** One state of a path, by the code's step that led to it. */
+/** Converts a pair to a step of a reported path. */
 export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | CodeSuccessor<S, A>): PathStep {
   const { values } = c;
   if (!('action' in c)) return { action: undefined, label: undefined, values };
@@ -17,7 +23,7 @@ export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | C
   return { action: sides.action(c.label), label: sides.labelText(c.label), values };
 }
 
-/** Makes a report of the mismatches of one pair; the first one counts, the others on the same label complete it. @throws BindingError where they are the binding's */
+/** Builds the divergence for one pair from its most informative mismatch. @throws BindingError if the binding is at fault */
 export function divergenceOf<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
@@ -26,7 +32,7 @@ export function divergenceOf<S, A extends Tagged>(
   successors: readonly CodeSuccessor<S, A>[],
 ): Divergence {
   sides.refuseClaims(pair, mismatches, successors);
-  // A spec step says more than a missing match: it has the values that the code should have come to. An error of the code says most.
+  // An exception in the code is the most informative. Next comes a step of the specification, because it shows the expected state.
   const m = mismatches.find((x) => x.kind === 'code-failed') ?? mismatches.find((x) => x.kind === 'spec-only') ?? mismatches[0];
   if (m === undefined) throw new Error('internal: there is no mismatch to report');
   const helper = helperOf(sides, pair, m);
@@ -50,12 +56,12 @@ function reportOf<S, A extends Tagged>(
   const code = successors
     .filter((c) => (m.kind === 'not-a-stutter' ? c === m.successor : label >= 0 && c.label === label))
     .map((c) => c.values);
-  const step = label >= 0 ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : typeOf(m);
-  const action = typeOf(m) ?? boundTo(sides, pair, label);
-  const isOpen = code.length === 0 && action !== undefined && sides.unwritten.has(action);
+  const step = label >= 0 ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : actionTypeOf(m);
+  const action = actionTypeOf(m) ?? boundTo(sides, pair, label);
+  const isUnwritten = code.length === 0 && action !== undefined && sides.unwritten.has(action);
   return {
     kind: m.kind,
-    message: `${isOpen ? `${action} is not written yet: ` : ''}${messageOf(m, step, spec.length, code.length)}`,
+    message: `${isUnwritten ? `${action} is not written yet: ` : ''}${messageOf(m, step, spec.length, code.length)}`,
     path,
     step: step === undefined ? undefined : { label: step, action: label < 0 ? undefined : sides.action(label) },
     spec,
@@ -65,7 +71,7 @@ function reportOf<S, A extends Tagged>(
   };
 }
 
-/** A mismatch of one step: the others have reports of their own. */
+/** A mismatch that concerns a single step. The other kinds have their own report functions. */
 type StepMismatch<S, A> = Exclude<Mismatch<S, A>, { readonly kind: 'left-out' | 'no-sequence' | 'broken' }>;
 
 function labelOf<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, m: StepMismatch<S, A>): number {
@@ -82,8 +88,8 @@ function labelOf<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, m: Step
   }
 }
 
-/** The code's action that is at fault, where it is known. */
-function typeOf(m: StepMismatch<unknown, Tagged>): string | undefined {
+/** Returns the type of the code's action that caused the mismatch, if known. */
+function actionTypeOf(m: StepMismatch<unknown, Tagged>): string | undefined {
   switch (m.kind) {
     case 'spec-only':
       return undefined;
@@ -96,20 +102,20 @@ function typeOf(m: StepMismatch<unknown, Tagged>): string | undefined {
   }
 }
 
-/** The action of the code that should have taken a step of the spec. */
+/** Returns the type of the code's action that is bound to a step of the specification. */
 function boundTo<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, label: number): string | undefined {
   for (const action of sides.code.actions(pair.state)) if (sides.labelFor(action, pair.state).label === label) return action.type;
   const name = sides.action(label)?.name;
   return name !== undefined && sides.actionTypes.includes(name) ? name : undefined;
 }
 
-/** What differs, in one sentence: by the kind of mismatch, and by how many states each side has for the label. */
+/** Describes a mismatch in one sentence. `spec` and `code` are the numbers of states that the step leads to on each side. */
 function messageOf(m: StepMismatch<unknown, Tagged>, step: string | undefined, spec: number, code: number): string {
   return match({ m, spec, code })
-    .with({ m: { kind: 'code-failed' } }, ({ m: { action, error } }) => {
-      const text = error instanceof Error ? error.message : String(error);
-      return `the code raised an error in ${step ?? action.type}: ${text}`;
-    })
+    .with(
+      { m: { kind: 'code-failed' } },
+      ({ m: { action, error } }) => `the code raised an error in ${step ?? action.type}: ${errorText(error)}`,
+    )
     .with({ m: { kind: 'no-such-step' } }, () => `the code took ${step}, which is no step of the specification`)
     .with(
       { m: { kind: 'not-a-stutter' } },
@@ -122,7 +128,7 @@ function messageOf(m: StepMismatch<unknown, Tagged>, step: string | undefined, s
     .exhaustive();
 }
 
-/** Where the spec defines the action: the definition rather than the conjunction that the step was read from. */
+/** Returns the location of the action's definition in the specification, or of its conjunction if it has no definition. */
 function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string | undefined {
   const { program } = sides;
   const inst = program.instances[sides.instanceOfLabel[label] ?? -1];
@@ -130,7 +136,7 @@ function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string
   return formatLoc(program.model.module.lookup(inst.name)?.loc ?? inst.loc);
 }
 
-/** A step of the code that is not the steps that it was said to be. */
+/** Reports a step of the code that does not match the sequence of steps that it is bound to. */
 function noSequence<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
@@ -139,8 +145,8 @@ function noSequence<S, A extends Tagged>(
 ): Divergence {
   const { successor, at } = m;
   const { steps } = successor.claim;
-  const far = (values: readonly number[]): number => values.filter((x, v) => x !== successor.values[v]).length;
-  const reached = m.reached.map((s) => s.values).sort((a, b) => far(a) - far(b));
+  const distance = (values: readonly number[]): number => values.filter((x, v) => x !== successor.values[v]).length;
+  const reached = m.reached.map((s) => s.values).sort((a, b) => distance(a) - distance(b));
   const all = at === steps.length;
   return {
     kind: m.kind,
@@ -155,7 +161,7 @@ function noSequence<S, A extends Tagged>(
   };
 }
 
-/** A step of the code that is not all that it owed. */
+/** Reports a required step that the code skipped. */
 function leftOut<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, path: readonly PathStep[], m: LeftOut<S, A>): Divergence {
   const { action, step, taken, reached, judged, leads } = m;
   const label = actionText(action);
@@ -172,7 +178,7 @@ function leftOut<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, path: r
   };
 }
 
-/** A step by which the code breaks a rule of its binding. What a stranger asks for has no values in the spec. */
+/** Reports an action that violates one of the binding's `properties` or reacts to one of its `strangers`. */
 function brokenRule<S, A extends Tagged>(
   pair: Pair<S>,
   path: readonly PathStep[],
@@ -192,7 +198,7 @@ function brokenRule<S, A extends Tagged>(
   };
 }
 
-/** At which step the sequence ends that an action of the code was said to be. */
+/** Says at which step the specification fails to follow the sequence that an action is bound to. */
 function sequenceMessage(c: CodeSuccessor<unknown, Tagged>, at: number): string {
   const { steps, text } = c.claim;
   const claim = `the code's ${actionText(c.action)} is bound to ${text}`;
@@ -204,15 +210,15 @@ function sequenceMessage(c: CodeSuccessor<unknown, Tagged>, at: number): string 
   return `${claim}: the specification cannot take ${step.text}, step ${at + 1} of ${steps.length}${at === 0 ? '' : ', after those before it'}`;
 }
 
-/** A step of the code and what it is in the spec: `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`. */
+/** Formats a step of the code with the steps that it is bound to: `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`. */
 function claimText(c: CodeSuccessor<unknown, Tagged>): string {
   return c.label === STUTTER ? actionText(c.action) : `${actionText(c.action)} = ${c.claim.text}`;
 }
 
-/** Texts of an action's fields that are longer than this are cut. */
+/** An action's fields are truncated to this many characters. */
 const FIELD_LENGTH = 60;
 
-/** An action of the code with its fields: `Vote(n1, 2)`. */
+/** Formats an action of the code with its fields: `Vote(n1, 2)`. */
 function actionText(action: Tagged): string {
   const fields = Object.entries(action).filter(([name]) => name !== 'type');
   return callText(
@@ -224,18 +230,16 @@ function actionText(action: Tagged): string {
   );
 }
 
-// Where a difference arises: in a definition of the specification that the code has as a function, and that gives another result there.
-
-/** A state in which the two sides differ, and what they do there. */
+/** A state in which to compare helpers, with the actions that may have called them. */
 interface Situation<S, A extends Tagged> {
   readonly at: Pair<S>;
-  /** Actions of the code that may be at fault. */
+  /** The code's actions that may be at fault. */
   readonly actions: readonly A[];
-  /** The specification's actions that may be, by their names. */
+  /** The names of the corresponding actions in the specification. */
   readonly steps: readonly string[];
 }
 
-/** Where the two sides differ by a mismatch. A step that was left out was possible in the state that the code had reached. */
+/** Returns the states in which to compare helpers. For a skipped step, these are the states before and after the code's action. */
 function situationsOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mismatch<S, A>): readonly Situation<S, A>[] {
   switch (m.kind) {
     case 'spec-only': {
@@ -255,9 +259,9 @@ function situationsOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m:
   }
 }
 
-/** The helper in which a mismatch arises, if the binding names it. */
+/** Finds the helper that causes a mismatch, among the helpers that the binding lists. */
 function helperOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mismatch<S, A>): HelperDifference | undefined {
-  if (sides.helpers === undefined) return undefined;
+  if (sides.refinement.helpers === undefined) return undefined;
   for (const situation of situationsOf(sides, from, m)) {
     const found = helperDifference(sides, situation);
     if (found !== undefined) return found;
@@ -265,18 +269,18 @@ function helperOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mis
   return undefined;
 }
 
-/** A program in which helpers can be called, and which ones. */
+/** A program that is compiled to call helpers, and the comma-separated names of those helpers. */
 interface Callable {
   readonly names: string;
   readonly program: Program;
 }
 
-/** They are made when a difference is told, and serve all that are told of a model. */
+/** One such program is cached per model. It is compiled when the first divergence is reported. */
 const callables = new WeakMap<Program, Callable>();
 
-/** The innermost helper of the steps in question that gives different results; undefined where the binding names none that does. */
+/** Returns the innermost helper that the steps use and whose result differs between the two sides, if there is one. */
 export function helperDifference<S, A extends Tagged>(
-  { program, helpers = {} }: Sides<S, A>,
+  { program, refinement: { helpers = {} } }: Sides<S, A>,
   { at, actions, steps }: Situation<S, A>,
 ): HelperDifference | undefined {
   const { module } = program.model;
@@ -287,17 +291,17 @@ export function helperDifference<S, A extends Tagged>(
   const roots = steps.flatMap(definition);
   const names = Object.keys(helpers).filter((name) => definition(name).some((op) => roots.some((root) => uses(root, op))));
   if (names.length === 0) return undefined;
-  const asked = callable(program, Object.keys(helpers));
-  loadValues(asked, at.values);
+  const helperProgram = callable(program, Object.keys(helpers));
+  loadValues(helperProgram, at.values);
   const found = names.flatMap((name) => {
     const calls = actions.flatMap((action) => attempt(() => helpers[name]?.(at.state, action)) ?? []);
-    const different = calls.map((call) => difference(asked, name, call)).find((d) => d !== undefined);
+    const different = calls.map((call) => difference(helperProgram, name, call)).find((d) => d !== undefined);
     return different === undefined ? [] : definition(name).map((op) => ({ op, ...different, source: formatLoc(op.loc) }));
   });
   const innermost = found.find(({ op }) => found.every((other) => other.op === op || !uses(op, other.op))) ?? found[0];
   if (innermost === undefined) return undefined;
-  const { op: _, ...told } = innermost;
-  return told;
+  const { op: _, ...result } = innermost;
+  return result;
 }
 
 function uses({ body }: OpSym, wanted: OpSym): boolean {
@@ -312,7 +316,7 @@ function callable(program: Program, names: readonly string[]): Program {
   return made;
 }
 
-/** Where one side has no result, nothing is said: the arguments are none that it is ever asked. */
+/** Compares one call. A call that fails in the specification is ignored, because the action would never make it. */
 function difference(program: Program, name: string, call: HelperCall): Omit<HelperDifference, 'source'> | undefined {
   const { heap } = program.model;
   const { of, is } = call;
@@ -321,10 +325,6 @@ function difference(program: Program, name: string, call: HelperCall): Omit<Help
   if (found === undefined || found === is) return undefined;
   const parameters = of.map((x) => heap.toText(x));
   return { name, call: callText(name, parameters), spec: found, code: is };
-}
-
-function explicit(heap: Heap, id: number): number {
-  return heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id;
 }
 
 function attempt<T>(f: () => T): T | undefined {

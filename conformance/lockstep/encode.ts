@@ -1,14 +1,15 @@
 /**
- * A key for any immutable state of the code, from all of its fields: what equality would compare, without a list of fields that
- * could forget one. Plain data only: objects, arrays, maps, sets, strings, numbers, booleans, null and undefined.
+ * Computes an equality key for an immutable state of the code. The key covers every field, so there is no list of fields to keep up
+ * to date. States must be plain data: objects, arrays, maps, sets, strings, numbers, booleans, null and undefined.
  */
 
 import { asRecord } from '../../src/core/assert.ts';
 import { TlaError } from '../checker/common/errors.ts';
 import type { Heap } from '../checker/index.ts';
+import { pushed, sequenceOf } from '../itf/values.ts';
 import { Recent } from './recent.ts';
 
-/** Objects with the same fields, in the same order. */
+/** Describes objects that have the same fields in the same order. */
 interface Shape {
   readonly names: readonly string[];
   readonly shape: number;
@@ -16,8 +17,8 @@ interface Shape {
 }
 
 /**
- * Encodes code states as ids of a heap; equal states get equal ids, and others get others. What TLA+ has no value for becomes a
- * model value whose name no specification can contain, so that it is taken for nothing else.
+ * Encodes states as heap ids, so that two states get the same id exactly if they are equal. A value that TLA+ lacks, such as `null`,
+ * becomes a model value with a name that cannot occur in a specification.
  */
 export class Encoder {
   private readonly heap: Heap;
@@ -59,28 +60,26 @@ export class Encoder {
   private object(x: object): number {
     const known = this.known.get(x);
     if (known !== undefined) return known;
-    const id = this.fresh(x);
+    const id = this.encodeObject(x);
     this.known.set(x, id);
     return id;
   }
 
-  private fresh(x: object): number {
-    if (Array.isArray(x)) return this.list(x.map((item) => this.encode(item)));
+  private encodeObject(x: object): number {
+    if (Array.isArray(x))
+      return sequenceOf(
+        this.heap,
+        x.map((item) => this.encode(item)),
+      );
     if (x instanceof Map) {
       const entries = [...x].map(([k, v]): readonly [number, number] => [this.encode(k), this.encode(v)]);
-      return this.list([this.mapTag, ...entries.sort(([a], [b]) => a - b).flat()]);
+      return sequenceOf(this.heap, [this.mapTag, ...entries.sort(([a], [b]) => a - b).flat()]);
     }
-    if (x instanceof Set) return this.list([this.setTag, ...[...x].map((item) => this.encode(item)).sort((a, b) => a - b)]);
+    if (x instanceof Set) return sequenceOf(this.heap, [this.setTag, ...[...x].map((item) => this.encode(item)).sort((a, b) => a - b)]);
     return this.record(x);
   }
 
-  private list(ids: readonly number[]): number {
-    const base = this.heap.begin();
-    for (const i of ids) this.heap.push(i);
-    return this.heap.seqFrom(base);
-  }
-
-  /** There are few kinds of objects in a state, so a walk through them beats a key made of all the names. */
+  /** A state has few object shapes, so a linear search is faster than building a key from the names. */
   private shapeOf(names: readonly string[]): Shape {
     for (const s of this.shapes) if (sameNames(s.names, names)) return s;
     const shape = this.heap.shape(names);
@@ -99,9 +98,7 @@ export class Encoder {
     const fields = asRecord(x);
     const ids: number[] = [];
     for (const name of s.order) ids.push(this.encode(fields[name]));
-    const base = this.heap.begin();
-    for (const i of ids) this.heap.push(i);
-    return this.heap.recFrom(s.shape, base);
+    return this.heap.recFrom(s.shape, pushed(this.heap, ids));
   }
 }
 

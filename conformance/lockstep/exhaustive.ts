@@ -1,4 +1,4 @@
-/** The exhaustive check: breadth-first over all reachable pairs of code state and spec state. */
+/** The exhaustive check: a breadth-first search over all reachable pairs of a code state and a specification state. */
 import type { Tagged } from '../../src/core/index.ts';
 import { type Program, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
@@ -10,17 +10,17 @@ import { type Divergence, type LockstepProgress, type LockstepResult, type PathS
 import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
 
 export interface LockstepOptions {
-  /** Stop, incomplete, when more pairs than this were found. Without it the search stops where states grow without end. */
+  /** The check stops as incomplete after finding more pairs than this. Without a limit, it stops if it detects unbounded growth. */
   readonly maxStates?: number;
   readonly onProgress?: (p: LockstepProgress) => void;
-  /** Called at the end with what the binding may have wrong of actions that nobody took. */
+  /** Called at the end for each likely mistake in the binding that affects only actions that were never taken. */
   readonly onWarning?: (text: string) => void;
 }
 
-/** The pairs from an initial one to another; all but the first say by which action they were reached. */
+/** A path from an initial pair. Every later pair includes the action that reached it. */
 export type PairPath<S, A> = readonly (Pair<S> | CodeSuccessor<S, A>)[];
 
-/** Called with each pair on which both sides agree, and with a way to it. */
+/** Called for each pair at which both sides agree, with a function that returns the path to it. */
 export type OnPair<S, A> = (pair: Pair<S>, path: () => PairPath<S, A>) => void;
 
 /** Checks one model exhaustively. @throws LayoutMismatch (see `withProgram`), TlaError */
@@ -36,18 +36,18 @@ export function lockstep<S, A extends Tagged>(
   return result;
 }
 
-/** How often the clock is read. */
+/** Progress is reported after this many pairs. */
 const PROGRESS_EVERY = 512;
 
 class Exhaustive<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   private readonly options: LockstepOptions;
   private readonly comparison: PairCheck<S, A>;
-  /** Pairs, by a fingerprint of both sides. */
+  /** The fingerprints of the pairs found so far. */
   private readonly visited: Visited = new Visited();
   private readonly tally: Tally<S, A>;
   private current: Pair<S>[] = [];
-  private following: Pair<S>[] = [];
+  private nextLevel: Pair<S>[] = [];
   private expanding = -1;
   private from: S | undefined;
   private depth = 0;
@@ -63,14 +63,14 @@ class Exhaustive<S, A extends Tagged> {
     this.tally = new Tally(this.sides);
     this.growth = new Growth(this.sides);
     this.comparison = pairCheck(this.sides, (c) => {
-      // A step that changed nothing leads back to where it came from.
+      // A step that changed nothing cannot lead to a new pair.
       if (c.state !== this.from) this.visit(c);
     });
   }
 
-  /** Marks a pair, and has it expanded in its turn if it is new. */
+  /** Records a pair, and queues it if it is new. */
   private visit(pair: Pair<S>): void {
-    if (this.visited.add(pairA(pair), pairB(pair), this.expanding) >= 0) this.following.push(pair);
+    if (this.visited.add(pairA(pair), pairB(pair), this.expanding) >= 0) this.nextLevel.push(pair);
   }
 
   run(): LockstepResult {
@@ -91,8 +91,8 @@ class Exhaustive<S, A extends Tagged> {
       this.swap();
     }
     if (this.tally.steps === 0) return this.result('incomplete', false, undefined, 'no step was compared');
-    const open = [...this.sides.unwritten];
-    if (open.length > 0) return this.result('incomplete', false, undefined, `not written yet: ${open.join(', ')}`);
+    const unwritten = [...this.sides.unwritten];
+    if (unwritten.length > 0) return this.result('incomplete', false, undefined, `not written yet: ${unwritten.join(', ')}`);
     return this.result('identical', true);
   }
 
@@ -112,9 +112,9 @@ class Exhaustive<S, A extends Tagged> {
       this.count(comparison.successors);
       this.onPair?.(pair, () => this.pairsTo(this.expanding));
       if (visited.count > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
-      // Who says how many states there may be has an end.
+      // An explicit limit already guarantees that the search ends.
       if (options.maxStates === undefined && this.growth.isDue(visited.count)) {
-        const endless = this.growth.look(visited.count, (n) => this.pairsTo(n));
+        const endless = this.growth.probe(visited.count, (n) => this.pairsTo(n));
         if (endless !== undefined) return this.result('incomplete', false, undefined, endless);
       }
       i += 1;
@@ -123,7 +123,7 @@ class Exhaustive<S, A extends Tagged> {
     return undefined;
   }
 
-  /** Counts the steps of a pair; those of the code that are none of the spec lead to pairs, too. */
+  /** Counts a pair's steps. Also visits the targets of stuttering steps, because the comparison does not report them. */
   private count(successors: readonly CodeSuccessor<S, A>[]): void {
     for (const c of successors) {
       this.tally.add(c);
@@ -132,19 +132,19 @@ class Exhaustive<S, A extends Tagged> {
   }
 
   private report(done: number): void {
-    const { visited, tally, depth, current, following } = this;
+    const { visited, tally, depth, current, nextLevel } = this;
     this.options.onProgress?.({
       states: visited.count,
       transitions: tally.transitions,
       depth,
-      queue: current.length - done + following.length,
+      queue: current.length - done + nextLevel.length,
       seconds: tally.seconds(),
     });
   }
 
   private swap(): void {
-    this.current = this.following;
-    this.following = [];
+    this.current = this.nextLevel;
+    this.nextLevel = [];
   }
 
   private result(verdict: LockstepResult['verdict'], complete: boolean, divergence?: Divergence, message?: string): LockstepResult {
@@ -163,7 +163,7 @@ class Exhaustive<S, A extends Tagged> {
     return this.pairsTo(pair).map((p) => pathStep(this.sides, p));
   }
 
-  /** The pairs from an initial one to another, found again by running the code along the recorded path. */
+  /** Reconstructs the path to a pair by running the code along the recorded fingerprints. */
   private pairsTo(pair: number): PairPath<S, A> {
     const { sides, visited } = this;
     const out: (Pair<S> | CodeSuccessor<S, A>)[] = [];

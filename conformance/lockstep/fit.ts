@@ -1,16 +1,18 @@
-/** Does a binding fit its specification? What it says of variables and of steps, held against the names and parameters that there are. */
+/**
+ * Validates a binding: its structure, and the names and parameters that it uses for the specification's variables and steps.
+ * TypeScript catches most of these mistakes, but a binding may be JavaScript or may not have been type-checked.
+ */
 import { asRecord } from '../../src/core/assert.ts';
 import type { Tagged } from '../../src/core/index.ts';
 import { formatLoc } from '../checker/index.ts';
 import { forEachChild, K_MODEL, K_STR, levelOfOperator, type OpSym, type Program, type X } from '../checker/internal.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { entryOf } from './cast.ts';
-import { BindingError, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
+import { BindingError, errorText, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
 
-/** Does a binding have its parts? TypeScript says so before anything runs; this is for whoever writes JavaScript, or did not ask. */
 type Kind = 'string' | 'function' | 'array' | 'object';
 
-/** What has to be there, in the order in which it is told. */
+/** The required parts of a binding, in the order in which missing ones are reported. */
 const REQUIRED: Readonly<Record<string, readonly [Kind, about: string]>> = {
   spec: ['string', 'the path of the specification'],
   models: ['array', 'the configurations of the specification'],
@@ -19,7 +21,7 @@ const REQUIRED: Readonly<Record<string, readonly [Kind, about: string]>> = {
 };
 const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source'];
 
-/** @throws BindingError where a part is missing without which nothing can be compared */
+/** @throws BindingError if a required part is missing or a model has an unknown size */
 export function requireParts(binding: object): void {
   const found = asRecord(binding);
   const missing = partsMissing('the binding', found, REQUIRED, []);
@@ -37,7 +39,7 @@ function unknownSizes(models: unknown): readonly Misfit[] {
   });
 }
 
-/** What a binding has besides, which nobody reads: most likely it was meant to be something else. */
+/** Reports unknown properties of a binding, which are probably misspelled. */
 export function unreadParts(binding: object): readonly Misfit[] {
   const known = [...Object.keys(REQUIRED), ...OPTIONAL];
   return Object.keys(binding)
@@ -45,26 +47,26 @@ export function unreadParts(binding: object): readonly Misfit[] {
     .map((name) => ({ at: [name], text: `${name} is not part of a binding and has no effect${suggestion(name, known)}` }));
 }
 
-/** What `code` gives. */
+/** Validates the result of the binding's `code` function. */
 export function codeMisfits(code: unknown): readonly Misfit[] {
   const steps = {
     init: ['function', 'the initial states'],
     actions: ['function', 'everything that can happen in a state'],
     next: ['function', 'the state after an action'],
   } as const;
-  return givenBy('code', code, steps);
+  return resultMisfits('code', code, steps);
 }
 
-/** What `refinement` gives. */
+/** Validates the result of the binding's `refinement` function. */
 export function refinementMisfits(refinement: unknown): readonly Misfit[] {
   const tables = {
     variables: ['object', 'a function for each variable of the specification'],
     actions: ['object', 'a function for each action of the code'],
   } as const;
-  return givenBy('refinement', refinement, tables);
+  return resultMisfits('refinement', refinement, tables);
 }
 
-function givenBy(part: string, given: unknown, needed: Readonly<Record<string, readonly [Kind, string]>>): readonly Misfit[] {
+function resultMisfits(part: string, given: unknown, needed: Readonly<Record<string, readonly [Kind, string]>>): readonly Misfit[] {
   if (typeof given === 'object' && given !== null) return partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
   const names = Object.keys(needed).join(', ');
   return [
@@ -84,8 +86,8 @@ function partsMissing(
     if (isOf(kind, value)) return [];
     if (value !== undefined) return [{ at: [...at, name], text: `${name} of ${whole} must be ${withArticle(kind)}: ${about}` }];
     const near = nearest(name, others);
-    const meant = near === undefined ? '' : `; did you mean ${near}?`;
-    return [{ at: near === undefined ? at : [...at, near], text: `${whole} has no ${name}: ${about}${meant}` }];
+    const hint = near === undefined ? '' : `; did you mean ${near}?`;
+    return [{ at: near === undefined ? at : [...at, near], text: `${whole} has no ${name}: ${about}${hint}` }];
   });
 }
 
@@ -98,24 +100,24 @@ function withArticle(kind: Kind): string {
   return `${/^[aeiou]/.test(kind) ? 'an' : 'a'} ${kind}`;
 }
 
-/** So many values of a parameter are named. */
-const SHOWN = 5;
+/** An error message lists at most this many values of a parameter. */
+const MAX_EXAMPLES = 5;
 
-/** The functions for the variables: one for each that the specification has, and no other. */
+/** Checks that the binding has exactly one function for each variable of the specification. */
 export function variableMisfits(program: Program, table: object): readonly Misfit[] {
   const { variables } = program.model.module;
   const bound = Object.keys(table);
-  const open = variables.filter(({ name }) => !bound.includes(name));
+  const missing = variables.filter(({ name }) => !bound.includes(name));
   const at = ['refinement', 'variables'];
   const names = variables.map((v) => v.name);
   const unknown = bound.filter((name) => !names.includes(name)).map((name) => ({ name, near: nearest(name, names) }));
   return [
     ...unknown.map(({ name, near }) => {
-      const meant = variables.filter((v) => near === undefined || v.name === near).map((v) => `${v.name} (${formatLoc(v.loc)})`);
-      const right = near === undefined ? `it has ${meant.join(', ')}` : `did you mean ${meant.join()}?`;
+      const candidates = variables.filter((v) => near === undefined || v.name === near).map((v) => `${v.name} (${formatLoc(v.loc)})`);
+      const right = near === undefined ? `it has ${candidates.join(', ')}` : `did you mean ${candidates.join()}?`;
       return { at: [...at, name], text: `variables.${name}: the specification has no variable ${name}; ${right}` };
     }),
-    ...open
+    ...missing
       .filter(({ name }) => !unknown.some(({ near }) => near === name))
       .map(({ name, loc }) => ({
         at,
@@ -124,7 +126,7 @@ export function variableMisfits(program: Program, table: object): readonly Misfi
   ];
 }
 
-/** The functions for the definitions that the code has, too: a report can only ask those that there are, and that have a value in a state. */
+/** Checks that each helper names a definition of the specification that can be evaluated in a single state. */
 export function helperMisfits({ model: { module } }: Program, table: object): readonly Misfit[] {
   const say = (name: string, text: string): Misfit => ({ at: ['refinement', 'helpers', name], text: `helpers.${name}: ${text}` });
   return Object.keys(table).flatMap((name) => {
@@ -138,7 +140,7 @@ export function helperMisfits({ model: { module } }: Program, table: object): re
   });
 }
 
-/** What is wrong with the arguments that a definition is asked with; undefined where they are as many as it has. */
+/** Returns an error message if a helper is called with the wrong number of arguments. */
 export function miscalled({ model: { module } }: Program, name: string, { of }: HelperCall): string | undefined {
   const found = module.lookup(name);
   const count = found?.k === 'op' ? found.params.length : 0;
@@ -146,10 +148,10 @@ export function miscalled({ model: { module } }: Program, name: string, { of }: 
   return `${name} has ${count === 1 ? '1 parameter' : `${count} parameters`}, but the binding gives ${of.length}`;
 }
 
-/** The actions of a specification, as a binding has to name them. */
+/** The names and parameters of the specification's actions, used to validate the steps that a binding returns. */
 class ActionNames {
   private readonly program: Program;
-  /** The lists of parameters with which each action occurs. */
+  /** The parameter lists with which each action occurs. */
   private readonly lists: Map<string, readonly string[][]> = new Map();
   private readonly kinds: Map<string, ReadonlySet<number>> = new Map();
 
@@ -166,7 +168,7 @@ class ActionNames {
     return [...this.lists.keys()];
   }
 
-  /** `Acquire(c) (FairLock.tla:11:1)`. */
+  /** Formats an action with its parameters and location: `Acquire(c) (FairLock.tla:11:1)`. */
   shown(name: string): string {
     const [parameters = []] = this.lists.get(name) ?? [];
     const loc = this.program.model.module.lookup(name)?.loc ?? this.program.instances.find((inst) => inst.name === name)?.loc;
@@ -174,24 +176,24 @@ class ActionNames {
   }
 
   /**
-   * What the binding has wrong about a step that the specification does not have; undefined where nothing is, so that it is the code that
-   * does what it must not.
+   * Returns an error message if a step has an unknown name or malformed parameters. If a step is well formed and the specification
+   * still lacks it, the fault lies with the code.
    */
   wrong({ name, parameters }: SpecStep): string | undefined {
     const lists = this.lists.get(name);
     if (lists === undefined) return this.unknown(name);
     const [list = []] = lists;
     if (!Array.isArray(parameters)) return `the step ${name} needs a list of its parameters: [${list.join(', ')}]`;
-    if (!lists.some((l) => l.length === parameters.length)) return this.miscounted(name, list, parameters.length);
-    const found = parameters.map((value, i) => this.misfitting(name, i, value)).filter((text) => text !== undefined);
+    if (!lists.some((l) => l.length === parameters.length)) return this.countError(name, list, parameters.length);
+    const found = parameters.map((value, i) => this.parameterError(name, i, value)).filter((text) => text !== undefined);
     return found.length === 0 ? undefined : `${found.join('; ')}; the action is ${this.shown(name)}`;
   }
 
   private unknown(name: string): string | undefined {
     const { module, next } = this.program.model;
     const defined = module.lookup(name);
-    if (defined?.k !== 'op') return `the specification has no action ${name}${this.meant(name)}`;
-    // An action that Next has forgotten is a difference: the specification does not take it.
+    if (defined?.k !== 'op') return `the specification has no action ${name}${this.hint(name)}`;
+    // If Next omits the action, the binding is fine and the missing step is reported as a divergence.
     if (next === undefined || !mentions(next.x, defined)) return undefined;
     return [
       `${name} (${formatLoc(defined.loc)}) is not a separate step of the specification: ${this.names.join(', ')} chooses it from a set that`,
@@ -199,20 +201,19 @@ class ActionNames {
     ].join(' ');
   }
 
-  private meant(name: string): string {
-    const near = suggestion(name, this.names);
-    const meant = /^; did you mean (.*)\?$/.exec(near)?.[1];
-    return meant === undefined ? near : `; did you mean ${this.shown(meant)}?`;
+  private hint(name: string): string {
+    const near = nearest(name, this.names);
+    return near === undefined ? suggestion(name, this.names) : `; did you mean ${this.shown(near)}?`;
   }
 
-  private miscounted(name: string, list: readonly string[], given: number): string {
+  private countError(name: string, list: readonly string[], given: number): string {
     const chosen =
       list.length === 0 && given > 0 ? '. A value that it chooses itself, from a set that depends on the state, is no parameter' : '';
     const has = list.length === 0 ? 'no parameters' : list.length === 1 ? '1 parameter' : `${list.length} parameters`;
     return `the action ${this.shown(name)} has ${has}, but the binding gives ${given}${chosen}`;
   }
 
-  /** The kinds of values that a parameter of an action has. */
+  /** Returns the kinds of values (integer, string and so on) that a parameter of an action takes. */
   private kindsOf(name: string, i: number): ReadonlySet<number> {
     const key = `${i} ${name}`;
     const known = this.kinds.get(key);
@@ -224,18 +225,18 @@ class ActionNames {
     return found;
   }
 
-  /** A value of a kind that the parameter never has. Another value of the right kind is the code's affair. */
-  private misfitting(name: string, i: number, value: unknown): string | undefined {
+  /** Returns an error message if a value has the wrong kind. A wrong value of the right kind is the code's fault, not the binding's. */
+  private parameterError(name: string, i: number, value: unknown): string | undefined {
     const { heap } = this.program.model;
-    // Steps are many, and a step may have thousands of instances.
+    // A fast path, because this runs for many steps and an action may have thousands of instances.
     if (typeof value === 'number' && this.kindsOf(name, i).has(heap.kind(value))) return undefined;
     const instances = this.program.instances.filter((inst) => inst.name === name && inst.parameters.length > i);
     const parameter = instances[0]?.parameters[i]?.name ?? '';
     const values = [...new Set(instances.map((inst) => inst.parameters[i]?.value).filter((v) => v !== undefined))];
     const example = `${values
-      .slice(0, SHOWN)
+      .slice(0, MAX_EXAMPLES)
       .map((v) => heap.toText(v))
-      .join(', ')}${values.length > SHOWN ? ', ...' : ''}`;
+      .join(', ')}${values.length > MAX_EXAMPLES ? ', ...' : ''}`;
     if (typeof value !== 'number') return `${parameter} is ${plainText(value)}, not a value built with t, such as ${example}`;
     const kind = heap.kind(value);
     if (values.length === 0 || values.some((v) => heap.kind(v) === kind)) return undefined;
@@ -250,7 +251,7 @@ function plainText(value: unknown): string {
   return typeof value === 'string' ? JSON.stringify(value) : `a ${typeof value}`;
 }
 
-/** Whether an expression calls a definition, however far below. */
+/** Returns true if an expression calls a definition, directly or indirectly. */
 export function mentions(x: X, wanted: OpSym): boolean {
   const seen = new Set<OpSym>();
   const visit = (part: X): boolean => {
@@ -271,26 +272,25 @@ export function mentions(x: X, wanted: OpSym): boolean {
   return visit(x);
 }
 
-// What a binding says of the code's actions, where it cannot be right. An action that the code never takes does no harm, so what is found here is an error
-// only when it comes to it; then everything that is wrong is told.
+// Validates a binding's table of actions. A wrong entry is harmless while its action is never taken, so it becomes an error only
+// then. That error also lists all other problems.
 
-/** The functions for the code's actions, as a binding has them. */
 type Table<S, A extends Tagged> = Refinement<S, A, string>['actions'];
 
 export class Claims<S, A extends Tagged> {
   private readonly table: Table<S, A>;
   private readonly actions: ActionNames;
-  /** The text of everything that may name an action of the specification. */
+  /** The source text of the binding's functions, which is searched for the names of the specification's actions. */
   private readonly source: string;
 
-  /** @param refinement the function that made the table */
+  /** @param refinement the function that returned the table */
   constructor(program: Program, table: Table<S, A>, refinement: unknown) {
     this.table = table;
     this.actions = new ActionNames(program);
     this.source = [refinement, ...Object.values(table)].map(String).join('\n');
   }
 
-  /** What is wrong with what the binding says of an action of the code, taken in a state. */
+  /** Validates the table's entry for an action that is taken in a state. */
   wrong(action: A, from: S): readonly Misfit[] {
     const { type } = action;
     const at = ['refinement', 'actions', type];
@@ -305,8 +305,7 @@ export class Claims<S, A extends Tagged> {
     try {
       steps = entry(action, from);
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
-      return say(`actions.${type} fails: ${message}${misread((a) => entry({ ...action, ...a }, from), action)}`);
+      return say(`actions.${type} fails: ${errorText(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`);
     }
     if (!isSteps(steps))
       return say(`actions.${type} must return a list of steps, such as [{ name: '${type}', parameters: [] }], or an empty list for none`);
@@ -316,20 +315,20 @@ export class Claims<S, A extends Tagged> {
     return found.length === 0 ? [] : say(`actions.${type}: ${found.join('; ')}`);
   }
 
-  /** What is wrong with a step that the code is said to owe. */
+  /** Validates a step that `owed` returned. */
   wrongDebt(step: SpecStep): readonly Misfit[] {
     const text = this.actions.wrong(step);
     return text === undefined ? [] : [{ at: ['refinement', 'owed'], text: `owed: ${text}` }];
   }
 
-  /** An action of the specification that no action of the code can be: its name stands nowhere in the binding. */
+  /** Reports an action of the specification whose name does not occur anywhere in the binding. */
   unbound(name: string): readonly Misfit[] {
     if (Object.hasOwn(this.table, name) || new RegExp(`['"\`]${name.replace(/[^\w]/g, '\\$&')}['"\`]`).test(this.source)) return [];
     const text = `no action of the code is bound to the specification's ${this.actions.shown(name)}`;
     return [{ at: ['refinement', 'actions'], text }];
   }
 
-  /** What may be wrong, as far as the beginning tells: all actions of the code in one of its first states, and all names of the specification. */
+  /** Finds likely mistakes by trying every action in one initial state. Unless `isPartial` is set, it also reports unbound actions. */
   doubts(state: S | undefined, actions: Iterable<A>, isPartial: boolean): readonly Misfit[] {
     const claimed = state === undefined ? [] : [...actions].flatMap((action) => this.wrong(action, state));
     return [...claimed, ...(isPartial ? [] : this.actions.names.flatMap((name) => this.unbound(name)))];

@@ -1,4 +1,4 @@
-/** The lockstep check: one specification, one program, and the binding between the two. */
+/** The lockstep check, which compares a specification with code through a binding. */
 export {
   type Abstraction,
   type AnyBinding,

@@ -1,11 +1,13 @@
-/** The initial states: the same set on both sides, or one way, each of the code's one of the spec's. */
+/** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
+
 import type { Tagged } from '../../src/core/index.ts';
 import { initUpTo, type Program, type Sink } from '../checker/internal.ts';
 import { isNotWritten } from './binding.ts';
+import { errorText } from './misfit.ts';
 import type { Divergence } from './result.ts';
 import type { Pair, Sides } from './sides.ts';
 
-/** Either all initial pairs that are within the constraints of the model, or the first divergence. */
+/** Either the initial pairs that satisfy the model's constraints, or the first divergence. */
 export type Initial<S> = { readonly pairs: readonly Pair<S>[] } | { readonly divergence: Divergence };
 
 /** Pairs up the initial states. */
@@ -15,7 +17,7 @@ export function initialPairs<S, A extends Tagged>(sides: Sides<S, A>): Initial<S
   return paired(sides, spec);
 }
 
-/** As `initialPairs`; undefined if the specification has more than `limit` initial states. */
+/** Like `initialPairs`, but returns undefined if the specification has more than `limit` initial states. */
 export function initialPairsUpTo<S, A extends Tagged>(sides: Sides<S, A>, limit: number): Initial<S> | undefined {
   const spec = new InitialStates(sides.program);
   return initUpTo(sides.program, limit, spec) ? undefined : paired(sides, spec);
@@ -29,8 +31,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): I
   try {
     states = sides.code.init();
   } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
-    const message = isNotWritten(error) ? text : `the code raised an error in its initial state: ${text}`;
+    const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${errorText(error)}`;
     return { divergence: { ...NOTHING, message, spec: [...spec.found.values()] } };
   }
   const [first] = states;
@@ -43,7 +44,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): I
       return { divergence: { ...NOTHING, message, spec: [...spec.found.values()], code: [pair.values], codeState: state } };
     }
     seen.add(key);
-    // A constraint on actions says nothing of initial states.
+    // Only state constraints apply to initial states; action constraints do not.
     sides.project(pair);
     if (program.constraints.every((c) => c.holds())) pairs.push(pair);
   }
@@ -55,7 +56,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): I
   return { pairs };
 }
 
-/** Of a difference before anything is known of it. */
+/** An empty divergence, for callers to fill in. */
 export const NOTHING: Divergence = {
   kind: 'initial',
   message: '',

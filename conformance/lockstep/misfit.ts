@@ -1,23 +1,23 @@
-/** What is wrong with a binding, as opposed to the code: told before anything is compared, and all of it together. */
+/** Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported together. */
 import { TlaError } from '../checker/common/errors.ts';
 
-/** One thing in a binding that does not fit its specification. */
+/** One way in which a binding does not fit its specification. */
 export interface Misfit {
-  /** The names on the way to the place in the binding, such as `refinement`, `actions`, `Add`. */
+  /** The property path within the binding, such as `['refinement', 'actions', 'Add']`. */
   readonly at: readonly string[];
-  /** What is wrong there, and what would be right. */
+  /** Describes the error and how to fix it. */
   readonly text: string;
 }
 
-/** Says where a misfit stands, such as `binding.ts:12`; undefined where that is not known. */
+/** Returns the source location of a misfit, such as `binding.ts:12`, if it is known. */
 export type Locate = (misfit: Misfit) => string | undefined;
 
-/** A binding that does not fit its specification. */
+/** Thrown when a binding does not fit its specification. */
 export class BindingError extends TlaError {
   readonly binding: string;
   readonly misfits: readonly Misfit[];
 
-  /** @param binding its title */
+  /** @param binding the binding's title */
   constructor(binding: string, misfits: readonly Misfit[], locate: Locate = () => undefined) {
     const distinct = [...new Map(misfits.toReversed().map((m) => [keyOf(m), m])).values()].reverse();
     super(
@@ -28,13 +28,13 @@ export class BindingError extends TlaError {
     this.misfits = distinct;
   }
 
-  /** The same error, each misfit with its place. */
+  /** Returns a copy of this error whose message includes the location of each misfit. */
   located(locate: Locate): BindingError {
     return new BindingError(this.binding, this.misfits, locate);
   }
 }
 
-/** What is wrong with one function is told once, for whatever arguments it was found. */
+/** The key for removing duplicates. Each function is reported only once, even if it fails for several arguments. */
 function keyOf({ at, text }: Misfit): string {
   return at.length > 2 ? at.join('.') : text;
 }
@@ -44,24 +44,24 @@ function misfitLine(misfit: Misfit, locate: Locate): string {
   return `  ${place === undefined ? '' : `${place}: `}${misfit.text}`;
 }
 
-/** `; did you mean Acquire?` where one of the names is near, and otherwise what there is. */
+/** Returns `; did you mean Acquire?` if one of the names is similar, and otherwise lists all the names. */
 export function suggestion(name: string, names: readonly string[]): string {
   const near = nearest(name, names);
   if (near !== undefined) return `; did you mean ${near}?`;
   return names.length === 0 ? '' : `; there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
 }
 
-/** The name that was most likely meant; undefined where none is near. */
+/** Returns the most similar name, or undefined if none is similar enough. */
 export function nearest(name: string, names: readonly string[]): string | undefined {
   const wanted = name.toLowerCase();
   const [best] = names
-    .map((candidate) => ({ candidate, far: distance(wanted, candidate.toLowerCase()) }))
-    .filter(({ candidate, far }) => far < name.length && far <= Math.max(1, Math.floor(Math.max(name.length, candidate.length) / 3)))
-    .sort((a, b) => a.far - b.far);
+    .map((candidate) => ({ candidate, edits: distance(wanted, candidate.toLowerCase()) }))
+    .filter(({ candidate, edits }) => edits < name.length && edits <= Math.max(1, Math.floor(Math.max(name.length, candidate.length) / 3)))
+    .sort((a, b) => a.edits - b.edits);
   return best?.candidate;
 }
 
-/** How many letters have to be written, left out, replaced, or exchanged with their neighbour. */
+/** The edit distance: the number of insertions, deletions, substitutions and swaps of adjacent letters. */
 function distance(a: string, b: string): number {
   let before: readonly number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
@@ -78,28 +78,33 @@ function distance(a: string, b: string): number {
   return last[b.length] ?? 0;
 }
 
-// Which property a function of a binding asked for that is not there. TypeScript says so before anything runs; where it was not asked, what
-// follows is an error somewhere else, or a value that no specification has.
-
-/** A property that was read and is not there. */
+/** A property that was read but does not exist. */
 interface Missing {
   readonly path: string;
-  readonly there: readonly string[];
+  readonly available: readonly string[];
 }
 
-/** `; it reads cuont, which is not there; did you mean count?`, or nothing where everything that `f` reads of `x` is there. */
+/**
+ * Runs `f` on `x` to detect a read of a missing property, which would otherwise surface as a confusing error elsewhere. Returns a
+ * hint such as `; it reads cuont, which does not exist; did you mean count?`, or an empty string.
+ */
 export function misread<T>(f: (x: T) => unknown, x: T): string {
   const missing: Missing[] = [];
   try {
     f(typeof x === 'object' && x !== null ? watched(x, '', missing) : x);
   } catch {
-    // It is known already that it fails; here it is asked what it read until then.
+    // The caller already knows that `f` fails. Only the reads before the failure matter here.
   }
   const last = missing.at(-1);
-  return last === undefined ? '' : `; it reads ${last.path}, which does not exist${suggestion(last.path.replace(/^.*\./, ''), last.there)}`;
+  return last === undefined
+    ? ''
+    : `; it reads ${last.path}, which does not exist${suggestion(last.path.replace(/^.*\./, ''), last.available)}`;
 }
 
-/** An object that notes what is asked of it in vain. Only plain data can be watched; the methods of a map want the map itself. */
+/**
+ * Wraps plain data in a proxy that records reads of missing properties. Maps and sets are not wrapped, because their methods fail on
+ * a proxy.
+ */
 function watched<T extends object>(x: T, path: string, missing: Missing[]): T {
   const proto: unknown = Object.getPrototypeOf(x);
   if (proto !== Object.prototype && proto !== null && !Array.isArray(x)) return x;
@@ -108,18 +113,27 @@ function watched<T extends object>(x: T, path: string, missing: Missing[]): T {
       const value: unknown = Reflect.get(target, name);
       if (typeof name === 'symbol') return value;
       const here = path === '' ? name : `${path}.${name}`;
-      if (!Array.isArray(target) && !(name in target)) missing.push({ path: here, there: Object.keys(target) });
-      // What cannot be changed must be given as it is.
-      const isFixed = Object.getOwnPropertyDescriptor(target, name)?.configurable === false;
-      return typeof value === 'object' && value !== null && !isFixed ? watched(value, here, missing) : value;
+      if (!Array.isArray(target) && !(name in target)) missing.push({ path: here, available: Object.keys(target) });
+      // A proxy must return the original value of a frozen property.
+      const isFrozen = Object.getOwnPropertyDescriptor(target, name)?.configurable === false;
+      return typeof value === 'object' && value !== null && !isFrozen ? watched(value, here, missing) : value;
     },
   });
 }
 
-/** A property of the first parameter that a function hands on as it is, as `s.count` in `(s) => s.count`. @param before what stands before it */
+/**
+ * Searches a function's source for a property of its first parameter that is used without conversion, such as `s.count` in `(s) =>
+ * s.count`.
+ * @param before a regular expression for the text that precedes the property
+ */
 export function rawProperty(f: unknown, before: string): string | undefined {
   const text = String(f);
   const [, parameter] = /^(?:\w+)?\s*\(?\s*(\w+)\b/.exec(text) ?? [];
   if (parameter === undefined) return undefined;
   return new RegExp(`${before}(?<![\\w.(])(${parameter}(?:\\.\\w+)+)\\s*(?:[,\\]}]|$)`).exec(text)?.[1];
+}
+
+/** Returns the message of anything that the user's code threw. */
+export function errorText(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

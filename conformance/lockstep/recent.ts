@@ -1,7 +1,6 @@
 /**
- * What was computed lately for objects, by their identity. A search meets the parts that a state shares with its predecessor
- * again and again, and soon after each other; so a small table that is emptied when it is full serves better than one that
- * keeps everything: look-ups stay in the processor's cache, and nothing is held that the search has left behind.
+ * A small cache, keyed by object identity, that is cleared when it is full. A search meets the same objects in quick succession, so
+ * this beats an unbounded cache: lookups stay in the processor's cache, and old states can be garbage-collected.
  */
 export class Recent<V> {
   private readonly known: Map<object, V> = new Map();

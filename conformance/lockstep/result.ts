@@ -1,93 +1,93 @@
-/** What the lockstep check reports, and how a divergence is put into a form that can be read. */
+/** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel } from '../checker/index.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
 
-/** One state of a path; values are ids of the model's heap. */
+/** One state of a path. The values are ids in the model's heap. */
 export interface PathStep {
-  /** The step of the spec that led here; undefined for the initial state and for steps of the code alone. */
+  /** The specification's step that led here. Undefined for the initial state and for stuttering steps. */
   readonly action: ActionLabel | undefined;
-  /** The step as text; for a step of the code alone the action's type. */
+  /** The step as text. For a stuttering step, this is the type of the code's action. */
   readonly label: string | undefined;
   readonly values: readonly number[];
 }
 
-/** Steps that the spec was to take one after another. */
+/** The sequence of specification steps that one step of the code is bound to. */
 export interface ClaimedSequence {
   readonly steps: readonly string[];
-  /** The number, from 0, of the step that the spec cannot take; that of all steps, where it can take them all. */
+  /** The 0-based index of the step that the specification cannot take, or the number of steps if it can take them all. */
   readonly at: number;
-  /** Where the spec comes to with the steps before it. */
+  /** The states that the specification reaches with the steps before `at`. */
   readonly reached: readonly (readonly number[])[];
 }
 
-/** A step that the code owed after its own, and has left out. */
+/** A required step that the code skipped. */
 export interface OmittedStep {
   readonly step: string;
-  /** The steps that the code has taken. */
+  /** The steps that the code took. */
   readonly taken: readonly string[];
-  /** Where it has come to by them. */
+  /** The state that the code reached. */
   readonly reached: readonly number[];
 }
 
-/** Where the two sides part. */
+/** A difference between the specification and the code. */
 export interface Divergence {
-  /** A step that is left out makes a sequence another one: it is in `omitted`. What breaks a rule of the binding is no step of the spec: see `rule`. */
+  /** A skipped step is reported as `no-sequence` with `omitted` set. A violated rule is reported as `not-a-stutter` with `rule` set. */
   readonly kind: 'initial' | Exclude<Mismatch<unknown, unknown>['kind'], 'left-out' | 'broken'>;
   readonly message: string;
-  /** From an initial state to the state where the sides differ. */
+  /** The path from an initial state to the state where the sides differ. */
   readonly path: readonly PathStep[];
   /** The step on which they differ. */
   readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
-  /** Where the spec goes with this step, and where the code goes: values of the spec's variables. */
+  /** The states that this step leads to in the specification and in the code, as values of the specification's variables. */
   readonly spec: readonly (readonly number[])[];
   readonly code: readonly (readonly number[])[];
-  /** The steps of the spec that the code's step was said to be, where the relation is `refines`. */
+  /** With the relation `refines`, the steps that the code's step is bound to. */
   readonly sequence?: ClaimedSequence;
-  /** What the code has left out, where that is the difference: `spec` is where it leads, and `code` the state in which it was possible. */
+  /** Set if the code skipped a required step. `code` is then the state in which the step was enabled, and `spec` is its result. */
   readonly omitted?: OmittedStep;
-  /** What the binding says of the code, where the code breaks it: the name of a property, or `strangers`. */
+  /** The binding's rule that the code violates: the name of a property, or `strangers`. */
   readonly rule?: string;
-  /** The definition of the spec in which the difference arises, where the code has it, too. */
+  /** The helper definition that causes the difference, if the binding lists it. */
   readonly helper?: HelperDifference;
-  /** The state of the code at the end of the path, as it is. */
+  /** The code's own state at the end of the path. */
   readonly codeState: unknown;
-  /** Where the spec's action is defined, and which action of the code is bound to it. */
+  /** The location of the specification's action, and the type of the code's action that is bound to it. */
   readonly source: { readonly spec: string | undefined; readonly action: string | undefined } | undefined;
 }
 
-/** Steps of the spec that were one step of the code, by their names, and how often. */
+/** The names of specification steps that the code took as one step, and how often it did so. */
 export interface Sequence {
   readonly steps: readonly string[];
   readonly count: number;
 }
 
 export interface LockstepResult {
-  /** `identical` says that no difference was found; that there is none, only with `complete`. */
+  /** `identical` means that no difference was found. It proves that none exists only if `complete` is true. */
   readonly verdict: 'identical' | 'divergent' | 'incomplete';
-  /** Was every reachable pair compared? */
+  /** True if every reachable pair was compared. */
   readonly complete: boolean;
   readonly states: number;
-  /** Steps that both sides took, to the same state. */
+  /** The number of steps that both sides took to the same state. */
   readonly transitions: number;
   /** Length of the longest path, counted in states. */
   readonly depth: number;
-  /** How often each action was taken: the spec's actions, or the code's where the relation is `refines`. */
+  /** How often each action was taken. The names are the specification's, or the code's if the relation is `refines`. */
   readonly actions: ReadonlyMap<string, number>;
-  /** Which steps of the spec were one step of the code, where the relation is `refines`. */
+  /** With the relation `refines`, the sequences of specification steps that the code took as one step. */
   readonly sequences?: readonly Sequence[];
-  /** The relation is `refines`, and the binding says nothing of what the code owes: steps that it leaves out are no difference. */
+  /** Set if the relation is `refines` and the binding has no `owed`, so that the check cannot detect skipped steps. */
   readonly oneWay?: true;
   readonly seconds: number;
   readonly divergence: Divergence | undefined;
   readonly message: string | undefined;
-  /** The guards of the specification's actions, if they were counted. */
+  /** Coverage of the guards of the specification's actions, if it was measured. */
   readonly coverage?: readonly ActionCoverage[];
-  /** How many states each level has, from the initial ones on; random walks have no levels. */
+  /** The number of states at each depth, starting with the initial states. Absent for random walks. */
   readonly levels?: readonly number[];
 }
 
-/** How far a run has come. */
+/** The progress of a running check. */
 export interface LockstepProgress {
   readonly states: number;
   readonly transitions: number;
@@ -96,16 +96,14 @@ export interface LockstepProgress {
   readonly seconds: number;
 }
 
-// How often each action was taken.
-
-/** How a check ends, without what was counted. */
+/** A result without the fields that `Tally` adds. */
 type Ending = Omit<LockstepResult, 'transitions' | 'actions' | 'sequences' | 'oneWay' | 'seconds'>;
 
 /** Counts the steps of a check. */
 export class Tally<S, A extends Tagged> {
-  /** Steps that were steps of the spec, too. */
+  /** The number of steps that were not stuttering steps. */
   steps = 0;
-  /** Steps that were compared. */
+  /** The number of steps that were compared. */
   transitions = 0;
   private readonly started: number = performance.now();
   private readonly sides: Sides<S, A>;
@@ -127,17 +125,17 @@ export class Tally<S, A extends Tagged> {
     else this.byLabel[c.label] = (this.byLabel[c.label] ?? 0) + 1;
   }
 
-  /** How long the check has taken. */
+  /** Returns the time since the check started. */
   seconds(): number {
     return (performance.now() - this.started) / 1000;
   }
 
-  /** The result of a check that ends so. */
+  /** Adds the counts and the elapsed time to a result. */
   result(ending: Ending): LockstepResult {
     return { ...ending, transitions: this.transitions, ...this.counts(), seconds: this.seconds() };
   }
 
-  /** By the names of the spec's actions; where one step of the code is several of the spec, by those of the code's, and what they were. */
+  /** Counts steps by the specification's action names. With the relation `refines`, counts by the code's names and adds the sequences. */
   private counts(): Pick<LockstepResult, 'actions' | 'sequences' | 'oneWay'> {
     const { sides } = this;
     if (sides.relation === 'identical') return { actions: sides.coverage(this.byLabel, this.byType) };
@@ -145,7 +143,7 @@ export class Tally<S, A extends Tagged> {
     return { actions, sequences: this.sequences(), ...(sides.isOneWay ? { oneWay: true } : {}) };
   }
 
-  /** The shorter ones first, then the more frequent. */
+  /** Returns the sequences, sorted by length and then by decreasing frequency. */
   private sequences(): readonly Sequence[] {
     const found = new Map<string, Sequence>();
     for (const [claim, count] of this.byClaim) {
@@ -157,13 +155,13 @@ export class Tally<S, A extends Tagged> {
   }
 }
 
-/** A definition that the code has as a function, with the results of both. */
+/** A helper that returns different results in the specification and in the code. */
 export interface HelperDifference {
   readonly name: string;
-  /** With the arguments that were asked for: `LastTerm(s1)`. */
+  /** The call with its arguments, such as `LastTerm(s1)`. */
   readonly call: string;
   readonly spec: number;
   readonly code: number;
-  /** Where the specification defines it. */
+  /** The location of the definition in the specification. */
   readonly source: string;
 }

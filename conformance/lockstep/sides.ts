@@ -1,4 +1,4 @@
-/** The two sides of a model, the specification and the code, ready to be stepped from a common state. */
+/** Sets up the two sides of a model, the specification and the code, so that both can be stepped from the same state. */
 
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
 import { type ActionLabel, TlaError } from '../checker/index.ts';
@@ -13,14 +13,14 @@ import { BindingError, type Misfit } from './misfit.ts';
 import { Recent } from './recent.ts';
 import { createTla, type Plain, toPlain } from './tla.ts';
 
-/** So many lists of a binding are known by what they stand for. */
-const KNOWN_LISTS = 1 << 14;
+/** The number of step lists and parameter lists whose labels are cached. */
+const CACHE_SIZE = 1 << 14;
 
-/** The label of a step of the code that is no step of the spec. */
+/** The label of a stuttering step: a step of the code that is bound to no step of the specification. */
 export const STUTTER = -1;
-/** The label of a step that the spec does not have under any circumstances. */
+/** The label of a step that does not exist in the specification. */
 export const NO_SUCH_STEP = -2;
-/** The label of a step of the code that is several of the spec. */
+/** The label of a step of the code that is bound to several steps of the specification. */
 export const COMPOSITE = -3;
 
 /** Values of the spec's variables, and their fingerprint. */
@@ -30,7 +30,7 @@ export interface SpecState {
   readonly fpB: number;
 }
 
-/** A state of the code with what it is in the spec: the values of the variables, and their fingerprint. */
+/** A state of the code together with the corresponding state of the specification, and the fingerprints of both. */
 export class Pair<S> implements SpecState, CodeKey {
   readonly state: S;
   readonly parts: readonly PartValue[];
@@ -55,14 +55,14 @@ export class Pair<S> implements SpecState, CodeKey {
   }
 }
 
-/** A successor of the code: which action, to which pair. */
+/** A pair together with the code's action that reached it. */
 export class CodeSuccessor<S, A> extends Pair<S> {
   readonly action: A;
-  /** What the binding says that the step is. */
+  /** The steps that the binding maps the action to. */
   readonly claim: Label;
   /** A label of the spec, STUTTER, or COMPOSITE. */
   readonly label: number;
-  /** Did the spec take the same step to the same state? */
+  /** Set once the specification has taken the same step to the same state. */
   matched = false;
 
   constructor(of: Parts, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey) {
@@ -73,43 +73,43 @@ export class CodeSuccessor<S, A> extends Pair<S> {
   }
 }
 
-/** What is wrong with a pair. */
+/** One way in which the two sides disagree at a pair. */
 export type Mismatch<S, A> =
   | { readonly kind: 'code-only'; readonly successor: CodeSuccessor<S, A> }
   | { readonly kind: 'spec-only'; readonly instance: number; readonly values: readonly number[] }
   | { readonly kind: 'not-a-stutter'; readonly successor: CodeSuccessor<S, A> }
   | { readonly kind: 'no-such-step'; readonly action: A; readonly text: string }
-  /** Of the steps that were claimed, the spec cannot take the one with the number `at`; or all, to other states than the code's. */
+  /** The specification cannot take the bound step at index `at`, or it takes all the steps and ends in a different state. */
   | {
       readonly kind: 'no-sequence';
       readonly successor: CodeSuccessor<S, A>;
       readonly at: number;
-      /** Where the spec came to before it could not go on. */
+      /** The last states that the specification reached. */
       readonly reached: readonly SpecState[];
     }
   | LeftOut<S, A>
-  /** A rule of the binding that the code breaks by an action: one of its properties, or that it ignores strangers. */
+  /** An action violates one of the binding's `properties` or reacts to one of its `strangers`. */
   | { readonly kind: 'broken'; readonly action: A; readonly rule: string; readonly text: string; readonly to: Pair<S> }
   | { readonly kind: 'code-failed'; readonly action: A; readonly error: unknown };
 
-/** The code has not taken a step that it owes. */
+/** The code skipped a step that the binding lists as `owed`. */
 export interface LeftOut<S, A> {
   readonly kind: 'left-out';
   readonly action: A;
-  /** The steps that it has taken. */
+  /** The steps that the code took. */
   readonly taken: readonly StepLabel[];
   readonly step: StepLabel;
-  /** Where the code came to. */
+  /** The pair that the code reached. */
   readonly reached: Pair<S>;
-  /** The state in which the step was judged, and where the spec comes to from there. */
+  /** The state in which the skipped step was tested. `leads` has the states that the step leads to from there. */
   readonly judged: SpecState;
   readonly leads: readonly SpecState[];
 }
 
-/** What an action of the code is in the spec. */
+/** The steps of the specification that an action of the code is bound to. */
 export interface Label {
   readonly label: number;
-  /** The step's text, or the texts of its steps. */
+  /** The steps as text, separated by semicolons. */
   readonly text: string;
   readonly steps: readonly StepLabel[];
 }
@@ -125,39 +125,39 @@ export interface StepLabel {
 export class Sides<S, A extends Tagged> {
   readonly program: Program;
   readonly code: CodeModel<S, A>;
-  /** What keeps a step within the model. */
+  /** The model's state constraints and action constraints. */
   readonly constraints: readonly Predicate[];
   /** The variables of the spec, in its order. */
   readonly variables: readonly string[];
-  /** Label of each action instance of the spec; instances with the same name and parameters share one. */
+  /** The label of each action instance of the specification. Instances with the same name and parameters share a label. */
   readonly labelOfInstance: readonly number[];
-  /** An instance for each label. */
+  /** The first instance with each label. */
   readonly instanceOfLabel: readonly number[];
   /** The types of the code's actions. */
   readonly actionTypes: readonly string[];
   readonly relation: Relation;
-  /** The actions that the code was asked for, and that are still to be written. */
+  /** The types of the actions that have called `notWritten`. */
   readonly unwritten: Set<string> = new Set();
-  private readonly anew: () => CodeModel<S, A>;
+  private readonly newCode: () => CodeModel<S, A>;
   private readonly instancesOfLabel: readonly (readonly number[])[];
-  private readonly refinement: Refinement<S, A, string>;
+  readonly refinement: Refinement<S, A, string>;
   private readonly abstractions: Abstractions<S>;
   private readonly labels: Map<string, number> = new Map();
   private readonly stepOf: WeakMap<A, Label> = new WeakMap();
   private readonly claims: Map<string, Label> = new Map();
-  /** The labels of lists of steps that a binding gives more than once. */
-  private readonly labelOfList: Recent<Label> = new Recent(KNOWN_LISTS);
+  /** Caches labels by the identity of the step list, because a binding may return the same list many times. */
+  private readonly labelOfList: Recent<Label> = new Recent(CACHE_SIZE);
   private readonly owedLabels: Map<string, StepLabel> = new Map();
-  /** The same by the parameters of a step, where a binding gives them more than once. */
-  private readonly owedOf: Recent<StepLabel> = new Recent(KNOWN_LISTS);
+  /** Caches the labels of owed steps by the identity of their parameter list. */
+  private readonly owedOf: Recent<StepLabel> = new Recent(CACHE_SIZE);
   private readonly deciders: Map<number, number | undefined> = new Map();
-  /** The labels that actions of each type of the code were found to have. */
+  /** The labels seen so far for each type of action. */
   private readonly labelsOfType: Map<string, Set<number>>;
   private readonly hash: CodeHash = new CodeHash();
   private readonly title: string;
   private readonly bound: Claims<S, A>;
 
-  /** @throws BindingError where the binding does not speak of the variables of the specification, all of them and no other */
+  /** @throws BindingError if the binding is malformed or does not define exactly the specification's variables */
   constructor(program: Program, binding: Binding<S, A>) {
     const { model } = program;
     this.program = program;
@@ -165,18 +165,17 @@ export class Sides<S, A extends Tagged> {
     this.constraints = [...program.constraints, ...program.actionConstraints];
     const constant = (name: string): Plain => toPlain(model.heap, constantValue(model, name));
     this.code = binding.code(constant);
-    this.anew = () => binding.code(constant);
+    this.newCode = () => binding.code(constant);
     this.refinement = binding.refinement(createTla(model.heap), constant);
     this.variables = model.module.variables.map((v) => v.name);
     const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
     if (missing.length > 0) throw new BindingError(this.title, missing);
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
-    this.refuse([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
+    this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
     this.abstractions = new Abstractions(program, this.refinement.variables);
     this.actionTypes = Object.keys(this.refinement.actions);
     this.relation = binding.relation ?? 'identical';
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
-    const instanceOfLabel: number[] = [];
     const instancesOfLabel: number[][] = [];
     this.labelOfInstance = program.instances.map((inst, i) => {
       const key = labelKey(inst);
@@ -185,35 +184,33 @@ export class Sides<S, A extends Tagged> {
         instancesOfLabel[known]?.push(i);
         return known;
       }
-      this.labels.set(key, instanceOfLabel.length);
-      instanceOfLabel.push(i);
-      instancesOfLabel.push([i]);
-      return instanceOfLabel.length - 1;
+      this.labels.set(key, instancesOfLabel.length);
+      return instancesOfLabel.push([i]) - 1;
     });
-    this.instanceOfLabel = instanceOfLabel;
+    this.instanceOfLabel = instancesOfLabel.map(([first = -1]) => first);
     this.instancesOfLabel = instancesOfLabel;
   }
 
-  /** Where something is wrong, it is told with all that may be. @throws BindingError */
-  private refuse(misfits: readonly Misfit[]): void {
+  /** Throws if there are misfits. The error also lists the binding's other likely mistakes. @throws BindingError */
+  private throwIfAny(misfits: readonly Misfit[]): void {
     if (misfits.length > 0) throw new BindingError(this.title, [...misfits, ...this.doubts()]);
   }
 
-  /** What the binding may have wrong of actions: it does no harm until the code or the specification takes them. */
+  /** Returns likely mistakes in the binding's actions and helpers. They are harmless until one side takes the action. */
   doubts(): readonly Misfit[] {
     try {
       const [state] = this.code.init();
       const actions = state === undefined ? [] : [...this.code.actions(state)];
       return [...this.bound.doubts(state, actions, this.relation === 'refines'), ...this.helperDoubts(state, actions)];
     } catch {
-      // What is wrong with the code is told where the code is run.
+      // The check itself reports exceptions in the code.
       return [];
     }
   }
 
   private helperDoubts(state: S | undefined, actions: readonly A[]): readonly Misfit[] {
     if (state === undefined) return [];
-    return Object.entries(this.helpers ?? {}).flatMap(([name, asks]) => {
+    return Object.entries(this.refinement.helpers ?? {}).flatMap(([name, asks]) => {
       const wrong = actions.flatMap((action) => asks(state, action)).map((call) => miscalled(this.program, name, call));
       const text = wrong.find((found) => found !== undefined);
       return text === undefined ? [] : [{ at: ['refinement', 'helpers', name], text: `helpers.${name}: ${text}` }];
@@ -221,22 +218,24 @@ export class Sides<S, A extends Tagged> {
   }
 
   /**
-   * Reads the variables of an initial state, one by one. `isOther`: the specification has no such state.
-   * @returns what may be the reason where they can be read, in brackets @throws BindingError
+   * Checks that every variable can be computed in an initial state.
+   * @param isUnknownToSpec true if the specification has no such state
+   * @returns a hint in parentheses if a variable's function seems to misspell a property, and otherwise an empty string
+   * @throws BindingError
    */
-  tryVariables(state: S, isOther: boolean): string {
-    this.refuse(this.abstractions.unreadable(state, isOther));
-    return isOther ? this.abstractions.misspelled(state) : '';
+  tryVariables(state: S, isUnknownToSpec: boolean): string {
+    this.throwIfAny(this.abstractions.unreadable(state, isUnknownToSpec));
+    return isUnknownToSpec ? this.abstractions.misspelled(state) : '';
   }
 
-  /** Where two sides differ as the binding is wrong, the code is not to blame. @throws BindingError */
+  /** Throws if the mismatches are caused by the binding, so that they are not blamed on the code. @throws BindingError */
   refuseClaims(from: Pair<S>, mismatches: readonly Mismatch<S, A>[], successors: readonly CodeSuccessor<S, A>[]): void {
     const { bound, program } = this;
     const actions = [
       ...successors.map((c) => c.action),
       ...mismatches.flatMap((m) => ('successor' in m ? [m.successor.action] : 'action' in m ? [m.action] : [])),
     ];
-    this.refuse([
+    this.throwIfAny([
       ...actions.flatMap((action) => bound.wrong(action, from.state)),
       ...mismatches.flatMap((m) => (m.kind === 'spec-only' ? bound.unbound(program.instances[m.instance]?.name ?? '') : [])),
     ]);
@@ -247,7 +246,7 @@ export class Sides<S, A extends Tagged> {
     return this.abstractions.all(s);
   }
 
-  /** A state of the code as a pair. The program's next state may be overwritten. */
+  /** Builds the pair for a state of the code. May overwrite the program's next state. */
   pair(state: S): Pair<S> {
     return new Pair(this.abstractions, state, this.abstractions.parts(state), this.hash.of(state));
   }
@@ -263,7 +262,7 @@ export class Sides<S, A extends Tagged> {
     this.program.advance(pair.fpA, pair.fpB);
   }
 
-  /** What an action of the code, taken in a state, is in the spec. */
+  /** Returns the label of an action of the code that is taken in the state `from`. */
   labelFor(action: A, from: S): Label {
     const known = this.stepOf.get(action);
     if (known !== undefined) return known;
@@ -276,7 +275,7 @@ export class Sides<S, A extends Tagged> {
         `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
       );
     const label = this.labelOfList.get(steps) ?? this.labelOfSteps(steps);
-    // What does not ask for the state does not depend on it.
+    // An entry without the parameter `from` cannot depend on the state, so its result is cached.
     if (entry.length < 2) this.stepOf.set(action, label);
     this.labelsOfType.get(action.type)?.add(label.label);
     return label;
@@ -287,14 +286,14 @@ export class Sides<S, A extends Tagged> {
       const steps = entry?.(action, from);
       if (steps?.every(hasValues) !== false) return steps;
     } catch (error) {
-      this.refuse(this.bound.wrong(action, from));
+      this.throwIfAny(this.bound.wrong(action, from));
       throw error;
     }
-    this.refuse(this.bound.wrong(action, from));
+    this.throwIfAny(this.bound.wrong(action, from));
     return undefined;
   }
 
-  /** The label of a sequence of steps, the same object for the same steps. */
+  /** Returns the label of a sequence of steps. Equal sequences get the same object. */
   private labelOfSteps(steps: readonly SpecStep[]): Label {
     const key = steps.map(stepKey).join(' ');
     let label = this.claims.get(key);
@@ -304,7 +303,7 @@ export class Sides<S, A extends Tagged> {
       );
       const [first, ...others] = found;
       label = {
-        // A sequence with a step that there is not is found out when it comes to it.
+        // An unknown step within a sequence is detected later, when the sequence is checked.
         label: first === undefined ? STUTTER : others.length > 0 ? COMPOSITE : first.label,
         text: found.map((s) => s.text).join('; '),
         steps: found,
@@ -315,44 +314,30 @@ export class Sides<S, A extends Tagged> {
     return label;
   }
 
-  /** What the binding says that the code owes; undefined where it says nothing of it. */
-  get owed(): Refinement<S, A, string>['owed'] {
-    return this.refinement.owed;
-  }
-
-  /** What the binding says of the code where the spec says nothing. */
-  get properties(): Refinement<S, A, string>['properties'] {
-    return this.refinement.properties;
-  }
-
-  /** What the binding says that the code must ignore. */
-  get strangers(): Refinement<S, A, string>['strangers'] {
-    return this.refinement.strangers;
-  }
-
-  /** The definitions of the spec that the code has, too, as the binding names them. */
-  get helpers(): Refinement<S, A, string>['helpers'] {
-    return this.refinement.helpers;
-  }
-
-  /** The actions of the code that are steps with a label, enabled or not: code that has run may leave out what it knows to be refused. */
+  /**
+   * Returns the code's actions with this label, enabled or not. It uses a fresh model, because a model that has already run may omit
+   * actions that it knows to be disabled.
+   */
   actionsOf(label: number, state: S): readonly A[] {
-    return [...this.anew().actions(state)].filter((action) => this.labelFor(action, state).label === label);
+    return [...this.newCode().actions(state)].filter((action) => this.labelFor(action, state).label === label);
   }
 
-  /** Are steps that the code leaves out no difference? */
+  /** True if the check cannot detect steps that the code skips. */
   get isOneWay(): boolean {
-    return this.relation === 'refines' && this.owed === undefined;
+    return this.relation === 'refines' && this.refinement.owed === undefined;
   }
 
-  /** The label of a step that the code owes. One that is never possible is never owed, unless it is misspelled. @throws BindingError */
+  /**
+   * Returns the label of an owed step. A well-formed step that the model lacks gets NO_SUCH_STEP and is never required.
+   * @throws BindingError if the step is misspelled or malformed
+   */
   owedLabel(step: SpecStep): StepLabel {
     const known = this.owedOf.get(step.parameters);
     if (known?.name === step.name) return known;
     const key = hasValues(step) ? stepKey(step) : '';
     let found = this.owedLabels.get(key);
     if (found === undefined) {
-      this.refuse(this.bound.wrongDebt(step));
+      this.throwIfAny(this.bound.wrongDebt(step));
       found = { label: this.labels.get(key) ?? NO_SUCH_STEP, name: step.name, text: this.stepText(step) };
       this.owedLabels.set(key, found);
     }
@@ -361,8 +346,8 @@ export class Sides<S, A extends Tagged> {
   }
 
   /**
-   * The part of a state that alone decides whether a step with this label is possible, as its position among the parts of a pair. Undefined where
-   * more than one does, or where the specification does not tell.
+   * If a single part of the state decides whether the step with this label is enabled, returns that part's index in `Pair.parts`.
+   * Returns undefined if several parts do, or if the analysis cannot tell.
    */
   deciderOf(label: number): number | undefined {
     if (!this.deciders.has(label)) {
@@ -377,7 +362,7 @@ export class Sides<S, A extends Tagged> {
     return this.deciders.get(label);
   }
 
-  /** A state of the code as one of the spec, most of which is known from a pair. */
+  /** Computes the specification's state for a state of the code, reusing the parts that it shares with `near`. */
   specState(state: S, near: Pair<S>): Pair<S> {
     return new Pair(this.abstractions, state, this.abstractions.parts(state, near), near);
   }
@@ -389,18 +374,18 @@ export class Sides<S, A extends Tagged> {
     );
   }
 
-  /** The action instances of the spec with a label. */
+  /** Returns the specification's action instances with this label. */
   instancesOf(label: number): readonly number[] {
     return this.instancesOfLabel[label] ?? [];
   }
 
-  /** The step of the spec that a label stands for. */
+  /** Returns the name and parameters of the step with this label. */
   action(label: number): ActionLabel | undefined {
     const inst = this.program.instances[this.instanceOfLabel[label] ?? -1];
     return inst === undefined ? undefined : { name: inst.name, parameters: inst.parameters };
   }
 
-  /** The text of a label. */
+  /** Formats the step with this label. */
   labelText(label: number): string {
     const action = this.action(label);
     if (action === undefined) return 'no step of the specification';
@@ -410,7 +395,7 @@ export class Sides<S, A extends Tagged> {
     );
   }
 
-  /** How often each action was taken, by how often each label was; with the code's own actions that are no step of the spec. */
+  /** Converts counts per label to counts per action name. The code's stuttering actions are included under their own names. */
   coverage(byLabel: ArrayLike<number>, stutters: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
     const out = new Map<string, number>();
     this.instanceOfLabel.forEach((instance, label) => {
@@ -419,18 +404,18 @@ export class Sides<S, A extends Tagged> {
     });
     for (const [type, labels] of this.labelsOfType) {
       if (labels.has(STUTTER)) out.set(type, (out.get(type) ?? 0) + (stutters.get(type) ?? 0));
-      // An action of the code that was never enabled was not compared, whatever the spec's is called.
+      // An action that the code never took is listed with 0, even if the specification uses another name for it.
       else if (![...labels].some((label) => (byLabel[label] ?? 0) > 0) && !out.has(type)) out.set(type, 0);
     }
     return out;
   }
 
-  private refuses(from: Pair<S>, action: A): boolean {
+  private specRefuses(from: Pair<S>, action: A): boolean {
     const { label } = this.labelFor(action, from.state);
     return label >= 0 && successorsOf(this.program, from.values).every(({ instance }) => this.labelOfInstance[instance] !== label);
   }
 
-  /** All successors of a pair in the code, and the actions that it refuses. The program's next state may be overwritten. */
+  /** Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May overwrite the program's next state. */
   codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[]): void {
     const { code } = this;
     for (const action of code.actions(from.state)) {
@@ -441,8 +426,9 @@ export class Sides<S, A extends Tagged> {
         // A step that returns its argument changed nothing.
         if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
       } catch (error) {
-        // What the user has to mend in the binding or in the spec is no divergence of the code, unless the step should not have been taken.
-        if (error instanceof TlaError && (state === undefined || !this.refuses(from, action))) throw error;
+        // A TlaError points to a mistake in the binding or the specification, so it is rethrown. The exception is a step that the
+        // specification refuses, because then the code should not have reached this state.
+        if (error instanceof TlaError && (state === undefined || !this.specRefuses(from, action))) throw error;
         if (isNotWritten(error)) {
           this.unwritten.add(action.type);
           continue;
@@ -456,7 +442,7 @@ export class Sides<S, A extends Tagged> {
       }
       const claim = this.labelFor(action, from.state);
       const { label } = claim;
-      // One way, a claim is examined step by step.
+      // With the relation `refines`, an unknown step is reported later, when the sequence is checked.
       if (label === NO_SUCH_STEP && (this.relation === 'identical' || claim.steps.length === 0))
         mismatches.push({ kind: 'no-such-step', action, text: claim.text });
       else out.push(new CodeSuccessor<S, A>(this.abstractions, action, claim, state, parts, this.hash.moved(from.state, from, state)));
@@ -464,12 +450,12 @@ export class Sides<S, A extends Tagged> {
   }
 }
 
-/** Without a list of values of the specification a step has no label. */
+/** Returns true if a step's parameters are an array of TLA+ values. */
 function hasValues({ parameters }: SpecStep): boolean {
   return Array.isArray(parameters) && parameters.every((value) => typeof value === 'number');
 }
 
-/** `Phase1b(a1, 2)`. */
+/** Formats a call, such as `Phase1b(a1, 2)`. */
 export function callText(name: string, parameters: readonly string[]): string {
   return oneLine(parameters.length === 0 ? name : `${name}(${parameters.join(', ')})`);
 }
@@ -482,12 +468,12 @@ function stepKey(step: SpecStep): string {
   return `${step.name}(${step.parameters.join(',')})`;
 }
 
-/** A fingerprint of both sides: two pairs differ where the code's states do, even if they are one to the spec. */
+/** The first half of a pair's fingerprint. It covers both sides, because different code states may map to one specification state. */
 export function pairA(pair: Pair<unknown>): number {
   return (pair.fpA + pair.keyA) | 0;
 }
 
-/** The other half of it. */
+/** The second half of a pair's fingerprint. */
 export function pairB(pair: Pair<unknown>): number {
   return (pair.fpB + pair.keyB) | 0;
 }

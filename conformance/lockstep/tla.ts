@@ -1,12 +1,13 @@
-/** Builds TLA+ values from data of the code, remembering what it built by the identity of immutable objects. */
+/** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
 import { type Heap, TlaError } from '../checker/index.ts';
 import { K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
+import { functionOf, pushed, sequenceOf, setOf } from '../itf/values.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';
 
 export type { TlaValue } from './cast.ts';
 
-/** Makes values in one heap. */
+/** Builds TLA+ values in one heap. */
 export interface Tla {
   readonly int: (n: number) => TlaValue;
   readonly str: (s: string) => TlaValue;
@@ -18,44 +19,39 @@ export interface Tla {
   readonly record: (fields: Readonly<Record<string, TlaValue>>) => TlaValue;
   /** `[k \in keys |-> value(k)]` over model values. */
   readonly fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => TlaValue;
-  /** A function with any keys. */
+  /** A function with keys of any kind. */
   readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[]) => TlaValue;
-  /** `f` with its answers kept for each object: code shares what a step leaves alone. */
+  /** Memoizes `f` by object identity. This pays off because successive states share their unchanged parts. */
   readonly cached: <T extends object>(f: (x: T) => TlaValue) => (x: T) => TlaValue;
 }
 
-/** The names of a record's fields in the order of the heap. */
+/** A record's shape, with its field names in the heap's order. */
 interface Shape {
   readonly shape: number;
   readonly order: readonly string[];
 }
 
-/** The domain of a function, and for each of its elements the position of its key in the list that it was made of. */
+/** A function's domain. For each element in the heap's order, `order` has its index in the original list of keys. */
 interface Domain {
   readonly domain: number;
   readonly order: readonly number[];
 }
 
-/** A builder for a heap. */
+/** Creates the value builder for a heap. */
 export function createTla(heap: Heap): Tla {
-  const collect = (items: readonly TlaValue[], make: (base: number) => number): TlaValue => {
-    const base = heap.begin();
-    for (const item of items) heap.push(item);
-    return tlaValue(make(base));
-  };
   const model = modelValues(heap);
-  const domainOf = remembered((keys: readonly string[]): Domain => {
-    const domain = collect(keys.map(model), (b) => heap.setFrom(b));
+  const domainOf = memoized((keys: readonly string[]): Domain => {
+    const domain = setOf(heap, keys.map(model));
     const order = Array.from({ length: heap.size(domain) }, (_, i) => keys.indexOf(heap.modelName(heap.elem(domain, i))));
     return { domain, order };
   });
   return {
-    int: (n) => tlaValue(heap.int((n | 0) === n ? n : whole(n))),
+    int: (n) => tlaValue(heap.int((n | 0) === n ? n : requireInteger(n))),
     str: (s) => tlaValue(heap.str(s)),
     bool: (b) => tlaValue(b ? 2 : 0),
     model,
-    set: (elements) => collect(elements, (b) => heap.setFrom(b)),
-    seq: (elements) => collect(elements, (b) => heap.seqFrom(b)),
+    set: (elements) => tlaValue(setOf(heap, elements)),
+    seq: (elements) => tlaValue(sequenceOf(heap, elements)),
     record: recordBuilder(heap),
     fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => {
       const { domain, order } = domainOf(keys);
@@ -64,15 +60,15 @@ export function createTla(heap: Heap): Tla {
         const key = keys[i];
         if (key !== undefined) values.push(value(key));
       }
-      return collect(values, (b) => heap.fnFrom(domain, b));
+      return tlaValue(heap.fnFrom(domain, pushed(heap, values)));
     },
-    map: (entries) => mapValue(heap, entries),
-    cached: remembered,
+    map: (entries) => tlaValue(functionOf(heap, new Map(entries))),
+    cached: memoized,
   };
 }
 
-/** A number beyond 32 bits is refused in the words of TLC. @throws TlaError for what is no number, such as a property that is not there */
-function whole(n: number): number {
+/** Rejects non-integers, such as the `undefined` of a missing property. The heap rejects integers beyond 32 bits. @throws TlaError */
+function requireInteger(n: number): number {
   if (Number.isInteger(n)) return n;
   throw new TlaError('config', `t.int needs a whole number, not ${typeof n === 'string' ? JSON.stringify(n) : String(n)}`);
 }
@@ -106,44 +102,39 @@ function recordBuilder(heap: Heap): Tla['record'] {
   };
 }
 
-function mapValue(heap: Heap, entries: readonly (readonly [TlaValue, TlaValue])[]): TlaValue {
-  const keys = heap.begin();
-  for (const [k] of entries) heap.push(k);
-  const domain = heap.setFrom(keys);
-  const values = new Map<number, TlaValue>(entries);
-  const base = heap.begin();
-  for (let i = 0; i < heap.size(domain); i++) heap.push(present(values.get(heap.elem(domain, i))));
-  return tlaValue(heap.fnFrom(domain, base));
-}
-
-/** What is looked up by keys that were taken from the same collection. */
+/** Unwraps the result of a lookup that cannot fail, because its key came from the same collection. */
 function present(x: TlaValue | undefined): TlaValue {
   if (x === undefined) throw new Error('internal: a value has no entry for its own key');
   return x;
 }
 
-/** So many objects are compared one by one, which is faster still than to look them up. */
-const AT_HAND = 4;
+/** This many recent arguments are searched linearly, which is faster than a map lookup. */
+const HOT_ENTRIES = 4;
 
-/** `f` with its answers kept for the objects that it was called with lately: a few of them come again and again, in turn. */
-function remembered<K extends object, V>(f: (x: K) => V): (x: K) => V {
+/** Memoizes `f` for recent arguments, by identity. */
+function memoized<K extends object, V>(f: (x: K) => V): (x: K) => V {
   const known = new Recent<V>();
-  const atHand: { readonly x: K; readonly v: V }[] = [];
+  const hot: { readonly x: K; readonly v: V }[] = [];
   let oldest = 0;
   return (x) => {
-    for (const entry of atHand) if (entry.x === x) return entry.v;
+    for (const entry of hot) if (entry.x === x) return entry.v;
     let v = known.get(x);
     if (v === undefined) {
       v = f(x);
       known.set(x, v);
     }
-    atHand[oldest] = { x, v };
-    oldest = (oldest + 1) % AT_HAND;
+    hot[oldest] = { x, v };
+    oldest = (oldest + 1) % HOT_ENTRIES;
     return v;
   };
 }
 
-/** A value as plain data. @throws TlaError for sets that cannot be enumerated */
+/** Expands a lazily represented set, such as `1..3`, so that equal values have equal ids. */
+export function explicit(heap: Heap, id: number): number {
+  return heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id;
+}
+
+/** Converts a TLA+ value to plain data. @throws TlaError for sets that cannot be enumerated */
 export function toPlain(heap: Heap, id: number): Plain {
   const kind = heap.kind(id);
   switch (kind) {
@@ -169,16 +160,14 @@ export function toPlain(heap: Heap, id: number): Plain {
       return new Map(entries);
     }
     default: {
-      const explicit = heap.norm(id);
-      if (explicit === id) throw new TlaError('evaluation', `${heap.toText(id)} has no plain form`);
-      return toPlain(heap, explicit);
+      const expanded = heap.norm(id);
+      if (expanded === id) throw new TlaError('evaluation', `${heap.toText(id)} has no plain form`);
+      return toPlain(heap, expanded);
     }
   }
 }
 
-// Reading constants of a specification as the data that code wants.
-
-/** A value of a specification as plain data: sets and sequences as arrays, functions and records as maps. */
+/** A TLA+ value as plain data. Sets and sequences are arrays; functions and records are maps. */
 export type Plain = boolean | number | string | readonly Plain[] | ReadonlyMap<Plain, Plain>;
 
 function wrong(what: string, x: Plain): never {
@@ -189,22 +178,22 @@ function list(x: Plain): readonly Plain[] {
   return Array.isArray(x) ? x : wrong('a set', x);
 }
 
-/** A set of model values or strings. */
+/** Reads a constant as a set of model values or strings. */
 export function asNames(x: Plain): readonly string[] {
   return list(x).map((e) => (typeof e === 'string' ? e : wrong('a set of names', e)));
 }
 
-/** A set of integers. */
+/** Reads a constant as a set of integers. */
 export function asNumbers(x: Plain): readonly number[] {
   return list(x).map((e) => (typeof e === 'number' ? e : wrong('a set of numbers', e)));
 }
 
-/** A set of sets of names. */
+/** Reads a constant as a set of sets of names. */
 export function asSets(x: Plain): readonly (readonly string[])[] {
   return list(x).map(asNames);
 }
 
-/** A function, as entries; a sequence is the function from 1. */
+/** Reads a constant as a function. A sequence becomes a map with keys from 1. */
 export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
   const entries: readonly (readonly [Plain, Plain])[] = x instanceof Map ? [...x] : list(x).map((v, i) => [i + 1, v] as const);
   return new Map(
@@ -212,17 +201,17 @@ export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
   );
 }
 
-/** A number. */
+/** Reads a constant as a number. */
 export function asNumber(x: Plain): number {
   return typeof x === 'number' ? x : wrong('a number', x);
 }
 
-/** A set of functions or records. */
+/** Reads a constant as a set of functions or records. */
 export function asMaps(x: Plain): readonly ReadonlyMap<string | number, Plain>[] {
   return list(x).map(asMap);
 }
 
-/** A name. */
+/** Reads a constant as a model value or string. */
 export function asName(x: Plain): string {
   return typeof x === 'string' ? x : wrong('a name', x);
 }

@@ -1,4 +1,4 @@
-/** Random walks over pairs, for models too large to exhaust: the same two-way comparison, at each pair of the walk. */
+/** Random walks, for models that are too large to search exhaustively. Each pair on a walk is compared in full. */
 import type { Tagged } from '../../src/core/index.ts';
 import { type Program, Random, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
@@ -10,12 +10,12 @@ import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './s
 
 export interface WalkOptions {
   readonly walks: number;
-  /** The steps of one walk. */
+  /** The maximum number of steps in one walk. */
   readonly depth: number;
-  /** The same seed, the same walks. */
+  /** The same seed gives the same walks. */
   readonly seed: number;
   readonly onProgress?: (p: LockstepProgress) => void;
-  /** Called at the end with what the binding may have wrong of actions that nobody took. */
+  /** Called at the end for each likely mistake in the binding that affects only actions that were never taken. */
   readonly onWarning?: (text: string) => void;
 }
 
@@ -27,7 +27,7 @@ export function walks<S, A extends Tagged>(program: Program, binding: Binding<S,
   return result;
 }
 
-/** How often the clock is read, in steps. */
+/** Progress is reported after this many steps. */
 const PROGRESS_EVERY = 64;
 
 class Walks<S, A extends Tagged> {
@@ -36,7 +36,7 @@ class Walks<S, A extends Tagged> {
   private readonly comparison: PairCheck<S, A>;
   private readonly visited: Visited = new Visited();
   private readonly tally: Tally<S, A>;
-  /** Steps of the pair that was compared last that do not lead out of the constraints. */
+  /** The successors of the last compared pair that satisfy the constraints. */
   private within: CodeSuccessor<S, A>[] = [];
   private depth = 0;
   private steps = 0;
@@ -62,7 +62,7 @@ class Walks<S, A extends Tagged> {
     return this.result('identical');
   }
 
-  /** One walk. @returns the divergence that it ends with */
+  /** Runs one walk, and returns the divergence that ends it, if any. */
   private walk(start: Pair<S>, random: Random): Divergence | undefined {
     const { comparison, options, sides } = this;
     const path: (Pair<S> | CodeSuccessor<S, A>)[] = [start];
@@ -91,7 +91,7 @@ class Walks<S, A extends Tagged> {
     });
   }
 
-  /** Counts what was compared at a pair, once for each pair. */
+  /** Reports progress, and counts a pair's steps on the first visit only. */
   private count(at: Pair<S>): void {
     this.steps += 1;
     if (this.steps % PROGRESS_EVERY === 0) {

@@ -2,6 +2,7 @@
 
 import type { Heap } from '../checker/index.ts';
 import { isPlainName, K_FN, K_REC, K_SEQ, K_SET, K_STR, selectorText } from '../checker/internal.ts';
+import { explicit } from '../lockstep/tla.ts';
 
 /** One difference. `left` and `right` are heap ids; a side that has no value at this path is undefined. */
 export interface Difference {
@@ -34,10 +35,6 @@ export function differences(heap: Heap, path: string, left: number, right: numbe
   const out: Difference[] = [];
   collect(heap, path, explicit(heap, left), explicit(heap, right), out);
   return out;
-}
-
-function explicit(heap: Heap, id: number): number {
-  return heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id;
 }
 
 function collect(heap: Heap, path: string, left: number, right: number, out: Difference[]): void {

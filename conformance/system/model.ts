@@ -1,4 +1,4 @@
-/** A whole system, made fast for a search that comes by the same processes and networks again and again. */
+/** A faster model of a system, which caches steps because a search meets the same processes and networks many times. */
 import {
   type Assembly,
   type Model,
@@ -6,33 +6,30 @@ import {
   type Network,
   none,
   type Outcome,
-  type Step,
   type System,
   type Tagged,
   unreachable,
 } from '../../src/core/index.ts';
-import { delivered, inFlight, initial, perform, restarted, send } from '../../src/system/index.ts';
+import { inFlight, initial, perform, restarted } from '../../src/system/index.ts';
+import { afterStep } from '../../src/system/network.ts';
 import { Distinct, Memory } from './remember.ts';
 
-/** So many entries are kept; then everything is forgotten. */
+/** The cache is cleared when it has more entries than this. */
 const CAPACITY = 1 << 21;
 
-/** Actions of one process. */
-interface Own<A> {
+/** A list of actions of one process. */
+interface ProcessActions<A> {
   readonly name: string;
   readonly actions: readonly A[];
 }
 
-/** What a message in flight gives rise to: what its receiver does with it, and actions that other messages give rise to as well. */
+/** The actions that a message in flight makes possible: its deliveries (`own`), and actions that it may share with other messages. */
 interface Arrival<A> {
-  readonly own: readonly Own<A>[];
+  readonly own: readonly ProcessActions<A>[];
   readonly common: readonly A[];
 }
 
-/**
- * A protocol as a model to be searched: `systemModel`, with a memory. Of the actions in the domains of Next it leaves out those that
- * are known to be refused. States and messages must be plain data.
- */
+/** Like `systemModel`, but caches every step, and omits actions that are known to be disabled. States and messages must be plain data. */
 export function rememberingModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged>(
   assembly: Assembly<C, S, I, M, D, A>,
   config: C,
@@ -43,13 +40,13 @@ export function rememberingModel<C, S extends object, I extends Tagged, M extend
 class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged> implements Model<System<S, M>, A> {
   private readonly assembly: Assembly<C, S, I, M, D, A>;
   private readonly config: C;
-  /** Actions of constant domains: those of each process that acts of itself, and the others. */
-  private readonly own: readonly Own<A>[];
+  /** The actions that depend only on the configuration. `own` has each process's local actions and restarts; `others` has the rest. */
+  private readonly own: readonly ProcessActions<A>[];
   private readonly others: readonly A[];
   private memory: Memory<S, I, M, A>;
   private readonly moves: WeakMap<A, Move<I, M>> = new WeakMap();
   private readonly arrivals: WeakMap<M, Arrival<A>> = new WeakMap();
-  /** Actions that several messages give rise to: one object for equal ones. */
+  /** Interns the actions that several messages can yield, so that duplicates are identical objects. */
   private readonly common: Distinct<A, A> = new Distinct((action) => action);
   private readonly inFlight: WeakMap<Network<M>, Arrival<A>> = new WeakMap();
 
@@ -109,16 +106,16 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
     }
   }
 
-  /** A step of a process, from what is known of it; the system itself where nothing changes. */
-  private turn(system: System<S, M>, name: string, action: A, input?: I, heard?: object, received?: M): System<S, M> | undefined {
+  /** Takes one step of a process, from the cache if possible. Returns the same system if nothing changes. */
+  private turn(system: System<S, M>, name: string, action: A, input?: I, source?: object, received?: M): System<S, M> | undefined {
     if (this.memory.size > CAPACITY) this.memory = new Memory(this.process);
     const { memory, assembly } = this;
-    const turn = memory.turn(system.processes, name, action, input, heard);
+    const turn = memory.turn(system.processes, name, action, input, source);
     if (turn === undefined) return undefined;
     const { step } = turn;
     const processes = turn.processes === memory.same(system.processes) ? system.processes : turn.processes;
     const network =
-      assembly.network === 'set' ? memory.send(system.network, step.send) : sent(assembly.network, system.network, step, received);
+      assembly.network === 'set' ? memory.send(system.network, step.send) : afterStep(assembly.network, system.network, step, received);
     return processes === system.processes && network === system.network ? system : { processes, network };
   }
 
@@ -165,10 +162,4 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
 
 function isDelivery<I, M>(move: Move<I, M>, name: string): boolean {
   return move.kind === 'deliver' && move.at === name;
-}
-
-/** A network that deliveries take from, after a step. */
-function sent<S, M>(kind: 'bag' | 'once', network: Network<M>, step: Step<S, M>, received: M | undefined): Network<M> {
-  const rest = received === undefined ? network : delivered(kind, network, received, step.keep === true);
-  return send(kind, rest, step.send);
 }

@@ -16,59 +16,58 @@ import {
 export { kept };
 
 /**
- * What a checker need not work out twice. The same process, message or network comes back in thousands of states of a system; here
- * those that are equal are one object, and what the system does from there is computed once. That is all: nothing that can be seen
- * changes but identity, because steps are functions of what they are given.
+ * Caches for searching a system. The same process, message or network occurs in thousands of states, so equal values are interned and
+ * each step is computed once. This affects only object identity, because steps are pure functions.
  */
 
 /** The processes of a system, by name. */
 type Processes<S> = System<S, unknown>['processes'];
 
-/** What one process does by an action, after what it heard. */
-interface Done<S, I, M> {
-  /** The input, and the message or network that it was made of, if any. Where one of the two is the same, so is the outcome. */
+/** The cached outcome of one action of one process. */
+interface CachedStep<S, I, M> {
+  /** The input, and the message or network that it was built from. The outcome is reused if either is the same object. */
   readonly input: I | undefined;
-  readonly heard: object | undefined;
+  readonly source: object | undefined;
   readonly outcome: Outcome<S, M>;
 }
 
-/** What is known of one process in one state. */
+/** The cache for one state of one process. */
 interface KnownProcess<S, I, M, A> {
   readonly id: number;
   readonly state: S;
-  readonly done: Map<A, Done<S, I, M>>;
-  /** What is left of a list of actions when those that are not enabled are taken out. */
-  readonly left: Map<readonly A[], readonly A[]>;
+  readonly done: Map<A, CachedStep<S, I, M>>;
+  /** Maps a list of actions to the ones that are enabled in this state. */
+  readonly enabled: Map<readonly A[], readonly A[]>;
 }
 
-/** Where an action leads. */
+/** The result of an action: the new states of all processes. */
 interface Turn<S, I, M> {
-  readonly done: Done<S, I, M>;
+  readonly done: CachedStep<S, I, M>;
   readonly processes: Processes<S>;
-  /** What is sent on the way. */
+  /** The step, which includes the messages to send. */
   readonly step: Step<S, M>;
 }
 
-/** What is known of all processes in their states. */
+/** The cache for one combination of process states. */
 interface KnownProcesses<S, I, M, A> {
   readonly all: Processes<S>;
   readonly each: Readonly<Record<string, KnownProcess<S, I, M, A>>>;
   readonly turns: Map<A, Turn<S, I, M>>;
 }
 
-/** What is known of one network. */
+/** The cache for one network: the result of sending each list of messages. */
 interface KnownNetwork<M> {
   readonly network: Network<M>;
   readonly after: Map<readonly M[], Network<M>>;
 }
 
-/** Makes equal data one object: by its text, and, as that does not tell everything apart, by comparison. */
+/** Interns values. They are looked up by their JSON text and then compared, because different values can have the same JSON. */
 export class Distinct<T, K> {
   private readonly byText: Map<string, readonly { readonly value: T; readonly known: K }[]> = new Map();
   private readonly own: Map<T, K> = new Map();
   private readonly make: (value: T, id: number) => K;
 
-  /** `make`: what is to be known of a value, with its number. */
+  /** @param make creates the entry for a new value, which gets the next free id */
   constructor(make: (value: T, id: number) => K) {
     this.make = make;
   }
@@ -87,9 +86,9 @@ export class Distinct<T, K> {
   }
 }
 
-/** What is known of a system. `S` and `M` must be plain data. */
+/** Caches the steps of a system. `S` and `M` must be plain data. */
 export class Memory<S, I, M, A extends Tagged> {
-  /** How many entries there are, of all kinds. */
+  /** The total number of cached entries. */
   size = 0;
   private readonly step: (name: string, state: S, input: I | undefined) => Outcome<S, M>;
   private readonly processes: Distinct<S, KnownProcess<S, I, M, A>>;
@@ -98,14 +97,14 @@ export class Memory<S, I, M, A extends Tagged> {
   private readonly processesByIds: Map<string, KnownProcesses<S, I, M, A>> = new Map();
   private readonly knownNetworks: Map<Network<M>, KnownNetwork<M>> = new Map();
   private readonly networksByIds: Map<string, KnownNetwork<M>> = new Map();
-  /** What was asked for last: all steps of a state ask for the same. */
+  /** The last lookups, because all steps from one state repeat them. */
   private lastProcesses: KnownProcesses<S, I, M, A> | undefined;
   private lastNetwork: KnownNetwork<M> | undefined;
 
-  /** `step`: what a process does. */
+  /** @param step computes one step of a process; an undefined input means a restart */
   constructor(step: (name: string, state: S, input: I | undefined) => Outcome<S, M>) {
     this.step = step;
-    this.processes = new Distinct((state, id) => this.counted({ id, state, done: new Map(), left: new Map() }));
+    this.processes = new Distinct((state, id) => this.counted({ id, state, done: new Map(), enabled: new Map() }));
     this.messages = new Distinct((message, id) => this.counted({ id, message }));
   }
 
@@ -114,21 +113,21 @@ export class Memory<S, I, M, A extends Tagged> {
     return x;
   }
 
-  /** One object for processes in equal states. */
+  /** Returns the interned copy of `processes`. */
   same(processes: Processes<S>): Processes<S> {
     return this.of(processes).all;
   }
 
-  /** Where an action of a process leads, `undefined` where it is not enabled. No `input`: a restart. */
-  turn(processes: Processes<S>, name: string, action: A, input: I | undefined, heard: object | undefined): Turn<S, I, M> | undefined {
+  /** Returns the result of a process's action, or `undefined` if it is disabled. An undefined `input` means a restart. */
+  turn(processes: Processes<S>, name: string, action: A, input: I | undefined, source: object | undefined): Turn<S, I, M> | undefined {
     const here = this.of(processes);
     const known = here.turns.get(action);
-    if (known !== undefined && isSame(known.done, input, heard)) return known;
+    if (known !== undefined && isSame(known.done, input, source)) return known;
     const process = at(here.each, name);
     let done = process.done.get(action);
-    if (done === undefined || !isSame(done, input, heard)) {
+    if (done === undefined || !isSame(done, input, source)) {
       const outcome = this.step(name, process.state, input);
-      done = this.counted({ input, heard, outcome: outcome && { ...outcome, send: outcome.send.map((m) => this.message(m)) } });
+      done = this.counted({ input, source, outcome: outcome && { ...outcome, send: outcome.send.map((m) => this.message(m)) } });
       process.done.set(action, done);
     }
     const { outcome: step } = done;
@@ -138,23 +137,23 @@ export class Memory<S, I, M, A extends Tagged> {
     return turn;
   }
 
-  /** The processes when one of them has come to another state. */
+  /** Returns the interned processes after one of them has changed its state. */
   private after(here: KnownProcesses<S, I, M, A>, name: string, state: S): Processes<S> {
     const process = this.processes.of(state);
     return process === here.each[name] ? here.all : this.joined({ ...here.each, [name]: process }).all;
   }
 
-  /** Those of the actions of a process that are not known to be refused in its state. What it hears must be the same each time. */
+  /** Filters out the actions that are known to be disabled. Each action must have the same input on every call. */
   open(processes: Processes<S>, name: string, actions: readonly A[]): readonly A[] {
-    const { done, left } = at(this.of(processes).each, name);
-    const found = left.get(actions);
+    const { done, enabled } = at(this.of(processes).each, name);
+    const found = enabled.get(actions);
     if (found !== undefined) return found;
     const rest = actions.filter((action) => !isRefusal(done.get(action)));
-    if (actions.every((action) => done.has(action))) left.set(actions, this.counted(rest));
+    if (actions.every((action) => done.has(action))) enabled.set(actions, this.counted(rest));
     return rest;
   }
 
-  /** A network that is a set, with messages added: networks that hold the same are one object. */
+  /** Adds messages to a network of the kind `set`, and interns the result. */
   send(network: Network<M>, sent: readonly M[]): Network<M> {
     if (sent.length === 0) return network;
     const { after } = this.network(network);
@@ -206,22 +205,22 @@ export class Memory<S, I, M, A extends Tagged> {
   }
 }
 
-/** Was this done before? */
-function isSame(done: Done<unknown, unknown, unknown>, input: unknown, heard: object | undefined): boolean {
-  return done.input === input || (heard !== undefined && done.heard === heard);
+/** Returns true if the cached step applies to this input. */
+function isSame(done: CachedStep<unknown, unknown, unknown>, input: unknown, source: object | undefined): boolean {
+  return done.input === input || (source !== undefined && done.source === source);
 }
 
-function isRefusal(done: Done<unknown, unknown, unknown> | undefined): boolean {
+function isRefusal(done: CachedStep<unknown, unknown, unknown> | undefined): boolean {
   return done !== undefined && done.outcome === undefined;
 }
-
-// What an event means for one process, worked out once. A search comes by the same process and the same event in thousands of states of the
-// system, and a model with a memory has one object for those that are equal.
 
 /** An event of process i. */
 type Event = Tagged & { readonly i: string };
 
-/** `f` with its answers kept for as long as there is the process. It must be a function of what the two objects hold. */
+/**
+ * Memoizes `f` by the identity of the process state and the event, so `f` must be pure. This works well with `rememberingModel`,
+ * which interns process states.
+ */
 export function perEvent<S extends object, E extends Event, V extends object>(f: (process: S, event: E) => V): (process: S, event: E) => V {
   const known = kept((_: S) => new Map<E, V>());
   return (process, event) => {
@@ -236,8 +235,8 @@ export function perEvent<S extends object, E extends Event, V extends object>(f:
 }
 
 /**
- * An observer with a memory. It is shown the process of the event alone, before and after it, so what it adds to a history can depend on nothing
- * else; and what the process becomes depends on the event and on what it was.
+ * Caches an observer's results by process state, event and history. The observer sees only the event's own process, so nothing else
+ * can affect its result.
  */
 export function rememberingObserver<S extends object, M, E extends Event, H>(
   observer: Observer<System<S, M>, E, H>,

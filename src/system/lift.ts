@@ -9,33 +9,20 @@ import {
   none,
   type Observed,
   type Observer,
-  type Outcome,
   type Protocol,
   type System,
   same,
   type Tagged,
   unreachable,
 } from '../core/index.ts';
-import { delivered, duplicate, emptyNetwork, inFlight, lose, type NetworkKind, send } from './network.ts';
+import { afterStep, duplicate, emptyNetwork, inFlight, lose } from './network.ts';
 
 /**
  * Turns a protocol into a model of a system, with named processes, a network, and restarts. Each action of the system is one step of
  * one process or of the network.
  */
 
-/** Applies the outcome of one process's step to the system. Returns the same object if nothing changed. */
-function after<S, M>(
-  kind: NetworkKind,
-  system: System<S, M>,
-  name: string,
-  outcome: Outcome<S, M>,
-  received?: M,
-): System<S, M> | undefined {
-  if (outcome === undefined) return undefined;
-  const rest = received === undefined ? system.network : delivered(kind, system.network, received, outcome.keep === true);
-  return update(system, name, outcome.state, send(kind, rest, outcome.send));
-}
-
+/** Replaces one process and the network. Returns the same system if neither has changed. */
 function update<S, M>(system: System<S, M>, name: string, state: S, network: Network<M>): System<S, M> {
   const processes = except(system.processes, name, state);
   return processes === system.processes && network === system.network ? system : { processes, network };
@@ -73,25 +60,25 @@ export function perform<C, S extends object, I extends Tagged, M, D, A extends T
   move: Move<I, M>,
 ): System<S, M> | undefined {
   const { protocol, network: kind } = assembly;
+  const stepProcess = (name: string, input: I, received?: M): System<S, M> | undefined => {
+    const step = protocol.step(config, name, at(system.processes, name), input);
+    return step && update(system, name, step.state, afterStep(kind, system.network, step, received));
+  };
   switch (move.kind) {
     case 'act':
-      return after(kind, system, move.at, protocol.step(config, move.at, at(system.processes, move.at), move.input));
+      return stepProcess(move.at, move.input);
     case 'receive':
       for (const message of system.network) {
         const input = move.input(message);
-        if (input === undefined) continue;
-        return after(kind, system, move.at, protocol.step(config, move.at, at(system.processes, move.at), input), message);
+        if (input !== undefined) return stepProcess(move.at, input, message);
       }
       return undefined;
     case 'deliver': {
       const message = inFlight(system.network, move.message);
-      if (message === undefined) return undefined;
-      return after(kind, system, move.at, protocol.step(config, move.at, at(system.processes, move.at), move.input), message);
+      return message === undefined ? undefined : stepProcess(move.at, move.input, message);
     }
-    case 'gather': {
-      const input = move.input(system.network);
-      return after(kind, system, move.at, protocol.step(config, move.at, at(system.processes, move.at), input));
-    }
+    case 'gather':
+      return stepProcess(move.at, move.input(system.network));
     case 'restart':
       return restart(protocol, config, system, move.at);
     case 'lose': {

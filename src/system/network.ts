@@ -1,4 +1,4 @@
-import { find, insert, insertCopy, type Network, none, removeCopy } from '../core/index.ts';
+import { find, insert, insertCopy, type Network, none, removeCopy, type Step } from '../core/index.ts';
 
 /**
  * The network of the specifications: an unordered collection of messages in flight. It may lose, duplicate, delay and reorder
@@ -29,6 +29,11 @@ export function send<M>(kind: NetworkKind, network: Network<M>, messages: readon
 /** Returns the network after a delivery. One copy of the message is removed, unless the network is a `set` or `keep` is true. */
 export function delivered<M>(kind: NetworkKind, network: Network<M>, message: M, keep: boolean): Network<M> {
   return kind === 'set' || keep ? network : removeCopy(network, message);
+}
+
+/** Returns the network after a step that received the message `received`, if any, and sent its own messages. */
+export function afterStep<M>(kind: NetworkKind, network: Network<M>, step: Step<unknown, M>, received: M | undefined): Network<M> {
+  return send(kind, received === undefined ? network : delivered(kind, network, received, step.keep === true), step.send);
 }
 
 /** Loses one copy of a message. A `set` does not need this step, because it can simply never deliver the message. */
