@@ -134,7 +134,7 @@ export function repeatArguments(
   engine: EngineName,
   options: readonly string[],
 ): readonly string[] {
-  const shown = (path: string): string => (relative(cwd, path).startsWith('../cli') ? path : relative(cwd, path));
+  const shown = (path: string): string => (relative(cwd, path).startsWith('..') ? path : relative(cwd, path));
   if (run !== undefined) return checkArguments(shown(spec), run);
   return ['crosscheck', shown(spec), '--config', shown(config), '--engines', engine, ...options];
 }

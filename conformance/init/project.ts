@@ -246,7 +246,7 @@ function placed(
   const own = modules.get(name);
   const from = resolve(cwd, dirname(own?.path ?? ''));
   const inside = relative(folder, from);
-  const isHere = !inside.startsWith('../cli') && resolve(folder, inside) === from && basename(own?.path ?? '') === `${name}.tla`;
+  const isHere = !inside.startsWith('..') && resolve(folder, inside) === from && basename(own?.path ?? '') === `${name}.tla`;
   const specFolder = isHere ? inside.split(sep).join('/') : 'spec';
   const all = [
     ...[...modules].map(([module, { text }]) => ({ path: `${module}.tla`, text })),

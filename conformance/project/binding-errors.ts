@@ -38,7 +38,7 @@ function placeOf(stack: string | undefined): Place | undefined {
 function locatorFor({ file, line }: Place, cwd: string): Locate {
   const text = readTextFile(file);
   const below = relative(cwd, file);
-  const shown = below.startsWith('../cli') ? file : below;
+  const shown = below.startsWith('..') ? file : below;
   const start = text.split('\n', line - 1).join('\n').length;
   return ({ at }) => `${shown}:${text.slice(0, found(text, start, at)).split('\n').length}`;
 }

@@ -73,7 +73,7 @@ export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): 
 export function shownPath(catalogue: Catalogue, file: string, cwd: string): string {
   const path = join(catalogue.root, file);
   const below = relative(cwd, path);
-  return below.startsWith('../cli') ? path : below;
+  return below.startsWith('..') ? path : below;
 }
 
 /** Reads a file that a binding names; undefined where there is none. */

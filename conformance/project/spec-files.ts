@@ -272,5 +272,5 @@ export function withShownPlace(cwd: string, error: TlaError): TlaError {
 
 export function shownPlace(cwd: string, loc: Loc): Loc {
   const path = relative(cwd, loc.source.path);
-  return path.startsWith('../..') ? loc : { ...loc, source: { ...loc.source, path } };
+  return path.startsWith('..') ? loc : { ...loc, source: { ...loc.source, path } };
 }
