@@ -1,4 +1,4 @@
-/** Servers that run: a replicated application in a process of its own, with its disk and its connections; and the key-value store that `lockstep node` is. */
+/** Runs a replicated application in a process with its own disk and connections. Also exports the key-value store behind `lockstep node`. */
 
 export type { NewVoters, Runnable } from '../replica/contract/runnable.ts';
 export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols/index.ts';

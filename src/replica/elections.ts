@@ -1,12 +1,12 @@
 import type { ReplicaEvent, View } from './contract/runnable.ts';
 
-/** When a leader falls silent, when another server stands for election, and how long leases last. */
+/** A replica's timers: election timeouts, a leader's contact with its majority, and the clock for leases. */
 
-/** Time and chance, as a replica gets them. */
+/** A replica's source of time and randomness. */
 export interface Clock {
-  /** Milliseconds since some moment. It never goes back. */
+  /** A monotonic clock in milliseconds. */
   now(): number;
-  /** From 0 up to, but without, 1. */
+  /** Returns a number in [0, 1). */
   random(): number;
 }
 
@@ -18,23 +18,25 @@ export interface Timing {
   readonly leaseReads?: boolean;
 }
 
-/** Who votes, as far as a replica knows; while several voters change at once the old ones do, too. */
+/** Lists the voters, including the outgoing voters of a change in progress. */
 export function electors({ voters, outgoing = [] }: View): readonly string[] {
   return [...voters, ...outgoing.filter((name) => !voters.includes(name))];
 }
 
-/** A leader that hears nobody is silent for so many election timeouts: the others have one and a half at most before they stand. */
+/** A leader without a majority stays silent for this many election timeouts. The others start an election within 1.5 timeouts. */
 const SILENCE = 3;
 
 /**
- * Whom a leader hears. One that can send but hears nobody would lead for ever, as the others wait for its next heartbeat, and nothing would be committed. So a leader
- * that has heard no majority for an election timeout falls silent, and the others elect another one (Ongaro's dissertation, 6.2, lets it step down). It speaks again as
- * soon as it hears a majority, and otherwise after some time: a server that does not know yet that it has a vote elects nobody, and waits for the leader.
+ * Tracks whether a leader hears a majority. A leader that can send but not receive would suppress elections for ever without committing anything. So it
+ * stops sending after an election timeout without a majority (in Ongaro's dissertation, 6.2, it steps down).
+ *
+ * It resumes when it hears a majority. It also resumes after a while, because a server that has not yet learned of its promotion cannot help to elect
+ * another leader.
  */
 export class Contact {
   private readonly heardAt: Map<string, number> = new Map();
   private readonly patience: number;
-  /** When it began to wait for the others, and when it last spoke. */
+  /** When the leader began to wait for the others. `spokeAt` is when it last sent. */
   private since = 0;
   private spokeAt = 0;
 
@@ -43,7 +45,7 @@ export class Contact {
     this.patience = patience;
   }
 
-  /** From now on somebody has to be heard: the server leads, or it stood still, and its process could hear nobody. */
+  /** Starts a grace period, because the server has just become leader or its process was paused. */
   begin(now: number): void {
     this.since = now;
   }
@@ -52,7 +54,7 @@ export class Contact {
     this.heardAt.set(from, now);
   }
 
-  /** May it say anything? `voters`: those of whom it needs a majority, itself among them. `outgoing`: others of whom it needs one, too. */
+  /** Whether the leader may send messages. It needs to hear a majority of both `voters` and `outgoing`, counting itself. */
   maySpeak(self: string, voters: readonly string[], now: number, outgoing: readonly string[] = voters): boolean {
     if (now - this.since >= this.patience && ![voters, outgoing].every((names) => this.hearsMajority(self, names, now))) {
       if (now - this.spokeAt < SILENCE * this.patience) return false;
@@ -72,16 +74,16 @@ export class Contact {
   }
 }
 
-/** The spread of the times that servers wait for a leader, as a share of the least one. */
+/** The random part of an election timeout, as a fraction of the minimum. */
 const SPREAD = 0.5;
-/** Where several servers are about to stand, each has a turn of its own, of this share of an election timeout. */
+/** When several servers are about to run for election, their starts are staggered by this fraction of an election timeout. */
 const TURN = 1 / 16;
-/** Whoever stood in vain stands again soon, and then waits as if it had heard a leader: the others may be away, or too slow. */
-const SOON = 1;
+/** How many failed elections are retried quickly. After that the full timeout applies, because the other servers may be down or slow. */
+const QUICK_RETRIES = 1;
 
 /**
- * When a server that hears no leader stands for election. It waits a time of its own, so that seldom two stand at once (Raft, section 5.2). Where they did, and where the
- * leader has said that it hears nobody, they stand one after another.
+ * Decides when a server runs for election. Timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision, or a leader's
+ * notice that it hears no majority, servers run in a fixed order.
  */
 class ElectionTimer {
   private readonly least: number;
@@ -99,39 +101,39 @@ class ElectionTimer {
   /** The server has heard a leader, or has given its vote. */
   heard(now: number): void {
     this.attempts = 0;
-    this.waitAnew(now);
+    this.reset(now);
   }
 
-  /** The server stands. @param place its own among those who vote */
-  stood(now: number, place: number): void {
+  /** The server has started an election. @param place its position among the voters */
+  campaigned(now: number, place: number): void {
     this.attempts += 1;
-    if (this.attempts > SOON) this.waitAnew(now);
+    if (this.attempts > QUICK_RETRIES) this.reset(now);
     else this.deadline = now + 2 * this.turn(place);
   }
 
-  /** Nobody leads, and all know it. */
+  /** Brings the election forward, because all voters know that there is no working leader. */
   hurry(now: number, place: number): void {
     this.heardAt = now - this.least;
     this.deadline = Math.min(this.deadline, now + this.turn(place));
   }
 
-  /** The process stood still for so many milliseconds, and could hear nobody. */
+  /** Extends the timeout by the time for which the process was paused. */
   shift(milliseconds: number): void {
     this.heardAt += milliseconds;
     this.deadline += milliseconds;
   }
 
-  /** Milliseconds until it stands. */
+  /** Milliseconds until the server runs for election. */
   left(now: number): number {
     return this.deadline - now;
   }
 
-  /** Has it heard no leader for an election timeout? Others may stand sooner than this server. */
+  /** Whether the minimum election timeout has passed without a leader, so that other servers may already be candidates. */
   hearsNobody(now: number): boolean {
     return now - this.heardAt >= this.least;
   }
 
-  private waitAnew(now: number): void {
+  private reset(now: number): void {
     this.heardAt = now;
     this.deadline = now + this.least * (1 + SPREAD * this.random());
   }
@@ -141,7 +143,7 @@ class ElectionTimer {
   }
 }
 
-/** All that time does to the replica of a group. */
+/** All timers of one replica. */
 export class Timers {
   private readonly self: string;
   private readonly heartbeat: number;
@@ -150,9 +152,9 @@ export class Timers {
   private readonly contact: Contact;
   private readonly timer: ElectionTimer;
   private tickedAt: number;
-  /** When a transfer of the leadership has taken too long. */
+  /** The deadline of a leadership transfer. */
   private transferEnds: number | undefined;
-  /** Does it lead, and say nothing, as it hears nobody? */
+  /** Whether this server is a leader that has stopped sending, because it hears no majority. */
   private isSilent = false;
 
   constructor({ self, heartbeat, election }: Timing, clock: Clock, view: View) {
@@ -160,19 +162,20 @@ export class Timers {
     this.contact = new Contact(election);
     this.tickedAt = clock.now();
     this.timer = new ElectionTimer(election, () => clock.random(), this.tickedAt);
-    // There is no leader that it could hear.
+    // The only voter need not wait for another leader.
     if (electors(view).every((name) => name === self)) this.hurry(view);
   }
 
   /**
-   * What is due now.
-   * @param period milliseconds since the last tick, if the process has not stood still: then it has heard no leader, and that was not the leader's silence
+   * Returns the timeout events that are due.
+   * @param period the expected milliseconds since the last tick. A longer gap means that the process was paused, and does not count as the leader's
+   * silence.
    */
   due(beat: boolean, period: number, view: View): readonly ReplicaEvent<never>[] {
     const now = this.clock.now();
-    const stood = now - this.tickedAt - period;
-    if (stood > Math.min(this.heartbeat, this.election / 10)) {
-      this.timer.shift(stood);
+    const paused = now - this.tickedAt - period;
+    if (paused > Math.min(this.heartbeat, this.election / 10)) {
+      this.timer.shift(paused);
       this.contact.begin(now);
     }
     this.tickedAt = now;
@@ -183,53 +186,53 @@ export class Timers {
     }
     if (view.role === 'leader') this.timer.heard(now);
     else if (this.timer.left(now) <= 0) {
-      this.timer.stood(now, this.placeIn(view));
+      this.timer.campaigned(now, this.placeIn(view));
       events.push({ type: 'ElectionTimeout' });
     }
     return events;
   }
 
-  /** Milliseconds until this server stands for election, if nothing happens before that. */
-  standsIn({ role }: View): number {
+  /** Milliseconds until this server runs for election, unless the timer is reset. */
+  untilElection({ role }: View): number {
     return role === 'leader' ? Number.POSITIVE_INFINITY : this.timer.left(this.clock.now());
   }
 
-  /** Another server has said something. */
+  /** Records a message from another server. */
   heard(from: string): void {
     this.contact.heard(from, this.clock.now());
   }
 
-  /** Has this server said something within the last election timeout? */
+  /** Whether a message from `server` arrived within the last election timeout. */
   hears(server: string): boolean {
     return this.contact.hears(server, this.clock.now());
   }
 
-  /** A leader was heard, or a vote given. */
+  /** Resets the election timer. */
   restart(): void {
     this.timer.heard(this.clock.now());
   }
 
-  /** The leader hears nobody. */
+  /** Brings the election forward, because there is no working leader. */
   hurry(view: View): void {
     this.timer.hurry(this.clock.now(), this.placeIn(view));
   }
 
-  /** Has the leader that this server follows said nothing for an election timeout? */
+  /** Whether this server's leader has been silent for an election timeout. */
   missesLeader({ role, leader }: View): boolean {
     return role !== 'leader' && leader !== undefined && this.timer.hearsNobody(this.clock.now());
   }
 
-  /** From now on the server leads. */
+  /** Records that this server has become the leader. */
   leads(): void {
     this.contact.begin(this.clock.now());
   }
 
-  /** A successor that has not taken over within an election timeout never will (thesis 3.10). */
+  /** Starts the deadline of a leadership transfer, which is one election timeout (Ongaro's dissertation, 3.10). */
   handsOver(): void {
     this.transferEnds = this.clock.now() + this.election;
   }
 
-  /** May the server say something? `falls silent`: not from now on, and the others need not wait until they miss it. */
+  /** Whether the server may send messages. `falls silent` is returned once, so that the leader can tell the others to start an election. */
   speech({ role, voters, outgoing }: View): 'speaks' | 'falls silent' | 'is silent' {
     const wasSilent = this.isSilent;
     this.isSilent = role === 'leader' && !this.contact.maySpeak(this.self, voters, this.clock.now(), outgoing);
@@ -243,8 +246,8 @@ export class Timers {
 }
 
 /**
- * What a replica with leases is told of time, in whole milliseconds. It is told at the begin of a turn, after all that the turn handles has come in: what a
- * server promises then counts from a moment after the message that it is for, and whoever gets an answer by a lease had asked before that was looked at.
+ * Measures elapsed time for leases, in whole milliseconds. It is read at the start of a turn, after all of the turn's input has arrived. So a promise
+ * counts from after the message that caused it, and a lease is checked after the read that it confirms has arrived.
  */
 export class LeaseClock {
   private readonly isNeeded: boolean;
@@ -256,7 +259,7 @@ export class LeaseClock {
     this.shown = Math.floor(clock.now());
   }
 
-  /** So much has passed since this was asked before; nothing where nobody has leases. */
+  /** Returns the milliseconds since the last call, or 0 if leases are off. */
   passed(): number {
     if (!this.isNeeded) return 0;
     const before = this.shown;

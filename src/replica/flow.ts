@@ -2,42 +2,41 @@ import type { Follower, ReplicaEvent, View } from './contract/runnable.ts';
 import type { Replica } from './replica.ts';
 
 /**
- * How much a leader sends to each follower before it has an answer, as etcd's Raft does it (https://github.com/etcd-io/raft, tracker/progress.go): one request
- * until the follower has confirmed something, several after that, and a snapshot by itself. What is on its way to a follower that is slow, or away, has a bound;
- * heartbeats alone go on, and the answer to one says what was lost.
+ * Flow control for a leader's entries, modelled on etcd's Raft (https://github.com/etcd-io/raft, tracker/progress.go). A follower gets one request at a
+ * time until it confirms an entry, and then a bounded number in flight. A snapshot is sent alone. Heartbeats continue when the window is full, and their
+ * replies reveal lost requests.
  */
 
-/** The most requests with entries that are on their way to one follower, and the most characters in them. */
+/** The limits on unconfirmed requests to one follower, in number and in characters. */
 const MAX_REQUESTS = 64;
 const MAX_LENGTH = 2 ** 22;
-/** One request has no more entries once they have so many characters. */
+/** A request is full once its entries reach this many characters. */
 const MAX_REQUEST = 2 ** 20;
-/** A snapshot is sent again after so many heartbeats: it takes long to send, and to load. */
-const SNAPSHOT_PATIENCE = 20;
+/** A snapshot is resent only after this many heartbeats, because it is slow to send and to load. */
+const SNAPSHOT_RETRY = 20;
 
-/** A request with entries that was sent and not confirmed: its last entry, and its length. */
+/** An unconfirmed request, with the index of its last entry and its length. */
 interface Sent {
   readonly last: number;
   readonly length: number;
 }
 
-interface Way {
-  /** In their order. */
+interface Inflight {
   sent: readonly Sent[];
-  /** A request has left since the follower last said something. */
+  /** Whether a request was sent since the follower's last message. */
   isAsked: boolean;
-  /** When it was sent the snapshot, and which one. */
+  /** The last snapshot sent to the follower, and when it was sent. */
   snapshot: { readonly first: number; readonly at: number } | undefined;
 }
 
-/** The log of the leader: the indices of the first entry and of the last. */
+/** The index range of the leader's log. */
 type Log = Pick<View, 'first' | 'last'>;
 
-/** How many characters an entry has. */
+/** Returns the length of an entry, in characters. */
 type LengthOf = (index: number) => number;
 
 export class Flow {
-  private readonly ways: Map<string, Way> = new Map();
+  private readonly inflights: Map<string, Inflight> = new Map();
   private readonly heartbeat: number;
   private isBeat = false;
 
@@ -46,23 +45,23 @@ export class Flow {
     this.heartbeat = heartbeat;
   }
 
-  /** The server leads from now on, and knows nothing of the others. */
+  /** Forgets all followers, because the server has just become the leader. */
   begin(): void {
-    this.ways.clear();
+    this.inflights.clear();
   }
 
-  /** Another server has said something. */
+  /** Records a message from another server. */
   heard(from: string): void {
-    const way = this.ways.get(from);
-    if (way !== undefined) way.isAsked = false;
+    const inflight = this.inflights.get(from);
+    if (inflight !== undefined) inflight.isAsked = false;
   }
 
-  /** All others have to hear from this server, if it leads. */
+  /** Requests a heartbeat to all followers. */
   beat(): void {
     this.isBeat = true;
   }
 
-  /** What tells the others that the server leads, and what is new. */
+  /** Returns the event that sends heartbeats and new entries, if any are due. */
   due(replica: Pick<Replica, 'followers' | 'value'>, view: View, now: number): ReplicaEvent<never> | undefined {
     const { isBeat } = this;
     this.isBeat = false;
@@ -74,44 +73,45 @@ export class Flow {
   }
 
   /**
-   * How many entries each follower is sent now; one that is not named is sent nothing.
-   * @param isBeat must all of them hear from the leader?
+   * Returns how many entries to send to each follower. Unlisted followers are sent nothing.
+   * @param isBeat whether a heartbeat is due
    */
   entries(followers: readonly Follower[], log: Log, lengthOf: LengthOf, isBeat: boolean, now: number): Readonly<Record<string, number>> {
     const all: Record<string, number> = {};
     for (const follower of followers) {
-      const way = this.ways.get(follower.server) ?? { sent: [], isAsked: false, snapshot: undefined };
-      this.ways.set(follower.server, way);
-      const n = follower.next < log.first ? this.snapshot(way, log, now) : this.next(way, follower, log, lengthOf);
+      const inflight = this.inflights.get(follower.server) ?? { sent: [], isAsked: false, snapshot: undefined };
+      this.inflights.set(follower.server, inflight);
+      const n = follower.next < log.first ? this.snapshot(inflight, log, now) : this.next(inflight, follower, log, lengthOf);
       if (n !== undefined) all[follower.server] = n;
       else if (isBeat && follower.next >= log.first) all[follower.server] = 0;
     }
     return all;
   }
 
-  /** The follower lacks what only the snapshot has: nothing else is sent until that has arrived. */
-  private snapshot(way: Way, { first }: Log, now: number): number | undefined {
-    const { snapshot } = way;
-    if (snapshot?.first === first && now - snapshot.at < this.heartbeat * SNAPSHOT_PATIENCE) return undefined;
-    way.snapshot = { first, at: now };
-    way.sent = [];
+  /** Handles a follower that needs the snapshot. Returns 0 to send the snapshot now, and `undefined` to wait. */
+  private snapshot(inflight: Inflight, { first }: Log, now: number): number | undefined {
+    const { snapshot } = inflight;
+    if (snapshot?.first === first && now - snapshot.at < this.heartbeat * SNAPSHOT_RETRY) return undefined;
+    inflight.snapshot = { first, at: now };
+    inflight.sent = [];
     return 0;
   }
 
-  /** How many entries fit into the next request; `undefined`: there is none to be sent. */
-  private next(way: Way, { next, match }: Follower, log: Log, lengthOf: LengthOf): number | undefined {
-    // What lies behind `next` was refused, and is sent again.
-    if (way.sent.some(({ last }) => last <= match || last >= next)) way.sent = way.sent.filter(({ last }) => match < last && last < next);
-    if (next > log.last || (match === 0 && way.isAsked)) return undefined;
-    const room = MAX_LENGTH - way.sent.reduce((sum, { length }) => sum + length, 0);
-    if (way.sent.length >= MAX_REQUESTS || room <= 0) return undefined;
+  /** Returns how many entries fit into the next request, or `undefined` if no request should be sent. */
+  private next(inflight: Inflight, { next, match }: Follower, log: Log, lengthOf: LengthOf): number | undefined {
+    // Requests up to `match` are confirmed. Requests from `next` on were refused, and will be resent.
+    if (inflight.sent.some(({ last }) => last <= match || last >= next))
+      inflight.sent = inflight.sent.filter(({ last }) => match < last && last < next);
+    if (next > log.last || (match === 0 && inflight.isAsked)) return undefined;
+    const room = MAX_LENGTH - inflight.sent.reduce((sum, { length }) => sum + length, 0);
+    if (inflight.sent.length >= MAX_REQUESTS || room <= 0) return undefined;
     let [index, length] = [next, 0];
     while (index <= log.last && length < Math.min(room, MAX_REQUEST)) {
       length += lengthOf(index);
       index += 1;
     }
-    way.isAsked = true;
-    way.sent = [...way.sent, { last: index - 1, length }];
+    inflight.isAsked = true;
+    inflight.sent = [...inflight.sent, { last: index - 1, length }];
     return index - next;
   }
 }

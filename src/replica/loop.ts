@@ -13,7 +13,7 @@ import type { Handled, Outgoing, Replica } from './replica.ts';
  * `advance` reports that the write is done. The server (src/node/server/group.ts) and `createRawNode` both drive this class.
  */
 
-/** What one replica says to another. */
+/** The body of a message between replicas. */
 export type Body =
   /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. */
   | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true }
@@ -34,7 +34,7 @@ export interface Refusal {
   readonly leader: string | undefined;
 }
 
-/** The leader has taken a request. It takes effect only when it is committed, and a new leader may drop it before that. */
+/** The leader has accepted a request. It takes effect only when it is committed, and a new leader may drop it before that. */
 export interface Acceptance {
   readonly accepted: true;
   /** The last index of the log, after the request. */
@@ -58,16 +58,16 @@ export interface Turn<T> {
   /** Replaces the state machine, before the entries are applied. */
   readonly snapshot: MachineAt | undefined;
   readonly apply: readonly Committed[];
-  /** These can be answered once the entries are applied. */
+  /** The reads that can be answered once the entries are applied. */
   readonly reads: readonly T[];
-  /** These were not confirmed, because the replica does not lead. */
+  /** The reads that were refused, because the replica is not the leader. */
   readonly refusedReads: readonly T[];
 }
 
 /** A read of the caller, or one that the loop makes to be sure that it still leads. */
 type Reader<T> = { readonly token: T } | { readonly confirm: () => void };
 
-/** A turn hands out entries up to this length. A replica that comes back has a long log to apply, and must hear the others meanwhile. */
+/** The maximum total length of the entries to apply in one turn. The limit keeps a replica responsive while it catches up. */
 const MAX_APPLIED = 65_536;
 
 export class Loop<T> {
@@ -80,7 +80,7 @@ export class Loop<T> {
   private readonly leaseClock: LeaseClock;
   private readonly outsiders: Outsiders;
   private readonly reads: Reads<Reader<T>> = new Reads();
-  /** Ticks and messages wait for the next turn. So a leader counts no answer to an entry before its own write of that entry has ended. */
+  /** Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before its own write of the entry is durable. */
   private events: ReplicaEvent<unknown>[] = [];
   private outgoing: Outgoing[] = [];
   private notices: Message[] = [];
@@ -124,7 +124,7 @@ export class Loop<T> {
     return this.remover;
   }
 
-  /** The view for operators. The protocol of a removed replica still takes it for a candidate. */
+  /** The view for operators. It shows a removed replica as a learner, although its protocol still considers it a candidate. */
   status(): View {
     const view = this.current;
     if (this.remover === undefined) return view;
@@ -144,9 +144,9 @@ export class Loop<T> {
     this.events.push(...this.timers.due(beat, period, this.current));
   }
 
-  /** Milliseconds until this replica stands for election, if nothing happens before that. */
-  standsIn(): number {
-    return this.timers.standsIn(this.current);
+  /** See `Timers.untilElection`. */
+  untilElection(): number {
+    return this.timers.untilElection(this.current);
   }
 
   /** See `Timers.hears`. */
@@ -193,8 +193,8 @@ export class Loop<T> {
   }
 
   /**
-   * Replaces the log, as far as it was handed out, by the state machine after it.
-   * @returns the snapshot; `undefined` if committed entries are not handed out yet, or none is new
+   * Replaces the entries that were handed out with a snapshot, and returns it. Returns `undefined` if committed entries are still to be handed out, or
+   * if nothing is new.
    */
   takeSnapshot(machine: () => readonly string[]): MachineAt | undefined {
     if (this.handedOut !== this.current.commit || !this.handle({ type: 'TakeSnapshot', machine: machine() }).taken) return undefined;
@@ -204,7 +204,7 @@ export class Loop<T> {
     return at;
   }
 
-  /** Handles the ticks and messages that wait. `ready` does that, too. Call it first to propose on the newest view, in the same turn. */
+  /** Handles the queued ticks and messages. `ready` also does this, but calling it earlier lets proposals in the same turn see the newest view. */
   takeEvents(): void {
     assert(this.phase !== 'writing', 'a turn begins before the disk has the last one');
     if (this.phase === 'taken') return;
@@ -212,7 +212,7 @@ export class Loop<T> {
     const { replica, events } = this;
     const passed = this.leaseClock.passed();
     if (passed > 0) replica.timed({ type: 'Elapse', d: passed });
-    // It forgets a silent leader, and tells nobody: it would now vote for whoever stands first.
+    // This timeout's messages are discarded. It only makes the replica forget a silent leader, so that it supports the first candidate.
     if (replica.hasPreVote && this.timers.missesLeader(this.current)) replica.handle({ type: 'ElectionTimeout' });
     this.events = [];
     for (const event of events) {
@@ -226,7 +226,7 @@ export class Loop<T> {
     if (this.current.leader !== undefined) this.remover = undefined;
   }
 
-  /** Ends the turn, and says what to do. @param applies false: committed entries wait for a later turn */
+  /** Ends the turn, and returns its work. @param applies if false, committed entries wait for a later turn */
   ready(applies = true): Turn<T> {
     this.takeEvents();
     this.phase = 'writing';
@@ -275,7 +275,7 @@ export class Loop<T> {
     return handled;
   }
 
-  /** Takes the replica's newest view. */
+  /** Refreshes the view, and reacts to its changes. */
   private look(): void {
     const [before, after] = [this.current, this.replica.view()];
     if (after === before) return;
@@ -286,7 +286,7 @@ export class Loop<T> {
       this.timers.leads();
       this.flow.begin();
     }
-    // A leader of MultiPaxos may go on with another ballot, and forgets the round of the one before.
+    // A MultiPaxos leader may move to a higher ballot, which discards its read round.
     if (after.term > before.term) this.reads.refused();
     this.current = after;
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
@@ -299,12 +299,12 @@ export class Loop<T> {
   private confirmReads(): void {
     const { reads } = this;
     if (!reads.isEmpty && this.timing.leaseReads === true) this.readByLease();
-    // A round may be over at once. Otherwise it begins with a heartbeat, and need not wait for the next.
+    // A round that does not complete at once needs a heartbeat, which is sent right away.
     if (!reads.isEmpty && !reads.isAsking && this.askWhoLeads() && reads.isAsking) this.flow.beat();
     this.look();
   }
 
-  /** Begins a round for the reads that wait. @returns false if the replica refuses it */
+  /** Starts a confirmation round for the waiting reads. Returns false if the protocol refuses it. */
   private askWhoLeads(): boolean {
     const name = this.nextRead();
     this.reads.begin(name);
@@ -313,13 +313,13 @@ export class Loop<T> {
     return taken;
   }
 
-  /** A name that no other read has: a replica that restarts never leads in the same term again. */
+  /** Returns a unique read id. The counter may restart at 0, because a restarted replica never leads in the same term again. */
   private nextRead(): string {
     this.rounds += 1;
     return `${this.timing.self}.${this.replica.view().term}.${this.rounds}`;
   }
 
-  /** A heartbeat goes to all others in any case. With a round in it, their replies renew the lease. */
+  /** Starts a read round with the next heartbeat, so that the replies renew the lease. */
   private renewLease(): void {
     if (this.timing.leaseReads === true && this.current.role === 'leader' && !this.reads.isAsking) this.askWhoLeads();
   }

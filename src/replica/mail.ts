@@ -1,39 +1,39 @@
 import { lengthOf } from './length.ts';
 import type { Outgoing } from './replica.ts';
 
-/** The most heavy messages on their way to a server that has not answered. */
+/** The maximum number of heavy messages to a server that has not answered. */
 const MAX_HEAVY = 4;
-/** A snapshot is sent again after so many times the patience for other messages: it takes long to send, and to load. */
-const SNAPSHOT_PATIENCE = 20;
+/** A snapshot is resent only after this many times `patience`, because it is slow to send and to load. */
+const SNAPSHOT_RETRY = 20;
 
-/** The same question is asked again after so many times the patience: its answer may be long, or there may be nothing new to say. */
-const QUESTION_PATIENCE = 10;
+/** An identical request is resent only after this many times `patience`, because its reply may be large. */
+const QUESTION_RETRY = 10;
 
-/** So many characters of entries that another server has missed are on their way to it at once. It could not write more of them sooner. */
+/** The maximum total length of missed entries in flight to one server. The server could not write more any faster. */
 const MAX_MISSED = 2 ** 21;
 
-/** An entry on its way to a server that has missed it. */
+/** A missed entry that is in flight. */
 interface Missed {
   readonly index: number;
   readonly length: number;
   readonly at: number;
 }
 
-/** What was asked of another server last. */
+/** The last request sent to a server. */
 interface Question {
   readonly text: string;
   readonly at: number;
 }
 
-/** What was sent to another server since it last said something. */
+/** Counts the heavy messages sent to a server since its last message. */
 interface Silence {
   readonly heavy: number;
   readonly since: number;
 }
 
 /**
- * Passes over messages that are not worth sending. A leader says to each follower, at each turn, all that the follower has not confirmed; to
- * one that is slow or stopped that would be the same entries, or the same snapshot, hundreds of times.
+ * Drops redundant messages. At each turn a leader may resend everything that a follower has not confirmed, so a slow follower would otherwise get the
+ * same entries or snapshot hundreds of times.
  */
 export class Mail {
   private readonly silences: Map<string, Silence> = new Map();
@@ -49,12 +49,12 @@ export class Mail {
     this.patience = patience;
   }
 
-  /** Another server has sent something. */
+  /** Records a message from another server. */
   heard(from: string): void {
     this.silences.delete(from);
   }
 
-  /** Those to send, of the messages of one turn. In another term, or ballot, others can do nothing with what was on its way before. */
+  /** Selects the messages of a turn that are worth sending. A new term invalidates the missed entries in flight. */
   sorted(messages: readonly Outgoing[], now: number, term: number = this.term): readonly Outgoing[] {
     if (term !== this.term) this.missed.clear();
     this.term = term;
@@ -69,10 +69,7 @@ export class Mail {
     });
   }
 
-  /**
-   * Whoever has missed entries asks for them at each heartbeat, from the first one that it lacks. What is on its way already is not sent again, until so much time
-   * has passed that it must be lost.
-   */
+  /** Selects the missed entries to send. A lagging server asks for them at every heartbeat, so entries in flight are resent only once they must have been lost. */
   private missedToSend(messages: readonly Outgoing[], now: number): ReadonlySet<Outgoing> {
     const chosen = new Set<Outgoing>();
     const firsts = new Map<string, number>();
@@ -81,7 +78,7 @@ export class Mail {
       if (index === undefined) continue;
       const first = Math.min(index, firsts.get(to) ?? index);
       firsts.set(to, first);
-      const onTheWay = (this.missed.get(to) ?? []).filter((x) => x.index >= first && now - x.at < this.patience * QUESTION_PATIENCE);
+      const onTheWay = (this.missed.get(to) ?? []).filter((x) => x.index >= first && now - x.at < this.patience * QUESTION_RETRY);
       this.missed.set(to, onTheWay);
       if (onTheWay.some((x) => x.index === index) || onTheWay.reduce((sum, x) => sum + x.length, 0) >= MAX_MISSED) continue;
       this.missed.set(to, [...onTheWay, { index, length: lengthOf(m.m), at: now }]);
@@ -93,12 +90,12 @@ export class Mail {
   private isWorthSending({ to, m, replaceable }: Outgoing, now: number): boolean {
     if (replaceable === 'question') {
       const [text, asked] = [JSON.stringify(m), this.questions.get(to)];
-      if (asked?.text === text && now - asked.at < this.patience * QUESTION_PATIENCE) return false;
+      if (asked?.text === text && now - asked.at < this.patience * QUESTION_RETRY) return false;
       this.questions.set(to, { text, at: now });
       return true;
     }
     if (replaceable === 'snapshot') {
-      if (now - (this.snapshots.get(to) ?? Number.NEGATIVE_INFINITY) < this.patience * SNAPSHOT_PATIENCE) return false;
+      if (now - (this.snapshots.get(to) ?? Number.NEGATIVE_INFINITY) < this.patience * SNAPSHOT_RETRY) return false;
       this.snapshots.set(to, now);
       return true;
     }

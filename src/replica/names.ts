@@ -1,4 +1,4 @@
-/** Why a text cannot be the name of a member; `undefined` if it can. Names are keys of objects, and are joined with commas and semicolons. */
+/** Explains why a name is invalid, if it is. The rules exist because names are used as object keys, and are joined with commas and semicolons. */
 export function whyNoName(name: unknown): string | undefined {
   if (typeof name !== 'string' || !/^[^\s,;]{1,200}$/.test(name))
     return `${JSON.stringify(name)} cannot be the name of a member: use 1 to 200 characters, without spaces, commas or semicolons`;

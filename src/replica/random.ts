@@ -1,23 +1,19 @@
-/**
- * Numbers that look random and follow from a seed, the same on every machine: integer arithmetic alone, no function whose last digit depends
- * on the platform.
- */
+/** Seeded pseudo-random numbers. They use only integer arithmetic, so they are the same on every platform. */
 
-/** A stream of numbers. Streams of one seed with different names have nothing to do with one another. */
+/** A stream of random numbers. Streams with the same seed but different names are independent. */
 export interface Random {
-  /** From 0 up to, but without, 1. */
+  /** Returns a number in [0, 1). */
   next(): number;
-  /** A whole number from 0 up to, but without, n. */
+  /** Returns an integer in [0, n). */
   below(n: number): number;
-  /** From `least` up to, but without, `most`. */
+  /** Returns a number in [least, most). */
   between(least: number, most: number): number;
-  /** Is it so, with this probability? Takes no number of the stream for what never happens. */
+  /** Returns true with this probability. A probability of 0 consumes no number from the stream. */
   chance(probability: number): boolean;
-  /** One of a list that is not empty. */
   pick<T>(list: readonly [T, ...T[]]): T;
 }
 
-/** 32 bits of a text and a seed (FNV-1a, then the last steps of MurmurHash3, so that neighbours are far apart). */
+/** Hashes a seed and a name to 32 bits, with FNV-1a and the finalizer of MurmurHash3. */
 function mixed(seed: number, name: string): number {
   let h = 0x811c9dc5 ^ seed;
   for (let n = 0; n < name.length; n++) h = Math.imul(h ^ name.charCodeAt(n), 0x01000193);
@@ -26,7 +22,7 @@ function mixed(seed: number, name: string): number {
   return (h ^ (h >>> 16)) >>> 0;
 }
 
-/** The stream of a seed and a name: sfc32 of Chris Doty-Humphrey's PractRand. */
+/** Creates the stream for a seed and a name. The generator is sfc32 from Chris Doty-Humphrey's PractRand. */
 export function randomOf(seed: number, name: string): Random {
   let [a, b, c, counter] = [mixed(seed, name), mixed(seed, `${name}'`), seed | 0, 1];
   const next = (): number => {

@@ -17,7 +17,7 @@ export interface RawNodeOptions {
   readonly members: readonly string[];
   /** The same on every replica, and at every start. Default: `raft`. */
   readonly protocol?: ProtocolName;
-  /** All keys and values in the storage, in any order. Nothing at the first start. */
+  /** All keys and values in the storage, in any order. Omit it at the first start. */
   readonly stored?: Iterable<readonly [key: string, value: string]>;
   /**
    * Other replicas that take part at some time. Most programs need not list them. A trace log needs the same full list on every replica. With
@@ -26,39 +26,39 @@ export interface RawNodeOptions {
   readonly others?: readonly string[];
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number;
-  /** Milliseconds without a leader before a replica stands for election; it waits up to half as long again. Default: 1000. */
+  /** The election timeout in milliseconds. A replica that hears no leader runs for election after 1 to 1.5 times this time. Default: 1000. */
   readonly election?: number;
-  /** Gives numbers from 0 to below 1, to spread election timeouts. Default: a sequence that follows from the name. */
+  /** Returns numbers in [0, 1), to spread election timeouts. Default: a sequence seeded with the name. */
   readonly random?: () => number;
   /** Gets the lines of a trace log for `lockstep validate`. Append them to one file per replica, before `ready` returns. */
   readonly trace?: (lines: string) => void;
 }
 
-/** What a replica has to do next. Work through the fields in this order, then call `advance`. */
+/** The work that a replica needs done. Handle the fields in this order, then call `advance`. */
 export interface Ready {
-  /** These messages may leave at once. To send them later is safe, too. */
+  /** These messages may be sent at once. Sending them later is also safe. */
   readonly sendNow: readonly Message[];
   /** Changes to the storage: write all of them or none, in order, and make them durable. A change without a value deletes the key. */
   readonly write: readonly { readonly key: string; readonly value?: string }[];
-  /** These messages must not leave before the write is durable. */
+  /** These messages must not be sent before the write is durable. */
   readonly sendAfterWrite: readonly Message[];
-  /** After the write: replace the application's state with this one. It is a text that some replica passed to `snapshot`. */
+  /** After the write: replace the application's state with this one. It is a string that some replica passed to `snapshot`. */
   readonly snapshot: { readonly index: number; readonly state: string } | undefined;
   /** After the write: apply these committed values, in order. After a restart they come again, from the last snapshot on. */
   readonly apply: readonly { readonly index: number; readonly value: string }[];
   /** After applying: answer the reads with these ids from the application's state. */
   readonly reads: readonly string[];
-  /** These reads must be asked of the leader instead. */
+  /** These reads must be sent to the leader instead. */
   readonly refusedReads: readonly (Refusal & { readonly id: string })[];
 }
 
 /** One replica. It never calls the clock, the storage or the network, and runs wherever JavaScript does. */
 export interface RawNode {
-  /** Says that so many milliseconds have passed. Call it at least once per heartbeat. */
+  /** Advances the replica's clock. Call it at least once per heartbeat. */
   tick(milliseconds: number): void;
   /**
-   * Takes a message from another replica. Messages may be lost, repeated, late or out of order.
-   * @throws TypeError if it is no message, or is for another replica
+   * Handles a message from another replica. Messages may be lost, repeated, late or out of order.
+   * @throws TypeError if it is not a message, or is for another replica
    */
   receive(message: Message): void;
   /** Appends a value to the log, if this replica leads. To recognise the value when it is applied, put an id into it. */
@@ -68,12 +68,12 @@ export interface RawNode {
   /** Changes the members or the leader, if this replica leads. Add a member with `AddLearner`, and with `AddServer` once it has caught up. */
   change(change: ClusterChange): Acceptance | Refusal;
   /**
-   * Shortens the log. `state` is the application's state after the value at `index`, which is the last one that `ready` has handed out.
-   * @returns false if nothing is new, or if committed values still wait to be handed out
-   * @throws Error if it is another index
+   * Compacts the log. `state` is the application's state after the value at `index`, which must be the last value that `ready` has returned.
+   * @returns false if nothing is new, or if `ready` has more committed values to return
+   * @throws Error if `index` is wrong
    */
   snapshot(index: number, state: string): boolean;
-  /** What to do next; `undefined` if there is nothing. @throws Error if `advance` was not called for the last one */
+  /** Returns the pending work, or `undefined` if there is none. @throws Error if `advance` was not called for the last `Ready` */
   ready(): Ready | undefined;
   /** Says that the last `Ready` is done. @throws Error if there is none */
   advance(): void;
@@ -94,7 +94,7 @@ function recordsIn(stored: Iterable<readonly [key: string, value: string]>): Rec
   return records.sort(([a], [b]) => a.index - b.index);
 }
 
-/** Checks the outside of a message. The protocol checks what is inside. */
+/** Validates the envelope of a message. The protocol validates its contents. */
 function opened(x: unknown, self: string): { readonly from: string; readonly body: Body } {
   const [from, to, body] = [read.name(read.peek(x, 'from')), read.peek(x, 'to'), read.peek(x, 'body')];
   const kind = read.peek(body, 'kind');

@@ -1,12 +1,12 @@
-/** Reads of one round; they can be answered once this index is applied. */
+/** Confirmed reads, which can be answered once `index` is applied. */
 interface Readable<T> {
   readonly index: number;
   readonly readers: readonly T[];
 }
 
 /**
- * A read is answered from the leader's own state. Before that the leader makes sure, in a round, that it still leads, and applies all that was committed
- * when the round began.
+ * Queues linearizable reads. Before a leader answers a read, it confirms its leadership in a round of messages, and applies all entries that were
+ * committed when the round began.
  */
 export class Reads<T> {
   /** The reads that the next round will confirm. */
@@ -18,7 +18,7 @@ export class Reads<T> {
     return this.waiting.length === 0;
   }
 
-  /** Does a round go on? */
+  /** Whether a round is in progress. */
   get isAsking(): boolean {
     return this.round !== undefined;
   }
@@ -27,37 +27,37 @@ export class Reads<T> {
     this.waiting.push(reader);
   }
 
-  /** A round of this name begins, for all that wait. */
+  /** Starts a round for all waiting reads. */
   begin(name: string): void {
     this.round = { name, readers: this.waiting };
     this.waiting = [];
   }
 
-  /** The round was refused: those that it was for go on waiting. */
+  /** Cancels the round, and returns its reads to the queue. */
   refused(): void {
     this.waiting = [...(this.round?.readers ?? []), ...this.waiting];
     this.round = undefined;
   }
 
-  /** The leader leads, and this index was committed when the round began. An answer to another round says nothing. */
+  /** Completes the named round. `index` is the commit index at its start. Confirmations of other rounds are ignored. */
   confirmed(name: string, index: number): void {
     if (this.round?.name !== name) return;
     this.answerAt(index, this.round.readers);
     this.round = undefined;
   }
 
-  /** Those that no round is for can be answered once this index is applied. */
+  /** Confirms the waiting reads without a round. They can be answered once `index` is applied. */
   answerWaiting(index: number): void {
     this.answerAt(index, this.waiting);
     this.waiting = [];
   }
 
-  /** These can be answered once this index is applied. */
+  /** Schedules reads to be answered once `index` is applied. */
   answerAt(index: number, readers: readonly T[]): void {
     this.readable.push({ index, readers });
   }
 
-  /** Takes those that can be answered now. */
+  /** Removes and returns the reads that can be answered now. */
   due(applied: number): readonly T[] {
     if (!this.readable.some(({ index }) => index <= applied)) return [];
     const due = this.readable.filter(({ index }) => index <= applied);
@@ -65,7 +65,7 @@ export class Reads<T> {
     return due.flatMap(({ readers }) => readers);
   }
 
-  /** Forgets everything. @returns what was not answered */
+  /** Removes and returns all unanswered reads. */
   clear(): readonly T[] {
     const all = [...this.waiting, ...(this.round?.readers ?? []), ...this.readable.flatMap(({ readers }) => readers)];
     [this.waiting, this.round, this.readable] = [[], undefined, []];

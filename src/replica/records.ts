@@ -4,24 +4,24 @@ import type { Stored } from './contract/runnable.ts';
 
 /** The durable state of a replica as records of a key-value storage, and the changes between two such states. */
 
-/** The name of a record on the disk: a group, a part of its replica, and an index within that (0 where there is only one). */
+/** Identifies a record on the disk. `index` is 0 for parts with only one record. */
 export interface Key {
   readonly group: number;
   readonly part: 'meta' | 'snapshot' | 'machine' | 'log';
   readonly index: number;
 }
 
-/** A record, or that there is none any more. */
+/** Writes or deletes one record. */
 export interface Change {
   readonly key: Key;
-  /** Text (JSON); `undefined` removes the record. */
+  /** A JSON string, or `undefined` to delete the record. */
   readonly value: string | undefined;
 }
 
 /** The records of a replica, as they are on the disk. */
 export type Records = readonly (readonly [key: Key, value: string])[];
 
-/** Text as JSON; `undefined` where it is none. */
+/** Parses JSON. Returns `undefined` if it is invalid. */
 export function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -34,7 +34,7 @@ export function recordsOf(part: Key['part'], records: Records): Records {
   return records.filter(([key]) => key.part === part);
 }
 
-/** The texts of a machine, by the indices that the snapshot names. */
+/** Collects the pieces of a snapshot's state machine, by the indices that the snapshot lists. */
 function machineOf(group: number, indices: unknown, records: Records): readonly string[] {
   const texts = new Map(recordsOf('machine', records).map(([key, text]) => [key.index, text]));
   const machine = read.list((x) => (typeof x === 'number' ? texts.get(x) : undefined))(indices);
@@ -43,8 +43,8 @@ function machineOf(group: number, indices: unknown, records: Records): readonly 
 }
 
 /**
- * Puts the parts of a replica together again, from its records.
- * @throws Error where a part is missing, or is not JSON
+ * Reassembles a replica's durable state from its records.
+ * @throws Error if a part is missing or is not JSON
  */
 export function storedOf(group: number, records: Records): Stored {
   const json = (value: string, what: string): unknown => {
@@ -59,7 +59,7 @@ export function storedOf(group: number, records: Records): Stored {
   if (meta === undefined)
     throw new Error(`group ${group} has records on the disk, but not its first: its term and its vote, or its ballot, are lost`);
   const { machine, ...taken } = snapshot === undefined ? {} : asRecord(Object(json(snapshot[1], 'snapshot')));
-  // What is left of the log begins after the snapshot; the protocol compares the two.
+  // The log must start right after the snapshot. The protocol checks that.
   const base = Number(taken.lastIncludedIndex ?? 0);
   const first = log[0]?.[0].index ?? base + 1;
   const gap = log.findIndex(([key], n) => key.index !== first + n);
@@ -69,7 +69,7 @@ export function storedOf(group: number, records: Records): Stored {
   return { meta: json(meta[1], 'first record'), ...condensed, first, log: entries };
 }
 
-/** The changes that make the records of `before` those of `after`. What is the same object is the same: states share what they have in common. */
+/** Computes the changes that turn the records of `before` into those of `after`. Log entries are compared by identity, because states share unchanged entries. */
 export function difference(group: number, before: Stored | undefined, after: Stored, pieces: Pieces): readonly Change[] {
   const changes: Change[] = [];
   const change = (part: Key['part'], index: number, x: unknown): void => {
@@ -83,7 +83,7 @@ export function difference(group: number, before: Stored | undefined, after: Sto
   }
   if (before?.log === after.log && before.first === after.first) return changes;
   const [old, first] = [before?.log ?? [], before?.first ?? after.first];
-  // Where a snapshot has taken the place of the first entries, the others stand at other places.
+  // A new snapshot shifts the positions of the remaining entries.
   const moved = after.first - first;
   for (let k = first; k < Math.min(after.first, first + old.length); k++) change('log', k, undefined);
   for (let k = Math.max(first, after.first + after.log.length); k < first + old.length; k++) change('log', k, undefined);
@@ -93,14 +93,14 @@ export function difference(group: number, before: Stored | undefined, after: Sto
 }
 
 /**
- * The state machine of a snapshot on the disk: each of its texts is a record. Those that the next snapshot has, too, are not written again; and
- * most of them are written before it is taken, as they are made. A snapshot names them by their indices.
+ * Stores each piece of a snapshot's state machine as its own record, which the snapshot refers to by index. So pieces can be written ahead of their
+ * snapshot, and pieces that two snapshots share are written only once.
  */
 export class Pieces {
   private readonly group: number;
   private readonly indices: Map<string, number> = new Map();
   private next = 0;
-  /** What is not on the disk yet. */
+  /** The changes that are not written yet. */
   private fresh: Change[] = [];
 
   constructor(group: number, records: readonly (readonly [key: Key, value: string])[]) {
@@ -111,7 +111,7 @@ export class Pieces {
     }
   }
 
-  /** The index of a text, which is written with the next changes if it is new. */
+  /** Returns the index of a piece. A new piece is written with the next changes. */
   keep(text: string): number {
     const known = this.indices.get(text);
     if (known !== undefined) return known;
@@ -122,7 +122,7 @@ export class Pieces {
     return index;
   }
 
-  /** Removes all texts but these. */
+  /** Deletes all pieces except these. */
   retain(indices: readonly number[]): void {
     const kept = new Set(indices);
     for (const [text, index] of this.indices) {
@@ -132,7 +132,7 @@ export class Pieces {
     }
   }
 
-  /** What has changed since the last time. */
+  /** Returns the changes since the last call. */
   changes(): readonly Change[] {
     return this.fresh.splice(0);
   }

@@ -14,7 +14,7 @@ import type {
 import { type Change, difference, Pieces, type Records, recordsOf, storedOf } from './records.ts';
 import type { Tracer } from './trace/tracer.ts';
 
-/** One replica of a group while it runs: the state of its protocol, and what of it is on the disk. */
+/** A running replica. It holds its protocol's state, and tracks which part of that state is on the disk. */
 
 /** A message for another server, as plain data. */
 export interface Outgoing {
@@ -28,37 +28,36 @@ export interface Outgoing {
   readonly missed?: number | undefined;
 }
 
-/** What an event has led to. Nothing of it but early messages may leave the server before what changed is on the disk. */
+/** The effects of an event. Only early messages may be sent before the changes are durable. */
 export interface Handled {
-  /** Was anything done at all? */
+  /** Whether any action was taken. */
   readonly taken: boolean;
   readonly send: readonly Outgoing[];
   readonly reads: readonly ReadAt[];
-  /** Does it begin to wait anew before it stands for election? */
+  /** See `Runnable.restartsTimer`. */
   readonly restartsTimer: boolean;
 }
 
-/** A replica, whatever its protocol. */
+/** A replica of any protocol. */
 export interface Replica {
-  /** A message is data of unknown origin. */
+  /** Handles an event. Messages are validated, and invalid ones are ignored. */
   handle(event: ReplicaEvent<unknown> | NewVoters): Handled;
-  /** Nothing happens where the protocol has no leases. */
+  /** Handles a time-related event. It does nothing if the protocol has no leases. */
   timed(event: TimedEvent): Handled;
-  /** Why a leader has refused what an operator asked for, where the protocol says it. */
+  /** See `Runnable.whyRefused`. */
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined;
   /** See `Runnable.whyUnsettled`. */
   whyUnsettled(): string | undefined;
   /** From now on the replica exchanges messages with this server, if it accepts servers that were not listed. */
   meet(server: string): void;
-  /** Does the protocol have snapshots? */
   readonly hasSnapshots: boolean;
   /** See `Runnable.hasPreVote`. */
   readonly hasPreVote: boolean;
-  /** See `Runnable.followers`; `undefined`: the protocol sends by itself. */
+  /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined;
-  /** A text that the machine of the next snapshot will have: it is written with the next changes, before the snapshot is. */
+  /** Writes a piece of the next snapshot ahead of time, with the next changes. */
   keep(text: string): void;
-  /** What is not on the disk as it is now. They are to be written before this is called again. */
+  /** Returns the changes to write. They must be written before the next call. */
   changes(): readonly Change[];
   /** The changes are on the disk. */
   written(): void;
@@ -69,36 +68,7 @@ export interface Replica {
 
 const NOTHING: Handled = { taken: false, send: [], reads: [], restartsTimer: false };
 
-/** A message with what the shell has to know of it; `undefined`: it is for a client. */
-function outgoing<C, S, M, I extends Tagged, D>(
-  runnable: Runnable<C, S, M, I, D>,
-  m: M,
-  written: S | undefined,
-  state: S,
-): Outgoing | undefined {
-  const to = runnable.receiver(m);
-  if (to === undefined) return undefined;
-  const replaceable = runnable.isQuestion?.(m) === true ? 'question' : runnable.replaceable(m);
-  return { to, m, replaceable, isEarly: runnable.leavesEarly?.(m, written, state) === true, missed: runnable.missed?.(m, state) };
-}
-
-/** What an event has led to. @param written the state that is on the disk */
-function handledBy<C, S, M, I extends Tagged, D>(
-  runnable: Runnable<C, S, M, I, D>,
-  written: S | undefined,
-  before: S,
-  { state, send, taken }: Taken<S, M, I>,
-): Handled {
-  if (taken.length === 0) return NOTHING;
-  return {
-    taken: true,
-    send: send.flatMap((m) => outgoing(runnable, m, written, state) ?? []),
-    reads: send.flatMap((m) => runnable.readAt(m) ?? []),
-    restartsTimer: runnable.restartsTimer(before, state, taken),
-  };
-}
-
-/** What a replica starts from. */
+/** The inputs of `openReplica`. */
 export interface ReplicaParts<C, S, M, I extends Tagged, D> {
   readonly runnable: Runnable<C, S, M, I, D>;
   readonly self: string;
@@ -109,7 +79,7 @@ export interface ReplicaParts<C, S, M, I extends Tagged, D> {
   readonly acceptsUnlisted: boolean;
   /** The constants of the protocol, for these servers. */
   readonly config: (servers: readonly string[]) => C;
-  /** What is on the disk; nothing at the first start. */
+  /** The records on the disk. There are none at the first start. */
   readonly records: Records;
   readonly tracer: Tracer<S, M, I> | undefined;
 }
@@ -123,9 +93,9 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   private config: C;
   private state: S;
   private onDisk: Stored | undefined;
-  /** The state whose records are on the disk. Most events change nothing, and the same state has the same records. */
+  /** The state that is on the disk. Comparing it by identity skips the diff after events that change nothing. */
   private writtenState: S | undefined;
-  /** The state whose records are on the disk once the last changes are. */
+  /** The state that will be on the disk when the pending write completes. */
   private writingState: S | undefined;
   private viewed: { readonly state: S; readonly view: View };
 
@@ -141,7 +111,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     const state = durable === undefined ? runnable.init(config, self) : runnable.restart(config, self, durable);
     this.state = state;
     const own = this.stored(state);
-    // The replica has its own objects for what was read. A restart may have changed its first record.
+    // The replica's own objects are used, because `difference` compares by identity. `meta` is the stored one, because a restart may change it.
     this.onDisk = stored && { ...own, meta: stored.meta };
     this.viewed = { state, view: runnable.view(config, self, state) };
     this.hasPreVote = runnable.hasPreVote === true;
@@ -185,7 +155,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (!this.isNew(server)) return;
     this.config = this.configWith(server);
     this.servers = [...this.servers, server].toSorted();
-    // Who leads in MultiPaxos follows from the ballot and the known names.
+    // The view is refreshed because MultiPaxos derives the leader from the ballot and the known names.
     this.viewed = { state: this.state, view: this.p.runnable.view(this.config, this.p.self, this.state) };
     this.p.tracer?.unlisted?.(this.p.group, server);
   }
@@ -249,13 +219,31 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     const before = this.state;
     trace(before, result);
     this.state = result.state;
-    return handledBy(this.p.runnable, this.writtenState, before, result);
+    const { runnable } = this.p;
+    const { state, send, taken } = result;
+    if (taken.length === 0) return NOTHING;
+    return {
+      taken: true,
+      send: send.flatMap((m) => this.outgoing(m) ?? []),
+      reads: send.flatMap((m) => runnable.readAt(m) ?? []),
+      restartsTimer: runnable.restartsTimer(before, state, taken),
+    };
+  }
+
+  /** Returns `undefined` for a message to a client. */
+  private outgoing(m: M): Outgoing | undefined {
+    const { runnable } = this.p;
+    const to = runnable.receiver(m);
+    if (to === undefined) return undefined;
+    const replaceable = runnable.isQuestion?.(m) === true ? 'question' : runnable.replaceable(m);
+    const isEarly = runnable.leavesEarly?.(m, this.writtenState, this.state) === true;
+    return { to, m, replaceable, isEarly, missed: runnable.missed?.(m, this.state) };
   }
 }
 
 /**
- * Starts a replica from its records, or anew if there are none.
- * @throws Error if the records are not those of such a replica: one that has lost its vote or its log must not take part
+ * Starts a replica from its records, or as a new replica if there are none.
+ * @throws Error if the records are invalid, because a replica that has lost its vote or its log must not take part
  */
 export function openReplica<C, S, M, I extends Tagged, D>(parts: ReplicaParts<C, S, M, I, D>): Replica {
   return new ProtocolReplica(parts);

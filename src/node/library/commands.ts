@@ -2,7 +2,7 @@ import type { Withdraw } from '../server/gateway.ts';
 import type { Result } from '../server/server.ts';
 import type { Outcome } from './machine.ts';
 
-/** The commands of one member on their way to the leader. One batch is under way at a time, so they are applied in the order of the calls. */
+/** Sends a member's commands to the leader. Only one batch is in flight at a time, so commands are applied in the order of the calls. */
 
 /** A command that waits for its answer. */
 export interface Queued {
@@ -11,30 +11,30 @@ export interface Queued {
   readonly done: (result: Result<Outcome>) => void;
 }
 
-/** A batch is full at so many commands, or characters. */
+/** The limits of one batch, in commands and in characters. */
 const MAX_COMMANDS = 1000;
 const MAX_LENGTH = 2 ** 20;
 
 type Send = (commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void) => Withdraw;
 
-/** When to send a batch. */
+/** Decides when the next batch is sent. */
 export interface Scheduler {
-  /** After the I/O that is ready now, which may bring more commands. */
+  /** Runs `f` after pending I/O, which may bring more commands. */
   soon(f: () => void): void;
-  /** After the callers that were just answered have run, and before the server's next turn. */
+  /** Runs `f` after the callers that were just answered, and before the server's next turn. */
   afterCallers(f: () => void): void;
 }
 
 interface Flight {
   readonly commands: ReadonlySet<Queued>;
-  /** `undefined`: it has left this member. */
+  /** `undefined` once the batch has been sent. */
   withdraw: Withdraw | undefined;
 }
 
 export class CommandQueue {
   private readonly send: Send;
   private readonly scheduler: Scheduler;
-  /** All commands without an answer, in their order. */
+  /** All unanswered commands, in call order. */
   private readonly waiting: Set<Queued> = new Set();
   private flight: Flight | undefined;
   private isScheduled = false;
@@ -52,7 +52,7 @@ export class CommandQueue {
     this.schedule();
   }
 
-  /** The command gets no answer any more. @returns whether it may be applied nonetheless */
+  /** Removes a command, which then gets no answer. Returns whether it may still be applied. */
   remove(command: Queued): boolean {
     const { flight } = this;
     this.waiting.delete(command);
@@ -61,7 +61,7 @@ export class CommandQueue {
       flight.withdraw = undefined;
       return true;
     }
-    // The others of its batch leave again, without it.
+    // The rest of the batch is sent without this command.
     this.flight = undefined;
     this.schedule();
     return false;
@@ -96,7 +96,7 @@ export class CommandQueue {
         const command = commands[n];
         if (command !== undefined && this.waiting.delete(command)) command.done(answer);
       }
-      // A leader's own next commands would otherwise just miss the entry that it appends for the other members.
+      // With a later schedule, the leader's own next commands would just miss the entry that it appends for the other members.
       this.schedule('afterCallers');
     });
   }

@@ -1,8 +1,7 @@
 import type { Fault } from '../server/json.ts';
+import { messageOf } from '../server/world/errors.ts';
 
-/** The errors with which the calls of a member fail. */
-
-/** The base class of all of them. */
+/** The base class of the errors with which a member's calls fail. */
 export class ReplicationError extends Error {
   /** If false, the call has had no effect and never will, so it is safe to repeat. If true, it takes effect at most once, perhaps later. */
   readonly mayHaveApplied: boolean;
@@ -22,9 +21,9 @@ export class RejectedError extends ReplicationError {
   }
 }
 
-/** A command, a new state or a result would not survive its codec. Only a command with an invalid result has been applied. */
+/** A command, a new state or a result cannot be encoded and decoded without loss. The command was applied only if the invalid value is its result. */
 export class InvalidValueError extends ReplicationError {
-  /** Where the trouble is, such as `command.items[2].due`. */
+  /** The location of the invalid value, such as `command.items[2].due`. */
   readonly path: string;
 
   constructor({ path, message }: Fault, mayHaveApplied = false) {
@@ -64,8 +63,4 @@ export class StoppedError extends ReplicationError {
     super(message, mayHaveApplied, cause === undefined ? {} : { cause });
     this.name = 'StoppedError';
   }
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,33 +2,34 @@ import { asGiven } from '../../core/assert.ts';
 import { assert, read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 import type { Application } from '../server/application.ts';
-import { type Copied, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/json.ts';
+import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/json.ts';
 import { OptionError } from '../server/options.ts';
-import { InvalidValueError, messageOf, RejectedError } from './errors.ts';
+import { messageOf } from '../server/world/errors.ts';
+import { InvalidValueError, RejectedError } from './errors.ts';
 
-/** A user's state machine, and how a server runs it. */
+/** Adapts a user's state machine to the server's `Application` interface. */
 
 /** Converts values that JSON cannot hold, such as a Map or a Date, to JSON data and back. */
 export interface Codec<T> {
   encode(value: T): unknown;
-  /** Gets what `encode` returned, after a trip through JSON. It may throw, to refuse a command. */
+  /** Receives the output of `encode` after a round trip through JSON. It may throw to refuse a command. */
   decode(data: unknown): T;
 }
 
-/** What `apply` returns. */
+/** The return type of `apply`: the next state and the command's result. */
 export type Next<S, R> = undefined extends R ? { readonly state: S; readonly result?: R } : { readonly state: S; readonly result: R };
 
-/** An `apply` that returns `N`. */
+/** The type of an `apply` function that returns `N`. */
 export type Apply<S, C, N = { readonly state: S }> = (state: S, command: C, context: { readonly time: number }) => N;
 
-/** The results of the `apply` function `F`. Its branches may give results of different types, or none. */
+/** The union of the result types that the `apply` function `F` can return. */
 export type ResultOf<F> = F extends (...args: never) => infer N ? ResultIn<N> : never;
 
 type ResultIn<N> = N extends { readonly result: infer R } ? R : 'result' extends keyof N ? N['result' & keyof N] : undefined;
 
-/** What an application replicates. `S` is the type of its state, `C` of its commands, and `R` of their results. */
+/** A state machine to replicate. `S` is the type of its state, `C` of its commands, and `R` of their results. */
 export interface StateMachine<S, C, R = undefined> {
-  /** The state before the first command. That command takes its member's value to all others, and from then on this option has no effect. */
+  /** The state before the first command. All members adopt the value of the member that submits that command, and ignore this option afterwards. */
   readonly initial: S;
   /**
    * Gives the next state, and a result for the caller of `submit`. Every member runs it for every command, so it must depend on its arguments alone.
@@ -46,7 +47,7 @@ export interface StateMachine<S, C, R = undefined> {
   };
 }
 
-/** A `StateMachine` as an argument. The compiler finds the types of the results from `F`, the type of `apply`. */
+/** A `StateMachine` whose result type the compiler infers from `F`, the type of `apply`. */
 export interface Inferred<S, C, F> {
   readonly initial: S;
   /** See `StateMachine.apply`. */
@@ -54,83 +55,78 @@ export interface Inferred<S, C, F> {
   readonly codec?: NoInfer<StateMachine<S, C, ResultOf<F>>['codec']>;
 }
 
-/** Any machine, as the library sees it. */
+/** A state machine with any result type. */
 export type Machine<S, C> = StateMachine<S, C, unknown>;
 
-/** The state as the server holds it. Each command makes a new box, even if it changes the state in place. */
+/** Wraps the state. Each command creates a new box, so a change is visible even if `apply` changes the state in place. */
 export interface Box<S> {
   readonly state: S;
   /** No command was applied yet, so this is the member's own initial state, which the log will replace. */
   readonly isLocal?: true;
 }
 
-/** What became of one command. */
+/** The outcome of one command. */
 export interface Outcome {
   readonly result?: unknown;
   readonly rejected?: string;
   readonly invalid?: Fault;
-  /** The invalid value is the result, and the state has changed. */
+  /** Set if the invalid value is the result, in which case the state has changed. */
   readonly isApplied?: boolean;
 }
 
-/** One operation of the server. The initial state is JSON text; a member leaves it out once it knows that the log has one. */
+/** The commands in one server operation, preceded by the initial state as JSON. A member sends `null` once it knows that the log contains an initial state. */
 export type Batch = readonly [initial: string | null, ...commands: readonly unknown[]];
 
 /**
- * The most characters of JSON in one command or result. A batch ends once its results together have as many, and the member sends the rest again.
- * Logs depend on this number, so it must not change.
+ * The maximum JSON length of one command or result. A batch stops when its results reach this total, and the member resends the remaining commands.
+ * Replaying a log depends on this number, so it must not change.
  */
 export const MAX_VALUE: number = 2 ** 22;
 const MAX_INITIAL = 2 ** 24;
 
-/** So many times `apply` is run again on a state that is not frozen: see `checkIgnoredWrites`. */
+/** How many commands `checkIgnoredWrites` checks at most. */
 const MAX_RECHECKS = 10;
 
-/** A snapshot is written in pieces of so many characters. */
+/** The length of a snapshot piece, in characters. */
 const PIECE = 2 ** 20;
-
-/** For data that goes to the application, which may keep or change it. */
-function jsonCopyOf(data: unknown): unknown {
-  return typeof data === 'object' ? JSON.parse(JSON.stringify(data)) : data;
-}
 
 function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
   return codec === undefined ? asGiven(data) : codec.decode(data);
 }
 
-/** The JSON data for a value, if the value comes back from it. @param root what to call the value in a path */
+/** Encodes a value as JSON data, and checks that decoding restores it. @param root the value's name in error paths */
 export function encoded<T>(value: T, codec: Codec<T> | undefined, root: string): Copied {
   if (codec === undefined) return jsonCopy(value, root);
   try {
     const data = jsonCopy(codec.encode(value), `encode(${root})`);
     if (data.fault !== undefined) return data;
-    const path = firstDifference(value, decoded(jsonCopyOf(data.copy), codec), root);
+    const path = firstDifference(value, decoded(cloneJson(data.copy), codec), root);
     return path === undefined ? data : { fault: { path, message: `${path} is different after encode and decode` } };
   } catch (error) {
     return { fault: { path: root, message: `the codec threw for the ${root}: ${messageOf(error)}` } };
   }
 }
 
-/** The result for the caller of `submit`. @throws ReplicationError */
+/** Decodes the result for the caller of `submit`. @throws ReplicationError */
 export function resultOf<R>({ result, rejected, invalid, isApplied }: Outcome, codec: Codec<R> | undefined): R {
   if (rejected !== undefined) throw new RejectedError(rejected);
   if (invalid !== undefined) throw new InvalidValueError(invalid, isApplied);
   try {
-    return result === undefined ? asGiven(result) : decoded(jsonCopyOf(result), codec);
+    return result === undefined ? asGiven(result) : decoded(cloneJson(result), codec);
   } catch (error) {
     throw new InvalidValueError({ path: 'result', message: `the codec threw for the result: ${messageOf(error)}` }, true);
   }
 }
 
-/** Why a value is too long, if it is. */
+/** Returns a fault if `length` exceeds the limit. */
 export function tooLong(path: string, length: number, limit: number = MAX_VALUE): Fault | undefined {
   return length > limit ? { path, message: `${path} has ${length} characters as JSON, but the limit is ${limit}` } : undefined;
 }
 
-/** Outside of strict mode, JavaScript ignores a write to a frozen object, and the command would seem to succeed. @throws TypeError */
+/** Runs `apply` again on an unfrozen copy, to detect writes that JavaScript silently ignores outside strict mode. @throws TypeError */
 function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data: unknown, time: number): void {
-  const copy = asGiven<S>(jsonCopyOf(state));
-  machine.apply(copy, decoded(jsonCopyOf(data), machine.codec?.command), { time });
+  const copy = asGiven<S>(cloneJson(state));
+  machine.apply(copy, decoded(cloneJson(data), machine.codec?.command), { time });
   if (JSON.stringify(copy) !== JSON.stringify(state)) throw new TypeError(`apply changes its argument (${FROZEN})`);
 }
 
@@ -158,7 +154,7 @@ function execute<S, C>(machine: Machine<S, C>, box: Box<S>, data: unknown, time:
   return [after, result.fault === undefined ? { result: result.copy } : { invalid: result.fault, isApplied: true }];
 }
 
-/** Applies commands until their results are too long for one answer. @param recheck is told of each command that left the state as it was */
+/** Applies commands until their results are too long for one answer. @param recheck called for each command that left the state unchanged */
 function executeBatch<S, C>(
   machine: Machine<S, C>,
   before: Box<S>,
@@ -181,7 +177,7 @@ function executeBatch<S, C>(
   return { value, response };
 }
 
-/** A state of its own, from JSON text. */
+/** Parses and decodes a state from JSON. */
 function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | undefined {
   const data = parsed(text);
   if (data === undefined) return undefined;
@@ -190,7 +186,10 @@ function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | undefine
   return state.fault === undefined ? { state: asGiven(state.copy) } : undefined;
 }
 
-/** The whole text is made at once, because a state with a codec may change in place. @throws Error before the log is shortened, if it could not be loaded */
+/**
+ * Serializes the state in one go, because a state with a codec may change in place.
+ * @throws Error if the state could not be loaded again. The log is still complete at that point.
+ */
 function saved<S>(state: S, codec: Codec<S> | undefined): readonly string[] {
   const data = codec === undefined ? { copy: state } : jsonCopy(codec.encode(state), 'encode(state)');
   if (data.fault !== undefined)

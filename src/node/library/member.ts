@@ -10,7 +10,7 @@ import { CommandQueue, type Queued, type Scheduler } from './commands.ts';
 import { AbortError, InvalidValueError, QueryError, RejectedError, StoppedError, TimeoutError } from './errors.ts';
 import { type Batch, type Box, encoded, type Outcome, type Prepared, resultOf, tooLong } from './machine.ts';
 
-/** The handle of one member of a cluster: promises and events, over a server that calls back. */
+/** The promise-based API of one cluster member, on top of the callback-based server. */
 
 export interface CallOptions {
   /** Milliseconds until the call fails with `TimeoutError`; `Infinity` waits for ever. Default: the member's `timeout`. */
@@ -21,7 +21,7 @@ export interface CallOptions {
 
 /** The cluster, as one member knows it. It may be out of date. */
 export interface MemberStatus {
-  /** `learner`: it has no vote, or is no member. */
+  /** `learner` also covers a server that is not a member. */
   readonly role: Role;
   readonly leader: string | undefined;
   /** The term of Raft, or the ballot of MultiPaxos. */
@@ -31,9 +31,9 @@ export interface MemberStatus {
 }
 
 export interface MemberEvents<S> {
-  /** This member's role has changed, or the leader that it knows. */
+  /** This member's role has changed, or it knows of a different leader. */
   readonly role: MemberStatus;
-  /** This member has applied commands. One event may stand for several. */
+  /** This member has applied one or more commands. */
   readonly state: S;
   /** This member has failed and stopped. Without a listener, the error ends the process. */
   readonly error: Error;
@@ -42,37 +42,37 @@ export interface MemberEvents<S> {
 /** One member of a cluster. Every call works on every member, leader or not, and settles exactly once. Calls fail with a `ReplicationError`. */
 export interface Member<S, C, R = undefined> {
   readonly name: string;
-  /** This member's copy of the state. It may lack recent commands, even its own: `read` does not. */
+  /** This member's copy of the state. It may lack recent commands, even the member's own. Use `read` for an up-to-date state. */
   readonly state: S;
   readonly status: MemberStatus;
   /** Applies a command once, on all members, and gives its result. The commands of one member are applied in the order of the calls. */
   submit(command: C, options?: CallOptions): Promise<R>;
-  /** Gives the state with every command that any member had answered before this call (a linearizable read). */
+  /** A linearizable read. The state includes every command that any member had answered before this call. */
   read(options?: CallOptions): Promise<S>;
-  /** The same, through a function, which runs on this member. */
+  /** A linearizable read that returns `query(state)`. The query runs on this member. */
   read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
   /**
    * Adds a member that listens at `host:port`, and waits until it has caught up and votes. With `learner`, it gets the commands but no vote. After a
    * timeout it may be left as a learner: call this again, or remove it.
    */
   addMember(name: string, address: string, options?: CallOptions & { readonly learner?: boolean }): Promise<void>;
-  /** Removes a member, which may be the leader or this one. Stop it afterwards. It also succeeds for a name that is no member. */
+  /** Removes a member, which may be the leader or this member. Stop the removed member afterwards. Removing a name that is not a member succeeds. */
   removeMember(name: string, options?: CallOptions): Promise<void>;
   /** Makes a member the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
   /** @returns a function that removes the listener */
   on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void;
-  /** Hands over the leadership if it has it, closes its connections and its folder, and fails the calls that still wait. It stays a member. */
+  /** Hands over leadership, closes the connections and the folder, and fails all pending calls. The member remains part of the cluster. */
   stop(): Promise<void>;
 }
 
-/** What a handle runs on: a process, or a test cluster. */
+/** The environment of a member: a real process or a test cluster. */
 export interface Host<S> extends Scheduler {
   readonly server: Embedded<Box<S>, Batch, readonly Outcome[]>;
   after(milliseconds: number, f: () => void): Cancel;
-  /** A call begins. @returns what to call when it has settled */
+  /** Registers a pending call. Returns a function to call when that call has settled. */
   track?(): () => void;
-  /** Why this member cannot be added at this address, if there is a reason. */
+  /** Returns the reason why a member cannot be added at this address, if there is one. */
   whyNotAt(name: string, address: string, hasVote: boolean): string | undefined;
   /** @param halt to be called when the member has stopped leading, before the server ends */
   stop(halt: () => void): Promise<void>;
@@ -80,13 +80,13 @@ export interface Host<S> extends Scheduler {
 
 /** A call that waits. */
 interface Waiting {
-  /** Ends the waiting. @returns whether the call may take effect nonetheless */
+  /** Stops waiting, and returns whether the call may still take effect. */
   readonly giveUp: () => boolean;
-  /** What it waits for, if there is more to say than that it needs a leader. */
+  /** Explains the delay. By default, the timeout error blames a missing leader. */
   readonly reason?: () => string | undefined;
 }
 
-/** Ends a call with what the function returns or throws. */
+/** Settles a call with the return value or the exception of `outcome`. */
 type Settle<T> = (outcome: () => T) => void;
 
 const DEFAULT_TIMEOUT = 10_000;
@@ -112,9 +112,9 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private readonly timeout: number;
   private readonly commands: CommandQueue;
   private readonly events = new EventEmitter();
-  /** For each call that waits, what fails it. */
+  /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
-  /** Reads wait here while the leader is asked for earlier ones, and are then confirmed together. */
+  /** Reads that arrive during a confirmation round wait here, and are confirmed together in the next round. */
   private readers: Set<(state: S) => void> = new Set();
   private reading: Set<(state: S) => void> | undefined;
   private seen: { readonly view: View; readonly box: Box<S> } | undefined;
@@ -145,7 +145,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return { role, leader, term, voters: [...voters], learners: [...learners] };
   }
 
-  /** Does a command of this member wait for its answer? */
+  /** Whether any command of this member is still unanswered. */
   get hasCommands(): boolean {
     return !this.commands.isEmpty;
   }
@@ -220,13 +220,13 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return this.stopping;
   }
 
-  /** Fails all calls, now and from now on. */
+  /** Fails all pending and future calls. */
   halt(message: string, cause?: Error): void {
     this.ended ??= { message, ...(cause && { cause }) };
     for (const fail of this.open) fail((mayHaveApplied) => new StoppedError(message, mayHaveApplied, cause));
   }
 
-  /** Listeners hear of a failure after the calls have failed and the folder is free. */
+  /** Emits `error` only after the pending calls have failed and the folder is unlocked. */
   private failed(error: Error): void {
     this.halt(`${this.name} has failed: ${error.message.split('\n', 1).join('')}`, error);
     queueMicrotask(() => void this.stop().finally(() => this.emit('error', error)));
@@ -275,7 +275,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.host.server.look(0, (result) => {
       this.reading = undefined;
       if (result.type === 'done') for (const reader of readers) reader(result.response.state);
-      // Each call has a timeout of its own.
+      // The reads are retried until each call's own timeout.
       else this.readers = new Set([...readers, ...this.readers]);
       if (result.type !== 'stopped') this.host.soon(() => this.confirmReads());
     });

@@ -5,7 +5,9 @@ import { StoreError } from '../server/disk/identity.ts';
 import { addressOf, OptionError, type ServerOptions } from '../server/options.ts';
 import { startEmbedded } from '../server/start.ts';
 import type { Certificates } from '../server/tcp/peers.ts';
-import { AbortError, messageOf } from './errors.ts';
+import { messageOf } from '../server/world/errors.ts';
+import { realTimers } from '../server/world/world.ts';
+import { AbortError } from './errors.ts';
 import { type Apply, type Inferred, type Machine, type Next, prepare, type ResultOf, type StateMachine } from './machine.ts';
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 
@@ -16,25 +18,25 @@ export type ReplicateOptions<S, C, R = undefined> = StateMachine<S, C, R> & Memb
 
 /** Where and how a member runs. */
 export interface MemberOptions {
-  /** The name of this member. One that has lost its folder must come back under a new name. */
+  /** The name of this member. A member that has lost its folder must come back under a new name. */
   readonly name: string;
   /** The members that the cluster begins with, each with its `host:port`. A member that joins later passes the same names. */
   readonly members: Readonly<Record<string, string>>;
-  /** The `host:port` at which this member listens. Needed if `members` does not list it, or lists an address that is translated. */
+  /** The `host:port` at which this member listens. Required if `members` does not list this member, or lists an address behind NAT. */
   readonly address?: string | undefined;
   /** This member's own folder. It is created if it is missing. */
   readonly data: string;
-  /** The same on every member. The folder keeps it. Default: `raft`. */
+  /** Must be the same on every member, and is stored in the folder. Default: `raft`. */
   readonly protocol?: ProtocolName | undefined;
   /** The default time limit of calls, in milliseconds. Default: 10,000. */
   readonly timeout?: number | undefined;
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number | undefined;
-  /** Milliseconds without a leader before a member stands for election; it waits up to half as long again. Default: 1000. */
+  /** The election timeout in milliseconds. A member that hears no leader runs for election after 1 to 1.5 times this time. Default: 1000. */
   readonly election?: number | undefined;
-  /** Members of clusters with different names refuse each other. The folder keeps it. */
+  /** The cluster's name, which is stored in the folder. Members with different cluster names refuse each other. */
   readonly cluster?: string | undefined;
-  /** A secret of 16 characters or more that all members share. To listen on another address than localhost, give a key or `tls`, or set `insecure`. */
+  /** A shared secret of at least 16 characters. Listening on an address other than localhost requires `key`, `tls` or `insecure`. */
   readonly key?: string | undefined;
   /** Encrypts the connections between members. */
   readonly tls?: Certificates | undefined;
@@ -54,14 +56,14 @@ const KNOWN: readonly string[] =
     ' ',
   );
 
-/** Finds misspelt options. An instance of a class may have fields of its own. @throws OptionError */
+/** Rejects misspelt options. Class instances are not checked, because they may have other fields. @throws OptionError */
 export function checkKeys(options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((key) => !known.includes(key));
   if (unknown !== undefined && Object.hasOwn(options, 'apply'))
     throw new OptionError(`there is no option ${unknown}; the options are ${known.join(', ')}`);
 }
 
-/** Checks what a member and a test cluster have in common. @throws OptionError */
+/** Checks the options that `replicate` and `createTestCluster` share. @throws OptionError */
 export function checkCommon(names: readonly string[], { protocol = 'raft', timeout }: Pick<MemberOptions, 'protocol' | 'timeout'>): void {
   if (names.length === 0) throw new OptionError('members must name at least one member');
   const refusal = names.map(whyNoName).find((why) => why !== undefined);
@@ -113,16 +115,16 @@ function serverOptions(options: MemberOptions): ServerOptions {
     peers: { ...members, [name]: own },
     listen: address ?? own,
     tuning: { heartbeat, election },
-    // One that joins takes no part until it is added. The members tell it if it has lost a folder.
+    // A joining member need not wait for the others, because it is passive until it is added. They tell it if it has lost a folder.
     isNew: options.isNew === true || members[name] === undefined,
   };
 }
 
-/** Says why a start has failed, in the terms of the library. */
+/** Rethrows a startup error with advice for users of the library. */
 function explained(error: unknown, signal: AbortSignal | undefined): never {
   if (signal?.aborted === true && error instanceof Error && error.name === 'Error' && !('code' in error))
     throw new AbortError(false, signal.reason);
-  // The usual cause of different first members is one that joins, and lists itself.
+  // The lists of first members usually differ because a joining member has listed itself.
   if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message))) throw error;
   throw new StoreError(`${error.message}. To join a running cluster, leave members as they were, set address, and call addMember`);
 }
@@ -146,12 +148,8 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
   );
   const host: Host<S> = {
     server,
-    after: (milliseconds, f) => {
-      const timer = setTimeout(f, milliseconds);
-      return () => clearTimeout(timer);
-    },
-    soon: (f) => void setImmediate(f),
-    // A tick that a microtask asks for runs once there are no more microtasks.
+    ...realTimers,
+    // A `nextTick` scheduled from a microtask runs after all other microtasks.
     afterCallers: (f) => queueMicrotask(() => process.nextTick(f)),
     whyNotAt: (name, address, hasVote) => {
       try {

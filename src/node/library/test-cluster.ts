@@ -31,7 +31,7 @@ export interface TestClusterOptions {
 export interface TestCluster<S, C, R = undefined> {
   /** Simulated milliseconds since the start. */
   readonly now: number;
-  /** The handle of a member. After a restart it has a new one. */
+  /** Returns a member. A restart creates a new object, so call this again afterwards. */
   member(name: string): Member<S, C, R>;
   /** Waits until there is a leader that a majority follows. */
   leader(): Promise<Member<S, C, R>>;
@@ -40,7 +40,7 @@ export interface TestCluster<S, C, R = undefined> {
   /** Cuts these members off from all others, until `heal`. They still reach one another. */
   partition(...names: readonly string[]): void;
   heal(): void;
-  /** Ends a member at once, like `kill -9`. It keeps what its disk has. */
+  /** Kills a member, like `kill -9`. The data on its disk survives. */
   crash(name: string): void;
   /** Starts a member from its disk. A new name starts with an empty disk, and waits for `addMember`, which takes any address. */
   start(name: string): Member<S, C, R>;
@@ -55,10 +55,10 @@ export interface TestCluster<S, C, R = undefined> {
 type Options<S, C> = Machine<S, C> & TestClusterOptions;
 
 const SNAPSHOT_SIZE = 2000;
-/** Simulated milliseconds: how long `leader` and `settle` wait, and how often they look. */
-const PATIENCE = 60_000;
+/** How long `leader` and `settle` wait, and how often they poll, in simulated milliseconds. */
+const MAX_WAIT = 60_000;
 const POLL = 10;
-/** So many events happen at most before the test's own code gets a turn. */
+/** The maximum number of events before the simulation yields to the test's own code. */
 const SLICE = 10_000;
 
 class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
@@ -217,13 +217,13 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   }
 
   private async until<T>(failure: string, find: () => T | undefined): Promise<T> {
-    for (const end = this.now + PATIENCE; this.now < end; await this.advance(POLL)) {
+    for (const end = this.now + MAX_WAIT; this.now < end; await this.advance(POLL)) {
       const found = find();
       if (found !== undefined) return found;
     }
     const running = this.running().map(({ name }) => name);
     const cut = this.cuts.map(({ names }) => `; cut off: ${names.join(', ')}`).join('');
-    throw new Error(`${failure} in ${PATIENCE / 1000} simulated seconds (running: ${running.join(', ') || 'none'}${cut})`);
+    throw new Error(`${failure} in ${MAX_WAIT / 1000} simulated seconds (running: ${running.join(', ') || 'none'}${cut})`);
   }
 
   private track(): () => void {
@@ -234,7 +234,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     };
   }
 
-  /** Time stops whenever a call has settled, so that the test goes on at that very moment. */
+  /** Runs the simulation, and pauses whenever a call settles, so that the test continues at that simulated time. */
   private async run(): Promise<void> {
     this.isRunning = true;
     for (await yieldToCallers(); this.settled < this.calls; await yieldToCallers()) {

@@ -1,7 +1,6 @@
 /**
- * The values of a log: each is a batch of the entries of clients, in their order. So one entry of the log, one message and one write to the
- * disk are for all that clients asked for at about the same time. The log of spec/client/ClientSessions.tla is all the batches, one after
- * another, and the index of an entry in it is its place there.
+ * Each value in the replicated log is a batch of client entries, so concurrent requests share one log entry, one message and one disk write. The log of
+ * spec/client/ClientSessions.tla is the concatenation of all batches.
  */
 
 import type { Entry } from '../../client/index.ts';
@@ -10,7 +9,7 @@ import { parsed } from '../../replica/records.ts';
 
 const { index, list, name } = read;
 
-/** The fields of an entry without their names, which would be most of the text. */
+/** An entry as a tuple, because field names would make up most of the JSON. */
 type Row<O> =
   | readonly [client: string, time: number]
   | readonly [client: string, time: number, session: number, serial: number, lowest: number, op: O];
@@ -19,12 +18,11 @@ function rowOf<O>(e: Entry<O>): Row<O> {
   return e.type === 'register' ? [e.client, e.time] : [e.client, e.time, e.session, e.serial, e.lowest, e.op];
 }
 
-/** An entry as text. */
 export function encodeEntry<O>(e: Entry<O>): string {
   return JSON.stringify(rowOf(e));
 }
 
-/** A batch of entries as a value. */
+/** Joins encoded entries into one log value. */
 export function encodeBatch(entries: readonly string[]): string {
   return `[${entries.join(',')}]`;
 }

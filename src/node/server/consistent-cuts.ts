@@ -6,36 +6,38 @@ import type { ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
 import type { World } from './world/world.ts';
 
 /**
- * The states of all groups as they were at one moment, with all that was acknowledged before they were asked for. A server asks the leader of
- * each group how far its log is applied, and when all have answered it asks them once more. Where nothing has changed, the groups had just
- * these states when the second round began. So that this happens soon, leaders append nothing for some milliseconds. One group needs one
- * round. Every server has every state sooner or later, and a state never changes: this one keeps those that may be wanted.
+ * Takes a consistent cut: the states of all groups at one moment, including every write acknowledged before the request.
+ *
+ * The server surveys each group's leader for its applied index, and repeats this until two rounds agree. The groups then had exactly these states when
+ * the second round began. Leaders pause appends briefly, so that the rounds agree soon. A single group needs only one round.
+ *
+ * No state is transferred. The server applies every entry itself, and keeps its own recent states until it knows which ones it needs.
  */
 
-/** The type of a survey, which stands where requests have an operation of the application. A server of an older version drops it. */
+/** The operation type of a survey request. Older servers drop such requests. */
 const SURVEY = 'lockstep:survey';
 
-/** Milliseconds after which a leader that has not answered is asked again, or another one. */
+/** Milliseconds until an unanswered survey is repeated, possibly to a new leader. */
 const RETRY = 200;
-/** Leaders append nothing for so many times as long as a round takes: until the end of the next one. */
+/** Leaders pause appends for this many times the duration of a round, which should cover the next round. */
 const HOLD_ROUNDS = 3;
 const [SHORTEST_HOLD, LONGEST_HOLD] = [50, 2000];
-/** Milliseconds in which a moment has to be found, and in which this server has to apply what the groups had then. */
-const PATIENCE = { survey: 10_000, apply: 60_000 } as const;
+/** Milliseconds allowed for the surveys to agree, and then for this server to catch up with the surveyed indices. */
+const TIMEOUTS = { survey: 10_000, apply: 60_000 } as const;
 
 export interface CutParts<V> {
   readonly self: string;
-  /** A name that no client has. */
+  /** A unique client name for the surveys. */
   readonly client: string;
   readonly groups: readonly Pick<Group<V, never, never>, 'status' | 'watch' | 'survey' | 'hold'>[];
   readonly world: Pick<World, 'now' | 'after'>;
   readonly send: (to: string, envelope: RequestEnvelope | ReplyEnvelope) => void;
 }
 
-/** Is told how far a group's log is applied at its leader. */
+/** Receives the applied index of a group's leader. */
 type Told = (applied: number) => void;
 
-/** The surveys that a server asks others for, and is asked for. */
+/** Sends this server's surveys, and answers the surveys of other servers. */
 class Surveys<V> {
   private readonly p: CutParts<V>;
   private readonly asked: Map<number, Told> = new Map();
@@ -45,7 +47,7 @@ class Surveys<V> {
     this.p = p;
   }
 
-  /** Asks whoever leads the group, if that is known. @returns what ends the question */
+  /** Surveys the group's leader, if one is known. Returns a function that cancels the survey. */
   ask(group: number, hold: number | undefined, told: Told): () => void {
     const { self, client, groups, send } = this.p;
     const leader = groups[group]?.status().leader;
@@ -58,7 +60,7 @@ class Surveys<V> {
     return () => void this.asked.delete(serial);
   }
 
-  /** @returns whether the request is for a survey, and not the application's */
+  /** Handles the request if it is a survey, and returns whether it was. */
   request(from: string, { group, request }: RequestEnvelope): boolean {
     if (request.type !== 'ReadRequest' || read.peek(request.op, 'type') !== SURVEY) return false;
     const { client, serial, op } = request;
@@ -67,7 +69,7 @@ class Surveys<V> {
     return true;
   }
 
-  /** @returns whether the reply is to a question of these */
+  /** Handles the reply if it answers a survey, and returns whether it did. */
   reply({ reply }: ReplyEnvelope): boolean {
     if (reply.client !== this.p.client) return false;
     const applied = reply.type === 'Answer' ? read.index(reply.response) : undefined;
@@ -87,13 +89,13 @@ const TOO_FAR_BEHIND = 'this server is too far behind the others: ask another on
 
 type Done<V> = (result: Result<readonly V[]>) => void;
 
-/** How far the log of each group is applied at its leader, as far as that is known. */
+/** One round of surveys. `places` holds each leader's applied index, once that leader has answered. */
 interface Round {
   readonly begun: number;
   readonly places: (number | undefined)[];
 }
 
-/** One cut, from its beginning to its end. */
+/** A cut in progress. */
 class Cut<V> {
   private readonly p: CutParts<V>;
   private readonly surveys: Surveys<V>;
@@ -102,10 +104,10 @@ class Cut<V> {
   private hold: number;
   private round: Round = { begun: 0, places: [] };
   private before: Round | undefined;
-  /** What ends when this does. */
+  /** Cleanup functions to call when the cut ends. */
   private endings: (() => void)[] = [];
   private cancelTick = (): void => {};
-  /** The states of each group here, by the index of the last entry in them, until it is known which of them are wanted. */
+  /** Each group's local states by applied index. They are kept until the wanted indices are known. */
   private history: readonly Map<number, V>[] = [];
   private wanted: readonly number[] | undefined;
   private readonly missing: Set<number> = new Set();
@@ -113,7 +115,7 @@ class Cut<V> {
 
   constructor(p: CutParts<V>, surveys: Surveys<V>, done: Done<V>) {
     [this.p, this.surveys, this.done] = [p, surveys, done];
-    this.deadline = p.world.now() + PATIENCE.survey;
+    this.deadline = p.world.now() + TIMEOUTS.survey;
     this.hold = p.groups.length === 1 ? 0 : SHORTEST_HOLD;
     this.begin();
     this.tick();
@@ -134,7 +136,7 @@ class Cut<V> {
     this.endings = groups.map((group, n) => group.watch((applied, value) => this.see(n, applied, value)));
   }
 
-  /** Asks those leaders that have not answered, and all others that may lead now. */
+  /** Repeats the unanswered surveys, whose groups may have new leaders by now. */
   private tick(): void {
     const { world } = this.p;
     if (world.now() >= this.deadline) return this.end({ type: 'timeout', message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND });
@@ -164,10 +166,10 @@ class Cut<V> {
     return { begun: this.p.world.now(), places: this.p.groups.map(() => undefined) };
   }
 
-  /** The moment is found; leaders go on. */
+  /** Records the agreed indices, and lets the leaders append again. */
   private want(places: readonly number[]): void {
     this.wanted = places;
-    this.deadline = this.p.world.now() + PATIENCE.apply;
+    this.deadline = this.p.world.now() + TIMEOUTS.apply;
     for (const n of places.keys()) {
       this.missing.add(n);
       if (this.hold > 0) this.surveys.ask(n, 0, () => {})();
@@ -183,7 +185,7 @@ class Cut<V> {
     const place = this.wanted?.[group];
     if (place === undefined) this.history[group]?.set(applied, value);
     else if (applied >= place && this.missing.delete(group)) {
-      // It was far behind, and a snapshot has taken it beyond that state.
+      // A snapshot made this server skip the wanted state, so the cut starts over.
       if (applied > place) {
         this.begin();
         return this.ask();
@@ -194,18 +196,18 @@ class Cut<V> {
   }
 }
 
-/** One look at the state of one group here, with all that was acknowledged before it. */
+/** A linearizable read of one group's whole state. */
 class Look<V> {
   private readonly done: (result: Result<V>) => void;
   private readonly endings: (() => void)[] = [];
-  /** What the log has to have applied, and what it has. */
+  /** The index that this server must apply before it answers. */
   private wanted: number | undefined;
   private latest: { readonly applied: number; readonly value: V } | undefined;
   private hasEnded = false;
 
   constructor({ world, groups }: CutParts<V>, surveys: Surveys<V>, group: number, done: (result: Result<V>) => void) {
     this.done = done;
-    const deadline = world.now() + PATIENCE.survey;
+    const deadline = world.now() + TIMEOUTS.survey;
     const ask = (): void => {
       if (world.now() >= deadline) return this.end({ type: 'timeout', message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND });
       if (this.wanted === undefined) this.endings.push(surveys.ask(group, undefined, (applied) => this.want(applied)));
@@ -234,7 +236,7 @@ class Look<V> {
   }
 }
 
-/** The cuts that a server makes, and its part in those of others. */
+/** Manages this server's cuts, and answers surveys for the cuts of other servers. */
 export class Cuts<V> {
   readonly surveys: Surveys<V>;
   private readonly p: CutParts<V>;

@@ -15,19 +15,19 @@ import { isFormatRecord, Versions } from './versions.ts';
 import type { Envelope } from './world/envelope.ts';
 import type { Cancel, Change, World } from './world/world.ts';
 
-/** What a server can say of all of its groups at once. */
+/** Access to the whole state of a server's groups. */
 export interface Cutting<V> {
-  /** The value of each group, all as they were at one moment: with all that was acknowledged before it was asked for. */
+  /** Returns the states of all groups at one moment. They include every write that was acknowledged before the call. */
   cut(done: (result: Result<readonly V[]>) => void): void;
-  /** The value of one group, with all that was acknowledged before it was asked for. */
+  /** Returns the state of one group. It includes every write that was acknowledged before the call. */
   look(group: number, done: (result: Result<V>) => void): void;
-  /** Shows the value of a group as this server has it, now and whenever it has applied something. @returns what ends that */
+  /** Calls `see` with this server's copy of a group's state, now and after each applied entry. Returns a function that unsubscribes. */
   watch(group: number, see: (value: V) => void): () => void;
 }
 
-/** What the library (library/) needs of a server with one group, beyond what its clients do. */
+/** The extra methods that the library needs from a server with one group. */
 export interface Embedded<V, O, R> extends Server<O, R>, Cutting<V> {
-  /** As `submit`, for an operation that is known to be JSON, and without a time limit. */
+  /** Like `submit`, but without a time limit and without the check that the operation is JSON. */
   enqueue(op: O, done: (result: Result<R>) => void): Withdraw;
   /** See `Membership.pursue`. */
   pursue(goal: Goal, tell: (progress: Progress) => void): Cancel;
@@ -35,15 +35,15 @@ export interface Embedded<V, O, R> extends Server<O, R>, Cutting<V> {
   meet(server: string): void;
   /** Calls `see` now and after each turn, with the group's view and its state. It replaces the previous observer. */
   observe(see: (view: View, value: V) => void): void;
-  /** Calls `tell` if the server has failed or fails, before the calls that wait are answered. */
+  /** Calls `tell` when the server fails, before pending calls are answered. If it has already failed, `tell` is called at once. */
   onFailure(tell: (error: Error) => void): void;
-  /** Ends the server as after a failure. */
+  /** Stops the server with this error. */
   fail(error: Error): void;
 }
 
 /**
- * A server with its groups, whose ticks, disk and connections they share. A turn takes all that has come in since the last one; what
- * changed is one write to the disk, and only when that is done does anything leave the server that relies on it. What comes in meanwhile waits for the next turn.
+ * A server whose groups share one timer, one disk and one set of connections. It works in turns. A turn handles all pending input and writes the changes
+ * in one disk write. Messages that depend on that write are sent after it completes. Input that arrives meanwhile waits for the next turn.
  */
 class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private readonly settings: Settings;
@@ -62,7 +62,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private state: 'running' | 'stopping' | 'stopped' = 'running';
   private onStopped: (() => void)[] = [];
   private phase: 'idle' | 'scheduled' | 'writing' = 'idle';
-  /** What is sent now leaves at once, without another turn. */
+  /** While this is set, sending a message does not schedule another turn, because the outbox is about to be flushed. */
   private isReleasing = false;
   private beatAt: number;
   private cancelTick: Cancel = () => {};
@@ -129,17 +129,11 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 
   cut(done: (result: Result<readonly V[]>) => void): void {
-    const refusal = this.whyNoSurvey(this.groups);
-    if (refusal !== undefined) this.refuse(refusal, done);
-    else if (this.state === 'running') this.cuts.take(done);
-    else this.world.soon(() => done({ type: 'stopped', message: 'the server is stopping' }));
+    if (this.maySurvey(this.groups, done)) this.cuts.take(done);
   }
 
   look(group: number, done: (result: Result<V>) => void): void {
-    const refusal = this.whyNoSurvey(this.groups.slice(group, group + 1));
-    if (refusal !== undefined) this.refuse(refusal, done);
-    else if (this.state === 'running') this.cuts.look(group, done);
-    else this.world.soon(() => done({ type: 'stopped', message: 'the server is stopping' }));
+    if (this.maySurvey(this.groups.slice(group, group + 1), done)) this.cuts.look(group, done);
   }
 
   watch(group: number, see: (value: V) => void): () => void {
@@ -154,7 +148,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   change(group: number, wanted: Wanted | NewVoters, done: (refusal: string | undefined) => void): void {
     const found = this.groups[group];
     const unknown = ('j' in wanted ? [wanted.j] : wanted.voters).find((name) => !this.settings.servers.includes(name));
-    // The first release knew only Raft's changes of one server. It would ignore any other change, and go on counting the old majorities.
+    // The first release supports only Raft's single-server changes. It would ignore any other change, and keep counting the old majorities.
     const isLater = wanted.type === 'ChangeVoters' || (wanted.type !== 'TransferLeadership' && this.protocol !== 'raft');
     const outdated = this.versions?.outdated().find((name) => isLater && !(wanted.type === 'RemoveServer' && wanted.j === name));
     if (this.state !== 'running' || found === undefined) {
@@ -227,7 +221,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.world.soon(() => done({ type: 'timeout', message }));
   }
 
-  /** Checks a command that does not pass this server's gateway. */
+  /** Checks a command that bypasses this server's gateway. */
   private whyNotAppend(op: O): string | undefined {
     const refusal = whyNotSend(op, { decode: this.app.decode, isRead: () => false });
     if (refusal !== undefined) return refusal;
@@ -236,18 +230,20 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     return admission === 'send' ? undefined : admission.refusal;
   }
 
-  /** A leader that cannot decode the probe drops surveys, too. */
-  private whyNoSurvey(groups: readonly Group<V, O, R>[]): string | undefined {
+  /** Answers `done` and returns false if the leaders cannot be surveyed. A leader that cannot decode the probe also drops surveys. */
+  private maySurvey(groups: readonly Group<V, O, R>[], done: (result: Result<never>) => void): boolean {
     const { formats } = this.app;
     for (const group of groups) {
       const { leader } = group.current().view;
       const admission = formats && leader !== undefined ? this.versions?.admit('read', formats.probe, leader) : undefined;
-      if (typeof admission === 'object') return admission.refusal;
+      if (typeof admission !== 'object') continue;
+      this.refuse(admission.refusal, done);
+      return false;
     }
-    return undefined;
+    return this.group(0, done) !== undefined;
   }
 
-  /** The group, if the server still takes requests. */
+  /** Returns the group if the server still accepts requests. Otherwise it answers `done` with `stopped`. */
   private group(n: number, done: (result: { readonly type: 'stopped'; readonly message: string }) => void): Group<V, O, R> | undefined {
     const found = this.state === 'running' ? this.groups[n] : undefined;
     if (found === undefined) {
@@ -266,7 +262,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     for (const done of this.onStopped.splice(0)) done();
   }
 
-  /** What clients' operations and their responses are is known to the application alone. */
+  /** Routes an envelope to its handler. The application decodes operations and responses. */
   private take(from: string, envelope: Envelope): void {
     const group = this.groups[envelope.group];
     const drop = (): void => {
@@ -282,7 +278,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
         const { request } = envelope;
         if (request.type === 'RegisterRequest') return group.request(from, request);
         const op = this.app.decode(request.op);
-        // The sender may be of a release that checks nothing. It is not told, because another leader may have taken the same command.
+        // Older releases send commands unchecked. The sender gets no refusal, because another leader may have accepted the same command.
         if (op === undefined || (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)) return drop();
         return group.request(from, { ...request, op });
       }
@@ -325,13 +321,13 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.world.soon(() => this.guard(() => this.turn()));
   }
 
-  /** Ends the server where something in it is broken, as an assertion says: what it would do next could harm the others. */
+  /** Stops the server if `f` throws, because a server with a broken invariant could harm the others. */
   private guard(f: () => void): void {
     try {
       f();
     } catch (error) {
       if (error instanceof UnreadableError || error instanceof ApplyError) return this.fail(error);
-      // Whoever reads this has nothing else to find the place by.
+      // The message includes the stack, because the operator has no other way to locate the bug.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
     }
   }
@@ -347,7 +343,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.counts.writes += 1;
     this.post();
     this.world.disk.write(changes, (error) => {
-      // What is on the disk is not known any more: whatever was promised from here on might not be kept.
+      // After a failed write the disk's contents are unknown, so the server cannot keep any further promise.
       if (error !== undefined) return this.fail(error);
       if (this.state === 'stopped') return;
       this.guard(() => {
@@ -361,7 +357,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.phase = 'idle';
     this.isReleasing = true;
     for (const g of this.groups) g.release();
-    // Others wait for what this server says, and not for what it does with its own state.
+    // Messages go out before entries are applied, because other servers wait for them.
     this.post();
     for (const g of this.groups) g.advance();
     this.isReleasing = false;
@@ -370,15 +366,15 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     if (this.state === 'stopping') this.stopped();
   }
 
-  /** The next tick is due with the next heartbeat, or sooner: a server stands for election at the moment that it has chosen, or several would stand at once. */
+  /** Schedules the next tick, no later than the next heartbeat or election timeout. Rounding election timeouts to ticks would make servers collide. */
   private tickLater(): void {
     const { heartbeat, election } = this.settings;
     const now = this.world.now();
-    const due = Math.min(election / 10, this.beatAt - now, ...this.groups.map((g) => g.loop.standsIn()));
+    const due = Math.min(election / 10, this.beatAt - now, ...this.groups.map((g) => g.loop.untilElection()));
     const period = Math.max(1, due);
     this.cancelTick = this.world.after(period, () => {
       const beat = this.world.now() >= this.beatAt;
-      // Those that were missed are not made up for.
+      // Missed heartbeats are skipped.
       if (beat) this.beatAt += heartbeat * Math.ceil((this.world.now() - this.beatAt + 1) / heartbeat);
       this.guard(() => {
         for (const g of this.groups) g.tick(beat, period);
@@ -389,12 +385,12 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 }
 
-/** So many percent a clock may be wrong by where nobody says more. Real clocks drift by a hundredth of one. */
+/** The default bound on clock drift, in percent. Real clocks drift by about 0.01 percent. */
 const CLOCK_DRIFT = 20;
 
 /**
- * How long leases last: so long by a slow clock that a fast one has not shown an election timeout meanwhile (RaftLease!DriftAssumption). Both show whole
- * milliseconds, so that each may be wrong by one more.
+ * Computes a lease time that ends on a slow clock before an election timeout ends on a fast one (RaftLease!DriftAssumption). One millisecond is
+ * subtracted for each clock, because both are rounded down.
  */
 export function leaseTimesFor({
   election,
@@ -408,8 +404,8 @@ export function leaseTimesFor({
 }
 
 /**
- * Starts a server, from what is on its disk, or anew where that is empty.
- * @throws Error where what is on the disk is not what a server of these settings has left there
+ * Starts a server from the data on its disk, or as a new server if the disk is empty.
+ * @throws Error if the data is damaged or does not match the settings
  */
 export function createServer<C, S, M, I extends Tagged, D, V, O, R>(
   given: Settings,
@@ -421,7 +417,7 @@ export function createServer<C, S, M, I extends Tagged, D, V, O, R>(
   return createEmbedded(given, runnable, app, world, tracer);
 }
 
-/** As `createServer`. */
+/** Like `createServer`, with the extra methods that the library needs. */
 export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
   given: Settings,
   runnable: Runnable<C, S, M, I, D>,

@@ -8,13 +8,13 @@ import type { Visitor } from './tcp/handshake.ts';
 import type { Peers } from './tcp/peers.ts';
 
 /**
- * The other servers that this one knows: where they listen, and which folder each has.
+ * Tracks the address and the data folder id of every other server.
  *
- * An open directory also takes members that nobody has listed. Servers then send each other their directories, on each new connection and after each
- * change, before any other message. So a server that hears of a member has that member's address on its disk already (docs/adr/0030-the-library.md).
+ * An open directory also accepts members that were not listed at the start. Servers then exchange directories on each new connection and after each
+ * change, before any other message. So a server has stored a member's address before it learns of that member (docs/adr/0030-the-library.md).
  */
 
-/** What has to hear of changes. */
+/** The components to notify of changes. */
 interface Users {
   readonly peers: Pick<Peers, 'add' | 'announce'>;
   readonly server: { meet(name: string): void; fail(error: Error): void };
@@ -37,19 +37,19 @@ function isAddress(text: string): boolean {
 export class Directory {
   readonly isOpen: boolean;
   private readonly store: DataFolder;
-  /** The addresses in the options. They count more than those that were learned. */
+  /** The addresses from the options. They override addresses learned from other servers. */
   private readonly given: Readonly<Record<string, string>>;
-  /** The folder that each connected server has named. */
+  /** The folder id that each connected server has announced. */
   private readonly visitors: Map<string, string> = new Map();
   private users: Users | undefined;
-  /** A reason to stop that came before there was a server. */
+  /** A fatal error that occurred before the server was created. */
   private fatal: Error | undefined;
 
   constructor(store: DataFolder, given: Readonly<Record<string, string>>, isOpen: boolean) {
     [this.store, this.given, this.isOpen] = [store, given, isOpen];
   }
 
-  /** From now on the connections and the server hear of all members that were added. */
+  /** Starts notifying the connections and the server of added members. */
   serve(peers: Users['peers'], server: Users['server']): void {
     this.users = { peers, server };
     // The options of a later start may no longer list a first member.
@@ -63,7 +63,7 @@ export class Directory {
     return read.text(read.peek(this.given, name)) ?? this.listed(name)?.address;
   }
 
-  /** Why a server may not connect. An unknown one may, if the directory is open: it may bring the news of its own membership. */
+  /** Returns a refusal if the visitor may not connect. An open directory lets unknown servers connect, because their directory may show that they are members. */
   meet({ name, store: theirs, joined }: Visitor): string | undefined {
     const { identity } = this.store;
     const isKnown = this.addressOf(name) !== undefined;
@@ -74,25 +74,25 @@ export class Directory {
     return undefined;
   }
 
-  /** May the server hear what this connected server says? Its folder is recorded before its first message counts. */
+  /** Whether messages from this connected server are accepted. Its folder id is stored before its first message is handled. */
   admits(name: string): boolean {
     const theirs = this.visitors.get(name);
     return theirs !== undefined && this.addressOf(name) !== undefined && this.remember(name, theirs);
   }
 
-  /** The leader has accepted a member at this address. */
+  /** Records the address at which the leader has accepted a member. */
   introduce(name: string, address: string): void {
     const known = this.listed(name);
     if (known?.address !== address && isAddress(address)) this.list(name, { address, version: (known?.version ?? 0) + 1 });
   }
 
-  /** What other servers are told. */
+  /** The directory as JSON, for other servers. */
   text(): string {
     const { addresses = {}, peers } = this.store.identity;
     return JSON.stringify({ addresses, folders: peers });
   }
 
-  /** Takes the directory of another server. @throws FrameError */
+  /** Merges another server's directory into this one. @throws FrameError */
   merge(from: string, data: unknown): void {
     const [addresses, folders] = [readAddresses(read.peek(data, 'addresses')), readStores(read.peek(data, 'folders'))];
     const isSound = Object.entries(addresses ?? {}).every(([name, { address }]) => whyNoName(name) === undefined && isAddress(address));
@@ -120,7 +120,7 @@ export class Directory {
     return Object.hasOwn(addresses, name) ? addresses[name] : undefined;
   }
 
-  /** @returns false if the server is known with another folder */
+  /** Stores a server's folder id. Returns false if a different id is already stored. */
   private remember(name: string, folder: string): boolean {
     const before = this.store.identity;
     const isSame = this.store.knows(name, folder);

@@ -16,21 +16,21 @@ import {
 import type { GatewaySettings, Result } from './server.ts';
 
 /**
- * The client of a group that a server is itself, for clients without sessions of their own: spec/client/ClientSessions.tla, with many
- * operations outstanding. It asks whoever leads, and asks again, under the same serial numbers, when the leader changes or is silent.
+ * The server's built-in client, which submits operations for callers that have no session (spec/client/ClientSessions.tla, with many operations
+ * outstanding). It sends requests to the leader, and resends them with the same serial numbers when the leader changes or does not answer.
  *
- * It calls nobody but the clients that wait. The group fetches its requests (`requests`), and brings it the answers (`answered`).
+ * The gateway does no I/O. The group collects its requests with `requests`, and delivers replies with `answered`.
  */
 
-/** What a client may ask a leader for. */
+/** A client's request to a leader. */
 export type Request<O> = LoggedRequest<O> | ReadRequest<O>;
 
-/** May an operation go to the leader now? */
+/** Whether an operation may be sent to the leader now. */
 export type Admission = 'send' | 'wait' | { readonly refusal: string };
 
 export type Admit<O> = (kind: 'command' | 'read', op: O, leader: string) => Admission;
 
-/** Takes back an operation that was not sent yet; it then gets no answer. @returns false if it is too late for that */
+/** Cancels an unsent operation, which then gets no answer. Returns false if it was already sent. */
 export type Withdraw = () => boolean;
 
 interface Waiting<T> {
@@ -52,7 +52,7 @@ const LATE_READ = 'no server led the group in time';
 const UNKNOWN = 'nobody can say whether it was executed: it was sent, and no answer came in time';
 const GONE = 'nobody can say whether it was executed: the session that it was sent under is gone';
 
-/** The request that a reply is to. */
+/** The key that matches a reply to its request. */
 function keyOf(m: LoggedRequest<unknown> | RegisterReply | Answer<unknown>): string {
   return m.type === 'RegisterRequest' || m.type === 'RegisterReply' ? `${m.client} ` : `${m.client} ${m.serial}`;
 }
@@ -70,9 +70,9 @@ export class Gateway<O, R> {
   /** Requests for the target that the group has not fetched yet. */
   private outgoing: Request<O>[] = [];
   private state: ClientState<O> = { role: 'client', session: NO_SESSION, next: 1, outstanding: [] };
-  /** The leader that has everything outstanding. */
+  /** The leader to which all outstanding requests were sent. */
   private target: string | undefined;
-  /** Whom another server has named that refused to lead. It may be wrong, or too old, so it is believed for a while. */
+  /** The leader that a refusing server named. The hint expires, because it may be wrong or stale. */
   private hint: { readonly refused: string; readonly leader: string; readonly until: number } | undefined;
   private lookedAt = 0;
   private gaveUpAt = 0;
@@ -87,7 +87,7 @@ export class Gateway<O, R> {
     this.config = { window: settings.window, retries: true };
   }
 
-  /** Takes an operation of a client without a session. */
+  /** Queues an operation for a client without a session. */
   submit(kind: 'command' | 'read', op: O, done: (result: Result<R>) => void, deadline: number): Withdraw {
     const queued = { kind, op, done, deadline };
     this.queue.push(queued);
@@ -98,7 +98,7 @@ export class Gateway<O, R> {
     };
   }
 
-  /** Takes a request of a client with a session of its own. */
+  /** Forwards a request for a client that has its own session. */
   relay(request: LoggedRequest<O>, done: (result: Result<Reply<R>>) => void, now: number): void {
     const key = keyOf(request);
     const before = this.relayed.get(key);
@@ -108,7 +108,7 @@ export class Gateway<O, R> {
     this.send(request);
   }
 
-  /** The requests that are due now. There are none where no leader is known. */
+  /** Returns the requests to send now. There are none while no leader is known. */
   requests(leader: string | undefined, now: number): readonly Request<O>[] {
     const { retry, patience } = this.settings;
     if (now - this.gaveUpAt >= patience / 50) this.giveUp(now);
@@ -127,7 +127,7 @@ export class Gateway<O, R> {
     return outgoing;
   }
 
-  /** Takes a leader's answer to this gateway, or to a client whose request it has passed on. */
+  /** Handles a leader's reply to the gateway's own request or to a forwarded one. */
   answered(reply: Reply<R>): void {
     if (reply.type === 'SessionExpired') this.expired(reply);
     else if (reply.client === this.settings.client) this.ownAnswered(reply);
@@ -147,19 +147,19 @@ export class Gateway<O, R> {
     w.done({ type: 'timeout', message });
   }
 
-  /** A server does not lead. The gateway asks again once it knows who does. @param leader who does, as that server says */
+  /** Handles a refusal from a server that is not the leader. @param leader the leader that this server names instead */
   refused(refused: string, leader: string | undefined, now: number): void {
     this.target = undefined;
     this.hint = leader === undefined ? undefined : { refused, leader, until: now + this.settings.retry };
   }
 
-  /** Whom to ask. @param leader who leads, as far as this server knows: it may have promised something to one that has left the group, and leads nobody */
+  /** Chooses the server to send requests to. A hint overrides `leader`, which may be a server that has since left the group. */
   whom(leader: string | undefined, now: number): string | undefined {
     const { hint } = this;
     return hint !== undefined && hint.refused === leader && now < hint.until ? hint.leader : leader;
   }
 
-  /** Gives up everything. */
+  /** Answers all pending operations with `stopped`. */
   stop(message: string): void {
     const all = [...this.queue, ...this.waiting.values(), ...this.relayed.values()];
     this.queue = [];
@@ -185,7 +185,7 @@ export class Gateway<O, R> {
     this.act(actions.Register(this.config, this.settings.client, this.state));
   }
 
-  /** Asks once more for what was last asked for at this time or before. */
+  /** Resends the requests that were last sent at or before the time `before`. */
   private askAgain(now: number, before: number): void {
     this.lookedAt = now;
     const { client } = this.settings;
@@ -231,7 +231,7 @@ export class Gateway<O, R> {
     this.register();
   }
 
-  /** A read that is given up is not asked for again; a command may have been executed, and its answer is waited for. */
+  /** Times out overdue operations. An overdue read is dropped. A command that was sent stays outstanding, because it may have been executed. */
   private giveUp(now: number): void {
     this.gaveUpAt = now;
     const isLate = (w: { readonly deadline: number }): boolean => w.deadline <= now;

@@ -14,20 +14,20 @@ import type { ProtocolEnvelope, RefusalEnvelope, ReplyEnvelope, RequestEnvelope 
 import type { Change, World } from './world/world.ts';
 
 /**
- * One group on one server: the loop of a replica (src/replica/loop.ts), with clients on one side and the state machine on the other. A request passes
- * through these calls, on each server that has a part in it:
+ * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and the state machine. A request passes through these
+ * methods:
  *
- *     submit     A client of this server wants something. The gateway numbers it.
- *     turn       The gateway's requests go to the leader (`forward`), which queues them (`request`) and proposes what is queued (`lead`). The loop says
- *                what has to be written, and the messages that need not wait for that are sent.
- *     release    The disk has it. All other messages are sent.
- *     advance    Committed entries are applied. The answers go back to the servers that asked, whose gateways tell the clients (`reply`).
+ *     submit     A local client submits an operation, and the gateway numbers it.
+ *     turn       `forward` sends it to the leader, where `request` queues it and `lead` proposes it.
+ *                The loop returns the changes to write. Messages that need not wait for the write are sent.
+ *     release    The write is durable, and the remaining messages are sent.
+ *     advance    Committed entries are applied. Replies go to the submitting servers, where `reply` answers the clients.
  */
 
 /** Sends an envelope of this group to another server. */
 type Send = (to: string, envelope: ProtocolEnvelope | RequestEnvelope | ReplyEnvelope | RefusalEnvelope) => void;
 
-/** What a group is made of. */
+/** The dependencies of a group. */
 export interface Parts<V, O, R> {
   readonly group: number;
   readonly settings: Settings;
@@ -37,7 +37,7 @@ export interface Parts<V, O, R> {
   readonly machine: Replicated<O, R, V>;
   readonly send: Send;
   readonly admit: Admit<O>;
-  /** There is something to do at the next turn. */
+  /** Schedules a turn. */
   readonly wake: () => void;
 }
 
@@ -49,14 +49,14 @@ interface Reader<O> {
   readonly op: O;
 }
 
-/** Somebody who asks how far the log is applied. The answer covers all that was committed when they asked. */
+/** A request for the applied index. The answer covers every entry that was committed at the time of the request. */
 interface Surveyor {
   readonly from: string;
   readonly client: '';
   readonly tell: (applied: number) => void;
 }
 
-/** An operator's change, and whom to tell whether it was taken. */
+/** An operator's change, with the callback for its outcome. */
 interface Asked {
   readonly change: ClusterChange;
   readonly done: (refusal: string | undefined) => void;
@@ -73,18 +73,17 @@ export class Group<V, O, R> {
   private readonly gateway: Gateway<O, R>;
   private readonly p: Parts<V, O, R>;
   private asked: Asked[] = [];
-  /** What to tell operators once the write of this turn has ended. */
+  /** Callbacks that answer operators once this turn's write is durable. */
   private decided: (() => void)[] = [];
-  /** What a leader was asked for. */
   private readonly commands: Commands = new Commands();
   private readonly pace: Pace;
   private readonly origins: Origins = new Origins();
   private readonly clock: LogClock;
   /** The work of the turn that is under way. */
   private work: Turn<Reader<O> | Surveyor> | undefined;
-  /** A timer has ticked since everything was applied. */
+  /** Whether a timer has ticked since the state machine last caught up. */
   private isTicked = false;
-  /** Until then nothing of clients is appended. */
+  /** Client commands are not appended before this time. */
   private heldUntil = 0;
   private readonly watchers: Set<(applied: number, value: V) => void> = new Set();
 
@@ -104,11 +103,11 @@ export class Group<V, O, R> {
     return this.loop.view;
   }
 
-  /** Does an operation of a client of this server. @param patience milliseconds until it is given up */
+  /** Submits an operation for a local client. @param patience the timeout in milliseconds */
   submit(op: O, done: (result: Result<R>) => void, patience: number = this.p.settings.gateway.patience): Withdraw {
     const { app, world, wake, settings } = this.p;
     const { leader, last } = this.view;
-    // Nobody tells it who leads any more. One that has no log yet may be about to be added.
+    // A removed server never learns of a leader again. A server with an empty log may be about to be added, so it waits.
     if (leader === undefined && (this.loop.removedBy !== undefined || (last > 0 && !isMember(this.view, settings.self)))) {
       world.soon(() => done({ type: 'timeout', message: NO_MEMBER }));
       return () => true;
@@ -117,13 +116,13 @@ export class Group<V, O, R> {
     return this.gateway.submit(app.isRead(op) ? 'read' : 'command', op, done, world.now() + patience);
   }
 
-  /** Does a request of a client with a session of its own. */
+  /** Forwards a request for a client that has its own session. */
   relay(request: LoggedRequest<O>, done: (result: Result<Reply<R>>) => void): void {
     this.gateway.relay(request, done, this.p.world.now());
     this.p.wake();
   }
 
-  /** A client's request has come, by another server or this one. */
+  /** Handles a client's request, which the server `from` has forwarded. That may be this server. */
   request(from: string, request: Request<O>): void {
     const { machine, wake } = this.p;
     const { client } = request;
@@ -131,7 +130,7 @@ export class Group<V, O, R> {
     this.origins.remember(client, from);
     if (request.type === 'ReadRequest') this.loop.read({ from, client, serial: request.serial, op: request.op });
     else {
-      // It was executed, and that is committed: the same answer again, without another entry. To ask for a session again renews it.
+      // A command that was already executed gets its stored reply, without a new entry. A repeated registration is appended, to renew the session.
       const known = request.type === 'CommandRequest' ? machine.tableReply(request) : undefined;
       const key = request.type === 'CommandRequest' ? `${client} ${request.session} ${request.serial}` : client;
       if (known !== undefined) this.answer(from, known);
@@ -141,13 +140,13 @@ export class Group<V, O, R> {
     wake();
   }
 
-  /** A message of another replica has come. */
+  /** Handles a message from another replica. */
   receive(from: string, body: Body): void {
     this.loop.receive(from, body);
     this.p.wake();
   }
 
-  /** The leader has answered this server. What could not be asked for before may be asked for now. */
+  /** Handles the leader's reply, which may unblock queued requests. */
   reply(reply: Reply<R>): void {
     this.gateway.answered(reply);
     this.forward();
@@ -158,23 +157,20 @@ export class Group<V, O, R> {
     this.gateway.failed(client, serial, message);
   }
 
-  /** Another server does not lead, although this one thought so. */
+  /** Handles a refusal, or a leader's notice that travels in the same envelope. */
   refusal(from: string, { removed = false, deaf = false, leader }: RefusalEnvelope): void {
     if (removed) this.loop.receive(from, { kind: 'removed' });
     else this.gateway.refused(from, leader === this.p.settings.self ? undefined : leader, this.p.world.now());
     if (deaf) this.loop.receive(from, { kind: 'deaf' });
   }
 
-  /** Tells how far the log is applied, which is at least as far as it is committed now. Nobody is told where this server does not lead. */
+  /** Calls `tell` with an applied index that covers all entries committed so far. It never calls `tell` unless this server is the leader. */
   survey(tell: (applied: number) => void): void {
     this.loop.read({ from: this.p.settings.self, client: '', tell });
     this.p.wake();
   }
 
-  /**
-   * Shows the state of the application, with the index of the last entry in it, now and after each entry that is applied.
-   * @returns what ends that
-   */
+  /** Calls `see` with the applied index and the state, now and after each applied entry. Returns a function that unsubscribes. */
   watch(see: (applied: number, value: V) => void): () => void {
     const { machine } = this.p;
     this.watchers.add(see);
@@ -183,7 +179,7 @@ export class Group<V, O, R> {
     return () => void this.watchers.delete(see);
   }
 
-  /** A leader appends nothing of clients for so many milliseconds from now on. */
+  /** Pauses the appending of client commands for this many milliseconds. */
   hold(milliseconds: number): void {
     this.heldUntil = this.p.world.now() + milliseconds;
     this.p.wake();
@@ -201,7 +197,7 @@ export class Group<V, O, R> {
     this.p.wake();
   }
 
-  /** Takes all that has come in, and says what has to be on the disk before `release`. After that comes `advance`. */
+  /** Handles all pending input, and returns the changes to write. Call `release` when they are durable, and then `advance`. */
   turn(): readonly Change[] {
     const { loop } = this;
     const { replica, machine, settings } = this.p;
@@ -221,14 +217,14 @@ export class Group<V, O, R> {
     return this.work.write;
   }
 
-  /** The disk has what changed: sends all other messages. */
+  /** Sends the messages that waited for the write. */
   release(): void {
     this.loop.advance();
     this.pace.written();
     this.post(this.work?.sendAfterWrite ?? []);
   }
 
-  /** Applies what is committed, and answers clients. */
+  /** Applies committed entries, and answers clients. */
   advance(): void {
     const { work } = this;
     assert(work !== undefined && !this.loop.isWriting, 'clients would be answered before the disk has what that rests on');
@@ -245,7 +241,7 @@ export class Group<V, O, R> {
     return { view: this.view, value: this.p.machine.value() };
   }
 
-  /** The server ends. Everybody who waits gets a last answer. */
+  /** Answers all pending calls, because the server is stopping. */
   stop(message: string): void {
     for (const say of this.decided.splice(0)) say();
     for (const { done } of this.asked.splice(0)) done(message);
@@ -263,12 +259,12 @@ export class Group<V, O, R> {
       send(to, body.kind === 'protocol' ? { ...body, group } : { kind: 'refusal', group, client: '', [body.kind]: true });
   }
 
-  /** The log becomes a snapshot. A long state is written before that, a piece at each turn, so that the server does not stand still. */
+  /** Compacts the log into a snapshot. A large state is first written one piece per turn, so that the server stays responsive. */
   private shorten(): void {
     const { replica, machine } = this.p;
     const piece = machine.prepare();
     if (piece !== undefined) return replica.keep(piece);
-    const at = this.loop.takeSnapshot(() => machine.shorter());
+    const at = this.loop.takeSnapshot(() => machine.nextSnapshot());
     if (at !== undefined) machine.install(at);
   }
 
@@ -280,11 +276,11 @@ export class Group<V, O, R> {
     const outcome = this.loop.propose(encodeBatch(batch.map(({ text }) => text)));
     if (outcome.accepted) this.pace.appended(outcome.index);
     else for (const { client } of batch) this.refuse(this.origins.get(client), client);
-    // A leader that is a majority by itself has committed it already.
+    // A leader that is the only voter has already committed the batch.
     this.pace.committed(this.view.commit);
   }
 
-  /** Refuses all commands that this server took as a leader: their senders ask the next leader. */
+  /** Refuses the commands that this server queued as leader, so that their senders retry with the next leader. */
   private giveUpLeading(): void {
     this.pace.end();
     for (const { client } of this.commands.clear()) this.refuse(this.origins.get(client), client);
@@ -321,7 +317,7 @@ export class Group<V, O, R> {
     if (early.length > 0) this.bringTime(early);
   }
 
-  /** A query changes nothing, so one that throws fails alone. @returns false if the log has to know the time first */
+  /** Answers a read. A query that throws fails only that read. Returns false if the current time must be written to the log first. */
   private answerRead({ from, client, serial, op }: Reader<O>, time: number): boolean {
     const { machine, settings, group, send } = this.p;
     let response: R;
@@ -338,14 +334,14 @@ export class Group<V, O, R> {
     return true;
   }
 
-  /** These reads are answered when the log knows what time it is. An entry that asks for this server's own session again says that, and nothing else. */
+  /** Postpones reads until the log contains the current time. If the log is idle, the gateway renews its session, which appends an entry with the time. */
   private bringTime(readers: readonly Reader<O>[]): void {
     const { machine, settings } = this.p;
     this.loop.readAgainAt(machine.applied() + 1, readers);
     if (this.commands.isEmpty && this.view.last === this.view.commit) this.request(settings.self, registerRequest(settings.gateway.client));
   }
 
-  /** Is it time to apply what is committed? Clients wait for the leader alone. To apply several entries at once is less work. */
+  /** Whether to apply committed entries in this turn. Followers apply them in bulk, which is cheaper, because clients wait only for the leader. */
   private isApplying(): boolean {
     const behind = this.view.commit - this.loop.applied;
     return behind > 0 && (this.view.role === 'leader' || this.isTicked || this.watchers.size > 0 || behind >= MAX_BEHIND);
@@ -379,7 +375,7 @@ export class Group<V, O, R> {
     else send(to, { kind: 'reply', group, reply: { ...reply, response: null }, isVoid: true });
   }
 
-  /** Tells the sender of a request to ask somebody else. Clients of this server ask again once it knows the leader. */
+  /** Tells the sender of a request to try another server. The local gateway needs no refusal, because it resends when the leader changes. */
   private refuse(to: string | undefined, client: string): void {
     const { settings, group, send } = this.p;
     const { leader = this.loop.removedBy } = this.view;

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { asRecord } from '../../core/assert.ts';
 
-/** Finds what JSON would lose of a value, and where. */
+/** Checks that a value survives a round trip through JSON, and locates the first part that does not. */
 
-/** Data may be nested so deep. `JSON.stringify` overflows the stack at a depth that differs between machines. */
+/** The maximum nesting depth. A fixed limit is needed because `JSON.stringify` overflows the stack at different depths on different machines. */
 export const MAX_DEPTH = 500;
 
 /** A part of a value that JSON cannot hold. */
@@ -13,8 +13,8 @@ export interface Fault {
   readonly message: string;
 }
 
-/** Thrown inside a walk, which adds the keys on its way out: no path is built for values that are fine. */
-class Unfit {
+/** Thrown during a walk. Each level adds its key while the stack unwinds, so valid values need no paths. */
+class NotJson {
   readonly keys: (string | number)[] = [];
   readonly problem: string;
 
@@ -42,36 +42,40 @@ function isPlain(x: object): boolean {
   );
 }
 
-function unfit(x: unknown): Unfit {
+function notJson(x: unknown): NotJson {
   const kind = typeof x === 'object' ? `an instance of ${Object(x).constructor?.name || 'a class'}` : `a ${typeof x}`;
-  return new Unfit(`is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`);
+  return new NotJson(`is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`);
 }
 
-/** The depths of the frozen copies. A new state shares most of the last one, which need not be copied again. */
+/** The depth of each frozen copy. A new state shares most objects with the previous one, and these are not copied again. */
 const depths: WeakMap<object, number> = new WeakMap();
+
+/** `check` walks a value without copying its contents. */
+type Mode = 'check' | 'copy' | 'freeze';
 
 /** Copies a value as JSON would: without properties that are `undefined`, and with 0 for -0. */
 class Copier {
+  private readonly copies: boolean;
   private readonly freezes: boolean;
   /** The depth of the value that was copied last. */
   private depth = 0;
 
-  constructor(freezes: boolean) {
-    this.freezes = freezes;
+  constructor(mode: Mode) {
+    [this.copies, this.freezes] = [mode !== 'check', mode === 'freeze'];
   }
 
   copy(x: unknown, level: number): unknown {
     this.depth = 0;
     if (typeof x === 'string' || typeof x === 'boolean' || x === null) return x;
     if (typeof x === 'number' && Number.isFinite(x)) return x + 0;
-    if (typeof x !== 'object') throw unfit(x);
+    if (typeof x !== 'object') throw notJson(x);
     const known = this.freezes ? depths.get(x) : undefined;
-    if (level + (known ?? 1) > MAX_DEPTH) throw new Unfit(TOO_DEEP);
+    if (level + (known ?? 1) > MAX_DEPTH) throw new NotJson(TOO_DEEP);
     if (known !== undefined) {
       this.depth = known;
       return x;
     }
-    if (!Array.isArray(x) && !isPlain(x)) throw unfit(x);
+    if (!Array.isArray(x) && !isPlain(x)) throw notJson(x);
     const copy = Array.isArray(x) ? this.copyList(x, level) : this.copyObject(asRecord(x), level);
     if (this.freezes) depths.set(Object.freeze(copy), this.depth);
     return copy;
@@ -79,14 +83,15 @@ class Copier {
 
   private copyList(x: readonly unknown[], level: number): object {
     const copy: unknown[] = [];
-    let deepest = 0;
+    let [n, deepest] = [0, 0];
     try {
-      for (let n = 0; n < x.length; n++) {
-        copy.push(this.copy(x[n], level + 1));
+      for (; n < x.length; n++) {
+        const value = this.copy(x[n], level + 1);
+        if (this.copies) copy.push(value);
         if (this.depth > deepest) deepest = this.depth;
       }
     } catch (error) {
-      if (error instanceof Unfit) error.keys.push(copy.length);
+      if (error instanceof NotJson) error.keys.push(n);
       throw error;
     }
     this.depth = deepest + 1;
@@ -103,9 +108,9 @@ class Copier {
         const value = this.copy(part, level + 1);
         // An assignment to this key would set the prototype.
         if (key === '__proto__') Object.defineProperty(copy, key, { value, enumerable: true, writable: true, configurable: true });
-        else copy[key] = value;
+        else if (this.copies) copy[key] = value;
       } catch (error) {
-        if (error instanceof Unfit) error.keys.push(key);
+        if (error instanceof NotJson) error.keys.push(key);
         throw error;
       }
       if (this.depth > deepest) deepest = this.depth;
@@ -115,30 +120,36 @@ class Copier {
   }
 }
 
-/** A copy, or why there is none. */
+/** A copy, or the fault that prevented it. */
 export type Copied = { readonly copy: unknown; readonly fault?: undefined } | { readonly fault: Fault };
 
-function copied(x: unknown, root: string, freezes: boolean): Copied {
+function copied(x: unknown, root: string, mode: Mode): Copied {
   try {
-    return { copy: new Copier(freezes).copy(x, 0) };
+    return { copy: new Copier(mode).copy(x, 0) };
   } catch (error) {
-    if (error instanceof Unfit) return { fault: error.fault(root) };
+    if (error instanceof NotJson) return { fault: error.fault(root) };
     throw error;
   }
 }
 
-/** The value as it would come back from JSON. @param root what to call the value in a path */
+/** Copies a value as a round trip through JSON would. @param root the value's name in error paths */
 export function jsonCopy(x: unknown, root: string): Copied {
-  return copied(x, root, false);
+  return copied(x, root, 'copy');
 }
 
-/** The same, deeply frozen. Parts of earlier frozen copies are shared, so the time depends on what is new. */
+/** Like `jsonCopy`, but deeply frozen. Objects from earlier frozen copies are reused, so only new objects cost time. */
 export function frozenCopy(x: unknown, root: string): Copied {
-  return copied(x, root, true);
+  return copied(x, root, 'freeze');
 }
 
+/** Copies data that is known to be JSON or `undefined`. */
+export function cloneJson(data: unknown): unknown {
+  return typeof data === 'object' ? new Copier('copy').copy(data, 0) : data;
+}
+
+/** Returns the first part of a value that JSON cannot hold, without copying the value. */
 export function jsonFault(x: unknown, root: string): Fault | undefined {
-  return jsonCopy(x, root).fault;
+  return copied(x, root, 'check').fault;
 }
 
 /** The parts of a container by their keys; `undefined` for any other value. */
@@ -151,7 +162,7 @@ function partsOf(x: object): ReadonlyMap<unknown, unknown> | undefined {
   return fields.length > 0 || isPlain(x) ? new Map(fields) : undefined;
 }
 
-/** The path of the first part of `before` that `after` lacks, or has in another form. Objects may gain properties, such as defaults. */
+/** Returns the path of the first part of `before` that is missing or different in `after`. Extra properties in `after`, such as defaults, are allowed. */
 export function firstDifference(before: unknown, after: unknown, path: string, level = 0): string | undefined {
   if (before === after || isDeepStrictEqual(before, after)) return undefined;
   if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null || level > MAX_DEPTH) return path;

@@ -1,11 +1,11 @@
 import type { World } from './world/world.ts';
 
-/** What a leader keeps for its clients: commands until they are in the log, where their answers go, and the time of the log. */
+/** A leader's bookkeeping for clients: queued commands, reply addresses, batch pacing and the log's clock. */
 
-/** The entry of a command, as text, until it is appended. */
+/** An encoded command that is not appended yet. */
 interface Pending {
   readonly client: string;
-  /** The same for the same request, however often it is made. */
+  /** Identifies the request, so that retries can be recognized. */
   readonly key: string;
   readonly text: string;
 }
@@ -13,7 +13,7 @@ interface Pending {
 /** The commands that the leader has not appended yet. */
 export class Commands {
   private entries: Pending[] = [];
-  /** The keys of those entries, and of those that were appended last. */
+  /** The keys of the queued entries. `appended` holds the keys of the last batch. */
   private readonly waiting: Set<string> = new Set();
   private appended: ReadonlySet<string> = new Set();
 
@@ -26,15 +26,12 @@ export class Commands {
     this.entries.push(entry);
   }
 
-  /**
-   * Is this command on its way? Clients without an answer ask again, and a slow leader would fill its log with copies.
-   * @param isAllCommitted is the last batch committed?
-   */
+  /** Whether the command is queued or in the last uncommitted batch. Without this check, client retries would fill a slow leader's log with duplicates. */
   has(key: string, isAllCommitted: boolean): boolean {
     return this.waiting.has(key) || (!isAllCommitted && this.appended.has(key));
   }
 
-  /** Takes the next batch: commands until they have this length together. */
+  /** Takes the next batch, which ends once its commands reach this total length. */
   next(length: number): readonly Pending[] {
     let [n, size] = [0, 0];
     while (n < this.entries.length && (n === 0 || size < length)) {
@@ -47,7 +44,7 @@ export class Commands {
     return batch;
   }
 
-  /** Forgets everything. @returns what was not appended */
+  /** Empties the queue, and returns the commands that were not appended. */
   clear(): readonly Pending[] {
     const { entries } = this;
     if (entries.length > 0) this.entries = [];
@@ -57,10 +54,9 @@ export class Commands {
   }
 }
 
-/** The most clients whose servers are remembered. */
 const MAX_ORIGINS = 100_000;
 
-/** The server that each client came through, where its answers go. A client that was forgotten asks again. */
+/** Remembers which server forwarded each client's request, to route the reply. The table is cleared when it is full, and clients then retry. */
 export class Origins {
   private readonly servers: Map<string, string> = new Map();
 
@@ -78,23 +74,23 @@ export class Origins {
   }
 }
 
-/** A leader's own write, and so many times that, is over before others confirm a batch: otherwise the next one would only be in the way of their answers. */
+/** Batches overlap only if a commit takes at least this many times as long as the leader's own write. Otherwise the next write would delay the acknowledgements. */
 const WRITES = 4;
-/** Milliseconds: where a batch is committed sooner, the next one waits for that. */
+/** Batches overlap only if a commit takes at least this many milliseconds. */
 const LEAST_ROUND = 4;
-/** How much the last measurement counts. */
+/** The weight of the latest measurement in the moving averages. */
 const WEIGHT = 0.2;
 
 /**
- * When a leader appends a batch before the last ones are committed: where the others are far away. On a near network it would have more batches, and smaller ones, and clients
- * would wait no less.
+ * Decides when a leader appends a batch before earlier ones are committed. This helps only if the followers are far away. On a fast network it would
+ * produce more and smaller batches without reducing latency.
  */
 export class Pace {
   private readonly most: number;
-  /** What was appended and is not known to be committed. */
+  /** The batches that are appended but not yet known to be committed. */
   private open: { readonly last: number; readonly at: number }[] = [];
   private appendedAt = 0;
-  /** How long it takes until a batch is on the leader's disk, and until it is committed. */
+  /** The average times until a batch is on the leader's disk (`write`) and until it is committed (`round`). */
   private write = 0;
   private round = 0;
   private isWriting = false;
@@ -102,25 +98,25 @@ export class Pace {
   private readonly world: Pick<World, 'now' | 'after'>;
   private readonly wake: () => void;
 
-  /** @param most so many batches may be on their way @param wake is called when the next one may be appended, if only time was missing */
+  /** @param most the maximum number of batches in flight @param wake called when a delayed batch may be appended */
   constructor(most: number, world: Pick<World, 'now' | 'after'>, wake: () => void) {
     [this.most, this.world, this.wake] = [most, world, wake];
   }
 
-  /** A batch was appended, which is the entry `last`. */
+  /** Records that a batch was appended at index `last`. */
   appended(last: number): void {
     this.appendedAt = this.world.now();
     this.isWriting = true;
     this.open.push({ last, at: this.appendedAt });
   }
 
-  /** The disk has it. */
+  /** Records that the leader's write is durable. */
   written(): void {
     if (this.isWriting) this.write += WEIGHT * (this.world.now() - this.appendedAt - this.write);
     this.isWriting = false;
   }
 
-  /** The entries up to here are committed. */
+  /** Records the new commit index. */
   committed(commit: number): void {
     if ((this.open[0]?.last ?? Number.POSITIVE_INFINITY) > commit) return;
     const now = this.world.now();
@@ -128,12 +124,12 @@ export class Pace {
     this.open = this.open.filter(({ last }) => last > commit);
   }
 
-  /** The server does not lead any more. */
+  /** Forgets the batches in flight, because the server is no longer the leader. */
   end(): void {
     if (this.open.length > 0) this.open = [];
   }
 
-  /** May the next batch be appended? @param open so many entries are not committed */
+  /** Whether the next batch may be appended now. @param open the number of uncommitted entries */
   mayAppend(open: number): boolean {
     const [oldest] = this.open;
     if (open === 0) return true;
@@ -155,8 +151,8 @@ export class Pace {
 }
 
 /**
- * The time that a leader writes into entries: that of its clock. Time in the log never goes back, so where an earlier leader's clock was ahead, it would
- * stand still until this one has caught up, and nothing would expire. Instead it goes on at half its pace.
+ * The clock whose time a leader writes into entries. Log time never goes back. If an earlier leader's clock was ahead, log time advances at half speed
+ * until the local clock catches up, so that data still expires.
  */
 export class LogClock {
   private readonly world: Pick<World, 'now' | 'time'>;

@@ -14,7 +14,7 @@ import type { Cancel, World } from './world/world.ts';
  * keeps nothing: each time it takes the next step towards the goal, so a new leader goes on where the last one stopped.
  */
 
-/** What a server shall be: a member with or without a vote, no member, or the leader. */
+/** The desired role of a server: voter, learner, removed or leader. */
 export interface Goal {
   readonly be: (typeof ROLES)[number];
   readonly name: string;
@@ -24,7 +24,7 @@ export interface Goal {
 
 const ROLES = ['voter', 'learner', 'removed', 'leader'] as const;
 
-/** What a leader says of a goal. `reason`: why it is not reached. */
+/** The leader's report on a goal. `reason` says why it is not reached. */
 export interface Progress {
   readonly state: (typeof STATES)[number];
   readonly reason: string;
@@ -32,11 +32,11 @@ export interface Progress {
 
 const STATES = ['reached', 'waiting', 'impossible'] as const;
 
-/** Stands where a request has an operation of the application. */
+/** The operation type of a goal request. */
 const GOAL = 'lockstep:goal';
 
-/** Commands pause for a learner that lacks at most so many entries. */
-const NEARLY = 128;
+/** The leader pauses commands for a learner that lags by at most this many entries. */
+const MAX_LAG = 128;
 
 interface Parts {
   readonly settings: Settings;
@@ -52,7 +52,7 @@ const REACHED: Progress = { state: 'reached', reason: '' };
 const waiting = (reason: string): Progress => ({ state: 'waiting', reason });
 const impossible = (reason: string): Progress => ({ state: 'impossible', reason });
 
-/** The leader's next change, or why it makes none. */
+/** Returns the next change towards a goal, or a report if the goal is reached or impossible. */
 function nextStep({ be, name: j }: Goal, view: View): ClusterChange | Progress {
   const votes = view.voters.includes(j);
   if (be === 'leader') {
@@ -79,7 +79,7 @@ export class Membership {
     this.client = `${p.settings.gateway.client}.goals`;
   }
 
-  /** Asks for a goal with each heartbeat, until that is cancelled. `tell` gets every answer. */
+  /** Sends the goal with each heartbeat until cancelled, and passes every answer to `tell`. */
   pursue(goal: Goal, tell: (progress: Progress) => void): Cancel {
     const { settings, group, world, send } = this.p;
     const serial = ++this.serial;
@@ -102,7 +102,7 @@ export class Membership {
     };
   }
 
-  /** @returns whether the request is a goal, and not the application's */
+  /** Handles the request if it is a goal, and returns whether it was. */
   request(from: string, { request }: RequestEnvelope): boolean {
     const { settings, send } = this.p;
     if (settings.acceptsUnlisted !== true || request.type !== 'ReadRequest' || read.peek(request.op, 'type') !== GOAL) return false;
@@ -114,7 +114,7 @@ export class Membership {
     return true;
   }
 
-  /** @returns whether the reply is about a goal */
+  /** Handles the reply if it is about a goal, and returns whether it was. */
   reply({ reply }: ReplyEnvelope): boolean {
     if (reply.client !== this.client || reply.type !== 'Answer') return false;
     const state = STATES.find((known) => known === read.peek(reply.response, 'state'));
@@ -131,11 +131,11 @@ export class Membership {
     });
   }
 
-  /** Raft gives a vote only to a learner that has all committed entries. One that is slower than the voters has them only if commands pause. */
+  /** Raft promotes only a learner that has all committed entries. A learner that is slower than the voters gets there only if commands pause. */
   private isNearlyUpToDate(name: string): boolean {
     const { loop, replica } = this.p.group;
     const { match = 0 } = replica.followers()?.find(({ server }) => server === name) ?? {};
-    return match > 0 && loop.view.commit - match <= NEARLY && loop.hears(name);
+    return match > 0 && loop.view.commit - match <= MAX_LAG && loop.hears(name);
   }
 
   private step(goal: Goal): Progress {
@@ -143,7 +143,7 @@ export class Membership {
     const { loop, replica } = group;
     const { name, address } = goal;
     const next = nextStep(goal, loop.view);
-    // A leader takes no commands while it hands over, so it does not try that in vain.
+    // A transfer blocks commands, so the leader does not start one to an unreachable server.
     if ('type' in next && next.type === 'TransferLeadership' && !loop.hears(name)) return waiting(`the leader does not hear ${name}`);
     const outcome = 'type' in next ? loop.change(next) : undefined;
     // A wrong address can be corrected as long as the member has no vote.

@@ -5,19 +5,20 @@ import type { Settings } from './server.ts';
 import type { Address } from './tcp/link.ts';
 import type { Certificates } from './tcp/peers.ts';
 
-/** What a process that is a server is told. */
+/** The options of `startServer`. */
 export interface ServerOptions {
-  /** Its name: one of `peers`. */
+  /** This server's name, which must be a key of `peers`. */
   readonly self: string;
-  /** All servers, this one included, by name, and where they listen for each other: `host:port`. */
+  /** The `host:port` of every server, including this one, by name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** Its folder, which no other server uses. It is made where it is not there. */
+  /** The server's own data folder. It is created if it is missing. */
   readonly data: string;
-  /** Where it listens for the other servers, if that is not where they find it (behind a translation of addresses): `host:port`. */
+  /** The `host:port` to listen on for other servers, if it differs from the address in `peers`, as behind NAT. */
   readonly listen?: string;
   /**
-   * What all servers must agree on, from the first start on: the folder keeps it, and later it need not be said again. At first a cluster is
-   * named `lockstep`, runs Raft, has one group, and all `peers` as its members.
+   * The cluster's name. Like `protocol`, `members`, `groups`, `boundaries` and `acceptQuorum`, it must be the same on all servers. These options are
+   * stored at the first start, and can be omitted later. By default a cluster is named `lockstep`, runs Raft, and has one group with all `peers` as
+   * members.
    */
   readonly cluster?: string;
   readonly protocol?: ProtocolName;
@@ -26,38 +27,38 @@ export interface ServerOptions {
    * folder. If some are listed only so that they can be added later, set `isNew` for that start.
    */
   readonly members?: readonly string[];
-  /** So many groups share the keys; or, by `boundaries`, those whose ranges begin with these keys, and the one before them. */
+  /** The number of groups that share the key space. To choose the ranges, give `boundaries` instead: the first key of every group but the first. */
   readonly groups?: number;
   readonly boundaries?: readonly string[];
   /**
-   * So many members have to accept a command (MultiPaxos alone); where nothing is said, a majority. A new leader needs promises from all but one fewer: of five
-   * members with 2 here, any two are enough for writes, and four for another leader.
+   * For MultiPaxos: how many members must accept a command. Default: a majority. A smaller number makes elections need more members. For example, with
+   * five members and 2 here, a write needs two members and an election needs four.
    */
   readonly acceptQuorum?: number;
-  /** The server has never taken part. It then need not ask all others whether that is so. */
+  /** Declares that this server has never joined the cluster, so it does not ask the others at its first start. */
   readonly isNew?: boolean;
-  /** What all servers of the cluster know, and nobody else: 16 characters or more. */
+  /** A shared secret of at least 16 characters, with which servers authenticate each other. */
   readonly key?: string;
   readonly tls?: Certificates;
-  /** Listens on other addresses than those of this machine, although whoever connects there need not show who he is. */
+  /** Allows listening on non-loopback addresses without authentication. */
   readonly insecure?: boolean;
   /**
-   * A leader that a majority has just confirmed answers reads without asking again (Raft alone). Where a clock runs wrong by more than `clockDrift`, or stands
-   * still, a read may miss what was written last. It is of use once a majority of the servers has it.
+   * For Raft: a leader that a majority has recently confirmed answers reads without another round. A read may be stale if a clock stops or drifts by
+   * more than `clockDrift`. The option takes effect once a majority of the servers has it.
    */
   readonly leaseReads?: boolean;
-  /** The most that a clock runs too fast or too slow, in percent; 20 where nothing is said. */
+  /** The maximum clock drift, in percent. Default: 20. */
   readonly clockDrift?: number;
-  /** Where the trace log is written. */
+  /** The path of a trace log for `lockstep validate`. */
   readonly trace?: string;
   readonly tuning?: Partial<Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize'>>;
-  /** Told what an operator should know. */
+  /** Receives messages for operators. */
   readonly log?: (message: string) => void;
-  /** Ends a start that waits for other servers. */
+  /** Aborts a start that is waiting for other servers. */
   readonly signal?: AbortSignal;
 }
 
-/** The options contradict one another, or are none. */
+/** An option is invalid, or contradicts another option. */
 export class OptionError extends Error {
   constructor(message: string) {
     super(message);
@@ -69,7 +70,7 @@ export class OptionError extends Error {
 export const MAX_GROUPS = 1000;
 const SHORTEST_KEY = 16;
 
-/** `host:port`; an IPv6 address stands in brackets. @throws OptionError */
+/** Parses `host:port`. An IPv6 address must be in brackets. @throws OptionError */
 export function addressOf(text: string): Address {
   const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d+)$/.exec(text) ?? [];
   const [host, port] = [bracketed ?? plain, Number(digits)];
@@ -81,10 +82,10 @@ export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
 }
 
-/** Characters that keys are likely to begin with: from the first digit to the last letter. */
+/** The range of characters that keys are likely to start with. */
 const [FIRST, LAST] = ['0'.charCodeAt(0), 'z'.charCodeAt(0)];
 
-/** The first keys of all groups but the first, so that keys which begin with digits and letters are shared about evenly. */
+/** Chooses group boundaries that spread alphanumeric keys about evenly. */
 export function boundariesFor(groups: number): readonly string[] {
   const base = LAST - FIRST + 1;
   return Array.from({ length: groups - 1 }, (_, n) => {
@@ -93,7 +94,7 @@ export function boundariesFor(groups: number): readonly string[] {
   });
 }
 
-/** What the servers of a cluster must agree on, as text: what an operator has said, and what holds if nobody said anything. */
+/** Returns the cluster-wide settings as strings: those that the operator specified, and the defaults. */
 export function agreement({ cluster, protocol, members, groups, boundaries, acceptQuorum, peers }: ServerOptions): {
   readonly asked: Readonly<Record<string, string>>;
   readonly defaults: Readonly<Record<string, string>>;
@@ -112,7 +113,7 @@ export function agreement({ cluster, protocol, members, groups, boundaries, acce
   };
 }
 
-/** Finds what cannot be meant. @throws OptionError */
+/** @throws OptionError if an option is invalid */
 export function checkOptions(options: ServerOptions): void {
   const { self, peers, members = [], groups = 1, boundaries = [], key, tls, insecure = false } = options;
   const refuse = (message: string): never => {
@@ -136,7 +137,7 @@ export function checkOptions(options: ServerOptions): void {
     refuse(`servers would connect on ${forPeers} without authentication: give them a key or certificates, or allow that (insecure)`);
 }
 
-/** The settings of a server. @param client a name that no client had before */
+/** Derives a server's settings from its options. @param client a client name that was never used before */
 export function settingsFor(
   { self, peers, protocol, leaseReads, clockDrift, tuning }: Omit<ServerOptions, 'data'>,
   agreed: Readonly<Record<string, string>>,
@@ -150,7 +151,7 @@ export function settingsFor(
     boundaries: JSON.parse(agreed.boundaries ?? '[]'),
     heartbeat: 100,
     election: 1000,
-    // Who pulls entries asks for the next ones when it has the last.
+    // A secondary in pull-based Raft asks for more entries only after it has received the previous ones.
     pipeline: protocol === 'pull-raft' ? 1 : 8,
     batchSize: 1_000_000,
     snapshotSize: 16_000_000,
@@ -159,7 +160,7 @@ export function settingsFor(
     ...(clockDrift === undefined ? {} : { clockDrift }),
     ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
     ...tuning,
-    // The same on all servers, or their state machines would not be.
+    // This must be the same on all servers, or their state machines would diverge.
     sessionTimeout: 3_600_000,
     gateway: { client, window: 10_000, patience: 10_000, retry: 1000 },
   };

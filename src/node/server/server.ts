@@ -2,70 +2,67 @@ import type { Reply, Serial } from '../../client/index.ts';
 import type { NewVoters, View } from '../../replica/contract/runnable.ts';
 import type { Envelope } from './world/envelope.ts';
 
-/** Settings of the client that a server is itself. */
+/** The settings of the server's built-in client. */
 export interface GatewaySettings {
-  /** A name that no client had before: what it has asked for it forgets when the server stops. */
+  /** A client name that was never used before, because the gateway forgets its requests when the server stops. */
   readonly client: string;
-  /** The most operations outstanding; the others wait. */
+  /** The maximum number of outstanding operations. Further operations wait. */
   readonly window: number;
-  /** Milliseconds after which an operation is given up. */
+  /** Milliseconds until an operation times out. */
   readonly patience: number;
-  /** Milliseconds without an answer after which something is asked for again. */
+  /** Milliseconds until an unanswered request is sent again. */
   readonly retry: number;
 }
 
 /** Settings of a server. Times are in milliseconds, sizes in characters. */
 export interface Settings {
   readonly self: string;
-  /** Those that every group begins with, sorted. */
+  /** The first members of every group, sorted. */
   readonly members: readonly string[];
-  /** All that can ever take part, sorted: more than the members where more are to be added. */
+  /** All servers that can ever take part, sorted. This includes servers that will be added later. */
   readonly servers: readonly string[];
   /** Servers that `servers` does not list may become members, too. */
   readonly acceptsUnlisted?: boolean;
-  /** The first keys of the ranges of all groups but the first, ascending: one group more than there are keys here. */
+  /** The first key of every group but the first, in ascending order. */
   readonly boundaries: readonly string[];
   readonly heartbeat: number;
-  /** The least time without a leader after which a replica stands for election; the most is half as much again. */
+  /** The election timeout. A replica that hears no leader runs for election after 1 to 1.5 times this time. */
   readonly election: number;
-  /** A leader that a majority has just confirmed answers reads without asking again, where the protocol has leases. It rests on clocks. */
+  /** Lets a recently confirmed leader answer reads without another round, if the protocol has leases. This relies on bounded clock drift. */
   readonly leaseReads?: boolean;
-  /** The most that a clock runs too fast or too slow, in percent. */
+  /** The maximum clock drift, in percent. */
   readonly clockDrift?: number;
-  /** How many members have to accept a command, with MultiPaxos; absent: a majority. */
+  /** For MultiPaxos: how many members must accept a command. Default: a majority. */
   readonly acceptQuorum?: number;
-  /** A leader appends no more than so many entries (batches) beyond those that it knows to be committed. */
+  /** The maximum number of uncommitted entries (batches) that a leader appends. */
   readonly pipeline: number;
   /** No more commands are put into a batch once it has this length. */
   readonly batchSize: number;
-  /** A snapshot is taken once so much was applied since the last one. */
+  /** A snapshot is taken once the entries applied since the last one reach this size. */
   readonly snapshotSize: number;
-  /** The same where the state is small: then a snapshot costs little, and a server that starts again has less to read. Absent: no less. */
+  /** A lower threshold for small states, whose snapshots are cheap and speed up restarts. Default: `snapshotSize`. */
   readonly leastSnapshotSize?: number;
-  /** A session without a command for so long expires; the same on all servers. */
+  /** A session expires after this time without a command. It must be the same on all servers. */
   readonly sessionTimeout: number;
   readonly gateway: GatewaySettings;
 }
 
-/**
- * What became of an operation. `timeout`: it was not executed, for the reason in the message. `unknown` and `stopped`: it may be executed, at most
- * once.
- */
+/** The outcome of an operation. After `timeout` it was not executed, and the message says why. After `unknown` or `stopped` it may be executed, at most once. */
 export type Result<R> =
   | { readonly type: 'done'; readonly response: R }
   | { readonly type: 'timeout' | 'unknown' | 'stopped'; readonly message: string };
 
-/** A request of a client that keeps a session of its own, and may ask again under the same serial number. */
+/** A request from a client that manages its own session, and may retry with the same serial number. */
 export interface SessionRequest<O> {
   readonly client: string;
-  /** `undefined`: to register. */
+  /** Omit it to register a session. */
   readonly command?: { readonly session: number; readonly serial: Serial; readonly lowest: Serial; readonly op: O };
 }
 
 /** One group, as this server sees it. */
 export interface GroupStatus extends View {
   readonly group: number;
-  /** The first key of its range; '' is the least. */
+  /** The first key of the group's range. It is '' for the first group. */
   readonly from: string;
   readonly applied: number;
   /** Commands (not entries) that the state machine has executed or answered. */
@@ -73,7 +70,7 @@ export interface GroupStatus extends View {
   readonly sessions: number;
 }
 
-/** How far an upgrade has come. */
+/** The progress of a rolling upgrade. */
 export interface FormatStatus {
   /** The newest log format that this server supports. */
   readonly supported: number;
@@ -90,7 +87,7 @@ export interface Status {
   readonly groups: readonly GroupStatus[];
   /** Absent if the application has no log formats. */
   readonly format?: FormatStatus;
-  /** Since the start. */
+  /** This and the following counters start at 0 when the server starts. */
   readonly turns: number;
   readonly writes: number;
   readonly sent: number;
@@ -104,18 +101,18 @@ export interface Change {
   readonly j: string;
 }
 
-/** A running server: many groups, one disk, one set of sockets. Calls back later, never before it returns. */
+/** A running server, whose groups share one disk and one set of sockets. Callbacks are never called before the method returns. */
 export interface Server<O, R> {
-  /** Does an operation of a client that has no session of its own: exactly once, or `unknown`. Reads are linearizable. */
+  /** Executes an operation for a client without a session. A command is executed exactly once if the result is `done`. Reads are linearizable. */
   submit(op: O, done: (result: Result<R>) => void): void;
-  /** Does a request of a client with its own session, in the group of `op`'s key, or of group `group` to register. */
+  /** Handles a request from a client with its own session. For a command, `group` must be the group of the operation's key. */
   request(group: number, request: SessionRequest<O>, done: (result: Result<Reply<R>>) => void): void;
   groupOf(key: string): number;
-  /** Only the leader takes it; `undefined`: taken, otherwise why not. */
+  /** Changes the members or the leader. Only the leader accepts it. `done` receives `undefined` on acceptance, and otherwise the reason. */
   change(group: number, change: Change | NewVoters, done: (refusal: string | undefined) => void): void;
   status(): Status;
-  /** What has come from another server. */
+  /** Delivers envelopes from another server. */
   receive(from: string, envelopes: readonly Envelope[]): void;
-  /** Takes no more, finishes the write that is on its way, and lets go of the disk. */
+  /** Stops accepting requests, finishes the pending write, and closes the disk. */
   stop(done: () => void): void;
 }

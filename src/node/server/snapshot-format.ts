@@ -6,30 +6,29 @@ import { type Application, UnreadableError } from './application.ts';
 import { encodeBatch } from './batch.ts';
 
 /**
- * The state machine of a group as texts, which is how snapshots have it:
+ * A snapshot stores a group's state machine as a list of JSON strings:
  *
- *     {"count":9,"time":1700000000000,"sessions":{...},"pieces":2}     the head: all but the value of the application
- *     ["key","value",...]                                              that value, in pieces
+ *     {"count":9,"time":1700000000000,"sessions":{...},"pieces":2}     the head: everything but the application's state
+ *     ["key","value",...]                                              the application's state, in pieces
  *     ["other key","value",...]
- *     [["x",1700000000001,4,7,7,{"type":"set",...}],...]               what was applied since, one batch for each snapshot
+ *     [["x",1700000000001,4,7,7,{"type":"set",...}],...]               the entries applied since, one batch per snapshot
  *
- * Most snapshots only add a batch to the one before, so they are quick and write little. The pieces are made anew once as much has followed them as they are
- * long.
+ * Most snapshots only append a batch to the previous snapshot, so they are cheap. The pieces are rebuilt once the batches are as long as the pieces.
  */
 
-/** A machine, and how many entries of clients it has seen: the index of the last one in the log of clients. */
+/** A state machine, with the number of client entries that it has applied. */
 export interface Counted<V, R> {
   readonly machine: Machine<V, R>;
   readonly count: number;
 }
 
-/** After so many values a snapshot is due, however short they are: keeping a log means copying lists of its length. */
+/** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
 const MAX_VALUES = 5000;
 
 const { all, fieldsOf, index, list, peek, record } = read;
 
-/** A snapshot that writes the machine anew is worth it once the log is so many times as long. */
-const TIMES = 4;
+/** A snapshot is due early once the log is this many times as long as the state. */
+const LOG_TO_STATE_RATIO = 4;
 
 /** A head is an object, a batch is a list. */
 function isHead(text: string | undefined): text is string {
@@ -40,7 +39,7 @@ function headOf<V, R>({ machine: { time, sessions }, count }: Counted<V, R>, pie
   return JSON.stringify({ count, time, sessions, pieces });
 }
 
-/** The value of the application, a piece at a time: each is made when it is asked for. */
+/** Serializes the application's state lazily, one piece at a time. */
 function* piecesOf<V, O, R>(app: Application<V, O, R>, value: V): Generator<string, undefined> {
   for (const piece of app.save(value)) yield textOf(piece);
   return undefined;
@@ -59,14 +58,14 @@ function textOf(piece: unknown): string {
   });
 }
 
-/** How many of the texts are the head and its pieces; the others are batches. */
+/** Counts the strings that make up the head and its pieces. The remaining strings are batches. */
 function headLength([head]: readonly string[]): number {
   return isHead(head) ? 1 + (index(peek(parsed(head), 'pieces')) ?? 0) : 0;
 }
 
 const lengthOf = (texts: readonly string[]): number => texts.reduce((sum, text) => sum + text.length, 0);
 
-/** A machine as a head and all of its pieces. */
+/** Serializes a state machine as a head and its pieces. */
 export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): readonly string[] {
   const pieces = [...piecesOf(app, at.machine.value)];
   return [headOf(at, pieces.length), ...pieces];
@@ -91,8 +90,8 @@ function sessionReader<V, O, R>(app: Application<V, O, R>): (x: unknown) => Sess
 }
 
 /**
- * The machine that the head and its pieces stand for, and the batches behind them. Where there is no head there are batches alone.
- * @throws Error where they are none of this application
+ * Decodes a snapshot into a state machine and the batches to apply to it. A snapshot without a head contains only batches.
+ * @throws UnreadableError if the application cannot load it
  */
 export function readTexts<V, O, R>(
   app: Application<V, O, R>,
@@ -110,25 +109,25 @@ export function readTexts<V, O, R>(
   throw new UnreadableError('a snapshot is not one of this application');
 }
 
-/** A machine whose pieces are being made. The machine itself never changes. */
+/** A serialization in progress. The state machine `of` is immutable, so it can be serialized across turns. */
 interface Preparation<V, R> {
   readonly of: Counted<V, R>;
   readonly source: Iterator<string, undefined>;
   readonly pieces: string[];
-  /** How many batches since the last snapshot are in the machine. */
+  /** How many of the batches since the last snapshot `of` already includes. */
   readonly batches: number;
   isDone: boolean;
 }
 
-/** What the last snapshot has, what was applied since, and the pieces for the next one. */
+/** Builds the next snapshot from the last one and the entries applied since. */
 export class SnapshotTexts<V, O, R> {
   private readonly app: Application<V, O, R>;
   private snapshot: readonly string[] = [];
-  /** How long the head of the snapshot is with its pieces, and the batches behind them. */
+  /** The total lengths of the last snapshot's head and pieces, and of its batches. */
   private lengths = { pieces: 0, batches: 0 };
   /** The batches since the snapshot, without their brackets. */
   private batches: string[] = [];
-  /** All values of clients since then, batches or not: how many, and how long they are. */
+  /** The number of client values applied since the snapshot. `size` is their total length. */
   private values = 0;
   private size = 0;
   private preparation: Preparation<V, R> | undefined;
@@ -137,26 +136,26 @@ export class SnapshotTexts<V, O, R> {
     this.app = app;
   }
 
-  /** A value was applied. @param isBatch does it have entries? */
+  /** Records an applied value. @param isBatch whether it contains any entries */
   add(value: string, isBatch: boolean): void {
     this.values += 1;
     this.size += value.length;
     if (isBatch) this.batches.push(value.slice(1, -1));
   }
 
-  /** This is the last snapshot from now on. */
+  /** Starts over from this snapshot. */
   begin(snapshot: readonly string[]): void {
     const length = headLength(snapshot);
     this.lengths = { pieces: lengthOf(snapshot.slice(0, length)), batches: lengthOf(snapshot.slice(length)) };
     [this.snapshot, this.batches, this.values, this.size, this.preparation] = [snapshot, [], 0, 0, undefined];
   }
 
-  /** @param size of what follows it, after which a snapshot is due @param least the same for a machine that is much shorter */
+  /** Whether a snapshot is due. @param size the threshold for the applied values' total length @param least the threshold for a small state */
   isLong(size: number, least: number): boolean {
-    return this.size >= Math.min(size, Math.max(least, TIMES * this.lengths.pieces)) || this.values >= MAX_VALUES;
+    return this.size >= Math.min(size, Math.max(least, LOG_TO_STATE_RATIO * this.lengths.pieces)) || this.values >= MAX_VALUES;
   }
 
-  /** Makes the next piece of the machine as it is at the first call; `undefined`: there is nothing more to make before the snapshot. */
+  /** Serializes the next piece of the state as of the first call. Returns `undefined` when the snapshot needs no more pieces. */
   prepare(live: Counted<V, R>): string | undefined {
     const { pieces, batches } = this.lengths;
     if (this.preparation === undefined && batches + this.size < pieces) return undefined;
@@ -177,7 +176,7 @@ export class SnapshotTexts<V, O, R> {
     return this.preparation?.isDone === false;
   }
 
-  /** The texts of the next snapshot: the pieces that were prepared, or those of the last one; and behind them what was applied since, as one batch. */
+  /** Returns the next snapshot: the prepared pieces, or else the last snapshot, followed by one batch with the entries applied since. */
   next(live: Counted<V, R>): readonly string[] {
     const { preparation, snapshot, batches } = this;
     if (preparation?.isDone === true) {

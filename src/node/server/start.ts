@@ -18,13 +18,13 @@ import { realWorld, type World } from './world/world.ts';
 
 /** Starts a server with a folder and TCP connections. */
 
-/** The most messages that are remembered. */
+/** The maximum number of distinct messages per `pause`. */
 const MAX_MESSAGES = 1000;
 
 /**
- * A log that says the same thing once in a while: what is wrong with a connection is wrong again at the next attempt, and whoever can reach a port
- * could fill a disk.
- * @param pause milliseconds until a message is said again
+ * Wraps a log so that repeated messages are suppressed. Otherwise every reconnection would repeat its error, and anyone who can reach the port could
+ * fill the disk.
+ * @param pause milliseconds until the same message is logged again
  */
 export function quietLog(log: (message: string) => void, pause: number): (message: string) => void {
   const said = new Map<string, number>();
@@ -43,9 +43,9 @@ export function quietLog(log: (message: string) => void, pause: number): (messag
 /** A server that runs in this process. */
 export interface RunningServer<O, R> {
   readonly server: Server<O, R>;
-  /** Resolves if the server cannot go on, and never otherwise; then the process must end. */
+  /** Resolves only if the server fails. The process must then exit. */
   readonly failed: Promise<Error>;
-  /** Hands over what it leads, finishes what it writes, and lets go of everything. */
+  /** Hands over leadership, finishes the pending write, and closes the connections and the folder. */
   stop(): Promise<void>;
 }
 
@@ -53,7 +53,7 @@ const WAITING_MS = 3000;
 const QUIET_MS = 60_000;
 const POLL_MS = 10;
 
-/** Lets go of what was opened, the last first. */
+/** Closes resources in the reverse order of opening. */
 class Closing {
   private readonly all: (() => Promise<void> | void)[] = [];
 
@@ -66,7 +66,7 @@ class Closing {
   }
 }
 
-/** The connections with the other servers. What they send before there is a server to take it is lost. */
+/** Sets up the connections to the other servers. Messages that arrive before the server is created are dropped. */
 function connect(
   options: ServerOptions,
   directory: Directory,
@@ -76,7 +76,7 @@ function connect(
   const { self, peers, tls, log = () => {} } = options;
   const quiet = quietLog(log, QUIET_MS);
   const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
-  // A removed member is still dialled, so that it can be told. Its successor may have its address, which is worth no warning.
+  // A removed member is still dialled, so that it learns of its removal. Its successor may reuse the address, so errors are not logged.
   const wasRemoved = (name: string): boolean =>
     directory.isOpen &&
     directory.addressOf(name) !== undefined &&
@@ -94,7 +94,7 @@ function connect(
   });
 }
 
-/** Waits until all others have said that this server may take part: one that has lost its folder must not begin anew under its old name. */
+/** At the first start, waits until all other servers accept this one. This keeps a server that has lost its folder from rejoining under its old name. */
 async function join(
   { isNew = false, log = () => {}, signal }: ServerOptions,
   store: DataFolder,
@@ -113,7 +113,7 @@ async function join(
     try {
       await asked;
     } catch (error) {
-      // The others know of a folder that this one is not.
+      // Another server knows this server by a different folder.
       throw error instanceof RefusedError ? new StoreError(error.message) : error;
     } finally {
       clearInterval(timer);
@@ -148,7 +148,7 @@ function create<V, O, R>(
   });
 }
 
-/** Asks another server that is there to lead in place of this one, for each group that it leads, and waits a while for it. */
+/** Transfers the leadership of each group to a connected voter, and waits up to `patience` milliseconds for the transfers. */
 async function handOver<O, R>(server: Server<O, R>, peers: Peers, patience: number): Promise<void> {
   const led = () => server.status().groups.filter(({ role }) => role === 'leader');
   const end = performance.now() + patience;
@@ -164,11 +164,11 @@ async function handOver<O, R>(server: Server<O, R>, peers: Peers, patience: numb
 }
 
 /**
- * Starts a server that replicates an application: its folder, and its connections with the others. At the very first start of a server it waits
- * for all others, so those of a new cluster are to be started at the same time, and not one after the other is ready.
- * @throws OptionError where the options cannot be meant
- * @throws StoreError where its folder is not its own, or damaged
- * @throws Error where a port is taken, or another server refuses this one
+ * Starts a server that replicates an application, with a data folder and connections to the other servers. At its first start a server waits for all
+ * others, so start the servers of a new cluster concurrently.
+ * @throws OptionError if an option is invalid
+ * @throws StoreError if the folder is damaged or belongs to another server
+ * @throws Error if a port is taken, or another server refuses this one
  */
 export async function startServer<V, O, R>(options: ServerOptions, app: Application<V, O, R>): Promise<RunningServer<O, R> & Cutting<V>> {
   const { server, failed, stop } = await startEmbedded(options, app);
@@ -182,7 +182,7 @@ export async function startServer<V, O, R>(options: ServerOptions, app: Applicat
   };
 }
 
-/** A server as the library has it. */
+/** A running server, with the extras that the library needs. */
 export interface Started<V, O, R> extends RunningServer<O, R> {
   readonly server: Embedded<V, O, R>;
   readonly directory: Directory;
@@ -190,14 +190,14 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
   stop(handedOver?: () => void): Promise<void>;
 }
 
-/** @throws OptionError where the protocol of the folder lacks what the options ask for */
+/** @throws OptionError if the folder's protocol does not support an option */
 function checkProtocol({ leaseReads }: ServerOptions, agreed: Readonly<Record<string, string>>): void {
   if (leaseReads === true && agreed.protocol !== 'raft') throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
   if (agreed['accept-quorum'] !== undefined && agreed.protocol !== 'multi-paxos')
     throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
 }
 
-/** A name that is added to the options of a running cluster makes no member. @throws OptionError */
+/** Rejects names that were added to the options after the cluster was created, because that does not make them members. @throws OptionError */
 function checkMembers({ data }: ServerOptions, names: readonly string[], { agreed, addresses = {} }: Identity): void {
   const unknown = names.find((name) => !agreed.members?.split(',').includes(name) && !Object.hasOwn(addresses, name));
   if (unknown !== undefined)
@@ -206,7 +206,7 @@ function checkMembers({ data }: ServerOptions, names: readonly string[], { agree
     );
 }
 
-/** As `startServer`. @param firstMembers for a cluster that takes members that nobody has listed; only a new folder uses the names */
+/** Like `startServer`. @param firstMembers enables members that are not listed in `peers`. Only a new folder stores these names. */
 export async function startEmbedded<V, O, R>(
   options: ServerOptions,
   app: Application<V, O, R>,

@@ -13,46 +13,43 @@ import { decodeBatch } from './batch.ts';
 import type { Settings } from './server.ts';
 import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-format.ts';
 
-/** After how much that was applied a snapshot is due. */
+/** The thresholds at which a snapshot is due. */
 type SnapshotSizes = Pick<Settings, 'snapshotSize' | 'leastSnapshotSize'>;
 
 /**
- * The state machine of one group on one server: what the committed entries of its log make of the application, each client's command
- * executed once (spec/client/ClientSessions.tla).
+ * One group's state machine on one server. It applies committed entries to the application, and executes each client command once
+ * (spec/client/ClientSessions.tla).
  */
 export interface Replicated<O, R, V = unknown> {
-  /** The index of the last entry of the log that was applied. */
+  /** The index of the last applied log entry. */
   applied(): number;
-  /** What the application is after that entry. */
+  /** The application's current state. */
   value(): V;
-  /** How many entries of clients that were. */
+  /** The number of client entries applied so far. */
   commands(): number;
   sessions(): number;
   /**
-   * Applies the next entry of the log; `undefined`: it is not a client's. Returns what to tell the clients, if this server leads.
+   * Applies the next log entry, and returns the replies that a leader sends. `value` is `undefined` for the protocol's own entries.
    * @throws UnreadableError, ApplyError
    */
   apply(value: string | undefined): readonly Reply<R>[];
-  /** Takes what a snapshot has in place of what was applied. @throws Error if it is none of this application */
+  /** Replaces the state with a snapshot. @throws Error if the application cannot load it */
   install(at: MachineAt): void;
-  /** Is it time for a snapshot? */
+  /** Whether a snapshot is due. */
   isLong(when: SnapshotSizes): boolean;
-  /**
-   * Writes a piece of the machine as it was at the first call, for the next snapshot; `undefined` if nothing more has to be written before it
-   * is taken.
-   */
+  /** See `SnapshotTexts.prepare`. */
   prepare(): string | undefined;
-  /** Has `prepare` more to write? */
+  /** Whether `prepare` has more pieces to return. */
   isPreparing(): boolean;
-  /** The texts that stand for this machine in the next snapshot. They are few, or a snapshot would be as long as the log. */
-  shorter(): readonly string[];
+  /** Returns the contents of the next snapshot. */
+  nextSnapshot(): readonly string[];
   /** The latest time in the log. */
   time(): number;
-  /** Does the log have to know this time before the answer to a query holds? */
+  /** See `Application.isEarly`. */
   isEarly(op: O, time: number): boolean;
-  /** @param time what the clock shows */
+  /** @param time the current time of the log's clock */
   query(op: O, time?: number): R;
-  /** What is known of a request that was executed before (ClientSessions!TableReplies). */
+  /** Returns the stored reply if the request was executed before (ClientSessions!TableReplies). */
   tableReply(request: LoggedRequest<O>): Reply<R> | undefined;
 }
 
@@ -64,14 +61,14 @@ function placeOf(index: number | undefined): string {
   return index === undefined ? 'a snapshot' : `committed entry ${index}`;
 }
 
-/** @param index of the value in the log; `undefined` in a snapshot @throws UnreadableError */
+/** @param index the value's log index, or `undefined` for a value in a snapshot @throws UnreadableError */
 function entriesOf<V, O, R>(app: Application<V, O, R>, value: string, index?: number): readonly Entry<O>[] {
   const entries = decodeBatch(value, app.decode);
   if (entries !== undefined) return entries;
   throw new UnreadableError(`${placeOf(index)} has a command that this version cannot decode`);
 }
 
-/** @param replies gets what the clients are told @param index as in `entriesOf` @throws ApplyError */
+/** @param replies collects the replies to clients @param index as in `entriesOf` @throws ApplyError */
 function execute<V, O, R>(
   config: SessionConfig<V, O, R>,
   { machine, count }: Counted<V, R>,
@@ -92,7 +89,7 @@ function execute<V, O, R>(
   return { machine, count };
 }
 
-/** The machine of a snapshot. @throws Error if it is none of this application */
+/** Restores a state machine from a snapshot. @throws Error if the application cannot load it */
 function machineOf<V, O, R>(app: Application<V, O, R>, config: SessionConfig<V, O, R>, texts: readonly string[]): Counted<V, R> {
   const { start = { machine: InitMachine(config), count: 0 }, batches } = readTexts(app, texts);
   return batches.reduce((at, value) => execute(config, at, entriesOf(app, value), []), start);
@@ -101,7 +98,7 @@ function machineOf<V, O, R>(app: Application<V, O, R>, config: SessionConfig<V, 
 class StateMachine<V, O, R> implements Replicated<O, R, V> {
   private readonly app: Application<V, O, R>;
   private readonly config: SessionConfig<V, O, R>;
-  /** The machine after everything up to `last`. */
+  /** The state machine after the entry at index `last`. */
   private live: Counted<V, R>;
   private last = 0;
   private readonly texts: SnapshotTexts<V, O, R>;
@@ -157,7 +154,7 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   }
 
   install({ index, machine }: MachineAt): void {
-    // A snapshot of this machine itself need not be read.
+    // A snapshot of the current state need not be decoded.
     if (index !== this.last) this.live = machineOf(this.app, this.config, machine);
     this.last = index;
     this.texts.begin(machine);
@@ -175,20 +172,20 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
     return this.texts.isPreparing();
   }
 
-  shorter(): readonly string[] {
+  nextSnapshot(): readonly string[] {
     return this.texts.next(this.live);
   }
 }
 
 /**
- * The state machine that has applied nothing.
+ * Creates a state machine in its initial state.
  * @param timeout milliseconds after which a session without a command expires
  */
 export function replicated<V, O, R>(app: Application<V, O, R>, timeout: number): Replicated<O, R, V> {
   return new StateMachine(app, timeout);
 }
 
-/** Machines of an application as few texts. It executes all that they hold, so it is slow: a running server knows its own machine. */
+/** Returns a function that compacts a snapshot by replaying all of it. This is slow, so a running server uses its live state instead. */
 export function condenser<V, O, R>(app: Application<V, O, R>, timeout: number): Condense {
   return (machine) => textsOf(app, machineOf(app, configOf(app, timeout), machine));
 }

@@ -15,9 +15,9 @@ function isTorn(fd: number): boolean {
 }
 
 /**
- * Opens a trace log to append to it. A line that was torn by a crash is ended, so that it spoils no other.
- * @param onError told once of a write that failed. Nothing is written after that: a log may lack its end, but nothing in between
- * @throws Error where the file cannot be opened
+ * Opens a trace log for appending. A line that a crash left unfinished is terminated, so that it does not corrupt the next line.
+ * @param onError called for the first failed write. Nothing is written after that, because a log may be truncated but must have no gaps.
+ * @throws Error if the file cannot be opened
  */
 export function openTraceFile(path: string, onError: (error: unknown) => void): TraceFile {
   const fd = openSync(path, 'a+');

@@ -28,7 +28,7 @@ export function isFormatRecord({ group, part, index }: Key): boolean {
 /** After a start, commands wait this many election timeouts for other servers to answer before they are refused. */
 const GRACE = 3;
 
-/** What is known of another server. `supports` is 1 until it has shown more. */
+/** Another server's known version. `supports` is 1 until the server shows more. */
 interface Peer {
   readonly supports: number;
   readonly announces: boolean;
@@ -68,7 +68,7 @@ export class Versions<V, O> {
   }
 
   /**
-   * Learns what an envelope shows of its sender. @returns whether it answers a probe, and is of no other use
+   * Updates the sender's known version. Returns true if the envelope only answers a probe.
    * @throws UnreadableError if the sender has enabled a format that this version does not support
    */
   heard(from: string, envelope: Envelope): boolean {
@@ -84,7 +84,7 @@ export class Versions<V, O> {
     return client === this.client;
   }
 
-  /** The envelopes that may go to a server, each with this server's formats. Every protocol tolerates the loss of the others. */
+  /** Filters the envelopes for a server, and adds this server's formats to each. Every protocol tolerates the loss of the filtered messages. */
   outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
     const formats = [this.p.formats.latest, this.enabled] as const;
     // The leader has the entries already, and may need this server's answers before it can answer a probe.
@@ -93,10 +93,7 @@ export class Versions<V, O> {
     return sent.map((envelope) => ({ ...envelope, formats }));
   }
 
-  /**
-   * Probes the servers whose version is unknown or too old, which also tells them the enabled format, and enables what all members support. Call it
-   * at the start and with each heartbeat.
-   */
+  /** Probes the servers whose version is unknown or too old, and enables the newest format that all members support. Call it at the start and with each heartbeat. */
   beat(): void {
     const { settings, formats, send } = this.p;
     for (const to of settings.servers)
@@ -105,7 +102,7 @@ export class Versions<V, O> {
     this.update();
   }
 
-  /** What has to be written to the disk. */
+  /** Returns the record to write if the enabled format has changed. */
   changes(): readonly Change[] {
     if (this.written === this.enabled) return [];
     this.written = this.enabled;
@@ -128,7 +125,7 @@ export class Versions<V, O> {
     };
   }
 
-  /** The members that were heard and do not even decode the probe. */
+  /** Lists the members that have sent messages but cannot even decode the probe. */
   outdated(): readonly string[] {
     return this.members().filter((name) => this.peers.get(name) === SILENT);
   }
@@ -142,7 +139,7 @@ export class Versions<V, O> {
     const { formats, settings, world } = this.p;
     if (this.isUpgraded && this.enabled === formats.latest) return;
     const groups = this.p.groups();
-    // Releases that enabled nothing may have left data of a later format, which every member needs in any case.
+    // Releases without log formats may have written data of a later format, which every member must support anyway.
     for (const { value } of groups) this.enable(formats.ofValue(value));
     if (groups.some(({ view }) => view.leader !== undefined))
       this.refusesFrom = Math.min(this.refusesFrom, world.now() + GRACE * settings.election);

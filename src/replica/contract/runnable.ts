@@ -1,176 +1,170 @@
 import type { List, Outcome, Tagged, Taken } from '../../core/index.ts';
 
 /**
- * A protocol as the shell runs it. The shell is the same for all of them: it knows events, messages without their meaning, what of a
- * replica has to be on disk, and the few things that it has to see of a state. It decides nothing that a specification decides.
+ * The interface between a protocol and the replica loop. The loop is the same for all protocols. It treats messages as opaque, and makes no decision
+ * that a specification covers.
  */
 
-/** What can happen to a replica, whatever its protocol. An event that the protocol does not have, or refuses, changes nothing. */
+/** An input to a replica of any protocol. An event that the protocol refuses or does not support changes nothing. */
 export type ReplicaEvent<M> =
   | { readonly type: 'Receive'; readonly m: M }
-  /** `entries` is for `HeartbeatTimeout` of a protocol that has `followers`: how many entries each server is sent at most; who is not in it is sent nothing. */
+  /** `entries` limits how many entries a `HeartbeatTimeout` sends to each follower (see `Runnable.followers`). Unlisted followers are sent nothing. */
   | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout'; readonly entries?: Readonly<Record<string, number>> }
-  /** `machine` is for `TakeSnapshot`: the texts that stand for the state machine in the snapshot. A server passes them. */
+  /** `machine` is the serialized state machine for `TakeSnapshot`. */
   | { readonly type: 'TakeSnapshot' | 'AbortTransfer'; readonly machine?: readonly string[] }
   | { readonly type: 'ClientRequest'; readonly v: string }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
   | { readonly type: 'TransferLeadership'; readonly j: string };
 
-/** What happens to a replica of a protocol that looks at a clock: so many milliseconds have passed, or a read comes that a leader with a lease answers at once. */
+/** An input for protocols with leases: `d` milliseconds have passed, or a read arrives that a leader with a lease answers at once. */
 export type TimedEvent = { readonly type: 'Elapse'; readonly d: number } | { readonly type: 'LeaseRead'; readonly r: string };
 
-/** The times of leases, in milliseconds (src/raft/types.ts). */
+/** The timing of leases, in milliseconds (src/raft/types.ts). */
 export interface LeaseTimes {
   readonly electionTimeout: number;
   readonly leaseTime: number;
 }
 
-/** Several voters change at once: who votes from then on. It is no `ReplicaEvent`, of which programs name all kinds. */
+/** A request to replace several voters at once. `voters` is the complete new list. */
 export interface NewVoters {
   readonly type: 'ChangeVoters';
   readonly voters: readonly string[];
 }
 
-/** How much a message is that the next one to the same server makes needless: nothing but a heartbeat, entries, or a snapshot. */
+/** The size class of a message that a later one supersedes: `light` for a heartbeat, `heavy` for entries, or `snapshot`. */
 export type Weight = 'light' | 'heavy' | 'snapshot';
 
-/** What a replica is to the group. */
+/** A replica's role in its group. */
 export type Role = 'leader' | 'candidate' | 'follower' | 'learner';
 
-/** What the shell, its clients and its operators see of a replica. */
+/** The part of a replica's state that is visible outside its protocol. */
 export interface View {
   readonly role: Role;
-  /** The term, or the ballot. */
+  /** The term of Raft, or the ballot of MultiPaxos. */
   readonly term: number;
-  /** Who leads, as far as the replica knows. */
+  /** The leader, as far as the replica knows. */
   readonly leader: string | undefined;
-  /** The index up to which it knows what is committed; 0: nothing. */
+  /** The highest index that the replica knows to be committed, or 0. */
   readonly commit: number;
-  /** The index of the first entry that its log has, and of the last; `last = first - 1` where it has none. */
+  /** The index of the log's first entry. `last` is the index of its last entry, or `first - 1` if the log is empty. */
   readonly first: number;
   readonly last: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** While several voters change at once: those before, without whom nothing is decided yet. */
+  /** The old voters, while several voters are being replaced. Decisions still need their agreement. */
   readonly outgoing?: readonly string[];
 }
 
-/** Another server, as its leader sees it: the index of the entry to send next, and of the last one that it has confirmed in this term; 0: none. */
+/** A leader's record of a follower. `next` is the next index to send, and `match` is the last index confirmed in this term, or 0. */
 export interface Follower {
   readonly server: string;
   readonly next: number;
   readonly match: number;
 }
 
-/** What is on disk of a replica, in parts that are written by themselves: all plain data. */
+/** A replica's durable state as plain data, split into parts that are written separately. */
 export interface Stored {
-  /** All durable variables but the log and the snapshot. */
+  /** All durable variables except the log and the snapshot. */
   readonly meta: unknown;
-  /** What stands for the entries before the log, but for the state machine in it; absent where the protocol has no snapshots. */
+  /** The snapshot's metadata. It is absent if the protocol has no snapshots. */
   readonly snapshot?: unknown;
-  /** The state machine in the snapshot: the same array as long as it is the same snapshot. */
+  /** The snapshot's state machine. It must be the same array object until the snapshot changes. */
   readonly machine?: readonly string[];
   /** The index of the log's first entry. */
   readonly first: number;
   readonly log: List<unknown>;
 }
 
-/** The state machine as a snapshot has it, and the index of the last entry that is in it. */
+/** A snapshot's serialized state machine, and the index of the last entry that it includes. */
 export interface MachineAt {
   readonly index: number;
   readonly machine: readonly string[];
 }
 
-/** The answer to a `ClientRead`: it may be answered from a state machine that has applied this index. */
+/** The confirmation of a `ClientRead`. The read may be answered once `index` is applied. */
 export interface ReadAt {
   readonly read: string;
   readonly index: number;
 }
 
 /**
- * A protocol with what the shell needs of it. `C`: its configuration, `S`: the state of a replica, `M`: its messages, `I`: its actions, `D`:
- * what is durable of a state.
+ * A protocol, as the replica loop runs it. `C` is its configuration, `S` a replica's state, `M` its messages, `I` its actions, and `D` the durable part
+ * of the state.
  */
 export interface Runnable<C, S, M, I extends Tagged, D> {
   readonly name: string;
   /**
-   * The constants of a group, without bounds.
-   * @param members those that it begins with, sorted
-   * @param condense for protocols that do not take the machine of a snapshot from the event
-   * @param servers all that can ever take part, sorted; of use where members change
-   * @param leases absent: a leader has none
-   * @param acceptQuorum how many members have to accept a command, where the protocol lets one choose; absent: a majority
+   * Builds the constants of a group, without the bounds of model checking.
+   * @param members the first members, sorted
+   * @param condense compacts a snapshot, for protocols that do not take its state machine from the event
+   * @param servers all servers that can ever take part, sorted
+   * @param leases omit it to disable leases
+   * @param acceptQuorum how many members must accept a command, if the protocol offers a choice. Default: a majority.
    */
   config(members: readonly string[], condense: Condense, servers: readonly string[], leases?: LeaseTimes, acceptQuorum?: number): C;
   init(c: C, self: string): S;
   restart(c: C, self: string, durable: D): S;
   durable(state: S): D;
-  /** One action of the specification: what a trace is told of a step in between. */
+  /** Takes one action of the specification. The tracer uses it to compute the intermediate states of a step. */
   act(c: C, self: string, state: S, action: I): Outcome<S, M>;
-  /** An event with all that follows from it at once; nothing in `taken` where it was refused. */
+  /** Handles an event with all the actions that follow from it. `taken` is empty if the event was refused. */
   step(c: C, self: string, state: S, event: ReplicaEvent<M>): Taken<S, M, I>;
-  /** The same for what has to do with time. Absent: the protocol has no leases. */
+  /** Like `step`, for time-related events. It is absent if the protocol has no leases. */
   timed?(c: C, self: string, state: S, event: TimedEvent): Taken<S, M, I>;
-  /** From data of unknown origin. */
+  /** Validates untrusted data as a message. */
   decode(x: unknown): M | undefined;
-  /** To whom a message goes; `undefined` where it is an answer to a client. */
+  /** Returns the server that a message is for, or `undefined` for a reply to a client. */
   receiver(m: M): string | undefined;
   readAt(m: M): ReadAt | undefined;
   /**
-   * Does the next message of its kind to the same server say all that this one says? Then of several only the last is worth sending; and of
-   * those that carry something not many more to a server that does not answer. Every protocol bears that a message is lost.
+   * Returns a weight if the next message of the same kind to the same server supersedes this one. The loop then sends only the last of them, and limits
+   * heavy messages to a server that does not answer.
    */
   replaceable(m: M): Weight | undefined;
   /**
-   * May a message leave before the disk has what the same turn has changed? Absent: none may.
-   * @param written the state whose records are on the disk; `undefined`: nothing is
+   * Whether a message may be sent before this turn's write is durable. By default, none may.
+   * @param written the state on the disk, or `undefined` if the disk is empty
    */
   leavesEarly?(m: M, written: S | undefined, state: S): boolean;
-  /**
-   * May what has changed since `written` be written with the next changes, and not now? A crash forgets it then. Absent: all is written at
-   * once.
-   */
+  /** Whether the changes since `written` may wait for a later write, at the risk of losing them in a crash. By default, every change is written at once. */
   maySkip?(written: S, state: S): boolean;
-  /**
-   * The index of the entry in a message that repeats one long since committed, for a server that lacks it. Nobody waits for those: they leave after all else, and
-   * only as many at once as that server takes. Absent: no message does.
-   */
+  /** If the message resends a committed entry to a server that missed it, returns the entry's index. Such messages have low priority and are rate-limited. */
   missed?(m: M, state: S): number | undefined;
-  /** So many entries of a leader may be on their way, and not committed. Absent: as many as the settings allow. */
+  /** The maximum number of uncommitted entries of a leader. By default, only the settings limit it. */
   readonly mostOpen?: number;
-  /** Why a leader has refused what an operator asked for. Absent: the protocol does not say. */
+  /** Explains why a leader has refused an operator's change. */
   whyRefused?(self: string, state: S, event: ReplicaEvent<M>, c: C): string;
-  /** Why a leader cannot say yet that its members are final; `undefined`: it can. */
+  /** Explains why a leader cannot yet confirm that its members are final. Returns `undefined` if it can. */
   whyUnsettled?(c: C, self: string, state: S): string | undefined;
-  /** Several voters change at once: as `step`, and as `whyRefused`. Absent: the protocol has no such change. */
+  /** `step` and `whyRefused` for changes of several voters at once. It is absent if the protocol does not support them. */
   readonly newVoters?: {
     step(c: C, self: string, state: S, change: NewVoters): Taken<S, M, I>;
     whyRefused(state: S, change: NewVoters, c: C, self: string): string;
   };
-  /** Does it ask for entries? Its answer may be long, and the same question again brings the same answer again. Absent: none does. */
+  /** Whether the message requests entries. Identical requests are rate-limited, because each may cause the same large reply. */
   isQuestion?(m: M): boolean;
   /**
-   * Those to whom the replica sends its log, where it leads. A protocol that has them sends nothing by itself: with each `HeartbeatTimeout` it is told how many entries go to
-   * whom. Absent: it sends what there is, whenever something has changed.
+   * Lists a leader's followers. A protocol with this method sends entries only on `HeartbeatTimeout`, within the limits that the event gives. A protocol
+   * without it sends new entries by itself.
    */
   followers?(self: string, state: S): readonly Follower[];
   view(c: C, self: string, state: S): View;
-  /** The client's value at index k; `undefined` where there is none: a no-op, a configuration, nothing. */
+  /** Returns the client value at index `k`, or `undefined` for a no-op, a configuration or a missing entry. */
   value(state: S, k: number): string | undefined;
-  /** What stands for the entries before the log; `undefined` where nothing does. */
+  /** Returns the snapshot, if there is one. */
   machineAt(state: S): MachineAt | undefined;
   stored(durable: D): Stored;
-  /** From data of unknown origin: what was stored, if that is what it is. */
+  /** The inverse of `stored`, for untrusted data. Returns `undefined` if the data is invalid. */
   restored(c: C, x: Stored): D | undefined;
   /**
-   * Does an `ElectionTimeout` promise nothing yet, and make the replica forget its leader (Ongaro's dissertation, 9.6)? Then it may be given one of which nobody is told,
-   * so that the replica agrees to whoever stands first.
+   * Whether `ElectionTimeout` only starts a pre-vote and makes the replica forget its leader (Ongaro's dissertation, 9.6). If so, the loop may take a
+   * timeout without sending its messages, so that the replica supports the first candidate.
    */
   readonly hasPreVote?: boolean;
-  /** Has the replica heard from a leader, or given its vote, or stood itself? Then it waits anew before it stands (Raft, section 5.2). */
+  /** Whether the step resets the election timer, because the replica heard from a leader, voted, or ran for election (Raft, section 5.2). */
   restartsTimer(before: S, after: S, taken: readonly I[]): boolean;
 }
 
-/** Makes a state machine shorter, which is a sequence of values: fewer values that stand for all of them. */
+/** Compacts a state machine, given as a sequence of values, into an equivalent shorter sequence. */
 export type Condense = (machine: readonly string[]) => readonly string[];

@@ -13,10 +13,10 @@ export const PROTOCOLS = ['raft', 'pull-raft', 'multi-paxos'] as const;
 
 export type ProtocolName = (typeof PROTOCOLS)[number];
 
-/** What is done with a protocol, whichever it is. `traced`: how a trace log shows it. */
+/** A function that works with any protocol. `traced` describes the protocol's trace log. */
 export type WithProtocol<T> = <C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>) => T;
 
-/** Calls `f` with the protocol of that name. Each has types of its own, so that nothing that is not generic could take any of them. */
+/** Calls `f` with the named protocol. A generic callback is needed because each protocol has its own types. */
 export function withProtocol<T>(name: ProtocolName, f: WithProtocol<T>): T {
   switch (name) {
     case 'raft':
@@ -28,7 +28,7 @@ export function withProtocol<T>(name: ProtocolName, f: WithProtocol<T>): T {
   }
 }
 
-/** The protocol that a text names. */
+/** Parses a protocol's name. Returns `undefined` if there is no such protocol. */
 export function protocolName(text: string): ProtocolName | undefined {
   return PROTOCOLS.find((name) => name === text);
 }

@@ -5,20 +5,20 @@ import { makeFile } from './files.ts';
 import { BLOCK, changesIn, encodeRecord, headOf, isGood, placesOf, type RawChange, seedOf, spaceFor } from './records.ts';
 
 /**
- * An index of what a disk has. The values stay on the disk, as the server that wrote them has them in memory already, in a form of its own. From time to time
- * all of them are written into one file, a base.
+ * Indexes the live values on the disk, and compacts them into one file, called a base. The index stores only positions, because the server already keeps
+ * the values in memory in its own form.
  */
 
-/** A value that there is. It has another place when a base is made. */
+/** The position of a live value. Compaction updates it. */
 interface Held {
   readonly key: Key;
-  /** The name of the file, and where the record with the value begins in it. */
+  /** The file's name. `at` is the offset of the record that contains the value. */
   file: string;
   at: number;
-  /** Where the value stands in that record, in bytes. */
+  /** The byte range of the value within that record. */
   from: number;
   to: number;
-  /** The value itself, from when it is read until it is taken. */
+  /** The value itself, held only between loading and `take`. */
   text: string | undefined;
 }
 
@@ -27,16 +27,20 @@ function idOf({ group, part, index }: Key): string {
 }
 
 export class Contents {
-  /** In the order in which they were written. */
+  /** In write order. */
   private readonly held: Map<string, Held> = new Map();
   private bytes = 0;
 
-  /** The length of all values together, in bytes. */
+  /** The total size of all values, in bytes. */
   get length(): number {
     return this.bytes;
   }
 
-  /** Does what a record says. @param at where it begins in the file @param isRead is it new to the server? */
+  /**
+   * Applies a record's changes to the index.
+   * @param at the record's offset in the file
+   * @param isRead whether the record was loaded from disk, in which case its values are kept for `take`
+   */
   apply(file: string, at: number, record: Buffer, isRead = false): void {
     for (const { key, place } of changesIn(record)) {
       const id = idOf(key);
@@ -56,7 +60,7 @@ export class Contents {
     return [...this.held.values()];
   }
 
-  /** All values that were read, which are not kept here any longer. */
+  /** Returns the values that were loaded from disk, and releases them. */
   take(): readonly (readonly [key: Key, value: string])[] {
     return this.all().flatMap((value) => {
       const { key, text } = value;
@@ -66,15 +70,15 @@ export class Contents {
   }
 }
 
-/** The bytes of values in a record of a base, and the bytes that are read at once. */
+/** The size of a record in a base, and of one read, in bytes. */
 const PORTION = 2 ** 20;
 
-/** Reads records again that were written before. What the disk has changed since then must not get a new checksum. */
+/** Reads records back and verifies their checksums, so that corrupted data does not get a fresh checksum in the base. */
 class Reader {
   private readonly folder: string;
   private readonly store: string;
   private file: { readonly name: string; readonly handle: FileHandle } | undefined;
-  /** What was read last, and where it stood. */
+  /** The read buffer. `begin` is its offset in the file. */
   private window: Buffer = Buffer.alloc(0);
   private begin = 0;
   private last: { readonly at: number; readonly bytes: Buffer } | undefined;
@@ -83,7 +87,7 @@ class Reader {
     [this.folder, this.store] = [folder, store];
   }
 
-  /** The record that begins there. @throws Error where it is not what was written */
+  /** Reads the record at this offset. @throws Error if it is corrupted */
   async record(name: string, at: number): Promise<Buffer> {
     if (this.file?.name !== name) {
       await this.close();
@@ -91,7 +95,7 @@ class Reader {
     }
     if (this.last?.at === at) return this.last.bytes;
     const block = await this.bytes(at, BLOCK);
-    const head = block.length < BLOCK ? undefined : headOf(block);
+    const head = headOf(block);
     const bytes = head === undefined ? undefined : await this.bytes(at, spaceFor(head.length));
     if (head === undefined || bytes === undefined || !isGood(seedOf(this.store, name), head, bytes))
       throw new Error(`a record of ${name} has changed on the disk since it was written`);
@@ -115,16 +119,13 @@ class Reader {
   }
 }
 
-/** A record of a base: where it begins, and the first of the values in it. */
+/** A record of a base, with its offset and the index of its first value. */
 interface Portion {
   readonly at: number;
   readonly first: number;
 }
 
-/**
- * Makes a base of these values, which have their places there from then on.
- * @param isOver is asked again and again: nobody needs the base any more
- */
+/** Copies the values into a new base, and updates their positions. @param isOver polled during the copy, which is aborted when it returns true */
 export async function makeBase(folder: string, store: string, name: string, values: readonly Held[], isOver: () => boolean): Promise<void> {
   const reader = new Reader(folder, store);
   const seed = seedOf(store, name);

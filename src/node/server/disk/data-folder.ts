@@ -9,11 +9,11 @@ import { foreignFiles } from './foreign-files.ts';
 import { FILE, FORMAT, type Identity, type Listed, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
-/** The folder of a server: who it is, whom it knows, and its records. One process has it at a time. */
+/** A server's data folder, with its identity and its records. Only one process can open it at a time. */
 
 /**
- * Node has no locks on files, so the lock is a name at which the process listens: the system takes it back when the
- * process dies, however it dies. On Linux the name is in no folder, and is seen by all processes that share a network.
+ * Returns the socket name that serves as the folder's lock, because Node has no file locks. The system releases the name when the process dies. On Linux
+ * it is an abstract socket, which all processes in the same network namespace can see.
  */
 function nameFor(folder: string): string {
   const { dev, ino } = statSync(folder, { bigint: true });
@@ -28,7 +28,7 @@ function nameFor(folder: string): string {
   }
 }
 
-/** Listens at a name. `undefined`: somebody else does. */
+/** Listens on a socket name. Returns `undefined` if the name is taken. */
 function listen(path: string): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy());
@@ -45,14 +45,13 @@ function isAnswered(path: string): Promise<boolean> {
 }
 
 /**
- * Takes a folder for this process.
- * @returns what gives it back
- * @throws StoreError where another process, or another server of this one, has it
+ * Locks a folder, and returns a function that unlocks it.
+ * @throws StoreError if another server holds the lock, in this or another process
  */
 async function lockFolder(folder: string): Promise<() => Promise<void>> {
   const path = nameFor(folder);
   let server = await listen(path);
-  // Where the name is a file, a killed process may have left it behind.
+  // If the socket is a file, a killed process may have left it behind.
   if (server === undefined && path.startsWith(tmpdir()) && !(await isAnswered(path))) {
     rmSync(path, { force: true });
     server = await listen(path);
@@ -64,14 +63,14 @@ async function lockFolder(folder: string): Promise<() => Promise<void>> {
 
 type Agreed = Readonly<Record<string, string>>;
 
-/** Whose folder it should be. */
+/** The expected owner of a folder. */
 interface Owner {
   readonly name: string;
-  /** What the operator says that all servers have agreed on. */
+  /** The cluster-wide settings that the operator has specified. */
   readonly asked: Agreed;
-  /** What a new cluster begins with, beyond that. */
+  /** The defaults for the other cluster-wide settings of a new cluster. */
   readonly defaults: Agreed;
-  /** The options say everything at each start, so they can be corrected until the server has taken part. */
+  /** Set if the options give all settings at each start. They can then be corrected until the server has joined. */
   readonly isComplete?: boolean;
 }
 
@@ -89,14 +88,14 @@ export class DataFolder {
     return this.known;
   }
 
-  /** From now on others may rely on what this server says. */
+  /** Records that this server has joined, so other servers may now rely on its promises. */
   join(): void {
     this.change((known) => {
       known.joined = true;
     });
   }
 
-  /** From now on, earlier releases refuse the folder. */
+  /** Raises the folder's format, so that earlier releases refuse to open it. */
   raiseFormat(): void {
     if (this.known.format < FORMAT)
       this.change((known) => {
@@ -104,10 +103,7 @@ export class DataFolder {
       });
   }
 
-  /**
-   * Another server takes part, with this store. One that had another store before has lost what it had promised.
-   * @returns whether it is the first that it is known with, or the same
-   */
+  /** Stores another server's folder id. Returns false if a different id is stored, which means that the server has lost its data. */
   knows(name: string, store: string): boolean {
     const before = this.known.peers[name];
     if (before === undefined)
@@ -117,14 +113,14 @@ export class DataFolder {
     return before === undefined || before === store;
   }
 
-  /** Keeps the address of a member. */
+  /** Stores the address of a member. */
   list(name: string, listed: Listed): void {
     this.change((known) => {
       known.addresses = { ...known.addresses, [name]: listed };
     });
   }
 
-  /** Lets go of the folder. */
+  /** Closes the files and unlocks the folder. */
   async close(): Promise<void> {
     await this.disk.closed();
     await this.unlock();
@@ -137,7 +133,7 @@ export class DataFolder {
   }
 }
 
-/** Reads whose folder it is. @throws StoreError where it is somebody else's */
+/** Reads the folder's identity, or creates one. @throws StoreError if the folder belongs to another server or cluster */
 function recognize(folder: string, { name, asked, defaults, isComplete }: Owner): Identity {
   const found = readIdentity(folder);
   if (found === undefined) return newIdentity(folder, name, { ...defaults, ...asked });
@@ -153,7 +149,7 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
   return found;
 }
 
-/** Makes a folder, and all above it that there are not; each is there after a crash, as the folder that names it is synced. */
+/** Creates a folder and its missing parents, and syncs each parent so that the folders survive a crash. */
 function makeFolder(folder: string): void {
   const first = mkdirSync(folder, { recursive: true });
   if (first === undefined) return;
@@ -161,14 +157,14 @@ function makeFolder(folder: string): void {
 }
 
 /**
- * Opens the folder of a server, or makes it.
- * @throws StoreError where it is another server's, or of another cluster, or cannot be read, or is used by another process
+ * Opens or creates a server's data folder.
+ * @throws StoreError if it belongs to another server or cluster, cannot be read, or is in use
  */
 export async function openDataFolder(folder: string, owner: Owner, say?: (message: string) => void): Promise<DataFolder> {
   makeFolder(folder);
   const unlock = await lockFolder(folder);
   try {
-    // A server that was killed at its very first start may have left a file that is not finished.
+    // A server that was killed during its first start may have left an unfinished identity file.
     const [foreign] = existsSync(join(folder, FILE)) ? [] : foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
     if (foreign !== undefined)
       throw new StoreError(

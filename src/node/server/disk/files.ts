@@ -2,14 +2,13 @@ import { closeSync, constants, fsync, fsyncSync, openSync, write, writeSync } fr
 import { type FileHandle, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BLOCK } from './records.ts';
 
-/** Files whose bytes are on the disk when a function says so. */
+/** Durable file writes. */
 
-/** The bytes that are written at once, and synced. The writes that clients wait for stand behind all that is still to be synced, on the same disk. */
+/** Large writes are synced in portions of this many bytes, because client writes queue behind all unsynced data on the same disk. */
 const PORTION = 2 ** 20;
 
-/** A file is there after a crash only if the folder that names it was synced. */
+/** A new file survives a crash only if its folder was synced. */
 export function syncFolder(folder: string): void {
   const fd = openSync(folder, 'r');
   try {
@@ -19,21 +18,21 @@ export function syncFolder(folder: string): void {
   }
 }
 
-/** On macOS a synchronous write ends when the drive has the bytes in its cache; only `fsync`, as Node calls it there, waits for the disk. */
+/** On macOS, an O_DSYNC write reaches only the drive's cache. Node's `fsync` is needed there to reach the disk. */
 const SYNCS_WRITES = process.platform !== 'darwin';
 
-/** Opens a file so that a write ends when its bytes are on the disk, or for `syncWritten` where the system has no such writes. */
+/** Opens a file for `writeAtOnce` and `writeDurably`. */
 export function openDurably(path: string): number {
   return openSync(path, constants.O_RDWR | (SYNCS_WRITES ? constants.O_DSYNC : 0));
 }
 
-/** Writes all of it, and returns when it is on the disk. `fd`: of `openDurably`. */
+/** Writes the bytes, and blocks until they are durable. `fd` must come from `openDurably`. */
 export function writeAtOnce(fd: number, bytes: Buffer, at: number): void {
   for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done, bytes.length - done, at + done);
   if (!SYNCS_WRITES) fsyncSync(fd);
 }
 
-/** Writes all of it, and calls back when it is on the disk. `fd`: of `openDurably`. What is long is written in portions: others wait for the same disk. */
+/** Writes the bytes in portions, and calls `done` when they are durable. `fd` must come from `openDurably`. */
 export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error?: Error) => void): void {
   write(fd, bytes, 0, Math.min(bytes.length, PORTION), at, (error, written) => {
     if (error !== null) done(error);
@@ -43,10 +42,7 @@ export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error
   });
 }
 
-/**
- * Makes a file with these bytes, and then zeros up to `size`. Their blocks exist from then on, so that to write one is no change of the file
- * system's, which would have to be written, too. The file appears under its name when all of it is on the disk.
- */
+/** Creates a file atomically and durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
 export async function makeFile(folder: string, name: string, portions: AsyncIterable<Buffer> | Iterable<Buffer>, size = 0): Promise<void> {
   const temporary = join(folder, `${name}.new`);
   const file = await open(temporary, 'w');
@@ -58,7 +54,7 @@ export async function makeFile(folder: string, name: string, portions: AsyncIter
       synced = length;
       const began = performance.now();
       await file.datasync();
-      // Others have the disk for as long.
+      // Pause for as long as the sync took, to leave the disk to other writes.
       await sleep(performance.now() - began);
     };
     for await (const bytes of portions) await add(bytes);
@@ -69,7 +65,7 @@ export async function makeFile(folder: string, name: string, portions: AsyncIter
     await file.close();
   }
   await rename(temporary, join(folder, name));
-  // Not with `syncFolder`: the server would stand still meanwhile.
+  // `syncFolder` would block the server.
   const names = await open(folder);
   try {
     await names.sync();
@@ -83,33 +79,28 @@ async function writeAll(file: FileHandle, bytes: Buffer): Promise<number> {
   return bytes.length;
 }
 
-/** Up to the next block. */
-export function roundUp(size: number): number {
-  return Math.ceil(size / BLOCK) * BLOCK;
-}
-
-/** Up to this length a write takes about as long as the shortest one. */
+/** Writes up to this many bytes take about equally long. */
 const SHORT = 2 ** 16;
-/** A disk that takes fewer milliseconds for a write is quick. */
+/** A disk counts as fast if a short write takes fewer milliseconds than this. */
 const QUICK = 4;
-/** How much the last write says of how quick the disk is; those before it say the rest. */
+/** The weight of the latest write in the moving average of the latency. */
 const WEIGHT = 0.1;
 
 /**
- * Writes to the disk, and does so on the server's own thread while the disk is quick. To hand a write to another thread and to hear of its end takes
- * as long as a quick disk does, and clients wait for both. With a slow disk the server would hear nobody for too long.
+ * Writes synchronously while the disk is fast, because handing a write to another thread would take as long as the write itself. On a slow disk it
+ * writes asynchronously, so that the server stays responsive.
  */
 export class Writer {
-  /** Milliseconds for a short write. Nothing is known of the disk at first, and it is taken for a slow one. */
+  /** The average latency of a short write, in milliseconds. The disk is assumed to be slow at first. */
   private pace = 2 * QUICK;
   private readonly now: () => number;
 
-  /** @param now milliseconds since any moment */
+  /** @param now a monotonic clock, in milliseconds */
   constructor(now: () => number = () => performance.now()) {
     this.now = now;
   }
 
-  /** Calls back, perhaps before it returns, when all of it is on the disk. `fd`: of `openDurably`. */
+  /** Calls `done` when the bytes are durable, possibly before it returns. `fd` must come from `openDurably`. */
   write(fd: number, bytes: Buffer, at: number, done: (error?: Error) => void): void {
     const isShort = bytes.length <= SHORT;
     const began = this.now();

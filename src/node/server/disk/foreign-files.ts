@@ -1,7 +1,7 @@
 import { fstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What a shell, a supervisor or a file system puts into a new folder before the server starts. */
+/** Files that a shell, a supervisor or a file system may put into a new folder before the server starts. */
 const HARMLESS = /^(log|.*\.(log|out|err|pid)|lost\+found|\.DS_Store|\.gitkeep|\.gitignore)$/;
 
 /** Is standard output or standard error redirected to this file? */
@@ -15,7 +15,7 @@ function isOutput(path: string): boolean {
   }
 }
 
-/** The entries that keep a folder from being used for new data. The output of this process, as in `--data DIR >DIR/log`, is not among them. */
+/** Lists the files that prevent a folder from being used for new data. This process's own output, as in `--data DIR >DIR/log`, is ignored. */
 export function foreignFiles(folder: string): readonly string[] {
   return readdirSync(folder).filter((name) => !HARMLESS.test(name) && !isOutput(join(folder, name)));
 }

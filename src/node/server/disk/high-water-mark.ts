@@ -5,19 +5,19 @@ import { makeFile, openDurably, writeAtOnce, writeDurably } from './files.ts';
 import { BLOCK, changesIn, encodeRecord, headOf, isGood, readAt, seedOf } from './records.ts';
 
 /**
- * How far the log is known to be on the disk, in a file beside it. The log alone cannot tell that its end is gone: a record that was lost looks
- * like one that was never finished. Two places in the file are written in turns, so that one of them is always whole.
+ * Records in a separate file how far the log is known to be durable. This detects a lost end of the log, which would otherwise look like an unfinished
+ * write. The file has two slots that are written alternately, so one is always intact.
  */
 
 export const MARK = 'mark';
 
-/** The file of the log that was written to, and how many records it had. */
+/** The number of the current log file, and how many records it contained. */
 export interface Mark {
   readonly log: number;
   readonly count: number;
 }
 
-/** Milliseconds between two marks, while something is written. */
+/** Milliseconds between two updates of the mark while the log grows. */
 const PAUSE = 1000;
 
 interface Numbered extends Mark {
@@ -37,12 +37,12 @@ export class MarkFile {
     this.seed = seedOf(store, MARK);
   }
 
-  /** Makes the file, or makes it anew. */
+  /** Creates or replaces the file. */
   async make(mark: Mark): Promise<void> {
     await makeFile(this.folder, MARK, [this.next(mark)[0]], 2 * BLOCK);
   }
 
-  /** What was marked last; `undefined` where the file is missing, as in a folder of an earlier version, or where both places are damaged. */
+  /** Returns the latest mark. Returns `undefined` if both slots are damaged, or if the file is missing, as in folders of earlier versions. */
   read(): Mark | undefined {
     if (!existsSync(this.path)) return undefined;
     const fd = openSync(this.path, 'r');
@@ -55,27 +55,27 @@ export class MarkFile {
     }
   }
 
-  /** Opens the file, and makes it where it is not there. */
+  /** Opens the file, and creates it if it is missing. */
   async open(mark: Mark): Promise<void> {
     if (!existsSync(this.path)) await this.make(mark);
     this.fd = openDurably(this.path);
   }
 
-  /** Something is on the disk: marks it soon. `reached`: asked when the time has come. */
+  /** Schedules an update of the mark. `reached` is called when the update is written. */
   moved(reached: () => Mark | undefined): void {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
       const mark = reached();
       if (this.fd === undefined || this.isWriting || mark === undefined) return;
       this.isWriting = true;
-      // Nothing rests on a mark that was not written: the one before it holds.
+      // A failed write is harmless, because the previous mark remains valid.
       writeDurably(this.fd, ...this.next(mark), () => {
         this.isWriting = false;
       });
     }, PAUSE).unref();
   }
 
-  /** Marks the end of the work, and closes the file. */
+  /** Writes the final mark, and closes the file. */
   close(reached: Mark | undefined): void {
     clearTimeout(this.timer);
     const { fd } = this;
@@ -103,7 +103,7 @@ export class MarkFile {
   }
 
   private markIn(block: Buffer): Numbered | undefined {
-    const head = block.length < BLOCK ? undefined : headOf(block);
+    const head = headOf(block);
     if (head === undefined || !isGood(this.seed, head, block)) return undefined;
     const [change] = changesIn(block);
     if (change?.place === undefined) return undefined;

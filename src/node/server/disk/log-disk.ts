@@ -4,45 +4,45 @@ import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
 import type { Change, Disk, Key } from '../world/world.ts';
 import { Contents, makeBase } from './compaction.ts';
-import { makeFile, openDurably, roundUp, syncFolder, Writer, writeAtOnce } from './files.ts';
+import { makeFile, openDurably, syncFolder, Writer, writeAtOnce } from './files.ts';
 import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
-import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, seedOf } from './records.ts';
+import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, roundUp, seedOf } from './records.ts';
 
 /**
- * The disk of a server: its writes one after another in files of records, as in spec/storage/LogFile.tla. One write is one sync. When a file is
- * full the next one begins, and in the meantime what is left of all before is written into one file, a base, that takes their place:
+ * A server's disk as an append-only log of records (spec/storage/LogFile.tla), with one sync per write. When a log file is full, writing continues in
+ * the next one, and the live values of all earlier files are compacted into a base that replaces them:
  *
- *     base-3   what there was at the end of log-3
- *     log-4    full: it ends with a record that says so, and a base-4 is being written
- *     log-5    where changes are written now
- *     log-6    made ready
- *     mark     how far the log is known to be on the disk
+ *     base-3   the live values at the end of log-3
+ *     log-4    full and closed by an end record; base-4 is being written
+ *     log-5    the current file
+ *     log-6    preallocated
+ *     mark     how far the log is known to be durable
  */
 
-/** The least length of a file, in bytes. A longer one is as long as what a base would have twice over, so that bases are a small part of the work. */
+/** The minimum size of a log file, in bytes. A log is also at least twice as large as the live data, which keeps compaction a small part of the work. */
 const LEAST_SIZE = 8 * 2 ** 20;
 
 /**
- * The first record of a log says how long the file was made, so that one that was cut short is known. It does so as a removal in a group that no
- * server has, with the length as its index: an earlier version reads it, and removes nothing.
+ * A log's first record stores the file's size, so that truncation is detected. The size is encoded as the index of a deletion in this unused group,
+ * which earlier versions read without effect.
  */
 const LENGTH_GROUP = 0xffff_ffff;
 
-/** The file that is written to. */
+/** The log file that is being written. */
 interface Current {
   readonly number: number;
   readonly fd: number;
   readonly seed: number;
   readonly size: number;
-  /** The number of the next record, and where it will stand. */
+  /** The number of the next record. `end` is its offset. */
   readonly count: number;
   readonly end: number;
 }
 
 type Kind = 'base' | 'log';
 
-/** The numbers of the files of a kind that are in the folder, ascending. */
+/** Lists the numbers of all bases or all logs in the folder, in ascending order. */
 function numbersOf(folder: string, kind: Kind): readonly number[] {
   const names = readdirSync(folder).flatMap((name) => new RegExp(`^${kind}-(\\d+)$`).exec(name)?.[1] ?? []);
   return names.map(Number).sort((a, b) => a - b);
@@ -52,41 +52,41 @@ export class LogDisk implements Disk {
   private readonly folder: string;
   private readonly store: string;
   private readonly leastSize: number;
-  /** All that is on the disk, or on its way to it. */
+  /** The index of all values that are written or being written. */
   private readonly contents: Contents = new Contents();
   private current: Current | undefined;
   private isNextReady = false;
   private isWriting = false;
-  /** The work beside the writes: bases, and the next file. */
+  /** Background work, which compacts and preallocates the next file. */
   private work: Promise<void> = Promise.resolve();
   private failure: Error | undefined;
   private isClosed = false;
   private readonly mark: MarkFile;
   private readonly writer: Writer = new Writer();
-  /** Is a log of a version that has marks among those that were read? */
+  /** Whether any loaded log comes from a version that writes a mark. */
   private isMarked = false;
-  /** The last record that is known to be on the disk. */
+  /** The last record that is known to be durable. */
   private reached: Mark | undefined;
   private readonly say: (message: string) => void;
 
-  /** @param store the name of the store: records of another one are none */
+  /** @param store the folder's id, which seeds the checksums, so that records from another folder are rejected */
   constructor(folder: string, store: string, leastSize: number = LEAST_SIZE, say: (message: string) => void = () => {}) {
     [this.folder, this.store, this.leastSize, this.say] = [folder, store, leastSize, say];
     this.mark = new MarkFile(folder, store);
   }
 
-  /** Makes the first file, in place of what was left by a start that did not come to its end. @throws StoreError where there are records */
+  /** Creates the first log, replacing any files from an unfinished first start. @throws StoreError if the folder contains records */
   async begin(): Promise<void> {
     const isUsed = numbersOf(this.folder, 'base').length > 0 || numbersOf(this.folder, 'log').some((n) => this.load('log', n).count > 1);
     if (isUsed) throw this.damaged('there are records, though the server has never taken part: an old server.json was put back');
     for (const kind of ['base', 'log'] as const) for (const n of numbersOf(this.folder, kind)) rmSync(this.path(kind, n));
-    // The mark is there before any log that says how long it was made.
+    // The mark comes first, because `read` requires one as soon as a log exists.
     await this.mark.make({ log: 1, count: 1 });
     await this.makeLog(1);
   }
 
   read(): readonly (readonly [key: Key, value: string])[] {
-    // After a kill, some files may exist in the cache alone.
+    // After a kill, some files may exist only in the page cache.
     syncFolder(this.folder);
     const base = numbersOf(this.folder, 'base').at(-1) ?? 0;
     if (base > 0 && !this.load('base', base).isEnded) throw this.damaged(`base-${base} cannot be read to its end`);
@@ -105,7 +105,7 @@ export class LogDisk implements Disk {
       throw this.damaged(`log-${number} has lost its end: it has ${count} records, but had at least ${mark.count}`);
     const next = logs.includes(number + 1) ? this.load('log', number + 1) : undefined;
     if (next !== undefined && (next.count > 1 || next.isCorrupt)) throw this.damaged(`log-${number} has lost its end`);
-    // Nothing is written to a folder that is refused: what is left of a damaged record may be all that there is.
+    // Writing starts only after all checks, because a damaged record may be the only copy of its data.
     this.current = this.resume(number, found);
     this.isNextReady = next?.count === 1;
     this.reached = { log: number, count };
@@ -121,7 +121,7 @@ export class LogDisk implements Disk {
   write(changes: readonly Change[], done: (error?: Error) => void): void {
     const { current, failure } = this;
     if (current === undefined || failure !== undefined) return void setImmediate(() => done(failure ?? new Error('nothing was read')));
-    // Otherwise a record could be on the disk without the one before it, which is how damage looks.
+    // Concurrent writes could leave a record on the disk without its predecessor, which would look like corruption.
     assert(!this.isWriting, 'two writes at once');
     this.isWriting = true;
     this.append(current, changes, (error) => {
@@ -144,7 +144,7 @@ export class LogDisk implements Disk {
     if (this.current !== undefined) closeSync(this.current.fd);
   }
 
-  /** Writes a record behind the last one, or as the first one of the next file. */
+  /** Appends a record, and moves on to the next file if the current one is full. */
   private append(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
     const bytes = encodeRecord(current.seed, current.count, 'changes', changes);
     // The record that ends a file needs room, too.
@@ -160,7 +160,7 @@ export class LogDisk implements Disk {
     });
   }
 
-  /** Ends a file, and goes on in the next. */
+  /** Closes the current file with an end record, and continues in the next one. */
   private turnOver(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
     this.writer.write(current.fd, encodeRecord(current.seed, current.count, 'end', []), current.end, (error) => {
       if (error !== undefined) return done(error);
@@ -172,7 +172,7 @@ export class LogDisk implements Disk {
     });
   }
 
-  /** Makes a base of all that there is now, which takes the place of the files up to this one; and the next file, if it is not there. */
+  /** In the background, compacts the files up to number `base`, if given, and preallocates the next log. */
   private workOn(base: number | undefined): void {
     const all = base === undefined ? [] : this.contents.all();
     this.work = this.work
@@ -196,7 +196,7 @@ export class LogDisk implements Disk {
     await makeFile(this.folder, name, [encodeRecord(seedOf(this.store, name), 0, 'begin', [length])], size);
   }
 
-  /** Reads one of the logs that follow the base. @throws StoreError where it is not there, or damaged in the middle */
+  /** Loads one of the logs after the base. @throws StoreError if it is missing or damaged in the middle */
   private loadLog(number: number, logs: readonly number[]): FileContents {
     if (!logs.includes(number)) throw this.damaged(`log-${number} is missing`);
     const found = this.load('log', number);
@@ -205,7 +205,7 @@ export class LogDisk implements Disk {
     return found;
   }
 
-  /** Reads a file, and does what it says. @throws StoreError where it was cut short */
+  /** Loads a file's records into the index. @throws StoreError if the file is truncated */
   private load(kind: Kind, number: number): FileContents {
     const name = `${kind}-${number}`;
     const fd = openSync(this.path(kind, number), 'r');
@@ -226,8 +226,8 @@ export class LogDisk implements Disk {
   }
 
   /**
-   * Goes on in a file that was written to when the server stopped. What is behind its last record is erased; and that record is written once
-   * more, as it may be in the cache alone: a sync that failed leaves it there as if it were on the disk.
+   * Reopens the last log, and erases everything after its last valid record. That record is written again, because after a failed sync it may exist only
+   * in the page cache.
    */
   private resume(number: number, { count, last, end, behind }: FileContents): Current {
     const current = this.open(number, count, end);
@@ -243,7 +243,7 @@ export class LogDisk implements Disk {
     return { number, fd, seed: seedOf(this.store, `log-${number}`), size: fstatSync(fd).size, count, end };
   }
 
-  /** Removes what a base has taken the place of, and what was not finished. To remove a long file takes long. */
+  /** Deletes the files that a base replaces, and unfinished files. It is asynchronous because deleting a large file is slow. */
   private async tidy(base: number): Promise<void> {
     const old = [
       ...numbersOf(this.folder, 'log').flatMap((n) => (n <= base ? [`log-${n}`] : [])),

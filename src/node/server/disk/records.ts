@@ -4,28 +4,27 @@ import { assert } from '../../../core/index.ts';
 import type { Key } from '../world/world.ts';
 
 /**
- * The records of a file, as bytes. Each begins at a block of its own, so that one that is torn spoils no other, and has a checksum that is
- * right in this file of this store alone (spec/storage/LogFile.tla: `Good`). All numbers are little-endian.
+ * The binary format of records. Each record starts on its own block, so a torn write cannot damage another record. Its checksum is valid only in this
+ * file of this folder (`Good` in spec/storage/LogFile.tla). All numbers are little-endian.
  *
- * | bytes | what |
+ * | bytes | field |
  * |---|---|
- * | 4 | checksum of all that follows, begun with that of the store and the file |
+ * | 4 | checksum of the rest, seeded with the folder's id and the file's name |
  * | 4 | length of the contents |
  * | 6 | number of the record in the file, from 0 |
  * | 1 | kind |
- * | ... | contents: changes, one after another |
+ * | ... | contents: a sequence of changes |
  *
- * A change is a group (4), a part (1), an index (6), the length of the value (4; the greatest number: the record is removed), and the value
- * in UTF-8.
+ * A change consists of a group (4), a part (1), an index (6), the length of the value (4), and the value in UTF-8. The maximum length marks a deletion.
  */
 
 /** Disks write a block as a whole, or at least without harm to its neighbours. */
 export const BLOCK = 4096;
-/** The bytes of a record before its contents. */
+/** The size of a record's header, in bytes. */
 export const HEAD = 15;
 const CHANGE_HEAD = 15;
 const REMOVED = 0xffff_ffff;
-/** What stands for a part in a file, and its order. Whoever adds a part gives it the next number: those that there are stay as they are. */
+/** The stored code of each part, which is also its sort order. Existing codes must never change. */
 const CODES: Readonly<Record<Key['part'], number>> = { log: 0, machine: 1, meta: 2, snapshot: 3 };
 const PARTS: ReadonlyMap<number, Key['part']> = new Map(
   Object.entries(CODES).flatMap(([name, code]) => (isPart(name) ? [[code, name] as const] : [])),
@@ -35,16 +34,16 @@ function isPart(name: string): name is Key['part'] {
   return Object.hasOwn(CODES, name);
 }
 
-/** By group, part and index. */
+/** Orders keys by group, part and index. */
 export function compareKeys(a: Key, b: Key): number {
   return a.group - b.group || CODES[a.part] - CODES[b.part] || a.index - b.index;
 }
 
-/** `begin`: the file is in use; `changes`: one write; `end`: there is no more in this file. */
+/** `begin` opens a log file, `changes` holds one write, and `end` closes a file. */
 export type Kind = 'begin' | 'changes' | 'end';
 const KINDS: readonly Kind[] = ['begin', 'changes', 'end'];
 
-/** What a record says of itself. */
+/** A record's header. */
 interface Head {
   readonly checksum: number;
   readonly length: number;
@@ -52,17 +51,22 @@ interface Head {
   readonly kind: Kind;
 }
 
-/** The bytes that a record takes, with the rest of its last block. */
-export function spaceFor(length: number): number {
-  return Math.ceil((HEAD + length) / BLOCK) * BLOCK;
+/** Rounds a size up to whole blocks. */
+export function roundUp(size: number): number {
+  return Math.ceil(size / BLOCK) * BLOCK;
 }
 
-/** The value that the checksums of a file begin with. */
+/** The size of a record on disk, including padding to a whole block. */
+export function spaceFor(length: number): number {
+  return roundUp(HEAD + length);
+}
+
+/** The initial value of the checksums in a file. */
 export function seedOf(store: string, file: string): number {
   return crc32(`${store} ${file}`);
 }
 
-/** As `Change` of the server; the value may be the bytes that it has on the disk. */
+/** Like `Change`, but the value may already be encoded as bytes. */
 export interface RawChange {
   readonly key: Key;
   readonly value: string | Uint8Array | undefined;
@@ -70,7 +74,7 @@ export interface RawChange {
 
 const lengthOf = (value: RawChange['value']): number => (typeof value === 'string' ? Buffer.byteLength(value) : (value?.length ?? 0));
 
-/** A record, ready to be written at the beginning of a block. */
+/** Encodes a record, padded to whole blocks. */
 export function encodeRecord(seed: number, number: number, kind: Kind, changes: readonly RawChange[]): Buffer {
   let length = 0;
   for (const { value } of changes) length += CHANGE_HEAD + lengthOf(value);
@@ -95,13 +99,13 @@ export function encodeRecord(seed: number, number: number, kind: Kind, changes: 
   return bytes;
 }
 
-/** Where the value of a change stands in its record, in bytes. */
+/** The byte range of a value within its record. */
 interface Place {
   readonly from: number;
   readonly to: number;
 }
 
-/** Where values of these lengths stand in a record that has nothing else. */
+/** Computes the byte ranges of values with these lengths, in a record that contains only them. */
 export function placesOf(lengths: readonly number[]): readonly Place[] {
   let end = HEAD;
   return lengths.map((length) => {
@@ -111,19 +115,19 @@ export function placesOf(lengths: readonly number[]): readonly Place[] {
   });
 }
 
-/** What stands at the beginning of a block, if it can be a record. */
+/** Parses the header at the start of a block. Returns `undefined` if it cannot be a header. */
 export function headOf(block: Buffer): Head | undefined {
-  const kind = KINDS[block.readUInt8(14)];
+  const kind = block.length < BLOCK ? undefined : KINDS[block.readUInt8(14)];
   if (kind === undefined) return undefined;
   return { checksum: block.readUInt32LE(), length: block.readUInt32LE(4), number: block.readUIntLE(8, 6), kind };
 }
 
-/** Is it what was written here? */
+/** Verifies a record's checksum. */
 export function isGood(seed: number, { checksum, length }: Head, bytes: Buffer): boolean {
   return bytes.length >= HEAD + length && crc32(bytes.subarray(4, HEAD + length), seed) === checksum;
 }
 
-/** The changes of a good record: where their values stand. */
+/** Lists the keys in a valid record, each with the byte range of its value. Deletions have no range. */
 export function changesIn(bytes: Buffer): readonly { readonly key: Key; readonly place: Place | undefined }[] {
   const changes: { readonly key: Key; readonly place: Place | undefined }[] = [];
   const end = HEAD + bytes.readUInt32LE(4);
@@ -139,25 +143,25 @@ export function changesIn(bytes: Buffer): readonly { readonly key: Key; readonly
   return changes;
 }
 
-/** What a file of records has. */
+/** The result of scanning a file. */
 export interface FileContents {
-  /** How many records can be read from the beginning. */
+  /** The number of valid records at the start of the file. */
   readonly count: number;
-  /** Where the last of them begins, and where the next one would, in bytes. */
+  /** The offset of the last valid record. `end` is the offset after it. */
   readonly last: number;
   readonly end: number;
-  /** Does the last one say that there is no more? */
+  /** Whether the last record is an end record. */
   readonly isEnded: boolean;
   /**
-   * Is there a good record behind one that cannot be read? As a record is written when the one before it is on the disk, that was no tail which
-   * was being written when the machine stopped: the disk has lost what it had.
+   * Whether a valid record follows an invalid one. A crash cannot cause this, because each record is durable before the next is written, so the disk has
+   * lost data.
    */
   readonly isCorrupt: boolean;
-  /** The blocks behind the end that are not empty: a tail that has to be erased. */
+  /** The offsets of non-empty blocks after the last valid record, which must be erased. */
   readonly behind: readonly number[];
 }
 
-/** Bytes of a file, as many as there are. */
+/** Reads `length` bytes, or fewer at the end of the file. */
 export function readAt(fd: number, at: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   let done = 0;
@@ -169,7 +173,7 @@ export function readAt(fd: number, at: number, length: number): Buffer {
   return bytes.subarray(0, done);
 }
 
-/** The good record that begins with this block, if one does. @param least numbers below are those of other records */
+/** Returns the valid record that starts with this block, if any. @param least the lowest record number to accept */
 function recordAt(
   fd: number,
   at: number,
@@ -178,7 +182,7 @@ function recordAt(
   seed: number,
   least: number,
 ): { head: Head; bytes: Buffer } | undefined {
-  const head = block.length < BLOCK ? undefined : headOf(block);
+  const head = headOf(block);
   if (head === undefined || head.number < least || at + spaceFor(head.length) > size) return undefined;
   const space = spaceFor(head.length);
   const bytes = space === BLOCK ? block : readAt(fd, at, space);

@@ -2,38 +2,38 @@ import { type Random, randomOf } from '../../../replica/random.ts';
 import { CALM, type Conditions, type Machines, type Process, type WriteFault } from './machines.ts';
 
 /**
- * What goes wrong in a run. Each seed switches on some kinds of faults and not others, and each with a force of its own: where everything
- * always goes wrong at once, nothing gets far enough to go wrong in an interesting way (swarm testing, Groce et al. 2012).
+ * Injects faults into a simulation. Each seed enables only some kinds of faults, each with its own intensity, because a run with all faults at once
+ * makes too little progress to find bugs (swarm testing, Groce et al. 2012).
  */
 
-/** Faults that are there all the time. */
+/** Faults that last for the whole run. */
 export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] as const;
-/** Faults that happen at a moment, and are over at another one. */
+/** Faults that start at some moment and end later. */
 export const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
 export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number];
 
-/** What goes wrong in one run. */
+/** The faults of one run. */
 export interface Plan {
   readonly seed: number;
   readonly kinds: readonly FaultKind[];
   readonly conditions: Conditions;
-  /** Milliseconds of a write, least and most. */
+  /** The range of disk write times, in milliseconds. */
   readonly latency: readonly [least: number, most: number];
-  /** How much the clocks differ at most in their speed. */
+  /** The maximum relative difference between clock speeds. */
   readonly drift: number;
-  /** Milliseconds between the begins of two episodes, on average; and how long one is. */
+  /** The average milliseconds between the starts of two episodes. `length` is the typical duration of one. */
   readonly gap: number;
   readonly length: number;
 }
 
-/** Something between two numbers that are far apart: as often near the small one as near the great one. */
+/** Draws a number from a wide range, on a roughly logarithmic scale. */
 function magnitude(random: Random, least: number, most: number): number {
   let x = least;
   while (x < most && random.chance(0.7)) x *= 2;
   return Math.min(most, x * random.between(0.7, 1.4));
 }
 
-/** Draws what goes wrong with a seed. @param without kinds that are left out; all else stays the same */
+/** Derives a plan from a seed. @param without kinds of faults to leave out, which does not change the rest of the plan */
 export function planOf(seed: number, without: readonly FaultKind[] = []): Plan {
   const random = randomOf(seed, 'plan');
   const all: readonly FaultKind[] = [...NOISES, ...EPISODES];
@@ -61,13 +61,13 @@ export function planOf(seed: number, without: readonly FaultKind[] = []): Plan {
     conditions,
     latency: [0.1, Math.max(2, slow)],
     drift: force('drift', 0.01, 0.3),
-    // With more at once than a majority can bear, nothing would happen at all.
+    // If too many episodes overlapped, no majority could make progress.
     gap: Math.max(length / 2, magnitude(random, 100, 3000)),
     length,
   };
 }
 
-/** Makes go wrong what a plan says, until it is told to end. */
+/** Injects the faults of a plan until `end` is called. */
 export class Faults<P extends Process> {
   /** How often each kind has happened. */
   readonly counts: Map<FaultKind, number> = new Map();
@@ -81,8 +81,8 @@ export class Faults<P extends Process> {
   private episodes = 0;
 
   /**
-   * @param leader who leads now: faults hit leaders more often than others
-   * @param say is told what happens
+   * @param leader returns the current leader, which faults hit more often than other servers
+   * @param say receives a description of each fault
    */
   constructor(plan: Plan, machines: Machines<P>, leader: () => string | undefined, say: (text: string) => void) {
     [this.plan, this.machines, this.leader, this.say] = [plan, machines, leader, say];
@@ -95,7 +95,7 @@ export class Faults<P extends Process> {
     this.next();
   }
 
-  /** Everything is well again, and stays so. */
+  /** Repairs all faults, and injects no more. */
   end(): void {
     this.isOver = true;
     this.say('the faults are over');
@@ -110,7 +110,7 @@ export class Faults<P extends Process> {
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
   }
 
-  /** Each episode has chance of its own: whether another one is left out makes no difference to it. */
+  /** Schedules the next episode. Each episode has its own random stream, so it does not depend on the draws of earlier ones. */
   private next(): void {
     const { plan, machines } = this;
     const [first, ...others] = EPISODES.filter((kind) => plan.kinds.includes(kind));
@@ -164,7 +164,7 @@ export class Faults<P extends Process> {
     this.machines.failWrite(victim, fault);
   }
 
-  /** To be called for every process that ends: it is started again after a while. */
+  /** Restarts a process after a delay. Call it for every process that ends. */
   bootLater(name: string): void {
     this.machines.after(this.isOver ? 1 : this.plan.length * this.restarts.between(0.1, 2), () => {
       if (this.machines.process(name) !== undefined) return;
@@ -173,7 +173,7 @@ export class Faults<P extends Process> {
     });
   }
 
-  /** The victim alone, or with others, is cut off from the rest; or what one of the two sides says does not reach the other one. */
+  /** Partitions the victim, alone or with others, from the rest. `one-way` blocks only one direction. */
   private cut(kind: 'partition' | 'one-way', victim: string, length: number, random: Random): void {
     const { names, network } = this.machines;
     const size = random.below(Math.ceil(names.length / 2));

@@ -2,30 +2,27 @@ import { type Random, randomOf } from '../../../replica/random.ts';
 import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, Key, World } from '../world/world.ts';
 
-/**
- * Machines on a clock, a network and disks that a program has: what runs on them cannot tell, but everything follows from a seed. One event
- * happens at a time, and takes no time.
- */
+/** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
 
-/** How messages fare between two machines. Times are in milliseconds. */
+/** The network conditions between two machines. Times are in milliseconds. */
 export interface Conditions {
-  /** The least and the most time that a message takes; most are nearer to the least. */
+  /** The minimum delay of a message. Most delays are closer to it than to `most`. */
   readonly least: number;
   readonly most: number;
   readonly loss: number;
   readonly duplication: number;
-  /** So often a message takes up to `late`: others overtake it, and it comes when nobody waits for it any more. */
+  /** The probability that a message is delayed by up to `late`, so that later messages overtake it. */
   readonly lateness: number;
   readonly late: number;
 }
 
-/** A network of one room. */
+/** A fast local network without faults. */
 export const CALM: Conditions = { least: 0.1, most: 1, loss: 0, duplication: 0, lateness: 0, late: 0 };
 
-/** Who reaches whom, and when. */
+/** Decides which messages arrive, and when. */
 export class Network {
   conditions: Conditions = CALM;
-  /** The ways that are cut, as `from>to`, and by how many partitions. */
+  /** For each blocked link, written `from>to`, the number of partitions that block it. */
   private readonly cuts: Map<string, number> = new Map();
   private readonly random: Random;
 
@@ -33,7 +30,7 @@ export class Network {
     this.random = random;
   }
 
-  /** Cuts the ways; @returns what mends them, and may be called more than once */
+  /** Blocks these links. Returns a function that restores them, and is safe to call twice. */
   cut(ways: readonly (readonly [from: string, to: string])[]): () => void {
     for (const [from, to] of ways) this.count(from, to, 1);
     let isCut = true;
@@ -43,7 +40,7 @@ export class Network {
     };
   }
 
-  /** After how many milliseconds each copy of a message arrives; none: it is lost. */
+  /** Returns the delay of each copy of a message, in milliseconds. An empty list means that the message is lost. */
   delays(from: string, to: string): readonly number[] {
     const { loss, duplication } = this.conditions;
     if (this.cuts.size > 0 && (this.cuts.get(`${from}>${to}`) ?? 0) > 0) return [];
@@ -65,35 +62,35 @@ export class Network {
   }
 }
 
-/** What runs on a machine, as far as the machines have to know it. */
+/** A process on a simulated machine. */
 export interface Process {
   receive(from: string, envelopes: readonly Envelope[]): void;
 }
 
-/** What the machines tell of themselves. */
+/** Receives the events of the simulation. */
 interface Listener {
-  /** Something has happened to the process of a machine, and it has done all that it does at once. */
+  /** The machine's process has finished handling an event. */
   handled(machine: string): void;
-  /** A process has ended; by itself where there is an error. */
+  /** A process has ended. `error` is set if it failed by itself. */
   ended(machine: string, error: Error | undefined): void;
 }
 
-/** The time that a machine's clocks show: they may run fast or slow, and what it says of the date may jump. */
+/** A machine's clock. `rate` is its speed, and `ahead` is the offset of its wall-clock time. */
 interface Clock {
   readonly rate: number;
   readonly ahead: number;
 }
 
-/** What a process is told of a write that has failed. */
+/** The error of a simulated failed write. */
 export class DiskFault extends Error {}
 
 /** One run of a process, from its start to its end. */
 interface Run<P> {
   readonly machine: Machine<P>;
   process: P | undefined;
-  /** What would have happened while the process stands still; `undefined`: it does not. */
+  /** The events that are held back while the process is paused. It is `undefined` while the process runs. */
   held: Pick<Due<Run<P>>, 'f'>[] | undefined;
-  /** Writes that are on their way to the disk, one after another: when the last of them will be made. */
+  /** The number of pending writes. `written` is the time at which the last one completes. */
   writes: number;
   written: number;
 }
@@ -103,17 +100,17 @@ interface Machine<P> {
   readonly records: Records;
   clock: Clock;
   run: Run<P> | undefined;
-  /** What is wrong with the next write. */
+  /** The fault to inject into the next write. */
   fault: WriteFault | undefined;
   starts: number;
 }
 
-/** Milliseconds from 1970 to the begin of the simulated time. */
+/** The wall-clock time at which every simulation starts, in milliseconds since 1970. */
 const EPOCH = 1_700_000_000_000;
 
 export class Machines<P extends Process> {
   readonly network: Network;
-  /** Milliseconds that a write to a disk takes, least and most. */
+  /** The range of disk write times, in milliseconds. */
   latency: readonly [least: number, most: number] = [0.1, 2];
   private time = 0;
   private readonly seed: number;
@@ -123,7 +120,7 @@ export class Machines<P extends Process> {
   private readonly listener: Listener;
   private readonly start: (self: string, world: World) => P;
 
-  /** @param start starts a process on a machine, from what is on its disk */
+  /** @param start starts a process from the data on its machine's disk */
   constructor(seed: number, names: readonly string[], start: (self: string, world: World) => P, listener: Listener) {
     [this.seed, this.start, this.listener] = [seed, start, listener];
     this.random = randomOf(seed, 'machines');
@@ -131,13 +128,13 @@ export class Machines<P extends Process> {
     for (const name of names) this.add(name);
   }
 
-  /** One more machine, with an empty disk. */
+  /** Adds a machine with an empty disk. */
   add(name: string): void {
     const clock = { rate: 1, ahead: 0 };
     this.machines.set(name, { name, records: new Records(), clock, run: undefined, fault: undefined, starts: 0 });
   }
 
-  /** Milliseconds since the begin. */
+  /** Milliseconds since the simulation started. */
   get now(): number {
     return this.time;
   }
@@ -146,17 +143,17 @@ export class Machines<P extends Process> {
     return [...this.machines.keys()];
   }
 
-  /** What runs on a machine; `undefined`: nothing. */
+  /** Returns the machine's process, if one is running. */
   process(name: string): P | undefined {
     return this.machines.get(name)?.run?.process;
   }
 
-  /** Is a write of the machine's process on its way to the disk? */
+  /** Whether the machine's process has a pending write. */
   isWriting(name: string): boolean {
     return (this.machines.get(name)?.run?.writes ?? 0) > 0;
   }
 
-  /** Starts the machine's process, unless it runs. @throws Error where the process does not start */
+  /** Starts the machine's process, unless it is running. @throws Error if the process fails to start */
   boot(name: string): void {
     const machine = this.machine(name);
     if (machine.run !== undefined) return;
@@ -167,12 +164,12 @@ export class Machines<P extends Process> {
     this.listener.handled(name);
   }
 
-  /** The machine's process ends at once, wherever it is. */
+  /** Kills the machine's process. */
   crash(name: string): void {
     this.end(this.machine(name), undefined);
   }
 
-  /** The machine's process stands still for a while; everything waits for it. */
+  /** Pauses the machine's process. Its events are delivered when it resumes. */
   pause(name: string, milliseconds: number): void {
     const { run } = this.machine(name);
     if (run === undefined || run.held !== undefined) return;
@@ -180,19 +177,19 @@ export class Machines<P extends Process> {
     this.events.push(this.time + milliseconds, undefined, () => this.resume(run));
   }
 
-  /** What is wrong with the machine's next write. */
+  /** Injects a fault into the machine's next write. */
   failWrite(name: string, fault: WriteFault): void {
     this.machine(name).fault = fault;
   }
 
-  /** Sets how fast a machine's clocks run, and by how much its date is ahead. */
+  /** Sets the speed of a machine's clocks and the offset of its wall-clock time. */
   setClock(name: string, { rate, ahead }: Partial<Clock>): void {
     const machine = this.machine(name);
-    // The rate is that of a whole run of the simulation: a clock that changed it in between would jump.
+    // Set the rate before the simulation starts, because a later change would make the clock jump.
     machine.clock = { rate: rate ?? machine.clock.rate, ahead: ahead ?? machine.clock.ahead };
   }
 
-  /** Every machine runs, nothing stands still, and no write fails. Clocks stay as they are. */
+  /** Starts or resumes every process, and cancels pending write faults. Clocks are not changed. */
   mend(): void {
     for (const machine of this.machines.values()) {
       machine.fault = undefined;
@@ -201,18 +198,18 @@ export class Machines<P extends Process> {
     }
   }
 
-  /** Something happens in the world outside, after so many milliseconds. */
+  /** Schedules an event that belongs to no process. */
   after(milliseconds: number, f: () => void): void {
     this.events.push(this.time + milliseconds, undefined, f);
   }
 
-  /** Something happens to the process that runs on a machine now; or it never does, if that ends before. */
+  /** Schedules an event for the machine's current process. The event is dropped if that process ends first. */
   tell(name: string, f: (process: P) => void): void {
     const { run } = this.machine(name);
     if (run !== undefined) this.events.push(this.time, run, () => void (run.process === undefined || f(run.process)));
   }
 
-  /** Lets the next event happen. @returns false if there is none before `end` */
+  /** Runs the next event. Returns false if there is none until `end`. */
   step(end: number = Number.POSITIVE_INFINITY): boolean {
     const next = this.events.next();
     if (next === undefined || next > end) return false;
@@ -223,7 +220,7 @@ export class Machines<P extends Process> {
     return true;
   }
 
-  /** Lets so many milliseconds pass. */
+  /** Advances simulated time. */
   run(milliseconds: number): void {
     const end = this.time + milliseconds;
     while (this.step(end));
@@ -259,7 +256,7 @@ export class Machines<P extends Process> {
     for (const due of held ?? []) this.events.push(this.time, run, due.f);
   }
 
-  /** Whatever runs on the machine when the message arrives gets it. */
+  /** Delivers a message to the process that is running when it arrives. */
   private deliver(from: string, to: string, text: string, delay: number): void {
     const machine = this.machines.get(to);
     if (machine === undefined) return;
@@ -287,7 +284,7 @@ export class Machines<P extends Process> {
       time: () => Math.floor(EPOCH + this.time * rate + machine.clock.ahead),
       random: () => random.next(),
       after,
-      // What comes in within a moment is taken in the same turn, or in the next.
+      // The random delay decides whether input that arrives at about the same time is handled in this turn or the next.
       soon: (f) => void this.events.push(this.time + this.random.next() * 0.05, run, f),
       send: (to, envelopes) => {
         if (machine.run !== run) return;
@@ -303,10 +300,7 @@ export class Machines<P extends Process> {
     };
   }
 
-  /**
-   * A write has a moment at which it is made, and a later one at which the process is told. A crash between the two leaves behind what nobody
-   * knows of.
-   */
+  /** Simulates a write, which becomes durable some time before the process is told. A crash in between leaves data that was never acknowledged. */
   private write(machine: Machine<P>, run: Run<P>, changes: readonly Change[], done: (error?: Error) => void): void {
     if (machine.run !== run) return;
     const { fault } = machine;
@@ -319,7 +313,7 @@ export class Machines<P extends Process> {
     const told = made + this.random.between(0, least);
     const isMade = fault?.type !== 'error' || fault.isMade;
     this.after(made, () => {
-      // The disk is not told of a process that stands still, but of one that ended it is.
+      // The write proceeds if the process is paused, but not if it has ended.
       if (machine.run !== run) return;
       if (isMade) machine.records.apply(changes);
       if (fault?.type === 'crash-after') this.endRun(machine, run);
@@ -335,7 +329,7 @@ export class Machines<P extends Process> {
   }
 }
 
-/** What is on the disk of a machine: it outlives the processes that run there. */
+/** The contents of a machine's disk, which survive its processes. */
 class Records {
   private readonly records: Map<string, readonly [Key, string]> = new Map();
 
@@ -345,7 +339,7 @@ class Records {
     );
   }
 
-  /** All of the changes: src/node/server/disk writes them as one record. */
+  /** Applies the changes atomically, as the real disk does. */
   apply(changes: readonly Change[]): void {
     for (const { key, value } of changes) {
       const id = `${key.group}/${key.part}/${key.index}`;
@@ -355,22 +349,20 @@ class Records {
   }
 }
 
-/** What a disk does wrong at a write, once. */
+/** A fault that affects one write. */
 export type WriteFault =
-  /** The machine loses its power: before anything is written; or when all is, and nobody was told. */
+  /** The machine loses power, either before the write, or after the write but before its acknowledgement. */
   | { readonly type: 'crash-before' | 'crash-after' }
-  /** The write ends with an error, and whether it was made is not known. */
+  /** The write reports an error. `isMade` says whether it reached the disk anyway. */
   | { readonly type: 'error'; readonly isMade: boolean }
-  /** The write takes so many milliseconds more. */
+  /** The write takes this many extra milliseconds. */
   | { readonly type: 'stall'; readonly for: number };
 
-/** Events in the order of their time, and first come, first served where that is the same: a binary heap. */
-
-/** Something that will happen. `R`: the run of a process. */
+/** A scheduled event. `R` is the run of a process. */
 interface Due<R> {
   readonly at: number;
   readonly order: number;
-  /** What it happens to; `undefined`: it happens in the world outside. */
+  /** The run that the event belongs to, if any. */
   readonly run: R | undefined;
   readonly f: () => void;
 }
@@ -379,13 +371,10 @@ function isBefore(a: Due<unknown>, b: Due<unknown>): boolean {
   return a.at < b.at || (a.at === b.at && a.order < b.order);
 }
 
+/** A binary heap of events, ordered by time and then by insertion. */
 class Events<R> {
   private readonly heap: Due<R>[] = [];
   private order = 0;
-
-  get size(): number {
-    return this.heap.length;
-  }
 
   push(at: number, run: R | undefined, f: () => void): void {
     const due: Due<R> = { at, order: this.order++, run, f };
@@ -401,7 +390,7 @@ class Events<R> {
     heap[n] = due;
   }
 
-  /** When the next one is; `undefined`: there is none. */
+  /** The time of the next event, if there is one. */
   next(): number | undefined {
     return this.heap[0]?.at;
   }
@@ -415,7 +404,7 @@ class Events<R> {
     return first;
   }
 
-  /** Puts an element into the place of the first one, and then where it belongs. */
+  /** Replaces the root with `due`, and sifts it down. */
   private sink(due: Due<R>): void {
     const { heap } = this;
     let n = 0;

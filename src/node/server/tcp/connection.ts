@@ -1,55 +1,55 @@
 import type { Socket } from 'node:net';
 import { checksum, encodeFrame, encodeHead, FrameError, FrameReader, type Seal } from './frames.ts';
 
-/** What one side of a connection does with it. */
+/** The callbacks of a connection. */
 interface Handlers {
-  /** A frame has come. @throws FrameError to end the connection */
+  /** Handles a frame. @throws FrameError to close the connection */
   frame(body: Buffer): void;
-  /** It has ended; `reason` if it was this side that had enough. Called once. */
+  /** Called once when the connection closes. `reason` is set if this side closed it because of a problem. */
   closed(reason: string | undefined): void;
 }
 
-/** Before the other side is known, a frame has no more than so many bytes. */
+/** The maximum frame size before the handshake completes, in bytes. */
 const MAX_STRANGERS_FRAME = 8192;
-/** The longest message between servers, in bytes: the longest snapshot. */
+/** The maximum frame size after the handshake, in bytes. It also limits the size of a snapshot. */
 const MAX_FRAME: number = 256 * 2 ** 20;
 /**
- * What may wait to be sent, in bytes, before more is lost. A server that comes back asks again for what it lacks; until what waits has reached it, it hears of no
- * leader, and stands itself.
+ * Messages are dropped while more than this many bytes are queued. A longer queue would delay heartbeats to a recovering server so much that it would
+ * run for election.
  */
 export const MAX_WAITING: number = 8 * 2 ** 20;
 
-/** A socket that speaks in frames, with a bound on everything that can pile up. */
+/** A socket that carries frames, with bounded buffers. */
 export class Connection {
   private readonly socket: Socket;
   private readonly reader = new FrameReader(checksum, MAX_STRANGERS_FRAME);
   private seal: Seal = checksum;
   private reason: string | undefined;
-  /** Beats since the other side said something. */
+  /** The number of beats since data last arrived. */
   private silence = 0;
 
   constructor(socket: Socket, handlers: Handlers) {
     this.socket = socket;
     socket.on('data', (chunk: Buffer) => this.take(chunk, handlers));
-    // What went wrong is of no interest: the connection closes, and is made again.
+    // Errors can be ignored, because `close` follows and the dialer reconnects.
     socket.on('error', () => {});
     socket.on('close', () => handlers.closed(this.reason));
   }
 
-  /** The other side is known: from now on its frames may be long, and both sides use these seals. */
+  /** After the handshake, switches to the session's seals and allows large frames. */
   become(incoming: Seal, outgoing: Seal): void {
     this.reader.become(incoming, MAX_FRAME);
     this.seal = outgoing;
   }
 
-  /** Is so much waiting to be sent that a text would be lost? */
+  /** Whether `send` would drop a message now. */
   isFull(): boolean {
     return this.socket.writableLength > MAX_WAITING;
   }
 
   /**
-   * Sends a text, or loses it, if too much waits already: protocols bear the loss of messages. The connection stays, as what waits may be one
-   * long snapshot; if the other side takes nothing at all, `beat` finds out.
+   * Sends a message, or drops it if the queue is full, because the protocols tolerate loss. A full queue does not close the connection, because it may
+   * hold one large snapshot. `beat` detects a dead peer.
    */
   send(text: string | readonly Buffer[]): void {
     if (this.isFull() || this.socket.destroyed) return;
@@ -60,9 +60,9 @@ export class Connection {
   }
 
   /**
-   * Says that this side is there, if it says nothing else. Beats are counted, and not time: a process that stood still finds its timers first, and
-   * then all that was said to it.
-   * @param patience beats without a word after which the other side is not there
+   * Sends a keep-alive if the connection is idle, and closes it if the peer is silent. Silence is counted in beats rather than time, because a paused
+   * process runs its timers before it reads the data that has arrived.
+   * @param patience the number of silent beats after which the connection is closed
    */
   beat(patience: number): void {
     if (this.silence >= patience) return this.end('it says nothing any more');
@@ -70,7 +70,7 @@ export class Connection {
     if (this.socket.writableLength === 0) this.send('');
   }
 
-  /** Sends a last text, and ends. */
+  /** Sends a final message, and closes the connection. */
   dismiss(text: string): void {
     this.socket.end(encodeFrame(text, this.seal));
     this.socket.destroySoon();

@@ -2,17 +2,20 @@ import { createHmac, hkdfSync, scryptSync, timingSafeEqual } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { assert } from '../../../core/index.ts';
 
-/** Seals prove that a frame is the one that the other side sent. */
+/**
+ * The framing of connections between servers. A frame consists of the length of its body (4 bytes, big-endian), a seal, and the body. A seal is a
+ * checksum, or a MAC if the cluster has a key.
+ */
 
-/** The seals of one direction of a connection. */
+/** Computes the seals for one direction of a connection. */
 export interface Seal {
-  /** How many bytes each has. */
+  /** The size of a seal, in bytes. */
   readonly size: number;
-  /** The seal of the next frame, whose body comes in one part or several. */
+  /** Computes the seal of the next frame. The body may be split into parts. */
   next(...body: readonly Uint8Array[]): Uint8Array;
 }
 
-/** Finds bits that changed on the way, which TCP's own checksum lets through now and then. */
+/** A CRC-32, which catches the corruption that TCP's weak checksum occasionally misses. */
 export const checksum: Seal = {
   size: 4,
   next: (...body) => {
@@ -24,10 +27,7 @@ export const checksum: Seal = {
 
 const MAC_SIZE = 16;
 
-/**
- * Codes that only who has the key can make (HMAC-SHA-256, its first half). Each is for the body and for the place of the frame in the
- * connection, so that none can be left out, sent again, or come in another order.
- */
+/** A MAC (HMAC-SHA-256, truncated to 16 bytes) over the body and the frame's sequence number, so that frames cannot be forged, dropped, replayed or reordered. */
 export function authentication(key: Uint8Array): Seal {
   const place = Buffer.alloc(8);
   let count = 0n;
@@ -42,26 +42,26 @@ export function authentication(key: Uint8Array): Seal {
   };
 }
 
-/** The key of a cluster, from a text that its operators share. Slow on purpose: who wants to guess the text pays for each guess. */
+/** Derives the cluster's key from the shared secret. scrypt is deliberately slow, which makes guessing expensive. */
 export function keyFrom(secret: string): Buffer {
   return scryptSync(secret, 'lockstep peers', 32);
 }
 
-/** Shows that one has the key, without showing the key. `role`: so that nobody can show what was shown to him. */
+/** Proves possession of the key without revealing it. `role` prevents reflecting a proof back to its sender. */
 export function proof(key: Uint8Array, role: 'dialer' | 'acceptor', ...said: readonly Uint8Array[]): Buffer {
   const mac = createHmac('sha256', key).update(role);
   for (const bytes of said) mac.update(lengthOf(bytes)).update(bytes);
   return mac.digest();
 }
 
-/** A key for one direction of one connection: of no use for another. */
+/** Derives the key for one direction of one connection. */
 export function sessionKey(key: Uint8Array, role: 'dialer' | 'acceptor', ...said: readonly Uint8Array[]): Buffer {
   return Buffer.from(
     hkdfSync('sha256', key, Buffer.concat(said.flatMap((bytes) => [lengthOf(bytes), bytes])), `frames of the ${role}`, 32),
   );
 }
 
-/** Compares without saying, by the time it takes, where two secrets differ. */
+/** Compares two secrets in constant time. */
 export function isSame(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && timingSafeEqual(a, b);
 }
@@ -72,12 +72,7 @@ function lengthOf(bytes: Uint8Array): Buffer {
   return length;
 }
 
-/**
- * What stands between the bytes of a connection and the messages in them. A frame is the length of its body (4 bytes, big-endian), a seal,
- * and the body.
- */
-
-/** The other side does not speak this protocol: the connection is of no more use. */
+/** The peer has violated the wire protocol, so the connection must be closed. */
 export class FrameError extends Error {
   constructor(message: string) {
     super(message);
@@ -87,7 +82,7 @@ export class FrameError extends Error {
 
 const LENGTH_SIZE = 4;
 
-/** A frame with this text as its body, in UTF-8. */
+/** Encodes a string as a frame, in UTF-8. */
 export function encodeFrame(text: string, seal: Seal): Buffer {
   const start = LENGTH_SIZE + seal.size;
   const size = Buffer.byteLength(text);
@@ -98,7 +93,7 @@ export function encodeFrame(text: string, seal: Seal): Buffer {
   return frame;
 }
 
-/** What stands before a body that is in parts. */
+/** Encodes the length and the seal of a frame whose body is sent in parts. */
 export function encodeHead(body: readonly Uint8Array[], seal: Seal): Buffer {
   const head = Buffer.allocUnsafe(LENGTH_SIZE + seal.size);
   head.writeUInt32BE(body.reduce((size, part) => size + part.length, 0));
@@ -106,32 +101,31 @@ export function encodeHead(body: readonly Uint8Array[], seal: Seal): Buffer {
   return head;
 }
 
-/** Finds the frames in the bytes of a connection, however they are cut into chunks. */
+/** Splits a byte stream into frames. */
 export class FrameReader {
   private seal: Seal;
   private limit: number;
   private chunks: Buffer[] = [];
   private length = 0;
-  /** How many bytes are needed before there is anything to do. */
+  /** How many bytes must be buffered before `next` can make progress. */
   private wanted = LENGTH_SIZE;
 
-  /** @param limit the greatest length of a body, in bytes */
+  /** @param limit the maximum size of a body, in bytes */
   constructor(seal: Seal, limit: number) {
     [this.seal, this.limit] = [seal, limit];
   }
 
-  /** From the next frame on there are other seals, and another limit: the other side is known now. */
+  /** Changes the seal and the size limit, starting with the next frame. */
   become(seal: Seal, limit: number): void {
     [this.seal, this.limit, this.wanted] = [seal, limit, LENGTH_SIZE];
   }
 
-  /** More bytes have come in. */
   push(chunk: Buffer): void {
     this.chunks.push(chunk);
     this.length += chunk.length;
   }
 
-  /** The body of the next frame, if all of it is there. @throws FrameError where it is longer than the limit, or not what was sent */
+  /** Returns the next frame's body once it is complete. @throws FrameError if it exceeds the limit or its seal is wrong */
   next(): Buffer | undefined {
     if (this.length < this.wanted) return undefined;
     const bytes = this.joined();

@@ -1,36 +1,41 @@
 import { randomBytes } from 'node:crypto';
 import { read } from '../../../core/index.ts';
+import { parsed } from '../../../replica/records.ts';
 import { authentication, checksum, FrameError, isSame, proof, type Seal, sessionKey } from './frames.ts';
 
 /**
- * How two servers find out that they are of one cluster. The dialer says hello: who it is, whom it wants, and what both must agree on. The
- * acceptor gives it a number that nobody had before; where there is a key, each shows that it has it. Then the acceptor says welcome, or why
- * not. All of it is JSON. A refusal, and the `lockstep` of a hello, stay as they are in all versions.
+ * The handshake with which two servers check that they belong to the same cluster. All messages are JSON.
+ *
+ * 1. The dialer sends a hello with both names and its cluster-wide settings.
+ * 2. The acceptor replies with a nonce. If the cluster has a key, each side proves that it has it.
+ * 3. The acceptor sends a welcome or a refusal.
+ *
+ * The format of a refusal, and the field `lockstep` of a hello, must stay the same in all versions.
  */
 
-/** The version of all that servers say to each other. */
+/** The version of the wire protocol between servers. */
 const VERSION = 1;
 
-/** One side. */
+/** This server's side of a handshake. */
 export interface Party {
   readonly self: string;
-  /** The name that its store was given when it was made: another one for each store. */
+  /** The unique id of the server's data folder. */
   readonly store: string;
-  /** Does it take part? Before that it only asks whether it may. */
+  /** Whether the server has joined. Until then it connects only to ask for permission. */
   readonly joined: boolean;
-  /** What must be the same on all servers, by the names that operators know. */
+  /** The cluster-wide settings, by the names that operators use. */
   readonly agreed: Readonly<Record<string, string>>;
-  /** What all servers of the cluster know, and nobody else. */
+  /** The cluster's key. */
   readonly key?: Uint8Array;
 }
 
-/** The other side is who it says it is. */
+/** The seals for a connection whose handshake has succeeded. */
 interface Session {
   readonly incoming: Seal;
   readonly outgoing: Seal;
 }
 
-/** Whoever wants to talk to this server. */
+/** A server that has dialled this one. */
 export interface Visitor {
   readonly name: string;
   readonly store: string;
@@ -42,23 +47,21 @@ interface Say {
   readonly text: string;
 }
 
-/** What the acceptor does about what the dialer has said. */
+/** The acceptor's next step in the handshake. */
 type Accepted =
   | Say
   | { readonly type: 'met'; readonly text: string; readonly session: Session; readonly visitor: Visitor }
   | { readonly type: 'refuse'; readonly text: string; readonly why: string };
 
-/** What the dialer does about what the acceptor has said. */
+/** The dialer's next step in the handshake. */
 export type Dialed = Say | { readonly type: 'met'; readonly session: Session } | { readonly type: 'refused'; readonly why: string };
 
 const { flag, index, name, peek, record, text } = read;
 
 function parse(body: Buffer): unknown {
-  try {
-    return JSON.parse(body.toString());
-  } catch {
-    throw new FrameError('what is no hello');
-  }
+  const data = parsed(body.toString());
+  if (data === undefined) throw new FrameError('what is no hello');
+  return data;
 }
 
 function refuse(why: string): Accepted {
@@ -71,14 +74,14 @@ function sessionOf(key: Uint8Array | undefined, own: 'dialer' | 'acceptor', said
   return own === 'dialer' ? { incoming: acceptor, outgoing: dialer } : { incoming: dialer, outgoing: acceptor };
 }
 
-/** What the two do not agree on, if there is anything. */
+/** Describes the first cluster-wide setting on which the two servers differ, if any. */
 function difference(visitor: string, theirs: Readonly<Record<string, string>>, ours: Party): string | undefined {
   const other = Object.keys({ ...ours.agreed, ...theirs }).find((what) => theirs[what] !== ours.agreed[what]);
   if (other === undefined) return undefined;
   return `${visitor} has ${other} ${theirs[other] ?? 'unset'}, and ${ours.self} has ${ours.agreed[other] ?? 'unset'}`;
 }
 
-/** The side that was called. */
+/** The handshake of the side that accepts the connection. */
 export class Acceptor {
   private readonly party: Party;
   private readonly meet: (visitor: Visitor) => string | undefined;
@@ -86,12 +89,12 @@ export class Acceptor {
   private hello: Buffer | undefined;
   private visitor: Visitor | undefined;
 
-  /** @param meet why the visitor, who is who he says, is not welcome; `undefined`: he is */
+  /** @param meet returns a refusal for an authenticated visitor, or `undefined` to accept it */
   constructor(party: Party, meet: (visitor: Visitor) => string | undefined) {
     [this.party, this.meet] = [party, meet];
   }
 
-  /** @throws FrameError where no server would say that */
+  /** Handles the dialer's next message. @throws FrameError if it is invalid */
   take(body: Buffer): Accepted {
     return this.hello === undefined ? this.greeted(body) : this.shown(parse(body), this.hello);
   }
@@ -135,7 +138,7 @@ export class Acceptor {
   }
 }
 
-/** The side that calls. */
+/** The handshake of the side that opens the connection. */
 export class Dialer {
   readonly hello: string;
   private readonly party: Party;
@@ -149,7 +152,7 @@ export class Dialer {
     this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, nonce });
   }
 
-  /** @throws FrameError where no server would say that */
+  /** Handles the acceptor's next message. @throws FrameError if it is invalid */
   take(body: Buffer): Dialed {
     const said = parse(body);
     const refusal = text(peek(said, 'refusal'));

@@ -10,15 +10,15 @@ export interface Address {
   readonly port: number;
 }
 
-/** The times of connections, in milliseconds. */
+/** The timing of connections, in milliseconds unless noted. */
 export const TIMES = {
-  /** How long it may take until the other side has said who it is. */
+  /** The time limit of the handshake. */
   handshake: 2000,
-  /** Each side says something at least so often, */
+  /** The interval between keep-alives. */
   beat: 500,
-  /** and one that has said nothing for so many beats is not there. A link that hangs is made anew about as fast as a leader is replaced. */
+  /** The number of silent beats after which a link is reconnected. This takes about as long as replacing a leader. */
   patience: 6,
-  /** The pause before the second attempt to connect; it doubles up to the last. */
+  /** The first delay before reconnecting. It doubles up to `lastPause`. */
   firstPause: 20,
   lastPause: 1000,
 } as const;
@@ -28,15 +28,15 @@ export interface LinkOptions {
   readonly to: string;
   readonly address: Address;
   readonly tls?: SecureContext;
-  /** The other side has let this one in. */
+  /** The handshake has succeeded. */
   met(): void;
-  /** The other side does not want this one, or is not who it should be. It is asked again. */
+  /** The peer has refused this server, or failed to authenticate. The link will retry. */
   refused(why: string): void;
   /** A connection has ended because something was wrong with it. */
   broken(why: string): void;
 }
 
-/** The connection on which this server speaks to another one. It is made again when it breaks. */
+/** The outgoing connection to one other server. It reconnects when it breaks. */
 export class Link {
   private readonly options: LinkOptions;
   private connection: Connection | undefined;
@@ -51,12 +51,12 @@ export class Link {
     this.dial();
   }
 
-  /** Sends a text, which may be in parts, or loses it: there may be no connection. */
+  /** Sends a message, which may be split into buffers. It is dropped if the link is down. */
   send(text: string | readonly Buffer[]): void {
     if (this.isMet) this.connection?.send(text);
   }
 
-  /** Would a text be lost? */
+  /** Whether `send` would drop a message now. */
   isFull(): boolean {
     return !this.isMet || this.connection?.isFull() !== false;
   }
@@ -69,7 +69,7 @@ export class Link {
     if (this.isMet) this.connection?.beat(TIMES.patience);
   }
 
-  /** The other side has called: it is there again, and there is nothing to wait for. */
+  /** Reconnects at once, because an incoming connection shows that the peer is back. */
   hurry(): void {
     if (!this.isPausing) return;
     clearTimeout(this.timer);
@@ -128,7 +128,7 @@ export class Link {
     this.isMet = false;
     if (this.isClosed) return;
     if (reason !== undefined) this.options.broken(reason);
-    // Not all at once, when a server comes back that all others wait for.
+    // The delay has jitter, so that the servers do not all reconnect at once.
     this.isPausing = true;
     this.timer = setTimeout(() => this.dial(), this.pause * (0.5 + Math.random() / 2));
     this.pause = Math.min(this.pause * 2, TIMES.lastPause);

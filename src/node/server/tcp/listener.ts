@@ -5,19 +5,19 @@ import { Acceptor, type Party, type Visitor } from './handshake.ts';
 import { type Address, TIMES } from './link.ts';
 import { listen } from './listen.ts';
 
-/** The most connections at once that have not said whose they are. One more ends the oldest. */
+/** The maximum number of connections with an unfinished handshake. Beyond it, the oldest is closed. */
 export const MAX_STRANGERS = 256;
 
 export interface ListenerOptions {
   readonly party: Party;
   readonly tls?: TlsOptions;
-  /** Why a server, which is who it says, is not welcome; `undefined`: it is. */
+  /** Returns a refusal for an authenticated server, or `undefined` to accept it. */
   meet(visitor: Visitor): string | undefined;
-  /** A server that takes part has connected. */
+  /** A server has completed the handshake. */
   met(name: string): void;
-  /** What a server that takes part has sent. @throws FrameError where no server sends that */
+  /** Handles a frame from a server that has joined. @throws FrameError if it is invalid */
   receive(from: string, body: Buffer): void;
-  /** Somebody was refused, or a connection ended because something was wrong with it. `who`: a name, or an address. */
+  /** Reports a refused or broken connection. `who` is a name or an address. */
   broken(who: string, why: string): void;
 }
 
@@ -31,13 +31,13 @@ function placeOf(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort}`;
 }
 
-/** Takes the connections of the other servers. */
+/** Accepts connections from the other servers. */
 export class Listener {
   private readonly options: ListenerOptions;
   private readonly server: Server;
-  /** Connections of nobody knows whom, oldest first. */
+  /** The connections with an unfinished handshake, oldest first. */
   private readonly strangers: Map<string, Stranger> = new Map();
-  /** One connection for each server: a new one takes the place of the old one, which is dead, or soon will be. */
+  /** The current connection of each server. A new connection replaces the old one, which is presumably dead. */
   private readonly known: Map<string, Connection> = new Map();
   private readonly sockets: Set<Socket> = new Set();
 
@@ -50,7 +50,7 @@ export class Listener {
     this.server.on('tlsClientError', (error: Error, socket: Socket) => this.broken(socket, error.message));
   }
 
-  /** @returns the port, also where any was asked for (0). @throws Error where it is taken */
+  /** Starts listening, and returns the actual port. @throws Error if the port is taken */
   listen({ host, port }: Address): Promise<number> {
     return listen(this.server, host, port, (error) => this.options.broken('the port for other servers', error.message));
   }

@@ -7,7 +7,7 @@ import { type Address, Link, TIMES } from './link.ts';
 import { Listener } from './listener.ts';
 import { Sender } from './sender.ts';
 
-/** The certificate of a server, its key, and that of the authority that signs those of all servers: the contents of PEM files. */
+/** The contents of three PEM files: the server's certificate, its private key, and the certificate of the cluster's CA. */
 export interface Certificates {
   readonly cert: string;
   readonly key: string;
@@ -16,28 +16,27 @@ export interface Certificates {
 
 interface PeersOptions {
   readonly party: Party;
-  /** The other servers. */
   readonly others: Readonly<Record<string, Address>>;
   readonly tls?: Certificates;
-  /** Why a server that is who it says is not welcome; `undefined`: it is. */
+  /** Returns a refusal for an authenticated server, or `undefined` to accept it. */
   meet(visitor: Visitor): string | undefined;
   receive(from: string, envelopes: readonly Envelope[]): void;
-  /** What servers tell each other before any message: see ../directory.ts. `text` gives a JSON object. */
+  /** The directory that servers exchange before any message (see ../directory.ts). `text` returns a JSON object. */
   readonly directory?: { text(): string; merge(from: string, data: unknown): void };
-  /** Something is wrong with the connection with a server, or with whoever has that address. */
+  /** Reports a problem with a connection. `who` is a name or an address. */
   broken(who: string, why: string): void;
 }
 
-/** Another server does not want this one. */
+/** Another server has refused this one. */
 export class RefusedError extends Error {}
 
-/** What is done when another server has let this one in, or has refused it. */
+/** Callbacks for the outcome of an outgoing handshake. */
 interface Told {
   refused(to: string, why: string): void;
   met(): void;
 }
 
-/** The connections of a server with all others: one for each and direction. */
+/** The connections to all other servers, one per server and direction. */
 export class Peers {
   private readonly options: PeersOptions;
   private readonly listener: Listener;
@@ -47,7 +46,7 @@ export class Peers {
   private readonly added: Map<string, Address> = new Map();
   /** The servers that have not been sent the newest directory. */
   private readonly uninformed: Set<string> = new Set();
-  /** Makes the link to one server, once this one takes part. */
+  /** Creates the link to one server. It is set by `dial`. */
   private connect: ((to: string, address: Address) => void) | undefined;
   private readonly beating: NodeJS.Timeout;
 
@@ -65,18 +64,18 @@ export class Peers {
     this.beating = setInterval(() => this.beat(), TIMES.beat);
   }
 
-  /** @returns the port, also where any was asked for (0). @throws Error where it is taken */
+  /** Starts listening, and returns the actual port. @throws Error if the port is taken */
   listen(address: Address): Promise<number> {
     return this.listener.listen(address);
   }
 
-  /** Connects with all others. */
+  /** Connects to all other servers. */
   dial(party: Party): void {
     this.connect = this.link(party, { refused: (to, why) => this.options.broken(to, why), met: () => {} });
     for (const [name, address] of this.added) this.connect(name, address);
   }
 
-  /** Connects with one more server, or with a known one at another address. */
+  /** Connects to a new server, or to a known server at a new address. */
   add(name: string, address: Address): void {
     this.added.set(name, address);
     this.connect?.(name, address);
@@ -89,16 +88,16 @@ export class Peers {
   }
 
   /**
-   * Asks all others whether they would have this server, which has not taken part yet. Resolves when all have said yes.
-   * @throws RefusedError when one says no
-   * @throws Error when the signal comes
+   * Asks all other servers whether this server may join, and resolves when all have agreed.
+   * @throws RefusedError if one refuses
+   * @throws Error if the signal is aborted
    */
   async ask(party: Party, signal?: AbortSignal): Promise<void> {
     try {
       await new Promise<void>((resolve, reject) => {
         const giveUp = (): void => reject(new Error('stopped before it took part'));
         signal?.addEventListener('abort', giveUp, { once: true });
-        // A signal that came earlier does not come again.
+        // A signal that is already aborted fires no event.
         if (signal?.aborted === true) return giveUp();
         const met = (): void => {
           if (this.missing().length === 0) resolve();
@@ -111,12 +110,12 @@ export class Peers {
     }
   }
 
-  /** The others that are not connected. */
+  /** Lists the servers that are not connected. */
   missing(): readonly string[] {
     return Object.keys(this.options.others).filter((name) => !this.isThere(name));
   }
 
-  /** Can another server be told something at the moment? */
+  /** Whether the link to a server is up. */
   isThere(name: string): boolean {
     return this.links.get(name)?.isThere() === true;
   }
@@ -141,13 +140,13 @@ export class Peers {
     else throw new FrameError('what no server sends');
   }
 
-  /** A link that is full loses messages, too, so none of them overtakes the directory. */
+  /** Sends the directory if it is due. If the link is full, it drops other messages too, so none can overtake the directory. */
   private inform(to: string): void {
     const [link, { directory }] = [this.links.get(to), this.options];
     if (directory !== undefined && link?.isFull() === false && this.uninformed.delete(to)) link.send(directory.text());
   }
 
-  /** Connects with the servers that were listed at the start. @returns what connects with one more */
+  /** Connects to the servers that were listed at the start. Returns a function that connects to one more. */
   private link(party: Party, told: Told): (to: string, address: Address) => void {
     this.hangUp();
     const { others, tls, broken } = this.options;

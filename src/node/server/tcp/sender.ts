@@ -4,9 +4,7 @@ import type { Envelope } from '../world/envelope.ts';
 import { MAX_WAITING } from './connection.ts';
 import type { Link } from './link.ts';
 
-/** JSON of plain data that may be so long that to make it at once would hold up everything else. */
-
-/** A text for the same data as that of `JSON.stringify`, in pieces of not much more characters than the limit. */
+/** Serializes data as JSON in pieces of about `limit` characters at most, so that a large message does not block the server. */
 export function* piecesOf(x: unknown, limit: number): Generator<string> {
   if (typeof x === 'string') return yield* stringOf(x, limit);
   if (typeof x !== 'object' || x === null || !isLong(x, limit)) return yield JSON.stringify(x) ?? 'null';
@@ -27,7 +25,7 @@ export function* piecesOf(x: unknown, limit: number): Generator<string> {
   yield '}';
 }
 
-/** The two halves of a character that is cut are written as numbers, and are that character again when they are read. */
+/** Serializes a string in pieces. A surrogate pair that is split is written as two escapes, which parse back to the same character. */
 function* stringOf(x: string, limit: number): Generator<string> {
   if (x.length <= limit) return yield JSON.stringify(x);
   yield '"';
@@ -35,17 +33,17 @@ function* stringOf(x: string, limit: number): Generator<string> {
   yield '"';
 }
 
-/** The length of a text, in characters; a single message may be longer. */
+/** The target length of a frame, in characters. A single message may be longer. */
 const PORTION = 2 ** 20;
-/** A message of more characters than this is long. It is written in pieces of about this length, */
+/** A message above this length counts as long, and is serialized in pieces of about this length. */
 const PIECE = 2 ** 16;
-/** unless it is the first long one of a turn, and not longer than this: that may be an entry that clients wait for. */
+/** The first long message of a turn is sent at once if it is below this length, because clients may be waiting for its entries. */
 const AT_ONCE = 2 ** 21;
 
-/** Sends messages to one server. Later messages may overtake a long one, above all the leader's heartbeats. */
+/** Sends messages to one server. Later messages, in particular heartbeats, may overtake a long one. */
 export class Sender {
   private readonly link: Link;
-  /** Long messages that are not sent yet, how long they are together, and whether one is being written. */
+  /** The long messages that are not sent yet. `length` is their total length. */
   private readonly waiting: Envelope[] = [];
   private length = 0;
   private isWriting = false;
@@ -54,7 +52,7 @@ export class Sender {
     this.link = link;
   }
 
-  /** Sends them in texts of about `PORTION`: all of a turn together may be longer than a text can be. */
+  /** Sends envelopes in frames of about `PORTION` characters, because a whole turn could exceed the maximum string length. */
   send(envelopes: readonly Envelope[]): void {
     let [texts, length]: [string[], number] = [[], 0];
     let hasLong = false;
@@ -80,7 +78,7 @@ export class Sender {
     if (!this.isWriting) void this.write();
   }
 
-  /** A long message waits, or is lost if too much waits already. */
+  /** Queues a long message, or drops it if the queue is full. */
   private wait(envelope: Envelope): void {
     if (this.length > MAX_WAITING) return;
     this.waiting.push(envelope);
@@ -97,11 +95,11 @@ export class Sender {
   }
 }
 
-/** After each piece of a long text everything else has so many times the time that the piece has taken, and so many milliseconds at least: clients wait for many turns. */
+/** After each piece, serialization pauses for `SHARE` times as long as the piece took, and for at least `LEAST_PAUSE` milliseconds, so that clients are served. */
 const SHARE = 3;
 const LEAST_PAUSE = 2;
 
-/** The text of some data, a piece at a time. */
+/** Serializes data as JSON, pausing between pieces. */
 async function bytesOf(x: unknown): Promise<readonly Buffer[]> {
   const bytes: Buffer[] = [];
   let [text, began] = ['', performance.now()];

@@ -1,48 +1,48 @@
 import type { LoggedRequest, ReadRequest, Reply } from '../../../client/index.ts';
 import { asRecord } from '../../../core/assert.ts';
 
-/** What servers send each other: messages of the protocol, and what clients of one server want from the leader of a group. */
+/** The envelopes that servers exchange: protocol messages, and client requests with their replies. */
 
-/** A message of the group's protocol, as plain data; `decode` of the protocol says whether it is one. */
+/** A message of the group's protocol, as plain data. The protocol's `decode` validates it. */
 export interface ProtocolEnvelope {
   readonly kind: 'protocol';
   readonly group: number;
   readonly m: unknown;
-  /** Nobody waits for it but the receiver: all else goes first. */
+  /** Set if no client waits for the message, so other messages may overtake it. */
   readonly isPatient?: true;
 }
 
-/** A request of a client of the sender. The operation in it is plain data, and the application's. */
+/** A request that the sender forwards for its client. The application decodes the operation. */
 export interface RequestEnvelope {
   readonly kind: 'request';
   readonly group: number;
   readonly request: LoggedRequest<unknown> | ReadRequest<unknown>;
 }
 
-/** What a client of the receiver is told. */
+/** A reply to one of the receiver's clients. */
 export interface ReplyEnvelope {
   readonly kind: 'reply';
   readonly group: number;
   readonly reply: Reply<unknown>;
-  /** The response is `undefined`, which JSON cannot say. */
+  /** Set if the response is `undefined`, which JSON cannot represent. */
   readonly isVoid?: boolean;
   /** The query threw this error, and there is no response. */
   readonly failure?: string;
 }
 
-/** The sender does not lead the group, and so did nothing about the request; `leader`: who does, as far as it knows. */
+/** The sender ignored a request because it is not the group's leader. `leader` is the leader that it knows of. */
 export interface RefusalEnvelope {
   readonly kind: 'refusal';
   readonly group: number;
   readonly client: string;
   readonly leader?: string;
-  /** The sender does lead the group, and the receiver is no member of it any more; there was no request. Older servers take it for a refusal. */
+  /** A leader's notice that the receiver is no longer a member. Older servers treat it as an ordinary refusal. */
   readonly removed?: boolean;
-  /** The sender leads, and hears no majority: the others need another leader. There was no request. Older servers take it for a refusal. */
+  /** A leader's notice that it hears no majority, so the others should elect a new leader. Older servers treat it as an ordinary refusal. */
   readonly deaf?: boolean;
 }
 
-/** What a server says of its version, in envelopes of every kind. Releases before 0.2.0 neither send it nor read it. */
+/** The sender's log formats, attached to envelopes of every kind. Releases before 0.2.0 neither send nor read them. */
 interface Announcement {
   readonly formats?: readonly [supported: number, enabled: number];
 }
@@ -91,8 +91,8 @@ function isEnvelope(x: unknown): x is Envelope {
 }
 
 /**
- * What another server says, from a value that JSON gave, which has no getters and inherits nothing; `undefined` where it is anything else. Messages of
- * protocols, operations and responses are looked at by those who know them.
+ * Validates the output of `JSON.parse` as a list of envelopes. Protocol messages, operations and responses are validated later, by the protocol and the
+ * application.
  */
 export function decodeEnvelopes(x: unknown): readonly Envelope[] | undefined {
   return Array.isArray(x) && x.every(isEnvelope) ? x : undefined;

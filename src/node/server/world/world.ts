@@ -3,59 +3,62 @@ import type { Envelope } from './envelope.ts';
 
 export type { Change, Key };
 
-/**
- * All that a server has to do with the world outside, so that a simulation can be the world: time, chance, other servers, and the disk.
- * Every function calls back later or not at all, and never before it returns.
- */
-
 /** Durable storage of one server. One write at a time. */
 export interface Disk {
-  /** All records, by group, part and index in ascending order. @throws Error where they cannot be read, or are not what was written */
+  /** Returns all records, sorted by group, part and index. @throws Error if they are unreadable or corrupted */
   read(): readonly (readonly [key: Key, value: string])[];
   /**
-   * Makes all of the changes, or none. `done` is called, perhaps at once, when they are on the disk and stay there, or with an error: then nobody
-   * knows which, and the server has to stop.
+   * Writes the changes atomically, and calls `done` when they are durable, possibly before it returns. After an error it is unknown whether they were
+   * written, so the server must stop.
    */
   write(changes: readonly Change[], done: (error?: Error) => void): void;
   close(): void;
 }
 
-/** Ends what was begun: a timer. */
+/** Cancels a timer. */
 export type Cancel = () => void;
 
-/** The world, as one server sees it. */
+/**
+ * A server's only access to time, randomness, other servers and the disk, so that a simulation can replace them all. Timer callbacks are never called
+ * synchronously.
+ */
 export interface World {
-  /** Milliseconds since some moment; never goes back. For timers. */
+  /** A monotonic clock in milliseconds, for timers. */
   now(): number;
-  /** Milliseconds since 1970, as the server's clock shows them: may jump. For what is written into entries. */
+  /** The wall-clock time in milliseconds since 1970, for log entries. It may jump. */
   time(): number;
-  /** From 0 up to, but without, 1. */
+  /** Returns a number in [0, 1). */
   random(): number;
   after(milliseconds: number, f: () => void): Cancel;
-  /** Soon, but after what has already come in. */
+  /** Calls `f` soon, but after the input that has already arrived. */
   soon(f: () => void): void;
-  /** To another server: they may come late, twice, in another order, or never; whole, or not at all. */
+  /** Sends envelopes to another server. They may be delayed, duplicated, reordered or lost, but never corrupted. */
   send(to: string, envelopes: readonly Envelope[]): void;
   readonly disk: Disk;
-  /** Every member announces its log formats, so releases that skip unknown commands must not run on this disk again. */
+  /** Called once every member announces its log formats. From then on, releases that skip unknown commands must not run on this disk. */
   upgraded?(): void;
   /** The leader has accepted a new member that listens at this address. Called before any message about that member is sent. */
   introduce?(name: string, address: string): void;
-  /** The server cannot go on: its process must end. Nothing of it is called after that. */
+  /** Reports a fatal error. The server does nothing more, and its process must exit. */
   fail(error: Error): void;
 }
 
-/** The world of a server that is a process: its clocks, its chance and its timers. Disk and connections are given. */
+/** The timers of Node.js. */
+export const realTimers: Pick<World, 'after' | 'soon'> = {
+  after: (milliseconds, f) => {
+    const timer = setTimeout(f, milliseconds);
+    return () => clearTimeout(timer);
+  },
+  soon: (f) => void setImmediate(f),
+};
+
+/** Combines the real clocks, timers and randomness with the given disk and connections. */
 export function realWorld(disk: Disk, send: (to: string, envelopes: readonly Envelope[]) => void, fail: (error: Error) => void): World {
   return {
     now: () => performance.now(),
     time: () => Date.now(),
     random: () => Math.random(),
-    after: (milliseconds, f) => {
-      const timer = setTimeout(f, milliseconds);
-      return () => clearTimeout(timer);
-    },
-    soon: (f) => void setImmediate(f),
+    ...realTimers,
     send,
     disk,
     fail,

@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Cutting } from '../../server/create-server.ts';
 import type { Server } from '../../server/server.ts';
 import { listen } from '../../server/tcp/listen.ts';
+import { messageOf } from '../../server/world/errors.ts';
 import type { Listening } from '../access/port.ts';
 import type { Access } from '../access/users.ts';
 import { LONGEST_LINE } from '../backup/backup.ts';
@@ -124,7 +125,7 @@ export async function serveHttp(server: Server<StoreOp, KvResponse>, options: Ht
     answer(request, server, context).then(
       (given) => respond(request, response, given),
       (error: unknown) => {
-        const message = error instanceof Error ? error.message : String(error);
+        const message = messageOf(error);
         respond(request, response, error instanceof HttpError ? error.answer : { status: 500, body: { error: 'internal', message } });
       },
     );

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
+import { messageOf } from '../../server/world/errors.ts';
 import type { Access, User } from '../access/users.ts';
 
 /** What every request goes through before anything is done for it: where it comes from, whose it is, and its body; and what an answer is. */
@@ -69,7 +70,7 @@ export async function bodyOf(request: IncomingMessage, limit: number = MAX_BODY)
   try {
     return JSON.parse(body.toString('utf8'));
   } catch (error) {
-    throw new HttpError(400, 'no-json', `the body is not JSON: ${error instanceof Error ? error.message : String(error)}`);
+    throw new HttpError(400, 'no-json', `the body is not JSON: ${messageOf(error)}`);
   }
 }
 

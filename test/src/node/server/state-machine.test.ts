@@ -72,12 +72,12 @@ describe('a replicated state machine', () => {
           if (deed === 'piece') one.prepare();
           if (deed === 'pieces') while (one.prepare() !== undefined);
           if (deed === 'snapshot') {
-            machine = one.shorter();
+            machine = one.nextSnapshot();
             one.install({ index: one.applied(), machine });
           }
           if (deed === 'restart') one = loaded(one.applied(), machine);
           expect(state(one)).toEqual(state(reference));
-          expect(state(loaded(one.applied(), one.shorter()))).toEqual(state(reference));
+          expect(state(loaded(one.applied(), one.nextSnapshot()))).toEqual(state(reference));
           expect(state(loaded(one.applied(), condenser(counters, TIMEOUT)(machine)))).toEqual(state(reference));
         }
       }),
@@ -96,7 +96,7 @@ describe('a replicated state machine', () => {
       const log = Array.from({ length: keys / 10 }, (_, n) => add(round * keys + n + 1, `key ${(round * keys) / 10 + n}`));
       for (const v of log) m.apply(v);
       for (let piece = m.prepare(); piece !== undefined; piece = m.prepare()) written += 1;
-      m.install({ index: m.applied(), machine: m.shorter() });
+      m.install({ index: m.applied(), machine: m.nextSnapshot() });
     }
     const all = (keys / 10) * rounds;
     expect(m.query({ key: `key ${all - 1}`, n: 0 })).toBe(1);
@@ -116,7 +116,7 @@ describe('a replicated state machine', () => {
       let size = 0;
       for (; !m.isLong(sizes); size += value.length) m.apply(value);
       while (m.prepare() !== undefined);
-      m.install({ index: m.applied(), machine: m.shorter() });
+      m.install({ index: m.applied(), machine: m.nextSnapshot() });
       return size;
     };
     expect(applied()).toBeLessThan(2 * sizes.leastSnapshotSize);

@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { messageOf } from '../../../server/world/errors.ts';
 import type { Version } from '../replies.ts';
 
 /** A thread for scripts, beside the server. */
@@ -111,7 +112,7 @@ export class ScriptThread {
       this.end(why);
       this.advance();
     };
-    worker.on('error', (error) => lost(`the script was ended: ${error instanceof Error ? error.message : error}`));
+    worker.on('error', (error) => lost(`the script was ended: ${messageOf(error)}`));
     worker.on('exit', () => lost('the script was ended'));
     worker.unref();
     own.unref();

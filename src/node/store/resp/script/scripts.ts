@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Result as Submitted } from '../../../server/server.ts';
+import { messageOf } from '../../../server/world/errors.ts';
 import { Store } from '../../kv/data/store.ts';
 import { type KeyResponse, type KvResponse, lengthOf, type StoreKeyOp, type StoreOp } from '../../kv/operations.ts';
 import * as reply from '../replies.ts';
@@ -177,7 +178,7 @@ class Wholes {
       return { said };
     } catch (error) {
       undo();
-      return error instanceof Elsewhere ? error : failed(error instanceof Error ? error.message : String(error));
+      return error instanceof Elsewhere ? error : failed(messageOf(error));
     }
   }
 

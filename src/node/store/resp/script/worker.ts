@@ -1,4 +1,5 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { messageOf } from '../../../server/world/errors.ts';
 import type { Version } from '../replies.ts';
 import { Interpreter } from './interpreter.ts';
 import type { Call, Said, ThreadData } from './script-thread.ts';
@@ -28,7 +29,7 @@ parentPort?.on('message', (words: readonly string[]) => {
   try {
     say({ said: interpreter.run(words) });
   } catch (error) {
-    say({ why: error instanceof Error ? error.message : String(error) });
+    say({ why: messageOf(error) });
   }
 });
 say('ready');
