@@ -1,48 +1,48 @@
 /**
- * Compares what engines say of one model. Only what is determined is compared: a complete search has one verdict and one number of states; which
- * violation is found first, and what was counted until then, is determined where one thread searches in the common order. A bounded engine can
- * contradict the others within its bound only.
+ * Compares the answers of several engines on one model. Only deterministic results are compared. A complete search has one verdict
+ * and one state count, but the first violation and the counts up to it are deterministic only with a single thread. A bounded engine
+ * can contradict the others only within its bound.
  */
 import type { Answer, ByName, Capabilities, EngineName } from '../engines/engine.ts';
 
-/** What became of an engine on a model. */
+/** The outcome of running one engine on one model. */
 export type Outcome =
   | { readonly kind: 'answer'; readonly answer: Answer; readonly bounded: boolean }
-  /** It cannot do this model; not a word on the model. */
+  /** The engine does not support this model. That says nothing about the model itself. */
   | { readonly kind: 'not run'; readonly why: string }
-  /** It did not do its work. */
+  /** The engine crashed or gave no usable answer. */
   | { readonly kind: 'failed'; readonly why: string; readonly output: string };
 
-/** What is known of a model from before. */
+/** The recorded result of a model. */
 export interface Expected {
   readonly verdict: Answer['verdict'];
   readonly property?: string;
   readonly generated?: number;
   readonly distinct?: number;
   readonly depth?: number;
-  /** States of the counterexample. */
+  /** The number of states in the counterexample. */
   readonly trace?: number;
 }
 
-/** Who says something: an engine, or the record. */
+/** The origin of a result: an engine, or the record. */
 type Source = EngineName | 'record';
 export type Field = 'verdict' | 'property' | 'generated' | 'distinct' | 'depth' | 'trace' | 'graph';
 
-/** What does not agree, in the words of each that has to do with it. */
+/** A field on which the sources disagree, with each source's value. */
 export interface Difference {
   readonly field: Field;
   readonly values: Readonly<Partial<Record<Source, string | number>>>;
 }
 
 export interface Comparison {
-  /** `agree`: at least two engines were compared, and nothing differs. */
+  /** `agree` means that at least two engines were compared and nothing differs. */
   readonly verdict: 'agree' | 'disagree' | 'incomplete';
   readonly differences: readonly Difference[];
   /** The engines that were compared with one another. */
   readonly compared: readonly EngineName[];
 }
 
-/** A statement on the model. */
+/** One source's result, in a form that can be compared. */
 interface Claim {
   readonly source: Source;
   readonly bounded: boolean;
@@ -52,16 +52,16 @@ interface Claim {
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
   readonly depth: number | undefined;
-  /** States of the counterexample. */
+  /** The number of states in the counterexample. */
   readonly trace: number | undefined;
-  /** Steps within which a bounded engine found nothing. */
+  /** The number of steps within which a bounded engine found no violation. */
   readonly bound: number | undefined;
-  /** A bounded engine that did not look at all properties: what it does not find may be there. */
+  /** True if a bounded engine skipped some properties, so it may have missed a violation. */
   readonly partial: boolean;
 }
 
 interface Conditions {
-  /** Threads of each engine. */
+  /** The number of threads per engine. */
   readonly workers: number;
 }
 
@@ -82,7 +82,9 @@ export function compare(
   const compared = [
     ...new Set(
       claims.flatMap((a) =>
-        claims.filter((b) => a !== b && (a.bounded ? !b.bounded && bears(a, b) : !b.bounded || bears(b, a))).map(() => a.source),
+        claims
+          .filter((b) => a !== b && (a.bounded ? !b.bounded && isComparable(a, b) : !b.bounded || isComparable(b, a)))
+          .map(() => a.source),
       ),
     ),
   ].filter((source) => source !== 'record');
@@ -91,7 +93,7 @@ export function compare(
   return { verdict, differences, compared };
 }
 
-/** What an answer is worth. An engine that needs types, or knows less of the language, refuses models that are all right: that is no verdict on them. */
+/** Classifies an answer. An engine that needs types or supports less of TLA+ may reject a valid model, so that counts as "not run". */
 export function outcomeOf(answer: Answer, capabilities: Capabilities): Outcome {
   const { verdict, error, message } = answer;
   const bounded = capabilities.check === 'bounded';
@@ -100,7 +102,7 @@ export function outcomeOf(answer: Answer, capabilities: Capabilities): Outcome {
   return { kind: 'answer', answer, bounded };
 }
 
-/** None where nothing was decided: a limit was reached, or the engine did not answer. */
+/** Returns no claim if the engine reached a limit or did not answer. */
 function claimOf(outcome: Outcome): readonly Claim[] {
   if (outcome.kind !== 'answer') return [];
   const { answer, bounded } = outcome;
@@ -119,11 +121,11 @@ function recorded(expected: Expected): Claim {
 
 const FIELDS: readonly Exclude<Field, 'graph'>[] = ['verdict', 'property', 'generated', 'distinct', 'depth', 'trace'];
 
-/** What a claim says of a field where that is determined; undefined where it is not, or not told. */
+/** Returns a claim's value for a field, or undefined if it is missing or not deterministic. */
 function determined(claim: Claim, field: Exclude<Field, 'graph'>, { workers }: Conditions): string | number | undefined {
   const { verdict } = claim;
   const inOrder = workers === 1;
-  // Where a violation of liveness is found depends on when the engine looks for one.
+  // The counts at a liveness violation depend on when the engine runs its liveness check, so they are not compared.
   const counted = verdict === 'ok' || ((verdict === 'safety' || verdict === 'deadlock') && inOrder);
   switch (field) {
     case 'verdict':
@@ -135,14 +137,14 @@ function determined(claim: Claim, field: Exclude<Field, 'graph'>, { workers }: C
     case 'distinct':
       return counted ? claim[field] : undefined;
     case 'depth':
-      // Several threads may reach a state on a way that is not the shortest first.
+      // With several threads, a state may be reached first by a path that is not the shortest.
       return counted && inOrder ? claim.depth : undefined;
     case 'trace':
       return counted && verdict !== 'ok' ? claim.trace : undefined;
   }
 }
 
-/** The claims that say something of a field, if they do not say the same. Where verdicts differ, their numbers have nothing to do with each other. */
+/** Reports a field on which the claims disagree. If their verdicts differ, their other fields are not compared. */
 function fieldDifference(claims: readonly Claim[], field: Exclude<Field, 'graph'>, conditions: Conditions): readonly Difference[] {
   if (field !== 'verdict' && new Set(claims.map((claim) => determined(claim, 'verdict', conditions))).size > 1) return [];
   const values = claims.flatMap((claim) => {
@@ -152,21 +154,21 @@ function fieldDifference(claims: readonly Claim[], field: Exclude<Field, 'graph'
   return new Set(values.map(([, value]) => value)).size > 1 ? [{ field, values: Object.fromEntries(values) }] : [];
 }
 
-/** Violations that a bounded search finds like any other. */
+/** Returns true for the kinds of violation that a bounded search can find. */
 function isFiniteViolation(verdict: Claim['verdict']): boolean {
   return verdict === 'safety' || verdict === 'deadlock';
 }
 
-/** Whether a bounded claim could have contradicted another one, had things been otherwise. */
-function bears(bounded: Claim, other: Claim): boolean {
+/** Returns true if a bounded claim and another claim are precise enough to confirm or contradict each other. */
+function isComparable(bounded: Claim, other: Claim): boolean {
   const decided = bounded.verdict === 'ok' ? bounded.bound !== undefined : isFiniteViolation(bounded.verdict);
   if (bounded.partial) return decided && other.verdict === 'ok';
   return decided && (other.verdict === 'ok' || (isFiniteViolation(other.verdict) && other.trace !== undefined));
 }
 
-/** How a bounded claim contradicts another one. */
+/** Returns the contradiction between a bounded claim and another claim, if any. */
 function contradiction(bounded: Claim, other: Claim): readonly Difference[] {
-  if (!bears(bounded, other)) return [];
+  if (!isComparable(bounded, other)) return [];
   const differ = (field: Field, ours: string, theirs: string): readonly Difference[] => [
     { field, values: { [bounded.source]: ours, [other.source]: theirs } },
   ];
@@ -187,17 +189,15 @@ function after(states: number | undefined): string {
   return states === undefined ? '' : ` after ${stepCount(states - 1)}`;
 }
 
-/** `3 steps`. */
+/** Formats a count, such as `3 steps`. */
 function stepCount(steps: number): string {
   return `${steps} ${steps === 1 ? 'step' : 'steps'}`;
 }
 
-// Compares a run that only Apalache can make with what is recorded of it.
-
-/** A run that is asked for by names and not by a configuration, which Apalache alone can make, and what is recorded of it. */
+/** A run that is specified by operator names instead of a configuration, with its recorded result. Only Apalache supports such runs. */
 export interface Run {
   readonly byName: ByName;
-  /** Steps. */
+  /** The bound, in steps. */
   readonly length: number;
   /** Whether a state without successor is an error. */
   readonly deadlock: boolean;
@@ -205,8 +205,8 @@ export interface Run {
 }
 
 /**
- * The same verdict, up to the same length or by one of the invariants that were asked for, and not after more steps. No answer, or one that is
- * not complete, decides nothing.
+ * Compares Apalache's answer with the record. The verdicts must be equal. A success must reach the recorded bound, and a violation
+ * must be of a requested invariant and within the bound. A missing or incomplete answer decides nothing.
  */
 export function compareRun(outcomes: Readonly<Partial<Record<EngineName, Outcome>>>, run: Run): Comparison {
   const outcome = outcomes.apalache;
@@ -222,8 +222,8 @@ function differencesOf({ answer }: Extract<Outcome, { readonly kind: 'answer' }>
   const within = (steps: number | undefined): string =>
     `ok within ${steps === undefined ? 'an unknown number of steps' : stepCount(steps)}`;
   if (verdict !== result || (verdict === 'ok' && bound !== length)) {
-    const told = verdict === 'ok' ? within(bound) : verdict;
-    return [{ field: 'verdict', values: { apalache: told, record: result === 'ok' ? within(length) : result } }];
+    const actual = verdict === 'ok' ? within(bound) : verdict;
+    return [{ field: 'verdict', values: { apalache: actual, record: result === 'ok' ? within(length) : result } }];
   }
   if (verdict === 'ok') return [];
   const asked = byName.inv ?? [];

@@ -1,4 +1,4 @@
-/** Asks every engine about every model, one after the other, and compares the answers. */
+/** Runs every engine on every model, one at a time, and compares the answers. */
 
 import type { Model } from '../checker/index.ts';
 import { initialStatesOf, type Program, successorsOf, withoutProperties, withProgram } from '../checker/internal.ts';
@@ -7,7 +7,7 @@ import { ownModel } from '../engines/tlc/answer.ts';
 import { readState } from '../engines/tlc/trace.ts';
 import { type Comparison, compare, compareRun, type Expected, type Outcome, outcomeOf, type Run } from './compare.ts';
 
-/** One model. */
+/** A model to crosscheck. */
 export interface Subject {
   /** `paxos/small`, or the path of a specification. */
   readonly name: string;
@@ -18,29 +18,29 @@ export interface Subject {
   readonly expected?: Expected;
   /** Experimental features of Apalache that the module needs. */
   readonly features?: readonly string[];
-  /** Apalache would take many minutes for a few steps of this model, so it is not asked. */
+  /** Apalache is skipped, because it would need many minutes for a few steps of this model. */
   readonly tooSlowForApalache?: boolean;
-  /** Instead of a configuration, which need not be there then. */
+  /** If set, this replaces the configuration, and the configuration file need not exist. */
   readonly run?: Run;
 }
 
 export interface Report extends Comparison {
   readonly subject: Subject;
   readonly outcomes: Outcomes;
-  /** Where graphs were asked for: how large the common graph is, or why there is none. */
+  /** If graphs were requested: the size of the matching graph, or the reason why none was compared. */
   readonly graph?: { readonly states: number; readonly steps: number } | { readonly why: string };
 }
 
 type Outcomes = Readonly<Partial<Record<EngineName, Outcome>>>;
 
-/** Graphs of more states are not asked for: they are kept in memory. */
-const GRAPH_STATES = 20_000;
+/** Larger graphs are not compared, because they must fit in memory. */
+const MAX_GRAPH_STATES = 20_000;
 
 export interface CrosscheckOptions extends Pick<Question, 'timeLimit' | 'interrupted'> {
   readonly workers: number;
-  /** How many steps a bounded engine looks at. */
+  /** The maximum number of steps for a bounded engine. */
   readonly bound: number;
-  /** Compare what TLC and the embedded engine do in every state, where the models are small enough. */
+  /** Also compare the state graphs of TLC and the embedded engine, for models that are small enough. */
   readonly graphs?: boolean;
   readonly onStart?: (subject: Subject, engine: EngineName) => void;
   readonly onProgress?: Question['onProgress'];
@@ -49,7 +49,7 @@ export interface CrosscheckOptions extends Pick<Question, 'timeLimit' | 'interru
 
 export type CrosscheckVerdict = Comparison['verdict'];
 
-/** Runs all of it. An engine that fails fails on that model; the others go on. */
+/** Runs the crosscheck. If an engine fails on a model, the failure is recorded and the run continues. */
 export async function crosscheck(
   subjects: readonly Subject[],
   engines: readonly Engine[],
@@ -76,21 +76,21 @@ export async function crosscheck(
   return reports;
 }
 
-/** The model whose graphs are compared, or why they are not. It is decided before TLC is asked, whose graphs are large. */
+/** The model whose graphs will be compared, or the reason why not. This is decided before TLC runs, because its graph files are large. */
 type GraphPlan = { readonly model: Model } | { readonly why: string };
 
 async function graphPlan(subject: Subject, embedded: Outcome | undefined): Promise<GraphPlan> {
   if (embedded?.kind !== 'answer') return { why: 'the embedded engine gave no answer' };
   const { verdict, complete, distinct = 0 } = embedded.answer;
   if (verdict !== 'ok' || !complete) return { why: 'not all states were explored' };
-  if (distinct > GRAPH_STATES) return { why: `it has more than ${GRAPH_STATES} states` };
+  if (distinct > MAX_GRAPH_STATES) return { why: `it has more than ${MAX_GRAPH_STATES} states` };
   const model = await ownModel(subject);
   if (model === undefined) return { why: 'the embedded engine cannot read it' };
   const why = graphObstacle(model);
   return why === undefined ? { model } : { why };
 }
 
-/** Adds the comparison of graphs; a graph that differs is a difference like any other. */
+/** Adds the comparison of the graphs to a report. */
 function withGraph(report: Report, plan: GraphPlan): Report {
   if ('why' in plan) return { ...report, graph: plan };
   const { tlc } = report.outcomes;
@@ -134,24 +134,21 @@ async function ask(
   }
 }
 
-/** Of all models together: one that disagrees decides; and all must have been compared, with every engine that was asked for. */
+/** Returns the verdict for all models: `disagree` if any model disagrees, and `agree` only if every planned model agrees. */
 export function overall(reports: readonly Report[], planned: number): CrosscheckVerdict {
   if (reports.some(({ verdict }) => verdict === 'disagree')) return 'disagree';
   return reports.length === planned && planned > 0 && reports.every(({ verdict }) => verdict === 'agree') ? 'agree' : 'incomplete';
 }
 
-// * Compares the graph that TLC wrote of a model with what our engine does in each of its states: the same initial states, and from every state
-// the same steps to the same states. Counts can be equal by chance; graphs cannot.
-
-/** What was compared, and the first difference in words. */
+/** The size of the compared graph, and a description of the first difference. */
 export interface GraphComparison {
   readonly states: number;
-  /** Different steps: name of the action, from where, to where. */
+  /** The number of distinct steps, each identified by its action name, source and target. */
   readonly steps: number;
   readonly difference?: { readonly embedded: string; readonly tlc: string };
 }
 
-/** A state by its values, as they are numbered in the model's heap. */
+/** A state's key: the heap ids of its values. */
 type Key = string;
 
 /** A state of TLC's graph. */
@@ -162,7 +159,7 @@ interface Node {
   readonly key: Key;
 }
 
-/** Why graphs of this model are not the same thing in two engines; undefined where they are. */
+/** Returns the reason why two engines' graphs of this model cannot be compared, or undefined if they can. */
 export function graphObstacle(model: Model): string | undefined {
   if (model.init === undefined) return 'it has no behaviour';
   if (model.symmetry !== undefined || model.view !== undefined) return 'states are explored up to SYMMETRY or VIEW';
@@ -170,7 +167,11 @@ export function graphObstacle(model: Model): string | undefined {
   return undefined;
 }
 
-/** Looks at every state of TLC's graph. States beyond a CONSTRAINT are states of no graph. @throws TlaError for a state that cannot be read */
+/**
+ * Compares TLC's state graph with our engine: the initial states and each state's steps must be the same. Counts can match by chance,
+ * but graphs cannot. States that violate a CONSTRAINT are ignored.
+ * @throws TlaError for a state that cannot be read
+ */
 export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
   const own = withoutProperties(model);
   const names = own.module.variables.map(({ name }) => name);
@@ -206,7 +207,7 @@ function initialDifference(program: Program, nodes: readonly Node[]): GraphCompa
   return { embedded: `${ours.size} initial states`, tlc: `${theirs.size} initial states, ${common(ours, theirs)} of them the same` };
 }
 
-/** TLC's steps among these states, by the state from which they lead. */
+/** Groups TLC's steps between these states by their source state. */
 function stepsOf(graph: StateGraph, nodes: ReadonlyMap<string, Node>): ReadonlyMap<Key, ReadonlySet<string>> {
   const steps = new Map<Key, Set<string>>();
   for (const { from, to, action } of graph.edges) {
@@ -240,7 +241,7 @@ function within(program: Program, values: readonly number[]): boolean {
   return program.constraints.every((c) => c.holds());
 }
 
-/** The name of the action, without its parameters, and the state. */
+/** A step's key: the action's name without parameters, and the target state. */
 function stepOf(action: string, target: Key): string {
   return `${action.replace(/\(.*$/s, '')} ${target}`;
 }

@@ -1,73 +1,69 @@
 /**
- * Judges what clients saw: is there one order of their operations that explains every answer, and in which each operation has its place between
- * the moments when it was asked for and when it was answered? (Herlihy & Wing, "Linearizability", 1990.)
+ * Checks a history of client operations for linearizability (Herlihy & Wing, "Linearizability", 1990). A history is linearizable if
+ * some order of its operations explains every answer and places each operation between its request and its answer.
  */
-
-// What clients saw of a system that runs, and what a system would be that does one thing after another.
 
 /** One operation of a client. */
 export interface Operation<O, R> {
   readonly client: string;
   readonly op: O;
   /**
-   * When it was asked for. Any numbers that grow do: milliseconds, steps, places in a list. Of two operations one came first if it was answered
-   * before the other was asked for; at the same moment is not before.
+   * The time of the request, in any increasing unit. One operation precedes another only if it was answered strictly before the other
+   * was requested.
    */
   readonly asked: number;
-  /** Absent where nobody knows what became of it: it may take effect at any later time, or never. */
+  /** Absent if the outcome is unknown. The operation may then take effect at any later time, or never. */
   readonly answer?: { readonly at: number; readonly response: R };
 }
 
-/** The system as it would be if it did one operation after another. */
+/** The sequential specification of a system: its behaviour if it ran one operation at a time. */
 export interface SequentialModel<S, O, R> {
-  /** What every key begins with. States are plain data and never change; `undefined` is none. */
+  /** The initial state of every key. States must be immutable plain data, and must not be `undefined`. */
   readonly init: S;
   /**
-   * The state after an operation that was answered with `response`, or, where that is `undefined`, with anything.
-   * @returns undefined where the system would not have answered that
+   * Returns the state after an operation, or undefined if the system would not have given this response. An undefined `response`
+   * matches any response.
    */
   step(state: S, op: O, response: R | undefined): S | undefined;
-  /** May be absent. Does the operation, answered so, leave every state as it is? To know that spares most of the search. */
+  /** Returns true if the operation, given this response, never changes the state. This is optional, but avoids most of the search. */
   isRead?(op: O, response: R | undefined): boolean;
-  /** Operations on different keys have nothing to do with one another. */
+  /** Operations on different keys must be independent. */
   key(op: O): string;
 }
 
 /** A key whose operations cannot be ordered. */
 interface Violation<S, O, R> extends Stuck<S, O, R> {
   readonly key: string;
-  /** Operations on this key. */
+  /** The number of operations on this key. */
   readonly operations: number;
 }
 
-/**
- * `incomplete`: nothing was found, but not all was looked at, or there was no answer to explain. A violation is one whatever else is incomplete.
- */
+/** The verdict is `incomplete` if no violation was found, but the search reached its limit or no operation was answered. */
 interface Judgement<S, O, R> {
   readonly verdict: 'linearizable' | 'violation' | 'incomplete';
   readonly operations: number;
-  /** Of them, those without an answer. */
+  /** The number of operations without an answer. */
   readonly unanswered: number;
   readonly keys: number;
   readonly configurations: number;
   readonly violations: readonly Violation<S, O, R>[];
-  /** Keys with which the search did not end within its limit. */
+  /** The keys whose search reached the limit. */
   readonly incomplete: readonly string[];
 }
 
 interface JudgeOptions {
-  /** So many configurations are looked at for each key, at most. */
+  /** The maximum number of configurations to search per key. */
   readonly limit?: number;
 }
 
-/** Some seconds of work. */
-const LIMIT = 1_000_000;
+/** This takes a few seconds. */
+const DEFAULT_LIMIT = 1_000_000;
 
 /** @throws RangeError if an operation was answered before it was asked for */
 export function judgeHistory<S, O, R>(
   model: SequentialModel<S, O, R>,
   history: readonly Operation<O, R>[],
-  { limit = LIMIT }: JudgeOptions = {},
+  { limit = DEFAULT_LIMIT }: JudgeOptions = {},
 ): Judgement<S, O, R> {
   const byKey = new Map<string, Operation<O, R>[]>();
   for (const o of history) {
@@ -91,85 +87,81 @@ export function judgeHistory<S, O, R>(
   return { verdict, operations: history.length, unanswered, keys: byKey.size, configurations, violations, incomplete };
 }
 
-/** So many operations of an order are shown, the last ones. */
-const SHOWN = 8;
+/** A report shows only this many of the last operations of an order. */
+const MAX_SHOWN = 8;
 
 function lineOf<O, R>({ client, op, asked, answer }: Operation<O, R>): string {
   const said = answer === undefined ? 'no answer' : JSON.stringify(answer.response);
   return `${asked}..${answer?.at ?? ''} ${client}: ${JSON.stringify(op)} -> ${said}`;
 }
 
-/** A violation as text: how far an order goes, and what cannot be in it. */
+/** Formats a violation: the longest valid order, and the operations that cannot follow it. */
 export function violationText<S, O, R>({ key, operations, order, state, blocked }: Violation<S, O, R>): string {
-  const earlier = order.length - SHOWN;
+  const earlier = order.length - MAX_SHOWN;
   return [
     `No order of the ${operations} operations on ${JSON.stringify(key)} explains all answers. The longest order found has ${order.length}:`,
     ...(earlier > 0 ? [`  (${earlier} before)`] : []),
-    ...order.slice(-SHOWN).map((o) => `  ${lineOf(o)}`),
+    ...order.slice(-MAX_SHOWN).map((o) => `  ${lineOf(o)}`),
     `Then the state is ${JSON.stringify(state)}, and these operations are overdue:`,
     ...blocked.map((o) => `  ${lineOf(o)}`),
   ].join('\n');
 }
 
-// Looks for one order of the operations on a key that explains all answers: Wing & Gong, "Testing and Verifying Concurrent Objects" (1993), with
-// the improvements of Lowe, "Testing for Linearizability" (2017). The search goes from answer to answer; an operation is put into the order only
-// when an answer cannot be explained without it ("just in time"), and no configuration is looked at twice.
-
-/** What one search has found. `order`: all that had to be ordered, in an order that explains it. */
+/** The result of searching one key. `order` is a valid order of all operations that had to take effect. */
 type SearchResult<S, O, R> =
   | { readonly verdict: 'linearizable'; readonly order: readonly Operation<O, R>[]; readonly configurations: number }
   | { readonly verdict: 'violation'; readonly stuck: Stuck<S, O, R>; readonly configurations: number }
   | { readonly verdict: 'incomplete'; readonly configurations: number };
 
-/** As far as any order goes: after `order` the state is `state`, and none of `blocked`, the first of which had to be next, can follow. */
+/** The furthest point that any order reaches. `order` leads to `state`, and the first operation in `blocked` must come next but cannot. */
 interface Stuck<S, O, R> {
   readonly order: readonly Operation<O, R>[];
   readonly state: S;
   readonly blocked: readonly Operation<O, R>[];
 }
 
-/** An operation with its bit: among the answered ones that are under way at the same time, or among those without an answer. */
+/** An operation and its bit in a configuration's `open` mask, or in the `lost` mask if it was never answered. */
 interface Item<O, R> {
   readonly operation: Operation<O, R>;
   readonly bit: bigint;
   readonly isRead: boolean;
-  /** Of those without an answer: the last one before it that asks for the same. Which of the two takes effect first is no difference. */
+  /** For an unanswered operation, the previous identical one. The two are interchangeable, so only one order of them is tried. */
   readonly twin?: Item<O, R> | undefined;
 }
 
-/** An answer, and what is under way at that moment. */
+/** The moment of an answer, with the operations that are in progress at that time. */
 interface Moment<O, R> {
   readonly answered: Item<O, R>;
-  /** Asked for, and to be answered now or later. */
+  /** The operations that have been requested and are answered now or later. */
   readonly open: readonly Item<O, R>[];
-  /** So many of the operations without an answer were asked for by now. */
+  /** The number of never-answered operations that have been requested so far. */
   readonly lost: number;
 }
 
-/** A state, and the operations that led to it. */
+/** A node of the search: a state, and the operations that led to it. */
 interface Configuration<S, O, R> {
   readonly state: S;
-  /** The number of the state. */
+  /** A number that is the same for equal states. */
   readonly id: number;
-  /** Of the operations under way, those that are in the order already. */
+  /** A bit mask of the operations in progress that are already in the order. */
   readonly open: bigint;
-  /** Of the operations without an answer, those that are in the order. */
+  /** A bit mask of the never-answered operations that are in the order. */
   readonly lost: bigint;
   readonly before: Configuration<S, O, R> | undefined;
   readonly last: Operation<O, R> | undefined;
   readonly length: number;
 }
 
-/** Configurations at one moment that are still to be looked at. */
+/** The configurations that remain to be searched at one moment. */
 interface Frame<S, O, R> {
   readonly moment: number;
   readonly queue: Configuration<S, O, R>[];
   next: number;
-  /** Was it tried to explain the answer from the next configuration at once? */
+  /** True once the search has tried to order the answered operation directly after the next configuration. */
   tried: boolean;
 }
 
-/** The moments of a history in their order, and the operations without an answer. */
+/** Returns the moments of a history in time order, and the operations that were never answered. */
 function momentsOf<S, O, R>(
   model: SequentialModel<S, O, R>,
   history: readonly Operation<O, R>[],
@@ -205,7 +197,7 @@ function momentsOf<S, O, R>(
   return { moments, lost };
 }
 
-/** Gives each state a number, the same for equal ones. */
+/** Returns a function that gives equal states the same number. */
 function numbering<S>(): (state: S) => number {
   const numbers = new Map<unknown, number>();
   return (state) => {
@@ -216,14 +208,14 @@ function numbering<S>(): (state: S) => number {
   };
 }
 
-/** The configurations that were met at each moment, without those that can do no more than another one. */
-class Met<S, O, R> {
+/** The configurations visited at each moment, except those that another one subsumes. */
+class VisitedConfigurations<S, O, R> {
   private readonly moments: Map<number | string, bigint[]>[] = [];
   count = 0;
 
   /**
-   * Is it worth looking at? Not where another one had the same state after fewer operations without an answer: what this one can still do, that
-   * one can, as such operations need not take effect.
+   * Records a configuration and returns true, unless it is subsumed. It is subsumed if the same state was reached with a subset of
+   * its never-answered operations, because the rest of them need not take effect.
    */
   add(moment: number, { id, open, lost }: Configuration<S, O, R>): boolean {
     this.moments[moment] ??= new Map();
@@ -243,7 +235,7 @@ class Search<S, O, R> {
   private readonly moments: readonly Moment<O, R>[];
   private readonly lost: readonly Item<O, R>[];
   private readonly numberOf = numbering<S>();
-  private readonly met = new Met<S, O, R>();
+  private readonly visited = new VisitedConfigurations<S, O, R>();
   private readonly stack: Frame<S, O, R>[] = [];
   private furthest: { readonly moment: number; readonly at: Configuration<S, O, R> };
 
@@ -258,11 +250,11 @@ class Search<S, O, R> {
 
   run(limit: number): SearchResult<S, O, R> {
     for (let frame = this.stack.at(-1); frame !== undefined && this.furthest.moment < this.moments.length; frame = this.stack.at(-1)) {
-      if (this.met.count > limit) return { verdict: 'incomplete', configurations: this.met.count };
-      this.look(frame);
+      if (this.visited.count > limit) return { verdict: 'incomplete', configurations: this.visited.count };
+      this.expand(frame);
     }
     const { moment, at } = this.furthest;
-    const [order, configurations] = [orderOf(at), this.met.count];
+    const [order, configurations] = [orderOf(at), this.visited.count];
     if (moment === this.moments.length) return { verdict: 'linearizable', order, configurations };
     const { answered, open } = this.moments[moment] ?? { open: [] };
     const others = open.filter((item) => item !== answered && (at.open & item.bit) === 0n);
@@ -270,8 +262,8 @@ class Search<S, O, R> {
     return { verdict: 'violation', stuck: { order, state: at.state, blocked }, configurations };
   }
 
-  /** One step of the search: explain the answer of this moment, or else put something else into the order first. */
-  private look(frame: Frame<S, O, R>): void {
+  /** One step of the search. It first tries to order the answered operation next, and then tries other operations before it. */
+  private expand(frame: Frame<S, O, R>): void {
     const [at, moment] = [frame.queue[frame.next], this.moments[frame.moment]];
     if (at === undefined || moment === undefined) {
       this.stack.pop();
@@ -286,7 +278,7 @@ class Search<S, O, R> {
     }
     frame.tried = false;
     frame.next += 1;
-    // Whatever comes before an operation that is in the order already could have waited.
+    // The answered operation is already in the order, so all other operations can wait for a later moment.
     if ((at.open & moment.answered.bit) !== 0n) return;
     for (const item of moment.open) if ((at.open & item.bit) === 0n) this.push(frame, moment, this.put(at, item, 'open'));
     for (let k = 0; k < moment.lost; k++) {
@@ -296,27 +288,27 @@ class Search<S, O, R> {
     }
   }
 
-  /** Goes on to a moment. */
+  /** Advances the search to a moment. */
   private enter(moment: number, from: Configuration<S, O, R>): void {
     const next = this.moments[moment];
-    const at = next === undefined ? from : this.settled(from, next);
+    const at = next === undefined ? from : this.withReads(from, next);
     const { furthest } = this;
     if (moment > furthest.moment || (moment === furthest.moment && at.length > furthest.at.length)) this.furthest = { moment, at };
-    if (next !== undefined && this.met.add(moment, at)) this.stack.push({ moment, queue: [at], next: 0, tried: false });
+    if (next !== undefined && this.visited.add(moment, at)) this.stack.push({ moment, queue: [at], next: 0, tried: false });
   }
 
   private push(frame: Frame<S, O, R>, moment: Moment<O, R>, found: Configuration<S, O, R> | undefined): void {
     if (found === undefined) return;
-    const at = this.settled(found, moment);
-    if (this.met.add(frame.moment, at)) frame.queue.push(at);
+    const at = this.withReads(found, moment);
+    if (this.visited.add(frame.moment, at)) frame.queue.push(at);
   }
 
-  /** Puts all reads into the order that can be there: whatever can follow without them can follow them. */
-  private settled(at: Configuration<S, O, R>, { open }: Moment<O, R>): Configuration<S, O, R> {
+  /** Appends every pending read that is valid in this state. This loses no orders, because reads do not change the state. */
+  private withReads(at: Configuration<S, O, R>, { open }: Moment<O, R>): Configuration<S, O, R> {
     return open.reduce((now, item) => (item.isRead && (now.open & item.bit) === 0n ? (this.put(now, item, 'open') ?? now) : now), at);
   }
 
-  /** What an operation leads to; `undefined` where its answer would have been another one. */
+  /** Appends an operation to the order. Returns `undefined` if its response does not match. */
   private put(at: Configuration<S, O, R>, { operation, bit }: Item<O, R>, kind: 'open' | 'lost'): Configuration<S, O, R> | undefined {
     const state = this.model.step(at.state, operation.op, operation.answer?.response);
     if (state === undefined) return undefined;
@@ -332,8 +324,10 @@ function orderOf<S, O, R>(end: Configuration<S, O, R>): readonly Operation<O, R>
 }
 
 /**
- * Looks for an order of the operations on one key.
- * @param limit configurations that are looked at, at most; with that reached the result is `incomplete`
+ * Searches for an order of one key's operations that explains all answers. The algorithm is from Wing & Gong, "Testing and Verifying
+ * Concurrent Objects" (1993), with the improvements of Lowe, "Testing for Linearizability" (2017). It moves from answer to answer,
+ * orders an operation only when an answer requires it ("just in time"), and never visits a configuration twice.
+ * @param limit the result is `incomplete` if the search visits more configurations than this
  * @throws RangeError if an operation was answered before it was asked for
  */
 export function search<S, O, R>(

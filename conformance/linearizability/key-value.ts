@@ -1,25 +1,25 @@
-/** The key-value store as its clients may expect it to be, one key at a time. It shares no code with the store that it judges. */
+/** The sequential specification of one key of the key-value store. It shares no code with the store that it checks. */
 import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import type { SequentialModel } from './index.ts';
 
-/** The value of one key; `null` where it has none. */
+/** The value of one key, or `null` if the key does not exist. */
 export type KeyValueState = string | null;
 
-/** What an operation does to a value, and what is said of that. */
+/** The new value and the response of an operation. */
 interface Effect {
   readonly state: KeyValueState;
   readonly response: KeyResponse;
 }
 
-/** Integers as Redis reads them, as far as a number is exact. */
+/** Parses an integer as Redis does, but only within JavaScript's safe range. */
 function integerOf(state: KeyValueState): number | undefined {
   if (state === null) return 0;
   const n = /^(0|-?[1-9][0-9]*)$/.test(state) ? Number(state) : Number.NaN;
   return Number.isSafeInteger(n) ? n : undefined;
 }
 
-/** An operation on a value that does (`changed`) or does not do what it says. */
-function did(changed: boolean, state: KeyValueState): Effect {
+/** Builds an effect whose response is the flag `changed`. */
+function done(changed: boolean, state: KeyValueState): Effect {
   return { state, response: { type: 'done', changed } };
 }
 
@@ -28,16 +28,16 @@ function effectOf(state: KeyValueState, op: KeyOp): Effect {
     case 'get':
       return { state, response: { type: 'value', value: state } };
     case 'exists':
-      return did(state !== null, state);
+      return done(state !== null, state);
     case 'set': {
       const isRefused = (op.when === 'absent' && state !== null) || (op.when === 'present' && state === null);
-      const effect = isRefused ? did(false, state) : did(true, op.value);
+      const effect = isRefused ? done(false, state) : done(true, op.value);
       return op.old === true ? { ...effect, response: { type: 'value', value: state } } : effect;
     }
     case 'delete':
-      return op.old === true ? { state: null, response: { type: 'value', value: state } } : did(state !== null, null);
+      return op.old === true ? { state: null, response: { type: 'value', value: state } } : done(state !== null, null);
     case 'compareAndSet':
-      return state === op.expected ? did(true, op.value) : did(false, state);
+      return state === op.expected ? done(true, op.value) : done(false, state);
     case 'increment': {
       const sum = (integerOf(state) ?? Number.NaN) + op.by;
       if (!Number.isSafeInteger(sum)) return { state, response: { type: 'error', message: '' } };
@@ -46,7 +46,7 @@ function effectOf(state: KeyValueState, op: KeyOp): Effect {
   }
 }
 
-/** What an error says is not of interest; that there is one is. */
+/** Compares two responses. Any two errors count as equal, whatever their messages. */
 function isSame(a: KeyResponse, b: KeyResponse): boolean {
   switch (a.type) {
     case 'value':

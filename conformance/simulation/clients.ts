@@ -5,34 +5,34 @@ import type { KeyOp, KvOp, KvResponse } from '../../src/node/store/kv/operations
 import type { Random } from '../../src/replica/random.ts';
 import type { Operation } from '../linearizability/index.ts';
 
-/** Clients of the simulated servers. Each does one operation after another, and all of them together keep a record of what they saw. */
+/** Simulated clients and operators. Each client runs one operation at a time, and all operations are recorded in one history. */
 
 export type KvServer = Server<KvOp, KvResponse>;
 
-/** An operation that was asked for; it has no answer until there is one. */
+/** A recorded operation. `answer` is set when the answer arrives. */
 interface Asked {
   readonly client: string;
   readonly op: KeyOp;
   readonly asked: number;
   answer?: { readonly at: number; readonly response: KvResponse };
-  /** It did not happen: the server has said so. */
+  /** Set if the server has confirmed that the operation was not executed. */
   isVoid?: true;
 }
 
-/** How busy the clients are, and with what. */
+/** The workload of the clients. */
 interface Work {
   readonly count: number;
-  /** So many more only read, each at a server of its own. */
+  /** The number of additional read-only clients. Each starts at a different server. */
   readonly readers?: number;
   /** The keys of each group. */
   readonly keys: readonly (readonly string[])[];
-  /** Milliseconds between two operations of a client, at most. */
+  /** The maximum pause between two operations of a client, in milliseconds. */
   readonly pause: number;
 }
 
-/** The session of a client that keeps one. */
+/** The state of a client's own session. */
 interface Session {
-  /** Sessions are for one name each. */
+  /** The client name that was registered. Each new session uses a new name. */
   readonly client: string;
   readonly id: number;
   readonly serial: number;
@@ -41,15 +41,15 @@ interface Session {
 interface Client {
   readonly name: string;
   readonly group: number;
-  /** It keeps a session of its own, and asks again until it knows; otherwise a server does that for it, as long as it has patience. */
-  readonly insists: boolean;
+  /** If true, the client has its own session and retries until it gets an answer. Otherwise the server retries for it until a timeout. */
+  readonly ownsSession: boolean;
   readonly isReader?: boolean;
   session: Session | undefined;
   sessions: number;
   server: string;
-  /** What it waits for; an answer to anything else comes too late. */
+  /** The operation in progress. Answers to any other operation are ignored. */
   waiting: Asked | undefined;
-  /** Counts what it has asked servers for. */
+  /** Counts the client's requests, so that replies to earlier ones can be ignored. */
   asked: number;
 }
 
@@ -73,25 +73,25 @@ export class Clients {
       const server = names[n % names.length] ?? '';
       this.clients.push({ ...this.client(`r${n + 1}`, n % work.keys.length, false), server, isReader: true });
     }
-    for (const client of this.clients) this.later(client);
+    for (const client of this.clients) this.scheduleNext(client);
   }
 
-  /** What the clients saw. */
+  /** The operations that took effect or may have. */
   get history(): readonly Operation<KeyOp, KvResponse>[] {
     return this.record.filter((o) => o.isVoid === undefined);
   }
 
-  /** How many wait for an answer. */
+  /** The number of clients that are waiting for an answer. */
   get waiting(): number {
     return this.clients.filter((c) => c.waiting !== undefined).length;
   }
 
-  /** No client begins anything more. */
+  /** Stops the clients from starting new operations. */
   end(): void {
     this.isOver = true;
   }
 
-  /** Reads every key once, after all else: what was answered has to be there. */
+  /** Reads every key once at the end, so that a lost write shows up in the history. */
   readAll(): void {
     this.isOver = true;
     this.work.keys.forEach((keys, group) => {
@@ -103,13 +103,14 @@ export class Clients {
     });
   }
 
-  /** A server has ended: whoever waits for it will hear nothing. */
+  /** Tells the clients that are waiting for a stopped server that no answer will come. */
   ended(server: string): void {
-    for (const client of this.clients) if (client.waiting !== undefined && client.server === server) this.silence(client, client.waiting);
+    for (const client of this.clients)
+      if (client.waiting !== undefined && client.server === server) this.onNoAnswer(client, client.waiting);
   }
 
-  private client(name: string, group: number, insists: boolean): Client {
-    return { name, group, insists, session: undefined, sessions: 0, server: this.anyServer(), waiting: undefined, asked: 0 };
+  private client(name: string, group: number, ownsSession: boolean): Client {
+    return { name, group, ownsSession, session: undefined, sessions: 0, server: this.anyServer(), waiting: undefined, asked: 0 };
   }
 
   private anyServer(): string {
@@ -117,7 +118,7 @@ export class Clients {
     return names[this.random.below(names.length)] ?? '';
   }
 
-  private later(client: Client): void {
+  private scheduleNext(client: Client): void {
     this.machines.after(this.random.between(0, this.work.pause), () => {
       if (this.isOver) return;
       const op = this.anyOp(client.group);
@@ -132,7 +133,7 @@ export class Clients {
     this.ask(client, asked);
   }
 
-  /** What is written is always another value, so that whoever reads it knows who wrote it. */
+  /** Picks a random operation. Every written value is unique, so a read identifies the write that it saw. */
   private anyOp(group: number): KeyOp {
     const { random } = this;
     const keys = this.work.keys[group] ?? [];
@@ -147,7 +148,7 @@ export class Clients {
     return kind === 8 ? { type: 'compareAndSet', key, expected, value } : { type: 'delete', key };
   }
 
-  /** Asks the client's server, or, while there is none, another one a little later. */
+  /** Sends the operation to the client's server. If that server is down, tries a random one a little later. */
   private ask(client: Client, asked: Asked): void {
     if (this.machines.process(client.server) === undefined) {
       this.machines.after(10, () => {
@@ -160,21 +161,22 @@ export class Clients {
     const { asked: turn, session } = client;
     const isInTime = (): boolean => client.asked === turn && client.waiting === asked;
     this.machines.tell(client.server, (server) => {
-      if (!client.insists || asked.op.type === 'get') server.submit(asked.op, (result) => isInTime() && this.heard(client, asked, result));
-      else server.request(client.group, requestOf(client, asked), (result) => isInTime() && this.replied(client, asked, session, result));
+      if (!client.ownsSession || asked.op.type === 'get')
+        server.submit(asked.op, (result) => isInTime() && this.onResult(client, asked, result));
+      else server.request(client.group, requestOf(client, asked), (result) => isInTime() && this.onReply(client, asked, session, result));
     });
   }
 
-  /** The server keeps the session: it says what is known of the operation. */
-  private heard(client: Client, asked: Asked, result: Result<KvResponse>): void {
+  /** Handles the result of an operation whose session the server manages. */
+  private onResult(client: Client, asked: Asked, result: Result<KvResponse>): void {
     if (result.type === 'done') this.answer(client, asked, result.response);
-    else if (client.insists) this.silence(client, asked);
+    else if (client.ownsSession) this.onNoAnswer(client, asked);
     else this.giveUp(client, asked, result.type === 'timeout');
   }
 
-  /** An answer to a client with a session: without one it asks again, under the same number, until it has one. */
-  private replied(client: Client, asked: Asked, session: Session | undefined, result: Result<Reply<KvResponse>>): void {
-    if (result.type !== 'done') return this.silence(client, asked);
+  /** Handles a reply for a client with its own session. After a failure, the client retries with the same serial number. */
+  private onReply(client: Client, asked: Asked, session: Session | undefined, result: Result<Reply<KvResponse>>): void {
+    if (result.type !== 'done') return this.onNoAnswer(client, asked);
     const { response: reply } = result;
     switch (reply.type) {
       case 'RegisterReply':
@@ -190,12 +192,12 @@ export class Clients {
     }
   }
 
-  /** Who asks again asks a server that knows of a leader, if there is one: others may have left the group, and not know that. */
-  private silence(client: Client, asked: Asked): void {
-    if (!client.insists) return this.giveUp(client, asked, false);
+  /** Gives up or retries. A retry prefers a server that knows a leader, because the others may have been removed without knowing it. */
+  private onNoAnswer(client: Client, asked: Asked): void {
+    if (!client.ownsSession) return this.giveUp(client, asked, false);
     const { machines, random } = this;
-    const able = machines.names.filter((name) => machines.process(name)?.status().groups[client.group]?.leader !== undefined);
-    client.server = able[random.below(able.length)] ?? this.anyServer();
+    const withLeader = machines.names.filter((name) => machines.process(name)?.status().groups[client.group]?.leader !== undefined);
+    client.server = withLeader[random.below(withLeader.length)] ?? this.anyServer();
     this.ask(client, asked);
   }
 
@@ -203,20 +205,20 @@ export class Clients {
     asked.answer = { at: ++this.moment, response };
     client.waiting = undefined;
     this.answered += 1;
-    this.later(client);
+    this.scheduleNext(client);
   }
 
-  /** @param isVoid is it known that the operation was not executed, and will not be? */
+  /** @param isVoid true if the operation was not executed and never will be */
   private giveUp(client: Client, asked: Asked, isVoid: boolean): void {
     if (isVoid) asked.isVoid = true;
     client.waiting = undefined;
     client.server = this.anyServer();
     this.unanswered += 1;
-    this.later(client);
+    this.scheduleNext(client);
   }
 }
 
-/** Registers where the client has no session, or asks for the operation under the session's next number. */
+/** Builds the next request: a registration if the client has no session, and otherwise the command with its serial number. */
 function requestOf({ name, sessions, session }: Client, { op }: Asked): SessionRequest<KvOp> {
   if (session === undefined) return { client: `${name}.${sessions}` };
   const { client, id, serial } = session;
@@ -225,7 +227,7 @@ function requestOf({ name, sessions, session }: Client, { op }: Asked): SessionR
 
 const CHANGES = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership', 'ChangeVoters'] as const;
 
-/** Whoever looks after the cluster: changes its members, and hands over the leadership, at the worst moments. What a protocol does not have it refuses. */
+/** Simulated operators, who change the members and transfer the leadership at random times. A protocol refuses changes that it lacks. */
 export class Operators {
   private readonly machines: Machines<KvServer>;
   private readonly pause: number;
@@ -234,7 +236,7 @@ export class Operators {
   private readonly say: (text: string) => void;
   private isOver = false;
 
-  /** @param pause milliseconds between two changes, at most; 0: there are none */
+  /** @param pause the maximum time between two changes, in milliseconds; 0 disables changes */
   constructor(machines: Machines<KvServer>, pause: number, groups: number, random: Random, say: (text: string) => void) {
     [this.machines, this.pause, this.groups, this.random, this.say] = [machines, pause, groups, random, say];
     if (pause > 0) this.next();
@@ -253,7 +255,7 @@ export class Operators {
       const type = random.pick(CHANGES);
       const change = type === 'ChangeVoters' ? { type, voters: names.filter(() => random.below(3) > 0) } : { type, j };
       const group = random.below(this.groups);
-      // Whoever does not lead refuses; so all are asked.
+      // Only the leader accepts a change, so every server is asked.
       for (const name of names) {
         machines.tell(name, (server) =>
           server.change(group, change, (refusal) => {

@@ -2,11 +2,11 @@ import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import type { RunReport } from './run.ts';
 import type { Found } from './watch.ts';
 
-/** Runs the servers of src/node in a world that a program has, and holds them to what their specifications promise. */
+/** Runs the servers of src/node in a simulated world, and checks the properties of their specifications. */
 export { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
 export type { Found } from './watch.ts';
 
-/** What many runs of one protocol come to, as plain data. */
+/** The totals of many runs of one protocol, as plain data. */
 export interface Tally {
   readonly protocol: ProtocolName;
   readonly seeds: number;
@@ -19,33 +19,30 @@ export interface Tally {
   readonly unanswered: number;
   /** How often each kind of fault happened. */
   readonly faults: Readonly<Record<string, number>>;
-  /** Seeds whose logs were held against the specification, and the actions in them that it explains. */
+  /** The number of seeds whose logs were validated against the specification. `explained` counts the actions in those logs. */
   readonly validated: number;
   readonly explained: number;
-  /** Seeds with answers that it was too much work to judge. */
+  /** The seeds whose linearizability check reached its limit. */
   readonly unjudged: readonly number[];
-  /** Seeds that show nothing: nobody was elected, no client was answered, or nothing went wrong. */
+  /** The seeds that tested nothing, because they had no election, no answered operation, or no fault. */
   readonly idle: readonly number[];
   readonly failures: readonly Failure[];
 }
 
-/** A run that did not end well. */
+/** A run that violated a property. */
 export interface Failure extends Found {
   readonly seed: number;
-  /** Steps until it was noticed. */
+  /** The number of steps until the violation was detected. */
   readonly steps: number;
 }
 
-/** The tally of no run. */
+/** Returns a tally of zero runs. */
 export function emptyTally(protocol: ProtocolName): Tally {
   const none = { seeds: 0, steps: 0, time: 0, elections: 0, committed: 0, answered: 0, unanswered: 0, validated: 0, explained: 0 };
   return { protocol, ...none, faults: {}, unjudged: [], idle: [], failures: [] };
 }
 
-/**
- * The tally of one run.
- * @param explained actions in its logs that the specification explains; `undefined`: it was not asked
- */
+/** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
 export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: number): Tally {
   const { seed, steps, time, elections, committed, answered, unanswered, violation } = report;
   const isIdle = violation === undefined && (elections === 0 || answered === 0 || report.faults.size === 0);
@@ -65,7 +62,7 @@ function sorted(a: readonly number[], b: readonly number[]): readonly number[] {
   return [...a, ...b].sort((x, y) => x - y);
 }
 
-/** Two tallies as one; seeds stay in order. */
+/** Adds two tallies. The lists of seeds stay sorted. */
 export function added(a: Tally, b: Tally): Tally {
   const faults: Record<string, number> = { ...a.faults };
   for (const [kind, n] of Object.entries(b.faults)) faults[kind] = (faults[kind] ?? 0) + n;

@@ -9,53 +9,53 @@ import { Clients, type KvServer, Operators } from './clients.ts';
 import { type Plant, Servers } from './servers.ts';
 import { type Found, foundBy, PROPERTIES, Violation, Watch } from './watch.ts';
 
-/** One run: servers, clients, operators and faults of one seed. */
+/** One simulated run. Its seed determines the settings, the clients, the operators and the faults. */
 
 export interface RunOptions {
   readonly protocol: ProtocolName;
   readonly seed: number;
   readonly nodes: number;
   readonly groups: number;
-  /** Events that replicas handle before the faults end. */
+  /** The number of events that the replicas handle before the faults end. */
   readonly steps: number;
   readonly without?: readonly FaultKind[];
-  /** Is told what happens. */
+  /** Receives a line of text for everything that happens. */
   readonly say?: (text: string) => void;
-  /** Is given what each server writes to its trace log, in whole lines: docs/trace-log.md says what that is. */
+  /** Receives each server's trace log, in whole lines. docs/trace-log.md describes the format. */
   readonly trace?: (server: string, text: string) => void;
-  /** A bug that is put into the servers. */
+  /** A bug to inject into the servers. */
   readonly plant?: Plant;
 }
 
 export interface RunReport {
   readonly seed: number;
-  /** Events that a replica handled: each of them one or more actions of the specification. */
+  /** The number of events that the replicas handled. Each event is one or more actions of the specification. */
   readonly steps: number;
   /** Simulated milliseconds. */
   readonly time: number;
   readonly elections: number;
-  /** Entries that were committed, and operations that were answered, or not. */
+  /** The number of committed entries. */
   readonly committed: number;
   readonly answered: number;
   readonly unanswered: number;
   readonly faults: ReadonlyMap<FaultKind, number>;
-  /** Was it too much work to order the operations on some key? Then their answers were not judged. */
+  /** True if the linearizability check reached its limit on some key. */
   readonly isUnjudged: boolean;
   readonly violation: Found | undefined;
 }
 
-/** Simulated milliseconds after which the faults end, however few steps there were. */
-const FAULTS = 120_000;
-/** Simulated milliseconds after the end of the faults within which everything has to be well. */
-const RECOVERY = 60_000;
-/** So many percent the clocks are wrong by at most (src/node/server/simulation/faults.ts). */
+/** The faults end after this much simulated time, even if there were fewer steps than requested. */
+const MAX_FAULT_MS = 120_000;
+/** The cluster must recover within this much simulated time after the faults end. */
+const MAX_RECOVERY_MS = 60_000;
+/** The maximum clock drift, in percent (src/node/server/simulation/faults.ts). */
 const CLOCK_DRIFT = 15;
-/** Simulated milliseconds between two looks at whether it is. */
-const LOOK = 10;
-/** So many operations are answered after the faults before the clients end. */
-const AFTERWARDS = 20;
-/** So much is tried to order the operations on a key. */
-const CONFIGURATIONS = 50_000;
+/** The simulated time between two checks for recovery. */
+const POLL_MS = 10;
+/** The clients stop after this many more operations have been answered. */
+const ANSWERS_AFTER_FAULTS = 20;
+/** The limit of the linearizability search, per key. */
+const MAX_CONFIGURATIONS = 50_000;
 
 /** Runs one seed. */
 export function simulate(options: RunOptions): RunReport {
@@ -65,7 +65,7 @@ export function simulate(options: RunOptions): RunReport {
   const spares = drawn.changes > 0 ? drawn.spares : 0;
   const members = names.slice(0, Math.max(1, nodes - spares));
   const watch = new Watch(groups, members, PROPERTIES[protocol]);
-  // Two keys for each group: many operations on few keys say more than a few on many.
+  // Each group has only two keys, because contention finds more bugs.
   const keys = Array.from({ length: groups }, (_, g) => [0, 1].map((n) => String.fromCharCode(97 + 2 * g + n)));
   const boundaries = keys.flatMap(([first = ''], g) => (g === 0 ? [] : [first]));
   const tell = (text: string): void => say?.(`${machines.now.toFixed(2).padStart(10)} ${text}`);
@@ -84,7 +84,7 @@ export function simulate(options: RunOptions): RunReport {
     handled: (server) => servers.look(server, machines.isWriting(server)),
     ended(server, error) {
       tell(`${server} has ended${error === undefined ? '' : `: ${error.message}`}`);
-      // Nothing but its disk is a reason for a server to end itself.
+      // Only a disk fault may make a server stop itself.
       if (error !== undefined && !(error instanceof DiskFault)) throw error.cause ?? error;
       servers.ended(server);
       clients.ended(server);
@@ -92,7 +92,7 @@ export function simulate(options: RunOptions): RunReport {
     },
   });
   const faults = new Faults(planOf(seed, without), machines, () => leaderOf(machines, 0)?.name, tell);
-  // A leader that others have left goes on answering reads, if anything: whoever also writes soon waits, and does not notice.
+  // Read-only clients catch stale reads from a deposed leader. A client that also writes would soon block on a write instead.
   const readers = protocol === 'raft' && drawn.leaseReads ? nodes : 0;
   const clients = new Clients(machines, { count: nodes + groups, readers, keys, pause: drawn.pause }, randomOf(seed, 'clients'));
   const operators = new Operators(machines, drawn.changes, groups, randomOf(seed, 'operators'), tell);
@@ -100,7 +100,7 @@ export function simulate(options: RunOptions): RunReport {
   let isUnjudged = false;
   try {
     for (const name of names) machines.boot(name);
-    while ((watch.steps < steps || !hasFaults(faults)) && machines.step(FAULTS));
+    while ((watch.steps < steps || !hasFaults(faults)) && machines.step(MAX_FAULT_MS));
     faults.end();
     operators.end();
     recover(machines, clients, groups);
@@ -124,7 +124,7 @@ interface Leader {
   readonly members: readonly string[];
 }
 
-/** Who leads a group, and its members, as far as it says; of several the one that was elected last. */
+/** Returns a group's leader and the members that it reports. If several servers claim to lead, the highest term wins. */
 function leaderOf(machines: Machines<KvServer>, group: number): Leader | undefined {
   let found: Leader | undefined;
   for (const name of machines.names) {
@@ -135,17 +135,17 @@ function leaderOf(machines: Machines<KvServer>, group: number): Leader | undefin
   return found;
 }
 
-/** After the faults: a leader, an answer to everything, and all members know all of it. @throws Violation */
+/** Waits after the faults until every client is answered and all members have caught up with the leader. @throws Violation */
 function recover(machines: Machines<KvServer>, clients: Clients, groups: number): void {
-  const end = machines.now + RECOVERY;
-  const wait = (what: string, isSo: () => boolean): void => {
-    while (!isSo()) {
+  const end = machines.now + MAX_RECOVERY_MS;
+  const wait = (what: string, isDone: () => boolean): void => {
+    while (!isDone()) {
       if (machines.now >= end)
-        throw new Violation('liveness', 'Recovers', `${RECOVERY / 1000} s after the faults ${what}: ${stateOf(machines)}`);
-      machines.run(LOOK);
+        throw new Violation('liveness', 'Recovers', `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(machines)}`);
+      machines.run(POLL_MS);
     }
   };
-  const answered = clients.answered + AFTERWARDS;
+  const answered = clients.answered + ANSWERS_AFTER_FAULTS;
   wait('hardly any client gets an answer', () => clients.answered >= answered);
   clients.end();
   wait('clients wait', () => clients.waiting === 0);
@@ -156,7 +156,7 @@ function recover(machines: Machines<KvServer>, clients: Clients, groups: number)
   wait('clients wait for reads', () => clients.waiting === 0);
 }
 
-/** Have all members of a group the same leader, and applied the same? */
+/** Returns true if all members of a group agree on the leader and have applied the same entries. */
 function agree(machines: Machines<KvServer>, group: number): boolean {
   const leader = leaderOf(machines, group);
   const applied = machines.process(leader?.name ?? '')?.status().groups[group]?.applied;
@@ -175,31 +175,31 @@ function stateOf(machines: Machines<KvServer>): string {
   return texts.join('. ');
 }
 
-/** @returns false where it was too much work to say so @throws Violation where no order of all operations explains the answers */
+/** Checks linearizability. Returns false if the search reached its limit. @throws Violation if the history is not linearizable */
 function judge(clients: Clients): boolean {
-  const { violations, incomplete } = judgeHistory(keyValueModel, clients.history, { limit: CONFIGURATIONS });
+  const { violations, incomplete } = judgeHistory(keyValueModel, clients.history, { limit: MAX_CONFIGURATIONS });
   const [first] = violations;
   if (first !== undefined) throw new Violation('safety', 'Linearizable', violationText(first));
   return incomplete.length === 0;
 }
 
-/** What is drawn for a seed besides its faults: how servers are set, and how busy clients are. */
-interface Drawn {
+/** The server settings and the workload, which are chosen at random for each seed. */
+interface RandomSettings {
   readonly server: Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize' | 'sessionTimeout'> & {
     readonly gateway: Omit<Settings['gateway'], 'client'>;
   };
-  /** Milliseconds between two operations of a client, at most. */
+  /** The maximum pause between two operations of a client, in milliseconds. */
   readonly pause: number;
-  /** Milliseconds between two changes of members or leaders, at most; 0: there are none. */
+  /** The maximum time between two changes of members or leader, in milliseconds; 0 disables changes. */
   readonly changes: number;
-  /** So many servers are no members at first, and wait to be added; of use only where members change. */
+  /** The number of servers that start as non-members. Ignored if changes are disabled. */
   readonly spares: number;
-  /** Does a leader read by leases? Of use only in Raft. */
+  /** Whether the leader answers reads under a lease. Ignored except in Raft. */
   readonly leaseReads: boolean;
 }
 
-/** Small limits are reached often, so many of them are small. */
-function drawSettings(seed: number): Drawn {
+/** Chooses the settings for a seed. Many of the limits are small, so that runs reach them often. */
+function drawSettings(seed: number): RandomSettings {
   const random = randomOf(seed, 'settings');
   const members = randomOf(seed, 'members');
   const election = random.pick([150, 300, 600]);
@@ -221,10 +221,9 @@ function drawSettings(seed: number): Drawn {
 }
 
 /**
- * A smaller run that breaks the same property: without the kinds of faults that it does not need, and no longer than it has to be. Every kind is
- * left out once, and stays out if the run still fails.
+ * Shrinks a failing run. It drops each kind of fault in turn and then halves the steps, as long as the same property still fails.
  * @param run runs one seed
- * @returns the options of the run; those that were given, where nothing can be left out
+ * @returns the options of the smallest failing run, or the given options if nothing can be removed
  */
 export async function minimized(options: RunOptions, run: (options: RunOptions) => Promise<RunReport>): Promise<RunOptions> {
   const property = (await run(options)).violation?.property;

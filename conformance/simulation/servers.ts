@@ -9,34 +9,37 @@ import { createTracer, type Traced, type Tracer } from '../../src/replica/trace/
 import type { KvServer } from './clients.ts';
 import { ensure, type Watch } from './watch.ts';
 
-/** A bug that is put between a server and what it stands on, to see whether it is found. */
+/** A bug that is injected into the servers, to test whether the simulation finds it. */
 export interface Plant {
-  /** The world as the server sees it. */
+  /** Wraps the server's disk, network and clock. */
   world?(world: World): World;
-  /** The protocol as the server has it. */
+  /** Wraps the server's protocol. */
   protocol?<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>): Runnable<C, S, M, I, D>;
 }
 
-/** What is set for all servers of a run. */
+/** The settings that all servers of a run share. */
 type Common = Omit<Settings, 'self' | 'gateway'> & { readonly gateway: Omit<Settings['gateway'], 'client'> };
 
-/** Who is told of what the servers do. */
+/** Callbacks for the servers' activity. */
 interface Listeners {
-  /** A step, in a line for people. */
+  /** Receives a readable line for each step. */
   readonly say?: ((text: string) => void) | undefined;
-  /** Whole lines of a server's trace log. */
+  /** Receives whole lines of a server's trace log. */
   readonly trace?: ((server: string, text: string) => void) | undefined;
 }
 
-/** One run of a server, as it is watched. */
+/** One incarnation of a server, from its start to its crash. */
 interface Running<C, S> {
   readonly number: number;
   readonly configs: C[];
-  /** The replicas that have changed since they were last looked at, by group. */
+  /** The replica states that have changed since the last check, by group. */
   readonly changed: Map<number, S>;
 }
 
-/** Starts servers, and shows each change of their replicas to the watch, once it is on the disk: before, nobody can know of it. */
+/**
+ * Starts servers and reports their replicas' changes to the `Watch`. A change is reported only once it is on disk, because no other
+ * server can see it earlier.
+ */
 export class Servers<C, S, M, I extends Tagged, D> {
   private readonly runnable: Runnable<C, S, M, I, D>;
   private readonly traced: Traced<C, S, M, I>;
@@ -95,7 +98,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
     this.running.delete(server);
   }
 
-  /** Something has happened to a server. @throws Violation */
+  /** Checks a server's changed replicas, unless a disk write is in progress. @throws Violation */
   look(server: string, isWriting: boolean): void {
     const running = this.running.get(server);
     if (running === undefined || running.changed.size === 0 || isWriting) return;
@@ -109,7 +112,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
     running.changed.clear();
   }
 
-  /** The protocol of one server, with every state of its replicas noted. */
+  /** Wraps a server's protocol so that every new state of a replica is recorded. */
   private watched(self: string, { configs, changed }: Running<C, S>): Runnable<C, S, M, I, D> {
     const { runnable, watch } = this;
     const { say } = this.listeners;
@@ -127,7 +130,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const { newVoters } = runnable;
     return {
       ...runnable,
-      // A server makes the configurations of its groups one after another.
+      // A server creates its groups' configurations in order, so the index in `configs` is the group's number.
       config: (...settings) => {
         const c = runnable.config(...settings);
         configs.push(c);
@@ -143,7 +146,7 @@ export class Servers<C, S, M, I extends Tagged, D> {
   }
 }
 
-/** An event in a word or two: of a message, what it is and whose. */
+/** Describes an event briefly. For a message, this is its type and sender. */
 function eventText<M>(event: ReplicaEvent<M>): string {
   if (event.type !== 'Receive') return event.type;
   const { m } = event;
@@ -151,17 +154,17 @@ function eventText<M>(event: ReplicaEvent<M>): string {
   return `${m.type}${'from' in m ? ` from ${m.from}` : ''}`;
 }
 
-/** The value of an application, and how many commands it has executed. */
+/** An application's value, with the number of commands that it has executed. */
 interface Counted<V> {
   readonly count: number;
   readonly value: V;
 }
 
 /**
- * An application that compares, at each command, what the servers make of it: the n-th command of a group is the same on all of them, and so is
- * its response. That is to hold across crashes and snapshots, too.
- * @param executed what was executed in each group, by whichever server was first; one for the servers of a run
- * @param groupOf the group of a key
+ * Wraps an application to check that the n-th command of a group and its response are the same on all servers, even across crashes
+ * and snapshots.
+ * @param executed each group's commands, recorded by the first server to execute them; all servers of a run share this
+ * @param groupOf returns the group of a key
  */
 function compared<V, O, R>(
   app: Application<V, O, R>,

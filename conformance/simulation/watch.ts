@@ -5,11 +5,11 @@ import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { ALPHA } from '../../src/replica/protocols/multi-paxos.ts';
 
 /**
- * The properties of the specifications, by their names there, held against the servers while they run. Each is looked at where a step can
- * break it, and only for what the step has changed: so a check costs about as much as the step.
+ * Checks the specifications' safety properties on running servers. Each check covers only what a step has changed, so it costs about
+ * as much as the step.
  */
 
-/** What the properties are called in the specification of a protocol; a name that is absent: it has no such property. */
+/** The names of the properties in one protocol's specification, and how to read its log. A property without a name is not checked. */
 interface Properties {
   readonly oneLeader: string;
   readonly oneEntry: string;
@@ -20,46 +20,46 @@ interface Properties {
   readonly commitGrows: string;
   readonly leaderAppends?: string;
   readonly voteIsFinal?: string;
-  /** The term or the ballot of an entry of a log, and what is the same where both are. */
+  /** Returns an entry's term or ballot, and the content that must be equal for entries with the same index and term. */
   entry(x: unknown): { readonly term: number; readonly content: unknown };
-  /** Who votes from an entry on, where that is what it says. Of several sets a majority of each decides. */
+  /** Returns the voters that a configuration entry sets. If there are several sets, a decision needs a majority of each. */
   voters?(x: unknown): readonly (readonly string[])[] | undefined;
-  /** So many entries later they do. Absent: at once, and also on all that was committed before. */
+  /** New voters take over this many entries later. If absent, they take over at once, and must also have all earlier committed entries. */
   readonly alpha?: number;
-  /** The same where it stands beside the log; the one of the later term is newer, and then the one of the later version. */
+  /** Returns the configuration, for a protocol that stores it outside the log. Configurations are ordered by term and then by version. */
   config?(x: Stored): Configuration | undefined;
-  /** Does an entry's place say what all entries before it are? */
+  /** True if an entry's index and term determine all entries before it. */
   readonly chained: boolean;
 }
 
-/** Who votes, where that is no entry of the log. */
+/** A set of voters that is stored outside the log. */
 interface Configuration {
   readonly term: number;
   readonly version: number;
   readonly voters: readonly string[];
 }
 
-/** What is known of one group, whichever servers are up. */
+/** The history of one group, which survives crashes of its servers. */
 interface GroupHistory {
-  /** By term: who was elected. */
+  /** The leader elected in each term. */
   readonly elections: Map<number, string>;
-  /** What was committed at each index, the first one being 1, and in which term of a leader that was first seen. */
+  /** The committed entries, starting with index 1. `term` is the term of the server that was first seen to commit the entry. */
   readonly committed: { readonly content: unknown; readonly term: number }[];
-  /** Who votes, from which index on, as the committed entries have it that say so: the last one first. */
+  /** The voters according to the committed entries, newest first, each with the index from which they apply. */
   voters: readonly { readonly from: number; readonly sets: readonly (readonly string[])[] }[];
   /** The newest configuration on a disk. */
   config?: Configuration;
-  /** Every entry that was ever on a disk, by index and term, with the term of the one before it; -1: that is not known. */
+  /** Every entry that was ever on a disk, keyed by index and term. `previous` is the preceding entry's term, or -1 if it is unknown. */
   readonly entries: Map<string, { readonly content: unknown; readonly previous: number }>;
-  /** The replicas, as they were when they last could be seen by others. */
+  /** Each replica's state at its last completed write. */
   readonly seen: Map<string, Seen>;
 }
 
-/** A replica with all that it had written. */
+/** A replica's state and the contents of its disk. */
 interface Seen {
   readonly view: View;
   readonly stored: Stored;
-  /** Which run of the server that was. */
+  /** Identifies the server's incarnation, so it changes with each restart. */
   readonly run: number;
 }
 
@@ -68,14 +68,14 @@ function votedFor({ meta }: Stored): unknown {
 }
 
 export class Watch {
-  /** Events that replicas have handled. */
+  /** The number of events that the replicas have handled. */
   steps = 0;
-  /** Leaders that were elected, in all groups. */
+  /** The number of leaders elected, in all groups. */
   elections = 0;
   private readonly properties: Properties;
   private readonly groups: readonly GroupHistory[];
 
-  /** @param members those that vote at first */
+  /** @param members the initial voters */
   constructor(groups: number, members: readonly string[], properties: Properties) {
     this.properties = properties;
     const none = (): GroupHistory => ({
@@ -88,12 +88,12 @@ export class Watch {
     this.groups = Array.from({ length: groups }, none);
   }
 
-  /** Entries that were committed, in all groups. */
+  /** The number of committed entries, in all groups. */
   get committed(): number {
     return this.groups.reduce((sum, g) => sum + g.committed.length, 0);
   }
 
-  /** A replica whose state is on the disk. @throws Violation */
+  /** Checks a replica's new state, which must be on disk. @throws Violation */
   look(server: string, group: number, run: number, view: View, stored: Stored): void {
     const history = this.groups[group];
     if (history === undefined) return;
@@ -101,39 +101,40 @@ export class Watch {
     const after: Seen = { view, stored, run };
     history.seen.set(server, after);
     if (before !== undefined) this.step(server, before, after);
-    if (before?.stored.log !== stored.log) this.written(server, history, before?.stored, stored);
-    this.committing(server, history, before, after);
-    if (before?.stored.meta !== stored.meta) this.configured(history, this.properties.config?.(stored));
-    if (view.role === 'leader' && (before?.view.role !== 'leader' || before.view.term !== view.term)) this.elected(server, history, after);
+    if (before?.stored.log !== stored.log) this.checkWritten(server, history, before?.stored, stored);
+    this.checkCommitted(server, history, before, after);
+    if (before?.stored.meta !== stored.meta) this.checkNewConfig(history, this.properties.config?.(stored));
+    if (view.role === 'leader' && (before?.view.role !== 'leader' || before.view.term !== view.term))
+      this.checkElected(server, history, after);
   }
 
-  /** Properties of a step of one server. */
+  /** Checks the properties that relate two consecutive states of one server. */
   private step(server: string, was: Seen, is: Seen): void {
     const { termGrows, voteIsFinal, commitGrows, leaderAppends } = this.properties;
     const [before, after] = [was.view, is.view];
     ensure(after.term >= before.term, termGrows, () => `${server} went from term ${before.term} back to ${after.term}`);
     if (after.term === before.term && was.stored.meta !== is.stored.meta) {
       const [first, second] = [votedFor(was.stored), votedFor(is.stored)];
-      const said = (): string => `${server} voted for ${first} in term ${before.term}, and then for ${second}`;
-      ensure(first === undefined || first === second, voteIsFinal, said);
+      const describe = (): string => `${server} voted for ${first} in term ${before.term}, and then for ${second}`;
+      ensure(first === undefined || first === second, voteIsFinal, describe);
     }
     if (was.run !== is.run) return;
-    const told = (): string => `${server} knew ${before.commit} entries to be committed, and then ${after.commit}`;
-    ensure(after.commit >= before.commit, commitGrows, told);
+    const describeCommit = (): string => `${server} knew ${before.commit} entries to be committed, and then ${after.commit}`;
+    ensure(after.commit >= before.commit, commitGrows, describeCommit);
     if (before.role !== 'leader' || after.role !== 'leader' || before.term !== after.term) return;
     ensure(after.last >= before.last, leaderAppends, () => `${server}, which leads, had ${before.last} entries, and then ${after.last}`);
   }
 
-  /** Others vote: they, too, have what is committed. */
-  private configured(history: GroupHistory, config: Configuration | undefined): void {
+  /** When a newer configuration appears, checks that the committed entries are still durable among its voters. */
+  private checkNewConfig(history: GroupHistory, config: Configuration | undefined): void {
     const { config: known, committed } = history;
     if (config === undefined) return;
     if (known !== undefined && (known.term > config.term || (known.term === config.term && known.version >= config.version))) return;
     [history.config, history.voters] = [config, [{ from: 0, sets: [config.voters] }]];
-    for (let k = 1; k <= committed.length; k++) this.isDurable(history, k);
+    for (let k = 1; k <= committed.length; k++) this.checkDurable(history, k);
   }
 
-  private elected(server: string, history: GroupHistory, { view: { term }, stored }: Seen): void {
+  private checkElected(server: string, history: GroupHistory, { view: { term }, stored }: Seen): void {
     const { oneLeader, leaderHasAll } = this.properties;
     const other = history.elections.get(term);
     ensure(other === undefined || other === server, oneLeader, () => `in term ${term}, ${other} was elected, and then ${server}`);
@@ -146,17 +147,17 @@ export class Watch {
     });
   }
 
-  /** Is this at index k of a log? What a snapshot stands for counts as held. */
+  /** Returns true if the log has this content at index k. An index that a snapshot covers always counts. */
   private holds({ first, log }: Stored, k: number, content: unknown): boolean {
     if (k < first) return true;
     return k < first + log.length && compare(this.properties.entry(log.at(k - first)).content, content) === 0;
   }
 
   /**
-   * An entry of the same index and term is the same everywhere; and so is, in a log whose entries are chained, the term of the one before it: so
-   * are all before it.
+   * Checks log matching for new entries: the same index and term imply the same content. In a chained log they also imply the same
+   * preceding term, and therefore the same prefix.
    */
-  private written(server: string, history: GroupHistory, old: Stored | undefined, stored: Stored): void {
+  private checkWritten(server: string, history: GroupHistory, old: Stored | undefined, stored: Stored): void {
     const { oneEntry, chained, entry } = this.properties;
     const { first, log } = stored;
     const shift = old === undefined ? 0 : first - old.first;
@@ -178,23 +179,23 @@ export class Watch {
         () => `${server} has another entry ${first + n} of term ${term} than there was before, or another before it`,
       );
     }
-    if (old !== undefined) this.lost(history, old, stored);
+    if (old !== undefined) this.checkOverwritten(history, old, stored);
   }
 
-  /** What a server had of the committed entries, and has no more, others have. */
-  private lost(history: GroupHistory, old: Stored, { first, log }: Stored): void {
+  /** Checks that each committed entry that a server has removed or overwritten is still durable on other servers. */
+  private checkOverwritten(history: GroupHistory, old: Stored, { first, log }: Stored): void {
     const end = Math.min(old.first + old.log.length, history.committed.length + 1);
     for (let k = Math.max(old.first, first); k < end; k++) {
       const [before, after] = [old.log.at(k - old.first), log.at(k - first)];
-      if (before !== after && compare(before, after) !== 0) this.isDurable(history, k);
+      if (before !== after && compare(before, after) !== 0) this.checkDurable(history, k);
     }
   }
 
   /**
-   * No majority is left that lacks a committed entry: whoever is elected has asked one that has it. That a majority has it would be too much to
-   * ask: while a voter leaves, the majority of those who stay is smaller.
+   * Checks that no majority of voters lacks committed entry k, so every election involves a server that has it. Requiring a majority
+   * to have it would be too strict, because half of the voters may be enough after one leaves.
    */
-  private isDurable(history: GroupHistory, k: number): void {
+  private checkDurable(history: GroupHistory, k: number): void {
     const { committed, seen } = history;
     const voters = history.voters.find(({ from }) => from <= k)?.sets ?? [];
     const content = committed[k - 1]?.content;
@@ -203,14 +204,14 @@ export class Watch {
       return stored === undefined || !this.holds(stored, k, content);
     };
     const all = [...new Set(voters.flat())];
-    const said = (): string =>
+    const describe = (): string =>
       `entry ${k} is committed, but of ${all.join(' ')} these do not have it on their disks: ${all.filter(lacks).join(' ')}`;
     const isHeld = voters.some((names) => names.filter(lacks).length * 2 <= names.length);
-    ensure(isHeld, this.properties.durable, said);
+    ensure(isHeld, this.properties.durable, describe);
   }
 
-  /** What is committed at an index is so for ever. */
-  private committing(server: string, history: GroupHistory, before: Seen | undefined, after: Seen): void {
+  /** Checks that a committed entry never changes. */
+  private checkCommitted(server: string, history: GroupHistory, before: Seen | undefined, after: Seen): void {
     const { committedStays, entry } = this.properties;
     const { committed } = history;
     const { commit, term } = after.view;
@@ -226,11 +227,14 @@ export class Watch {
       if (other === undefined) committed.push({ content, term });
       else ensure(compare(other.content, content) === 0, committedStays, () => `at index ${k}, ${server} has committed another entry`);
     }
-    this.committedMore(history, known);
+    this.checkNewCommits(history, known);
   }
 
-  /** So many entries were committed until now: what holds of the others has to hold of the new ones, and of all where others vote. */
-  private committedMore(history: GroupHistory, known: number): void {
+  /**
+   * Checks the durability of the entries after the first `known`. If they change the voters with immediate effect, checks all entries
+   * again.
+   */
+  private checkNewCommits(history: GroupHistory, known: number): void {
     const { committed } = history;
     const { voters, alpha } = this.properties;
     let first = known + 1;
@@ -240,15 +244,13 @@ export class Watch {
       history.voters = alpha === undefined ? [{ from: 0, sets }] : [{ from: k + alpha, sets }, ...history.voters];
       if (alpha === undefined) first = 1;
     }
-    for (let k = first; k <= committed.length; k++) this.isDurable(history, k);
+    for (let k = first; k <= committed.length; k++) this.checkDurable(history, k);
   }
 }
 
-// What a simulated run has shown to be wrong.
-
-/** A property that does not hold, as plain data. */
+/** A violated property, as plain data. */
 export interface Found {
-  /** `divergence`: what the servers have written down is no behaviour of the specification. */
+  /** `divergence` means that the servers' logs are not a behaviour of the specification. */
   readonly kind: 'safety' | 'divergence' | 'liveness';
   readonly property: string;
   readonly message: string;
@@ -265,13 +267,13 @@ export class Violation extends Error {
   }
 }
 
-/** What an error says of a run: a server that throws is as wrong as one that breaks a property. */
+/** Converts an error to a violation. An unexpected exception in a server violates the property `NoError`. */
 export function foundBy(error: unknown): Found {
   if (error instanceof Violation) return error.found;
   return { kind: 'safety', property: 'NoError', message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
 }
 
-/** Ends the run where something is not safe. @param property `undefined`: nothing is claimed @throws Violation */
+/** Throws a safety violation if the condition is false. An undefined `property` disables the check. @throws Violation */
 export function ensure(condition: boolean, property: string | undefined, message: () => string): void {
   if (!condition && property !== undefined) throw new Violation('safety', property, message());
 }
@@ -280,7 +282,7 @@ function ofTerm(x: unknown): { readonly term: number; readonly content: unknown 
   return { term: Number(asRecord(Object(x)).term), content: x };
 }
 
-/** What each specification calls the properties that simulated servers are held to. */
+/** The properties that are checked for each protocol. */
 export const PROPERTIES: Readonly<Record<ProtocolName, Properties>> = {
   raft: {
     oneLeader: 'ElectionSafety',
@@ -325,7 +327,7 @@ export const PROPERTIES: Readonly<Record<ProtocolName, Properties>> = {
     chained: true,
   },
   'multi-paxos': {
-    // Ballots have owners: it is by them that no two replicas lead the same one.
+    // Each ballot belongs to one replica, so two replicas must never lead the same ballot.
     oneLeader: 'Agreement',
     oneEntry: 'OneValuePerBallot',
     committedStays: 'LogsAgree',

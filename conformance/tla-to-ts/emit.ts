@@ -1,4 +1,4 @@
-/** TypeScript from what was learned of a specification. The text is as the formatter would leave it. */
+/** Generates TypeScript types from the shapes that learn.ts found. The output is already formatted. */
 
 import type { Model } from '../checker/index.ts';
 import type { ResolvedModule } from '../checker/internal.ts';
@@ -15,16 +15,16 @@ import {
 } from './learn.ts';
 
 const LINE = 140;
-/** More different strings than this at one place are data, not an enumeration. */
+/** A place with more distinct strings than this gets the type `string` instead of a union of literals. */
 const MAX_LITERALS = 8;
 /** Names that the generated file uses for itself, or that mean something else in TypeScript. */
-const TAKEN: ReadonlySet<string> = new Set(
+const RESERVED: ReadonlySet<string> = new Set(
   'Variable State Message Action VARIABLES ACTIONS Array Map Set Record Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
     ' ',
   ),
 );
 
-/** The text of the file. `origin`: lines for the header that say where it comes from. */
+/** Returns the text of the file. @param origin header lines that say how the file was generated */
 export function emit(learned: Learned, origin: readonly string[]): string {
   const emitter = new Emitter(learned);
   return `${[header(learned, origin), ...emitter.sections()].join('\n\n')}\n`;
@@ -41,16 +41,16 @@ function header(learned: Learned, origin: readonly string[]): string {
   return ['/**', ...lines.map((line) => ` * ${line}`.trimEnd()), ' */'].join('\n');
 }
 
-/** Writes the types of what was learned. */
+/** Converts shapes to TypeScript types. */
 export class Emitter {
   private readonly learned: Learned;
-  /** The type of each set of names. */
+  /** The TypeScript type name for each constant that is a set of names. */
   private readonly typeNames: ReadonlyMap<string, string>;
   private readonly messageNames: ReadonlyMap<Variant, string>;
 
   constructor(learned: Learned) {
     this.learned = learned;
-    const used = new Set(TAKEN);
+    const used = new Set(RESERVED);
     this.typeNames = new Map(learned.nameSets.map((set) => [set.name, unused(set.name, used)]));
     this.messageNames = new Map(learned.messages.map((m) => [m, unused(`Message${pascal(m.tag?.value ?? '')}`, used)]));
   }
@@ -110,18 +110,17 @@ export class Emitter {
     ];
   }
 
-  /** `type` names the action; a parameter of that name gets another one. */
   private action(action: LearnedAction): string {
-    const fields = action.parameters.map((p): [string, string] => [p.name === 'type' ? 'type_' : p.name, this.type(p.shape)]);
+    const fields = action.parameters.map((p): [string, string] => [fieldOf(p.name), this.type(p.shape)]);
     return objectType([['type', quoted(action.name)], ...fields]);
   }
 
-  /** The type of the elements of a constant. */
+  /** Returns the type name for the elements of a constant. */
   nameOf(set: string): string {
     return this.typeNames.get(set) ?? set;
   }
 
-  /** The type of what has this shape, as it stands in the file. */
+  /** Returns the TypeScript type of a shape. */
   type(shape: Shape): string {
     const parts = this.union(shape);
     return parts.length === 0 ? 'never' : parts.join(' | ');
@@ -139,7 +138,7 @@ export class Emitter {
     return parts;
   }
 
-  /** Strings and model values: by the constants that they belong to, then one by one. */
+  /** Returns the types of a shape's strings and model values: first the constants that contain them, then literals for the rest. */
   private names(shape: Shape): string[] {
     const rest = new Set([...shape.models, ...shape.strings]);
     const parts: string[] = [];
@@ -154,7 +153,7 @@ export class Emitter {
 
   private sequence(shape: SequenceShape): string {
     const items = shape.items.map((item) => this.type(item));
-    // Positions of different types in sequences of one length are the parts of a tuple.
+    // Sequences of a fixed length whose positions have different types become a tuple type.
     if (shape.lengths.size === 1 && new Set(items).size > 1) return `readonly [${items.join(', ')}]`;
     const union = this.union(shape.item);
     const [item = 'never'] = union;
@@ -162,9 +161,9 @@ export class Emitter {
   }
 
   private fn(key: Shape, value: Shape): string {
-    const named =
-      !key.bool && !key.int && key.set === undefined && key.sequence === undefined && key.fn === undefined && key.records.size === 0;
-    return named ? `Readonly<Record<${this.type(key)}, ${this.type(value)}>>` : `ReadonlyMap<${this.type(key)}, ${this.type(value)}>`;
+    return isOnlyNames(key)
+      ? `Readonly<Record<${this.type(key)}, ${this.type(value)}>>`
+      : `ReadonlyMap<${this.type(key)}, ${this.type(value)}>`;
   }
 
   private records(shape: Shape): string[] {
@@ -188,6 +187,16 @@ export class Emitter {
   }
 }
 
+/** Returns true if a shape contains nothing but strings and model values, so that its values can be the keys of an object. */
+export function isOnlyNames({ bool, int, set, sequence, fn, records }: Shape): boolean {
+  return !bool && !int && set === undefined && sequence === undefined && fn === undefined && records.size === 0;
+}
+
+/** Returns a parameter's field in an action object. `type` becomes `type_`, because the field `type` contains the action's name. */
+export function fieldOf(parameter: string): string {
+  return parameter === 'type' ? 'type_' : parameter;
+}
+
 type Field = readonly [name: string, type: string];
 
 function objectType(fields: readonly Field[], partial = false): string {
@@ -198,7 +207,7 @@ function interfaceText(name: string, fields: readonly Field[]): string {
   return `export interface ${name} {\n${fields.map(([field, type]) => `  readonly ${propertyName(field)}: ${type};`).join('\n')}\n}`;
 }
 
-/** One line if it fits, otherwise a line for each member. */
+/** Writes a union type on one line if it fits, and otherwise with one member per line. */
 function unionAlias(name: string, members: readonly string[]): string {
   const flat = `export type ${name} = ${members.length === 0 ? 'never' : members.join(' | ')};`;
   return flat.length <= LINE ? flat : `export type ${name} =\n${members.map((m) => `  | ${m}`).join('\n')};`;
@@ -222,7 +231,7 @@ export function propertyName(name: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(name) ? name : quoted(name);
 }
 
-/** "request-vote" as "RequestVote"; "1a" stays. */
+/** Converts "request-vote" to "RequestVote". "1a" is unchanged. */
 function pascal(text: string): string {
   return text
     .split(/[^A-Za-z0-9]+/)
@@ -230,7 +239,7 @@ function pascal(text: string): string {
     .join('');
 }
 
-/** A type name that is not taken yet; TLA+ names may begin with a digit. */
+/** Returns an unused type name. A TLA+ name that starts with a digit gets a prefix. */
 function unused(wanted: string, used: Set<string>): string {
   const start = /^[A-Za-z]/.test(wanted) ? wanted.charAt(0).toUpperCase() + wanted.slice(1) : `Tla${wanted}`;
   let name = start;
@@ -239,14 +248,16 @@ function unused(wanted: string, used: Set<string>): string {
   return name;
 }
 
-// TypeScript types from a TLA+ specification.
-
-/** The text of a module with the types of a specification's variables, messages and actions. @throws TlaError */
+/** Generates a module with the types of a specification's variables, messages and actions. @throws TlaError */
 export function generateTypes(model: Model, origin: readonly string[], options: LearnOptions): string {
   return emit(learn(model, options), origin);
 }
 
-/** The same of the types that Apalache found; messages have no types of their own. @param next the next-state relation @throws TlaError */
+/**
+ * Like `generateTypes`, but uses the types that Apalache inferred. Messages get no named types.
+ * @param next the name of the next-state relation
+ * @throws TlaError
+ */
 export function typesFromApalache(module: ResolvedModule, next: string, types: TypeTexts, origin: readonly string[]): string {
   return emit(learnFromTypes(module, next, types), origin);
 }

@@ -1,4 +1,7 @@
-/** The names and shapes of a specification: names from the specification, shapes from all reachable states of a model. */
+/**
+ * Finds the names and shapes of a specification's variables, messages and actions. The shapes come either from the reachable states
+ * of a model or from Apalache's type checker.
+ */
 
 import { type Heap, type Model, type Progress, TlaError } from '../checker/index.ts';
 import {
@@ -23,24 +26,24 @@ import { type ApalacheType, readType } from '../itf/index.ts';
 
 export interface LearnedAction {
   readonly name: string;
-  /** In the order of the definition. `values`: those with which it occurs, where a model was explored. */
+  /** The parameters, in the order of the definition. If a model was explored, `values` has the values that each one takes. */
   readonly parameters: readonly { readonly name: string; readonly shape: Shape; readonly values?: ReadonlySet<number> }[];
 }
 
 /** A constant that is a set of names. */
 export interface NameSet {
   readonly name: string;
-  /** What its elements are, in a sentence. */
+  /** A sentence that describes its elements. */
   readonly about: string;
-  /** Its elements in the model; none where there is no model. */
+  /** Its elements in the model. Empty if no model was explored. */
   readonly members: readonly string[];
 }
 
 export interface Learned {
   readonly module: string;
-  /** How many states were looked at, where a model was explored. */
+  /** The number of states, if a model was explored. */
   readonly states?: number;
-  /** Where the names and shapes are from: lines of one sentence or more. */
+  /** Header lines that say where the names and shapes come from. */
   readonly about: readonly string[];
   readonly variables: readonly { readonly name: string; readonly shape: Shape }[];
   readonly messages: readonly Variant[];
@@ -50,15 +53,15 @@ export interface Learned {
 
 export interface LearnOptions {
   readonly maxStates: number;
-  /** Where a model is larger: be content with what its first states show, and say so. */
+  /** If the model exceeds `maxStates`, use the states found so far instead of failing. The header then says so. */
   readonly partial?: boolean;
   readonly onProgress?: (p: Progress) => void;
 }
 
 /**
- * Explores a model to its end and looks at every value. What the model checks is left out: a violated invariant would end the
- * search early, and symmetry and views would hide states.
- * @throws TlaError `usage` when the model is larger than the limit: a part of the states would give a part of the shapes
+ * Explores a whole model and collects the shapes of all values. Properties, symmetry and views are disabled, because a violation
+ * would end the search early and the other two would hide states.
+ * @throws TlaError `usage` if the model exceeds the limit, because the shapes could then be incomplete
  */
 export function learn(model: Model, options: LearnOptions): Learned {
   const bare: Model = {
@@ -112,7 +115,7 @@ export function learn(model: Model, options: LearnOptions): Learned {
 
 type Instances = ReturnType<typeof compileProgram>['instances'];
 
-/** One for each name and list of parameters, in the order of the next-state relation. */
+/** Returns one action for each name and parameter list, in the order of the next-state relation. */
 function learnedActions(instances: Instances, shapes: Shapes): readonly LearnedAction[] {
   const found = new Map<
     string,
@@ -149,24 +152,22 @@ function nameSets(model: Model): readonly NameSet[] {
   });
 }
 
-// What a set of TLA+ values has in common, in the terms of TypeScript's types.
-
-/** The union of everything that was seen at one place; a place where nothing was seen is empty. */
+/** The union of all values seen at one place, such as a variable or a field. */
 export interface Shape {
   bool: boolean;
   int: boolean;
-  /** Any string: those that there are, are not known. */
+  /** True if any string is possible. */
   text: boolean;
   readonly strings: Set<string>;
   readonly models: Set<string>;
-  /** Sets of names, each with all its elements, where the elements are not known one by one. */
+  /** The names of constants whose elements may occur here. Used when the elements themselves are unknown. */
   readonly nameSets: Set<string>;
   set: Shape | undefined;
   sequence: SequenceShape | undefined;
   fn: { readonly key: Shape; readonly value: Shape } | undefined;
-  /** By `variantKey`. */
+  /** The kinds of record, keyed by their tag and field names. */
   readonly records: Map<string, Variant>;
-  /** Values that are part of this shape already. */
+  /** The heap ids of the values that were already added. */
   readonly known: Set<number>;
 }
 
@@ -174,11 +175,11 @@ export interface SequenceShape {
   readonly lengths: Set<number>;
   /** The shape at each position. */
   readonly items: Shape[];
-  /** The shape at any position. */
+  /** The union of the shapes at all positions. */
   readonly item: Shape;
 }
 
-/** Records with the same fields and, where they have a field that tells messages apart, the same value there. */
+/** A kind of record: all records with the same fields and, if they are messages, the same tag. */
 export interface Variant {
   readonly tag: Tag | undefined;
   /** A record may lack some of the fields. */
@@ -192,10 +193,10 @@ interface Tag {
   readonly value: string;
 }
 
-/** Fields that tell the messages of a protocol apart. */
+/** The field names that commonly contain a message's type. */
 const TAG_FIELDS: readonly string[] = ['type', 'mtype', 'kind'];
 
-/** A shape of which nothing was seen. */
+/** Returns a shape that contains no values. */
 export function emptyShape(): Shape {
   return {
     bool: false,
@@ -212,7 +213,7 @@ export function emptyShape(): Shape {
   };
 }
 
-/** Collects shapes; message records are one shape wherever they occur. */
+/** Collects shapes. Each kind of message has one shape, shared by all places where it occurs. */
 class Shapes {
   readonly messages: Map<string, Variant> = new Map();
   private readonly heap: Heap;
@@ -221,7 +222,7 @@ class Shapes {
     this.heap = heap;
   }
 
-  /** Widens a shape by a value. @throws TlaError for a value that no state can hold */
+  /** Widens a shape to include a value. @throws TlaError for a set that is not enumerated */
   add(shape: Shape, id: number): void {
     if (shape.known.has(id)) return;
     shape.known.add(id);
@@ -314,8 +315,6 @@ class Shapes {
   }
 }
 
-// The names and shapes of a specification: names from the specification, shapes from the types that Apalache's type checker found.
-
 /** Types in Apalache's notation, by name. */
 export interface TypeTexts {
   readonly constants: ReadonlyMap<string, string>;
@@ -324,9 +323,10 @@ export interface TypeTexts {
 }
 
 /**
- * What the types say. The order of variables, the actions and their parameters are those of our own reading of the specification.
+ * Derives the shapes from Apalache's types. The variables, actions and parameters still come from our own parser.
  * @param next the name of the next-state relation
- * @throws TlaError `usage` if there is no such relation; `unsupported` for what Apalache leaves open, or TypeScript has no type for
+ * @throws TlaError `usage` if that relation does not exist; `unsupported` for an unresolved type, or one that TypeScript cannot
+ * express
  */
 export function learnFromTypes(module: ResolvedModule, next: string, types: TypeTexts): Learned {
   const relation = module.lookup(next);
@@ -370,7 +370,10 @@ function unfit(what: string, why: string): TlaError {
   return new TlaError('unsupported', `The type that Apalache finds for ${what} ${why}`, undefined, 'Apalache: type');
 }
 
-/** Uninterpreted types, each under the name of the first constant that is a set of its values; without one, under its own. */
+/**
+ * Converts Apalache's types to shapes. An uninterpreted type is named after the first constant that is a set of its values, if there
+ * is one.
+ */
 class Sorts {
   private readonly sets: Map<string, NameSet> = new Map();
 
@@ -393,7 +396,7 @@ class Sorts {
     return known.name;
   }
 
-  /** @param what whose type it is, for errors @throws TlaError `unsupported` */
+  /** @param what names the owner of the type in error messages @throws TlaError `unsupported` */
   shape(type: ApalacheType | undefined, what: string): Shape {
     const shape = emptyShape();
     switch (type?.k) {
@@ -413,7 +416,7 @@ class Sorts {
       }
       case 'tuple': {
         const items = type.items.map((item) => this.shape(item, what));
-        // Where it is not a tuple to TypeScript, all are alike.
+        // `item` is used only if all positions have the same type, so the first position can represent them.
         return { ...shape, sequence: { lengths: new Set([items.length]), items, item: items[0] ?? emptyShape() } };
       }
       case 'fn':
@@ -438,17 +441,17 @@ class Sorts {
   }
 }
 
-/** The actions of a next-state relation, found without a model: constants have no values here. */
+/** An action of the next-state relation, found without a model. */
 interface NamedAction {
   readonly name: string;
-  /** The definition whose parameters are those of the action; undefined where the arguments depend on the state, and are none. */
+  /** The definition that supplies the action's parameters. Undefined if the arguments depend on the state, so that it has no parameters. */
   readonly definition: OpSym | undefined;
 }
 
 /**
- * The actions as the engine names them when it has a model (`compile/split.ts`): through disjunctions, \E over constant sets and calls with
- * constant arguments, down to what is neither. Each is listed once, in the order of the relation. Without values it cannot be known that a
- * constant set is empty, in which case there are no parameters, or infinite, in which case the engine stops above its \E.
+ * Lists the actions as the engine would split them (`compile/split.ts`), each once and in order. It descends through disjunctions, \E
+ * over constant sets, and calls with constant arguments. The engine's result differs if such a set is empty or infinite, which cannot
+ * be known without a model.
  */
 export function actionsOf(next: OpSym): readonly NamedAction[] {
   const found = new Map<string, NamedAction>();

@@ -1,7 +1,7 @@
-/** The beginning of a program for a specification: the code still to be written, and the binding for it, made of what was learned of a model. */
+/** Generates a starter project for a specification: stubs for the code, a binding and a test. */
 import type { Heap } from '../checker/index.ts';
 import { K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET } from '../checker/internal.ts';
-import { Emitter, propertyName, quoted } from './emit.ts';
+import { Emitter, fieldOf, isOnlyNames, propertyName, quoted } from './emit.ts';
 import type { Learned, LearnedAction, Shape, Variant } from './learn.ts';
 
 export interface SkeletonInput {
@@ -9,42 +9,37 @@ export interface SkeletonInput {
   readonly heap: Heap;
   /** The name of the project's files and of its binding, such as `fair-lock`. */
   readonly name: string;
-  /** The specification, from the folder of the project. */
+  /** The path of the specification, relative to the project's folder. */
   readonly spec: string;
   readonly models: readonly { readonly name: string; readonly config: string; readonly size: string }[];
-  /** The values of the variables in each initial state, as far as there are few. */
+  /** The values of the variables in each initial state. Empty if there are too many initial states. */
   readonly initial: readonly (readonly number[])[];
-  /** The constant, or constant definition, that has these values as its elements. */
+  /** Returns the name of a constant or constant definition whose elements are exactly these values. */
   readonly constantOf: (values: ReadonlySet<number>) => string | undefined;
-  /** Where the specification defines an action, and what has to be known of it. */
+  /** Returns the text for an action's doc comment, including its location in the specification. */
   readonly about: (action: string) => string;
 }
 
-/** Words that cannot be names of functions and parameters, and names that the files use themselves. */
-const TAKEN: ReadonlySet<string> = new Set(
+/** JavaScript's reserved words, and the names that the generated files use themselves. */
+const RESERVED: ReadonlySet<string> = new Set(
   `break case catch class const continue debugger default delete do else enum export extends false finally for function if import in instanceof new null return
   super switch this throw true try typeof var void while with yield let static await implements interface package private protected public arguments eval undefined
   state init notWritten anyBinding asNames asNumbers constant t s a next x key value`.split(/\s+/),
 );
-/** So much of an initial state is written down. */
-const LONGEST = 1500;
+/** Initial states that need more characters than this are left for the user to write. */
+const MAX_INIT_LENGTH = 1500;
 
 function nameOf(text: string): string {
   const name = text.replace(/[^\w$]+/g, '_');
-  return TAKEN.has(name) || /^\d/.test(name) ? `${name}_`.replace(/^(?=\d)/, '_') : name;
+  return RESERVED.has(name) || /^\d/.test(name) ? `${name}_`.replace(/^(?=\d)/, '_') : name;
 }
 
-/** One for each name: the specification may call an action with parameters here and without there. */
+/** Returns one action per name. The specification may use the same action both with and without parameters. */
 function actionsOf({ actions }: Learned): readonly LearnedAction[] {
   return [...new Map(actions.toReversed().map((a) => [a.name, a])).values()].reverse();
 }
 
-/** What the field of a parameter is called in an action. */
-function fieldOf(parameter: string): string {
-  return parameter === 'type' ? 'type_' : parameter;
-}
-
-/** `src/NAME.ts`. */
+/** Generates `src/NAME.ts`. */
 export function codeText(input: SkeletonInput): string {
   const { learned, spec } = input;
   const emitter = new Emitter(learned);
@@ -80,13 +75,13 @@ function initText({ learned, heap, initial }: SkeletonInput): string {
   const states = initial.map(
     (values) => `{ ${learned.variables.map((v, i) => `${propertyName(v.name)}: ${literal(heap, values[i] ?? 0)}`).join(', ')} }`,
   );
-  const isShort = states.length > 0 && states.join().length <= LONGEST;
+  const isShort = states.length > 0 && states.join().length <= MAX_INIT_LENGTH;
   const about = isShort ? 'The initial states, as they are with the constants of the first model.' : 'The initial states.';
   const result = isShort ? `[\n${states.map((s) => `    ${s},`).join('\n')}\n  ]` : "notWritten('init')";
   return `/** ${about} */\nexport function init(): readonly State[] {\n  return ${result};\n}`;
 }
 
-/** `binding.ts`. */
+/** Generates `binding.ts`. */
 export function bindingText(input: SkeletonInput): string {
   const { learned, name, spec, models } = input;
   const actions = actionsOf(learned);
@@ -154,7 +149,7 @@ import type { Action, Variable } from './types.ts';
 ${body}`;
 }
 
-/** All actions of one name: its parameters go through the constants that the specification takes them from. */
+/** Generates the expression that lists an action's instances. Each parameter ranges over the same constant as in the specification. */
 function listText({ name, parameters }: LearnedAction, input: SkeletonInput): string {
   const fields = parameters.map((p) => {
     const [field, variable] = [fieldOf(p.name), nameOf(p.name)];
@@ -181,7 +176,7 @@ function valuesText(
   return `([${[...values].map((v) => literal(heap, v)).join(', ')}] as const)`;
 }
 
-/** `test/NAME.test.ts`. */
+/** Generates `test/NAME.test.ts`. */
 export function testText({ name, learned }: SkeletonInput): string {
   return `import { expectLockstep } from 'lockstep-consensus/vitest';
 import { test } from 'vitest';
@@ -197,18 +192,16 @@ function camel(name: string): string {
   return nameOf(name.replace(/[^A-Za-z0-9]+(\w)/g, (_, letter: string) => letter.toUpperCase()));
 }
 
-// TypeScript for values of a specification: how one is built from data of the code, and how one is written down as such data.
-
-/** An expression that is made of the expression for the data. */
+/** Takes an expression for the code's data and returns an expression that builds the TLA+ value. */
 type Build = (x: string) => string;
 
-/** A builder of its own, which can be handed on as it is: `t.model`. */
+/** `name` is set if the builder is a single function, such as `t.model`, which can be passed directly to `map`. */
 interface Builder {
   readonly build: Build;
   readonly name?: string;
 }
 
-/** The expression that builds a value with `t` of the data `x`, whose type is that of the shape; undefined where its type does not tell what it is. */
+/** Returns an expression that converts the data `x` of this shape to a TLA+ value, or undefined if the shape is ambiguous. */
 function builtFrom(shape: Shape, x: string): string | undefined {
   return builderFor(shape, 0)?.build(x);
 }
@@ -220,7 +213,7 @@ function builderFor(shape: Shape, depth: number): Builder | undefined {
   const known = others.filter((b) => b !== undefined);
   const [only] = [...scalars.map((s) => s.builder), ...known];
   if (scalars.length + known.length <= 1) return only ?? { build: () => 't.set([])' };
-  // Beside one another, only numbers, strings and booleans can be told from the rest.
+  // `typeof` can distinguish numbers, strings and booleans, but not two kinds of collection.
   if (known.length > 1) return undefined;
   const last = known[0] ?? scalars.at(-1)?.builder;
   const first = known.length > 0 ? scalars : scalars.slice(0, -1);
@@ -229,7 +222,7 @@ function builderFor(shape: Shape, depth: number): Builder | undefined {
 
 const named = (name: string): Builder => ({ name, build: (x) => `${name}(${x})` });
 
-/** Undefined where strings and model values occur at one place: as data they are alike. */
+/** Returns undefined if the shape has both strings and model values, because both are strings in the code. */
 function scalarsOf(shape: Shape): readonly { readonly type: string; readonly builder: Builder }[] | undefined {
   if (shape.models.size > 0 && shape.strings.size > 0) return undefined;
   return [
@@ -250,20 +243,20 @@ function collectionsOf(shape: Shape, depth: number): readonly (Builder | undefin
   ];
 }
 
-/** Sequences of one length whose positions differ have a type for each. Undefined where all positions are built alike. */
+/** Builds a fixed-length sequence position by position. Returns undefined if all positions use the same builder. */
 function tuple({ lengths, items }: NonNullable<Shape['sequence']>, depth: number): Builder | undefined {
   const builders = items.map((item) => builderFor(item, depth)).filter((b) => b !== undefined);
   if (lengths.size !== 1 || builders.length < items.length || new Set(builders.map((b) => b.build('x'))).size < 2) return undefined;
   return { build: (x) => `t.seq([${builders.map((b, i) => b.build(`${x}[${i}]`)).join(', ')}])` };
 }
 
-/** A name for what a function is given; functions stand within one another. */
+/** Returns a parameter name that is unique for each depth of nested arrow functions. */
 function local(name: string, depth: number): string {
   return depth === 0 ? name : `${name}${depth + 1}`;
 }
 
 function each(collection: string, item: Shape, depth: number, items: Build): Builder | undefined {
-  if (isUnseen(item)) return { build: () => `${collection}([])` };
+  if (isOnlyNames(item) && scalarsOf(item)?.length === 0) return { build: () => `${collection}([])` };
   const inner = builderFor(item, depth + 1);
   if (inner === undefined) return undefined;
   const x = local('x', depth);
@@ -274,9 +267,7 @@ function mapping(key: Shape, value: Shape, depth: number): Builder | undefined {
   const [keys, values] = [builderFor(key, depth + 1), builderFor(value, depth + 1)];
   if (keys === undefined || values === undefined) return undefined;
   const [k, v] = [local('key', depth), local('value', depth)];
-  const isRecord =
-    !key.int && !key.bool && key.set === undefined && key.sequence === undefined && key.fn === undefined && key.records.size === 0;
-  const entries: Build = (x) => (isRecord ? `Object.entries(${x})` : `[...${x}]`);
+  const entries: Build = (x) => (isOnlyNames(key) ? `Object.entries(${x})` : `[...${x}]`);
   return { build: (x) => `t.map(${entries(x)}.map(([${k}, ${v}]) => [${keys.build(k)}, ${values.build(v)}] as const))` };
 }
 
@@ -301,17 +292,7 @@ function member(x: string, name: string): string {
   return propertyName(name) === name ? `${x}.${name}` : `${x}[${propertyName(name)}]`;
 }
 
-function isUnseen(shape: Shape): boolean {
-  return (
-    scalarsOf(shape)?.length === 0 &&
-    shape.set === undefined &&
-    shape.sequence === undefined &&
-    shape.fn === undefined &&
-    shape.records.size === 0
-  );
-}
-
-/** A value as TypeScript writes it, of the type that its shape has. */
+/** Formats a TLA+ value as a TypeScript literal of the generated type. */
 function literal(heap: Heap, id: number): string {
   const items = (n: number, at: (i: number) => number): string => Array.from({ length: n }, (_, i) => literal(heap, at(i))).join(', ');
   switch (heap.kind(id)) {

@@ -1,4 +1,4 @@
-/** Is a line of a log a step of the specification? And if not, which step would be the nearest? */
+/** Decides whether a line of a log is a step of the specification, and if not, how the allowed steps differ from it. */
 import { TlaError } from '../checker/common/errors.ts';
 import { type Json, matches } from './json.ts';
 import type { Event } from './log.ts';
@@ -6,28 +6,28 @@ import type { Network } from './network.ts';
 import type { Difference, FalseGuard } from './result.ts';
 import type { Specification, State, Step } from './specification.ts';
 
-/** A process as the last of its events has left it. */
+/** The loggable state of a process after its last event. */
 export interface Shown {
-  /** The record of all that a log can show of it. */
+  /** The value of `TraceSeen` for the process. */
   readonly record: number;
-  /** The variables that this log shows: those of its first event. */
+  /** The variables that this log shows, which are the ones in its first event. */
   readonly variables: readonly string[];
 }
 
 export interface Explanation {
-  /** The step; undefined where the specification allows none that is as the line says. */
+  /** The step that matches the line, or undefined if no allowed step does. */
   readonly step: Step | undefined;
   readonly shown: Shown | undefined;
-  /** All that the specification allows for the action of the line. */
+  /** All steps that the specification allows for the line's action. */
   readonly allowed: readonly Step[];
-  /** The action has no value: why. */
+  /** The error, if evaluating the action failed. */
   readonly error: TlaError | undefined;
 }
 
-/** What the specification allows for one message. */
+/** The steps that the specification allows for one candidate message. */
 interface Possible {
   readonly steps: readonly Step[];
-  /** The action has no value: why. */
+  /** The error, if evaluating the action failed. */
   readonly error: TlaError | undefined;
 }
 
@@ -39,12 +39,12 @@ export class Explainer {
     [this.spec, this.network] = [spec, network];
   }
 
-  /** @param before the process before the event; undefined where it has just started */
+  /** Finds the step that matches an event. @param before the process before the event; undefined if it has just started */
   explain(process: number, state: State, event: Event, before: Shown | undefined): Explanation {
     const found = this.possible(process, state, event);
     const allowed = found.flatMap(({ steps }) => steps);
     const last = event.isFirst ? undefined : before;
-    const step = allowed.find((one) => this.isAsTold(event, one, last));
+    const step = allowed.find((one) => this.matchesLog(event, one, last));
     if (step === undefined) return { step, shown: undefined, allowed, error: found.findLast(({ error }) => error !== undefined)?.error };
     return {
       step,
@@ -54,13 +54,13 @@ export class Explainer {
     };
   }
 
-  /** A step that the specification allows, whichever message it was that the line shows, though the line says that none was taken. */
+  /** For an action that was logged as not taken: returns an allowed step, if there is one for every message that matches the line. */
   left(process: number, state: State, event: Event): Step | undefined {
     const found = this.possible(process, state, event);
     return found.every(({ steps }) => steps.length > 0) ? found[0]?.steps[0] : undefined;
   }
 
-  /** What the specification allows for the action of a line, for each message that the line may mean. */
+  /** Returns the allowed steps for a line's action, for each message that matches the line. */
   private possible(process: number, state: State, event: Event): readonly Possible[] {
     const { spec, network } = this;
     const messages = event.message === undefined ? [undefined] : network.find(event.message);
@@ -75,25 +75,25 @@ export class Explainer {
     });
   }
 
-  /** Why an action is not allowed at all. */
+  /** Returns the guards that disable an action. */
   falseGuards(process: number, state: State, event: Event): readonly FalseGuard[] {
     const [m] = event.message === undefined ? [] : this.network.find(event.message);
     return this.spec.falseGuards(state, process, event, m);
   }
 
-  /** What an allowed step does differently from what the log says. */
+  /** Lists the differences between an allowed step and the logged event. */
   differences(event: Event, step: Step, before: Shown | undefined): readonly Difference[] {
     const { heap } = this.spec;
-    const told = new Map<string, Json | undefined>([...Object.entries(event.seen), ...Object.entries(event.disk)]);
+    const logged = new Map<string, Json | undefined>([...Object.entries(event.seen), ...Object.entries(event.disk)]);
     const { sent } = event;
     const other =
       sent === undefined || step.sent.some((m) => matches(heap, sent, m))
         ? []
         : [{ variable: 'sent', log: sent, spec: step.sent.map((m) => heap.toText(m)).join(', ') }];
-    if (!event.isFirst) for (const name of before?.variables ?? []) if (!told.has(name)) told.set(name, undefined);
+    if (!event.isFirst) for (const name of before?.variables ?? []) if (!logged.has(name)) logged.set(name, undefined);
     return [
       ...other,
-      ...[...told].flatMap(([variable, log]) => {
+      ...[...logged].flatMap(([variable, log]) => {
         const value = this.valueIn(variable in event.disk ? step.disk : step.seen, variable);
         if (value !== undefined && (log === undefined ? value === this.valueIn(before?.record, variable) : matches(heap, log, value)))
           return [];
@@ -102,7 +102,7 @@ export class Explainer {
     ];
   }
 
-  private isAsTold({ seen, disk, sent }: Event, step: Step, before: Shown | undefined): boolean {
+  private matchesLog({ seen, disk, sent }: Event, step: Step, before: Shown | undefined): boolean {
     const { heap } = this.spec;
     if (sent !== undefined && !step.sent.some((m) => matches(heap, sent, m))) return false;
     if (!matches(heap, seen, step.seen) || (step.disk !== undefined && !matches(heap, disk, step.disk))) return false;

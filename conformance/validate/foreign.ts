@@ -1,10 +1,10 @@
 /**
- * Logs of other formats: in one file, all processes write in the order in which things happen. The module of TLA+ that a log is held against says
- * what its lines are, with these definitions beside those of specification.ts:
+ * Reads logs in other formats, where all processes write to one file in the order of events. The TLA+ module translates the lines. It
+ * needs these definitions in addition to the ones listed in specification.ts:
  *
- * - `TraceNames(x)`: the processes of which a line speaks;
- * - `TraceLines(x)`: what it says, as lines of our own format; they depend on the state, if need be;
- * - `TraceEventName(x)`, optional: the name of the event, for a message about a line that the module does not understand.
+ * - `TraceNames(x)`: the processes that line x mentions.
+ * - `TraceLines(x)`: line x as a sequence of lines in our format. The result may depend on the state.
+ * - `TraceEventName(x)` (optional): the event's name, for the error message if the module does not understand the line.
  */
 
 import { orUndefined, TlaError } from '../checker/common/errors.ts';
@@ -17,32 +17,33 @@ const NAMES = 'TraceNames';
 const LINES = 'TraceLines';
 const EVENT = 'TraceEventName';
 
-/** A line of such a log. */
+/** A line of a log in another format. */
 export interface ForeignLine {
-  /** Number of the line in its file, from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly data: Fields;
 }
 
-/** What a process did, according to a line. */
+/** The events of one process that a line describes. */
 interface ForeignTurn {
   readonly process: string;
   readonly events: readonly Event[];
 }
 
-/** @throws TlaError `usage` at a line that is no JSON object, unless it is a last line that a crash cut off */
+/** @throws TlaError `usage` for a line that is not a JSON object, unless it is the last line and a crash truncated it */
 export function foreignLines(source: LogSource): Generator<ForeignLine, void, void> {
   return objectLines(source);
 }
 
-/** The constants of the specification that such a log is held against. */
+/** Returns the specification's constants for a log with these processes. */
 export function foreignConstants(processes: readonly string[]): Fields {
   return { Server: processes };
 }
 
 /**
- * The processes of which the lines speak. A line that the module does not understand names none here; validation stops there and reports it.
- * @param spec one of no processes
+ * Lists the processes that the lines mention. A line that the module does not understand is ignored here; validation reports it
+ * later.
+ * @param spec the specification, instantiated without processes
  */
 export function processesIn(spec: Specification, lines: Iterable<ForeignLine>): readonly string[] {
   const found = new Set<string>();
@@ -51,13 +52,13 @@ export function processesIn(spec: Specification, lines: Iterable<ForeignLine>): 
   return [...found].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
 }
 
-/** The name of a line's event, if the module tells it. */
+/** Returns the name of a line's event, if the module defines `TraceEventName`. */
 export function eventName(spec: Specification, state: State, { data }: ForeignLine): string | undefined {
   const name = spec.has(EVENT) ? orUndefined(() => spec.told(EVENT, data, state)) : undefined;
   return typeof name === 'string' ? name : undefined;
 }
 
-/** @returns undefined where the module skips the line @throws TlaError `evaluation` where the module does not understand it */
+/** Translates a line. Returns undefined if the module skips it. @throws TlaError `evaluation` if the module does not understand it */
 export function foreignTurn(spec: Specification, state: State, { line, data }: ForeignLine): ForeignTurn | undefined {
   const steps = spec.told(LINES, data, state);
   if (!Array.isArray(steps) || !steps.every(isObject)) throw new TlaError('evaluation', `${LINES} is not a sequence of records`);

@@ -1,10 +1,10 @@
-/** Values of JSON, as a log has them, beside values of TLA+. JSON has lists only: one of them may stand for a sequence, or for a set in any order. */
+/** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
 
 import type { Heap } from '../checker/index.ts';
 import { K_BOOL, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
 import { recordOf, sequenceOf } from '../itf/values.ts';
 
-/** Data of a log. */
+/** A JSON value from a log. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 export function isObject(x: Json | undefined): x is { readonly [name: string]: Json } {
@@ -16,7 +16,7 @@ export function sortedJson(x: Json): string {
   return JSON.stringify(x, (_, y: Json) => (isObject(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
 }
 
-/** The value that JSON stands for, lists as sequences. */
+/** Converts JSON to a TLA+ value. Arrays become sequences. */
 export function fromJson(heap: Heap, x: Json): number {
   if (typeof x === 'string') return heap.str(x);
   if (typeof x === 'number') return (x | 0) === x ? heap.int(x) : heap.str(String(x));
@@ -29,7 +29,7 @@ export function fromJson(heap: Heap, x: Json): number {
   );
 }
 
-/** The JSON that stands for a value. */
+/** Converts a TLA+ value to JSON. */
 export function toJson(heap: Heap, id: number): Json {
   switch (heap.kind(id)) {
     case K_INT:
@@ -52,7 +52,7 @@ export function toJson(heap: Heap, id: number): Json {
   }
 }
 
-/** Its fields come by their names: what reports show of it is the same in every run. */
+/** The fields are sorted by name, so that reports are the same in every run. */
 function recordJson(heap: Heap, id: number): Json {
   const fields = heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), toJson(heap, heap.fnValue(id, i))] as const);
   return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -63,7 +63,7 @@ export function elementsOf(heap: Heap, set: number): readonly number[] {
   return Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i));
 }
 
-/** Is this what JSON says of the value? Fields that JSON leaves out may be anything. */
+/** Returns true if the JSON matches the value. Record fields that the JSON omits may have any value. */
 export function matches(heap: Heap, x: Json, id: number): boolean {
   switch (heap.kind(id)) {
     case K_INT:
@@ -107,7 +107,7 @@ function matchesField(heap: Heap, x: Json, record: number, name: string): boolea
   return at >= 0 && matches(heap, x, heap.fnValue(record, at));
 }
 
-/** A text that is the same for JSON and for a value that it stands for. Others may have it, too. */
+/** Returns a lookup key for JSON. A matching TLA+ value has the same key, but different values may share a key too. */
 export function keyOfJson(x: Json): string {
   if (isObject(x)) {
     const fields = Object.keys(x).sort();
@@ -116,7 +116,7 @@ export function keyOfJson(x: Json): string {
   return isList(x) ? `[${x.map(keyOfJson).sort().join()}]` : String(x);
 }
 
-/** The same for a value. */
+/** Returns the key of a TLA+ value, to compare with `keyOfJson`. */
 export function keyOfValue(heap: Heap, id: number): string {
   switch (heap.kind(id)) {
     case K_INT:

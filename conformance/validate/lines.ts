@@ -1,4 +1,4 @@
-/** The lines of a log as JSON objects. Only a line that a crash cut off is skipped, and never without a note. */
+/** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
 
 import { TlaError } from '../checker/common/errors.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../text/decode.ts';
@@ -7,33 +7,33 @@ import { isObject, type Json } from './json.ts';
 export type Fields = { readonly [name: string]: Json };
 
 export interface LogSource {
-  /** What reports call the log: the path of the file. */
+  /** The log's name in reports, usually the path of the file. */
   readonly name: string;
-  /** The lines without their ends, read once. As with `split`, an empty string follows a last line that has its end. */
+  /** The lines, without line endings. They are iterated once. If the file ends with a line ending, the last string is empty. */
   readonly lines: Iterable<string>;
-  /** Is told of each line that is skipped. */
+  /** Receives a note for each skipped line. */
   readonly onNote?: ((note: string) => void) | undefined;
 }
 
 interface ObjectLine {
-  /** Number of the line in its file, from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly data: Fields;
 }
 
 interface Format {
-  /** The error for a first line that is no JSON object. */
+  /** Creates the error for a first line that is not a JSON object. */
   notALog?(): TlaError;
-  /** Does a process write this line when it starts again? It ends a line that was cut off before it does. */
+  /** Returns true for the line that a process writes when it restarts. A truncated line is allowed directly before it. */
   followsCrash?(data: Fields): boolean;
-  /** The fields that matter, for a line that need not be parsed. */
+  /** Returns the relevant fields of a line that does not need full parsing. */
   shortcut?(text: string): Fields | undefined;
 }
 
 /** A gzip file begins with the bytes 1F 8B. */
 const GZIP = '\u001f\udc8b';
 
-/** @throws TlaError `usage` at a line that is malformed */
+/** @throws TlaError `usage` for a malformed line */
 export function* objectLines({ name, lines, onNote }: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
   const refusal = (at: number, why: string): TlaError => new TlaError('usage', `${name}:${at}: this line ${why}`);
   const skip = (at: number): void => onNote?.(`${name}:${at}: this line was cut off, as by a crash, and is skipped`);
@@ -72,7 +72,7 @@ function parsed(text: string): Fields | undefined {
   }
 }
 
-/** Does the text open an object and never close it? After a power failure, zero bytes may stand for what was not written. */
+/** Returns true if the text opens an object and never closes it, or contains only the zero bytes that a power failure can leave. */
 function isUnfinished(text: string): boolean {
   const start = text.trimStart();
   if (!start.startsWith('{')) return start.replaceAll('\0', '') === '';

@@ -1,4 +1,4 @@
-/** Trace logs, read turn by turn. docs/trace-log.md says what they are. */
+/** Reads trace logs turn by turn. docs/trace-log.md describes the format. */
 
 import { TlaError } from '../checker/common/errors.ts';
 import { isObject, sortedJson } from './json.ts';
@@ -14,61 +14,61 @@ interface Header {
   readonly groups: readonly Fields[];
 }
 
-/** One action of the specification, as a server says that it was taken, or was not. */
+/** One action of the specification that a server logged as taken or as refused. */
 export interface Event {
-  /** Number of the line in its file, from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly action: string;
-  /** false: there was a reason for the action, such as a message, and the server did nothing. */
+  /** False if the server had a reason for the action, such as a message, but did nothing. */
   readonly taken: boolean;
-  /** The parameters of the action beyond the process, by their names. */
+  /** The action's parameters other than the process, by name. */
   readonly parameters: Fields;
-  /** The message that it handled. */
+  /** The message that the action handled. */
   readonly message: Fields | undefined;
-  /** What the line shows of a message that the action sent. */
+  /** The logged fields of a message that the action sent. */
   readonly sent?: Fields | undefined;
-  /** What changed of the variables of the process. What is not there has not changed; or, in the first event after a start, is not logged. */
+  /** The process's variables that changed. The first event after a start instead lists every variable that the process logs. */
   readonly seen: Fields;
-  /** Variables that are shown here and nowhere else: what was read from the disk. */
+  /** The values that were read from the disk and are logged nowhere else. */
   readonly disk: Fields;
-  /** Is it the first event after a start of the process? */
+  /** True for the first event after a start of the process. */
   readonly isFirst: boolean;
 }
 
-/** The events that a server wrote down together, before any of them took effect outside of it. */
+/** The events that a server logged together, before any of them had an effect outside the server. */
 export interface Turn {
   readonly events: readonly Event[];
-  /** The process ended after this turn, perhaps before it was on the disk: this is how it started again. */
+  /** If the process stopped after this turn, its first event after the restart. The turn may not have reached the disk. */
   readonly restart: Event | undefined;
 }
 
-/** The version of the format that is understood. */
+/** The supported version of the format. */
 const VERSION = 1;
 
-/** What the log of a group is made of. */
+/** A parsed line of a log. */
 type Entry =
   | { readonly k: 'header'; readonly header: Header }
   | { readonly k: 'event'; readonly turn: number; readonly event: Event }
-  /** Something of another group. */
+  /** A line of another group. */
   | { readonly k: 'other'; readonly turn: number };
 
-/** How the lines that src/node writes begin: who looks for one group need not parse the others. */
-const BEGINNING = /^\{"g":(\d+),"turn":(\d+),/;
+/** Matches the start of the lines that src/node writes, so that lines of other groups can be skipped without parsing. */
+const LINE_START = /^\{"g":(\d+),"turn":(\d+),/;
 
-/** What a validation asks of the log of a process. */
+/** The log of one process, as the validator reads it. */
 export interface Log {
   readonly name: string;
   readonly header: Header;
   turns(): Iterator<Turn, void, void>;
 }
 
-/** The log of one process, as far as it is about one group. */
+/** The part of one process's log that concerns one group. */
 export class ProcessLog implements Log {
   readonly name: string;
   readonly header: Header;
   private readonly entries: Iterator<Entry>;
 
-  /** @throws TlaError `usage` where it is no such log */
+  /** @throws TlaError `usage` if the source is not a trace log */
   constructor(source: LogSource, group: number) {
     this.name = source.name;
     this.entries = entriesOf(source, group);
@@ -77,7 +77,7 @@ export class ProcessLog implements Log {
     this.header = first.value.header;
   }
 
-  /** The turns in which something of the group happened. @throws TlaError `usage` at a line that is none of such a log */
+  /** Yields the turns that contain events of the group. @throws TlaError `usage` for a malformed line */
   *turns(): Generator<Turn, void, void> {
     let current: { readonly turn: number; readonly events: Event[] } | undefined;
     let ended: readonly Event[] | undefined;
@@ -140,14 +140,14 @@ function* entriesOf(source: LogSource, group: number): Generator<Entry, void, vo
   }
 }
 
-/** The beginning of a line of another group. The rest is read when that group is validated. */
+/** Reads only the start of a line of another group. The rest is parsed when that group is validated. */
 function otherGroup(text: string, group: number, groups: number): Fields | undefined {
-  const [, g, turn] = BEGINNING.exec(text) ?? [];
+  const [, g, turn] = LINE_START.exec(text) ?? [];
   const isOther = g !== undefined && Number(g) !== group && Number(g) < groups && text.endsWith('}');
   return isOther ? { g: Number(g), turn: Number(turn) } : undefined;
 }
 
-/** No validation would look at a line of a group that the header does not list. */
+/** Returns a line's group. A group that the header does not list is an error, because its lines would never be validated. */
 function groupOf({ g = 0 }: Fields, { groups }: Header, name: string, line: number): number {
   if (typeof g === 'number' && groups[g] !== undefined) return g;
   throw new TlaError(
@@ -156,7 +156,7 @@ function groupOf({ g = 0 }: Fields, { groups }: Header, name: string, line: numb
   );
 }
 
-/** A log that does not say what was written down together has turns of one line. */
+/** Returns a line's turn. A line without the field `turn` is a turn of its own. */
 function turnOf({ turn }: Fields, number: number): number {
   return typeof turn === 'number' ? turn : -number;
 }
@@ -182,14 +182,12 @@ function eventOf(data: Fields, name: string, line: number): Event {
   return { line, action, taken: taken !== false, parameters, message: m, seen: seen ?? {}, disk: disk ?? {}, isFirst: false };
 }
 
-// What the logs of the servers of a cluster say together.
-
-/** What the logs agree about, and whose they are. */
+/** The header fields that all logs of a cluster share, and the names of their processes. */
 interface CommonHeader extends Pick<Header, 'protocol' | 'groups'> {
   readonly processes: readonly string[];
 }
 
-/** What the first lines of the logs say together. @throws TlaError `usage` where they do not, or two are of one process */
+/** Combines the headers of a cluster's logs. @throws TlaError `usage` if they disagree, or if two logs are from the same process */
 export function commonHeader(logs: readonly ProcessLog[]): CommonHeader {
   const [first] = logs;
   if (first === undefined) throw new TlaError('usage', 'there are no logs');

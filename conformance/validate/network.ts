@@ -1,39 +1,39 @@
-/** What was sent, to be found again by what a receiver's log says of a message. */
+/** Stores the messages that were sent, so that they can be found by the fields that a receiver's log shows. */
 import type { Heap } from '../checker/index.ts';
 import { spread } from '../checker/internal.ts';
 import { fromJson, type Json, keyOfJson, keyOfValue, matches } from './json.ts';
 
-/** What a log says of a message: some of its fields. */
+/** The fields of a message that a log shows. */
 export type Told = { readonly [name: string]: Json };
 
-/** A message that was sent, and the only field of it that is not as a log says. */
+/** A sent message that differs from a logged one in exactly one field. */
 export interface Near {
   readonly message: number;
   readonly field: string;
   readonly value: string;
 }
 
-/** One way to look for messages: by the fields that logs show of them. */
+/** An index of the messages by one combination of fields. */
 interface Index {
   readonly fields: readonly string[];
   readonly question: Question;
-  /** Where these fields are in messages of a shape; undefined where such messages do not have them all. */
+  /** For each record shape, the positions of these fields. Undefined if the shape lacks one of them. */
   readonly places: Map<number, readonly number[] | undefined>;
-  /** Messages by the hash of what these fields are. Others may have the same. */
+  /** The messages by the hash of these fields' values. Hashes may collide. */
   readonly known: Map<number, number[]>;
 }
 
 export class Network {
   private readonly heap: Heap;
-  /** The one that was sent last is the last one. */
+  /** The messages, ordered by when they were last sent. */
   private readonly messages: Set<number> = new Set();
   private readonly forgotten: Forgotten;
-  /** By the names of the fields. Logs show the same of all messages of a kind, so there are few. */
+  /** The indexes, keyed by their field names. There are few, because a log shows the same fields for all messages of one kind. */
   private readonly indexes: Map<string, Index> = new Map();
-  /** Who waits for a message asks for it again and again. */
+  /** Caches lookup keys, because a process that waits for a message looks it up repeatedly. */
   private readonly asked: WeakMap<Told, { readonly index: Index; readonly key: number }> = new WeakMap();
 
-  /** Messages that are taken to have been sent, though nobody has. */
+  /** The messages that are treated as sent although they were not. */
   private readonly assumed: Map<Told, number> = new Map();
 
   constructor(heap: Heap, forgotten: Forgotten = new Forgotten()) {
@@ -45,23 +45,23 @@ export class Network {
     this.messages.add(message);
   }
 
-  /** The messages that were sent and are as a log says, but for those that are forgotten. */
-  find(told: Told): readonly number[] {
-    const sent = this.sent(told);
-    const assumed = sent.length > 0 ? undefined : this.assumed.get(told);
+  /** Returns the messages that match the logged fields, except those that have been forgotten. */
+  find(logged: Told): readonly number[] {
+    const sent = this.sent(logged);
+    const assumed = sent.length > 0 ? undefined : this.assumed.get(logged);
     return assumed === undefined ? sent : [assumed];
   }
 
-  /** From now on this message is found, whether it is sent or not. @param as another one that stands for it */
-  assume(told: Told, as: number = fromJson(this.heap, told)): void {
-    this.assumed.set(told, as);
+  /** Treats a logged message as sent from now on. @param as the value to use for it */
+  assume(logged: Told, as: number = fromJson(this.heap, logged)): void {
+    this.assumed.set(logged, as);
   }
 
-  /** The last message that was sent and has all but one of these fields as they are told. */
-  nearest(told: Told): Near | undefined {
+  /** Returns the most recently sent message that matches all but one of the logged fields. */
+  nearest(logged: Told): Near | undefined {
     const { heap } = this;
     for (const message of [...this.messages].reverse()) {
-      const others = Object.keys(told).filter((name) => !matches(heap, { [name]: told[name] ?? null }, message));
+      const others = Object.keys(logged).filter((name) => !matches(heap, { [name]: logged[name] ?? null }, message));
       const [field = ''] = others;
       const at = heap.fieldPos(heap.domain(message), heap.str(field));
       if (others.length === 1 && at >= 0) return { message, field, value: heap.toText(heap.fnValue(message, at)) };
@@ -69,18 +69,18 @@ export class Network {
     return undefined;
   }
 
-  /** Was it sent, and not only assumed to be? */
-  isSent(told: Told): boolean {
-    return this.sent(told).length > 0;
+  /** Returns true if the message was really sent, not merely assumed. */
+  isSent(logged: Told): boolean {
+    return this.sent(logged).length > 0;
   }
 
-  /** May a message that is not found have been sent all the same, long ago? */
-  mayBeForgotten(told: Told): boolean {
-    const { index, key } = this.questionFor(told);
+  /** Returns true if a message that is not found may have been sent and then forgotten. */
+  mayBeForgotten(logged: Told): boolean {
+    const { index, key } = this.questionFor(logged);
     return this.forgotten.mayHave(index.question, key);
   }
 
-  /** Forgets all but the last messages. @returns those */
+  /** Moves all but the most recent messages to the Bloom filter, and returns the recent ones. */
   shortened(most: number): readonly number[] {
     const all = [...this.messages];
     const first = Math.max(0, all.length - most);
@@ -90,7 +90,7 @@ export class Network {
     return all.slice(first);
   }
 
-  /** A network for another heap, in which these are the messages, and the same are forgotten. */
+  /** Returns a network for a new heap, with these messages and the same Bloom filter. */
   renewed(heap: Heap, messages: readonly number[]): Network {
     const network = new Network(heap, this.forgotten);
     for (const m of messages) network.messages.add(m);
@@ -109,17 +109,17 @@ export class Network {
     }
   }
 
-  private sent(told: Told): readonly number[] {
-    const { index, key } = this.questionFor(told);
-    return index.known.get(key)?.filter((m) => matches(this.heap, told, m)) ?? [];
+  private sent(logged: Told): readonly number[] {
+    const { index, key } = this.questionFor(logged);
+    return index.known.get(key)?.filter((m) => matches(this.heap, logged, m)) ?? [];
   }
 
-  private questionFor(told: Told): { readonly index: Index; readonly key: number } {
-    const known = this.asked.get(told);
+  private questionFor(logged: Told): { readonly index: Index; readonly key: number } {
+    const known = this.asked.get(logged);
     if (known !== undefined) return known;
-    const index = this.indexFor(Object.keys(told));
-    const question = { index, key: hashOfText(index.fields.map((f) => keyOfJson(told[f] ?? null)).join()) };
-    this.asked.set(told, question);
+    const index = this.indexFor(Object.keys(logged));
+    const question = { index, key: hashOfText(index.fields.map((f) => keyOfJson(logged[f] ?? null)).join()) };
+    this.asked.set(logged, question);
     return question;
   }
 
@@ -156,15 +156,14 @@ export class Network {
   }
 }
 
-// What is left of messages that are forgotten: enough to know of most messages that they were never sent. It is a Bloom filter: of what is in it, it says so;
-// of what is not, it says so nearly always, until it is full.
+/**
+ * Forgotten messages go into a Bloom filter of 2^27 bits (16 MB), which can still prove that most other messages were never sent. Its
+ * false positive rate is 2% after 15 million messages.
+ */
+const LOG2_BITS = 27;
+const BITS_PER_KEY = 4;
 
-/** 2 to this power bits: 16 MB. Of a message that was never sent it is unsure in 2 of 100 cases after 15 million messages. */
-const BITS = 27;
-/** The bits of one key. */
-const EACH = 4;
-
-/** 52 bits that hardly any other text has. */
+/** Returns a 52-bit hash. */
 function hashOfText(text: string): number {
   let [a, b] = [0x811c9dc5, 0x3c6ef372];
   for (let i = 0; i < text.length; i++) {
@@ -175,27 +174,27 @@ function hashOfText(text: string): number {
   return (spread(a) >>> 0) * 2 ** 20 + (spread(b) >>> 12);
 }
 
-/** A way to ask for messages: by the values that some of their fields have. */
+/** A combination of fields by which messages are looked up in the Bloom filter. */
 interface Question {
-  /** Tells its keys from those of other questions. */
+  /** Separates this question's keys from the keys of other questions. */
   readonly salt: number;
-  /** Were messages that could have been meant forgotten before anybody asked in this way? */
+  /** True if messages with these fields were forgotten before this question existed. The filter then cannot rule anything out. */
   readonly isLate: boolean;
 }
 
 class Forgotten {
   private bits: Int32Array | undefined;
-  /** The names of the fields of messages that are forgotten. */
+  /** The field names of the forgotten messages. */
   private readonly shapes: Map<string, ReadonlySet<string>> = new Map();
   private readonly questions: Map<string, Question> = new Map();
 
-  /** A message with these fields is forgotten. */
+  /** Records that a message with these fields was forgotten. */
   addShape(fields: readonly string[]): void {
     const name = fields.join();
     if (!this.shapes.has(name)) this.shapes.set(name, new Set(fields));
   }
 
-  /** Messages are asked for by these fields from now on. */
+  /** Returns the question for these fields, creating it if necessary. */
   questionBy(fields: readonly string[]): Question {
     const name = fields.join();
     const known = this.questions.get(name);
@@ -206,30 +205,30 @@ class Forgotten {
     return question;
   }
 
-  /** @param key the hash of what the fields of the question are in a message that is forgotten */
+  /** Adds a forgotten message. @param key the hash of the message's values for the question's fields */
   add({ salt }: Question, key: number): void {
-    this.bits ??= new Int32Array(2 ** (BITS - 5));
+    this.bits ??= new Int32Array(2 ** (LOG2_BITS - 5));
     const { bits } = this;
-    for (let n = 0; n < EACH; n++) {
-      const at = placeOf(salt, key, n);
+    for (let n = 0; n < BITS_PER_KEY; n++) {
+      const at = bitIndex(salt, key, n);
       bits[at >>> 5] = (bits[at >>> 5] ?? 0) | (1 << (at & 31));
     }
   }
 
-  /** May a message with this key be forgotten? */
+  /** Returns true if a message with this key may have been forgotten. */
   mayHave({ salt, isLate }: Question, key: number): boolean {
     const { bits } = this;
     if (isLate || bits === undefined) return isLate;
-    for (let n = 0; n < EACH; n++) {
-      const at = placeOf(salt, key, n);
+    for (let n = 0; n < BITS_PER_KEY; n++) {
+      const at = bitIndex(salt, key, n);
       if (((bits[at >>> 5] ?? 0) & (1 << (at & 31))) === 0) return false;
     }
     return true;
   }
 }
 
-/** The place of a bit of a key. */
-function placeOf(salt: number, key: number, n: number): number {
+/** Returns the position of a key's n-th bit in the filter. */
+function bitIndex(salt: number, key: number, n: number): number {
   const first = spread(Math.floor(key / 2 ** 20) ^ salt);
-  return (first + Math.imul(n, spread(key | 0) | 1)) >>> (32 - BITS);
+  return (first + Math.imul(n, spread(key | 0) | 1)) >>> (32 - LOG2_BITS);
 }

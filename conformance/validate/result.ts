@@ -1,18 +1,18 @@
-/** What the validation of logs finds out. */
+/** The results of validating logs. */
 import type { Json } from './json.ts';
 
-/** A variable of which a log says something else than the specification. */
+/** A variable whose logged value differs from its value in the specification. */
 export interface Difference {
   readonly variable: string;
-  /** undefined: the log says that it has not changed. */
+  /** The logged value. Undefined if the log says that the variable did not change. */
   readonly log: Json | undefined;
-  /** As TLA+ text; undefined: the specification shows no such variable. */
+  /** The specification's value as TLA+ text. Undefined if the specification shows no such variable. */
   readonly spec: string | undefined;
 }
 
-/** A condition of an action that is false where a log says that the action was taken. */
+/** A guard that is false although the log says that its action was taken. */
 export interface FalseGuard {
-  /** `file:line:col` of the specification. */
+  /** The guard's location in the specification, as `file:line:col`. */
   readonly at: string;
   readonly text: string;
 }
@@ -26,28 +26,28 @@ export interface Unexplained {
   /** The action with its parameters, as the specification writes it. */
   readonly action: string;
   readonly message: string;
-  /** What the nearest step that is allowed does differently. */
+  /** The differences between the line and the closest allowed step. */
   readonly differences: readonly Difference[];
-  /** Where the action is not allowed: why not. */
+  /** The false guards, if the action is not enabled. */
   readonly guards: readonly FalseGuard[];
 }
 
-/** A line that the specification does not understand. It says nothing for or against the server. */
+/** A line that the specification does not understand. It is not evidence of a bug in the server. */
 export interface UnknownEvent {
   readonly file: string;
   readonly line: number;
-  /** undefined: the module does not tell the names of events. */
+  /** The event's name. Undefined if the module does not define `TraceEventName`. */
   readonly event: string | undefined;
 }
 
 export interface ValidationResult {
   readonly verdict: 'explained' | 'unexplained' | 'incomplete';
-  /** Why it is incomplete. */
+  /** The reason for an `incomplete` verdict. */
   readonly message: string | undefined;
-  /** Actions that are explained. */
+  /** The number of actions that were explained. */
   readonly events: number;
   readonly actions: ReadonlyMap<string, number>;
   readonly at: Unexplained | undefined;
-  /** The line at which it is incomplete. */
+  /** The line that caused an `incomplete` verdict, if the specification did not understand it. */
   readonly unknown?: UnknownEvent;
 }

@@ -1,24 +1,24 @@
 /**
- * The specification that logs are held against: the engine evaluates its actions, one at a time, from one state to the next. It is a module
- * that extends the protocol's own and says what a line of a log means there:
+ * Evaluates the specification that logs are validated against, one action at a time. The specification is a module that extends the
+ * protocol's own and defines the meaning of a log line:
  *
- * - `Header`, a constant: what the first line of a log says of the group;
- * - `TraceStep(i, line)`: the action that a line of process i names;
- * - `TraceSeen(i)`: what a log shows of process i;
+ * - `Header` (a constant): the group's entry in the first line of a log.
+ * - `TraceStep(i, line)`: the action that a line of process i names.
+ * - `TraceSeen(i)`: the state of process i that a log shows.
  *
- * and, if the specification has a use for them,
+ * These definitions are optional:
  *
- * - `TraceSent`: the messages there after a step;
- * - `TraceDisk(i)`: what the first line after a start shows of the disk of process i. Without it that is in `TraceSeen`;
- * - `TraceLeavesEarly(m)`: may a message leave before the disk has what its turn has changed? Without it none may;
- * - `TraceGiven(line)`: variables that have another value for this step than after the last one, such as the messages that it may receive;
- * - `TraceKept(S)`: variables without what the steps of the processes in S have no use for any more;
- * - `TraceProperties(i)`: what must be true of a step of process i, by name.
+ * - `TraceSent`: the messages in flight after a step.
+ * - `TraceDisk(i)`: the disk contents of process i that the first line after a start shows. The default is `TraceSeen(i)`.
+ * - `TraceLeavesEarly(m)`: true if message m may be sent before its turn's disk write. By default no message may.
+ * - `TraceGiven(line)`: values that override variables for this step, such as the messages that it may receive.
+ * - `TraceKept(S)`: new values for variables, without the data that the processes in S no longer need.
+ * - `TraceProperties(i)`: a record of the properties that a step of process i must satisfy.
  */
 
 import { Heap, loadModel, loadModule, type Model, type ModuleReader, type Source, TlaError } from '../checker/index.ts';
 import { compileProgram, initialStatesOf, type Program, plainLayout } from '../checker/internal.ts';
-import { recordOf } from '../itf/values.ts';
+import { recordOf, setOf } from '../itf/values.ts';
 import { elementsOf, fromJson, isObject, type Json, toJson } from './json.ts';
 import type { Event, Fields } from './log.ts';
 import type { FalseGuard } from './result.ts';
@@ -31,7 +31,7 @@ const EARLY = 'TraceLeavesEarly';
 const SEEN = 'TraceSeen';
 const DISK = 'TraceDisk';
 const PROPERTIES = 'TraceProperties';
-/** What says what lines of another format mean (foreign.ts). */
+/** The definitions that translate logs of other formats (foreign.ts). */
 const FOREIGN = ['TraceNames', 'TraceLines', 'TraceEventName'];
 
 /** A state: the values of all variables. */
@@ -40,19 +40,19 @@ export type State = readonly number[];
 /** A step that the specification allows. */
 export interface Step {
   readonly state: State;
-  /** The message that it handled. */
+  /** The message that the step handled. */
   readonly received: number | undefined;
   /** The messages that were sent. */
   readonly sent: readonly number[];
-  /** The record of what a log shows. */
+  /** The value of `TraceSeen` after the step. */
   readonly seen: number;
-  /** The record of what a log shows of the disk, if the line shows any of it. */
+  /** The value of `TraceDisk` after the step, if the line shows disk contents. */
   readonly disk: number | undefined;
-  /** The properties that it violates. */
+  /** The properties that the step violates. */
   readonly violated: readonly string[];
 }
 
-/** A condition of an action, as it was evaluated for a line. */
+/** A guard, with how often it was true and false while a line was evaluated. */
 export interface CountedGuard extends FalseGuard {
   readonly true: number;
   readonly false: number;
@@ -67,7 +67,7 @@ export interface SpecificationFiles {
 
 const NAME = 'TraceRun';
 
-/** JSON as an expression of TLA+. */
+/** Formats JSON as a TLA+ expression. */
 function expression(x: Json): string {
   if (typeof x === 'string') return JSON.stringify(x);
   if (typeof x === 'boolean') return x ? 'TRUE' : 'FALSE';
@@ -76,16 +76,16 @@ function expression(x: Json): string {
   return fields.length === 0 ? '<<>>' : `[${fields.map(([name, y]) => `${name} |-> ${expression(y)}`).join(', ')}]`;
 }
 
-/** What a model is made of: the module of a group, its configuration, and where the modules are that it extends. */
+/** The sources of one group's model: a generated root module, its configuration, and a reader for the modules that it extends. */
 interface Sources {
   readonly module: Source;
   readonly config: Source;
   readonly read: ModuleReader;
 }
 
-/** The model of a group has the constants that are in the header of its logs. */
+/** Generates the root module and configuration that set `Header` to a group's constants. */
 function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): Sources {
-  // The path of a pipe does not tell the name.
+  // A pipe's path does not contain the module's name, so the module is parsed to find it.
   const name = spec.path.endsWith('.tla') ? spec.path.replace(/^.*[\\/]|\.tla$/g, '') : loadModule(spec, read).name;
   const text = `---- MODULE ${NAME} ----\nEXTENDS ${name}\nTheHeader == ${expression(header)}\n====\n`;
   const module = { path: spec.path.replace(/[^\\/]*$/, `${NAME}.tla`), text };
@@ -103,7 +103,7 @@ function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): 
 /** @param texts receives the text of each module that is read */
 function modelOf({ module, config, read }: Sources, texts: Set<string>): Model {
   const heap = new Heap();
-  // The logs of running servers are long.
+  // Use the heap's representation for long sequences, because the logs of real servers grow long.
   heap.lists = true;
   const remembering: ModuleReader = (name, from) => {
     const found = read(name, from);
@@ -122,19 +122,19 @@ export class Specification {
   private readonly header: Fields;
   private readonly texts: Set<string>;
   private program: Program;
-  /** One that counts what its conditions are found to be, which makes it slower. */
+  /** A slower copy of the program that counts guard results. It is compiled on demand. */
   private counting: Program | undefined;
   private readonly variables: ReadonlyMap<string, number>;
   private readonly row: Int32Array;
   private found: Step[] = [];
   private process = 0;
   private received: number | undefined;
-  /** Does the line show what is on the disk? */
+  /** True if the current line shows disk contents. */
   private showsDisk = false;
-  /** The record of the properties where all of them hold. */
+  /** The value of `TraceProperties` in which every property holds, once it has been seen. */
   private allHold = -1;
 
-  /** @throws TlaError where the specification is wrong, or is none for logs */
+  /** @throws TlaError if the specification is invalid or lacks a required definition */
   constructor(files: SpecificationFiles, header: Fields) {
     [this.files, this.header] = [files, header];
     this.sources = sourcesOf(files, header);
@@ -154,7 +154,7 @@ export class Specification {
       );
     this.initial = first;
     this.listen(this.program);
-    // Values go on in another heap (`renewed`), where the strings of the logs come in another order.
+    // Fix the order of names now, because values later move to a new heap (`renewed`) that meets the logs' strings in another order.
     this.heap.sealNames();
   }
 
@@ -162,29 +162,29 @@ export class Specification {
     return this.files.spec.path;
   }
 
-  /** Does the specification choose by a line's action, and never mention this one? Then a line without a step says nothing about the server. */
+  /**
+   * Returns true if the specification dispatches on a line's action but never mentions this one. A line that it cannot explain is
+   * then not the server's fault.
+   */
   lacksAction(action: string): boolean {
     const texts = [...this.texts];
     return texts.some((text) => /\.action\b|\["action"\]/.test(text)) && !texts.some((text) => text.includes(JSON.stringify(action)));
   }
 
-  /** The same with a heap of its own, without the values that this one has gathered. */
+  /** Returns a copy of the specification with a fresh heap, so that unused values are freed. */
   renewed(): Specification {
     return new Specification(this.files, this.header);
   }
 
-  /** A state without what is of no use for the steps of these processes, from it on. */
+  /** Applies `TraceKept`, which drops the parts of a state that these processes no longer need. */
   kept(state: State, processes: readonly number[]): State {
     const { heap, program } = this;
     if (!this.has(KEPT)) return state;
-    const base = heap.begin();
-    for (const process of processes) heap.push(process);
-    const set = heap.setFrom(base);
     this.load(state);
-    return this.replaced(state, program.value(KEPT, set), KEPT);
+    return this.replaced(state, program.value(KEPT, setOf(heap, processes)), KEPT);
   }
 
-  /** Does the module define it? */
+  /** Returns true if the module defines this name. */
   readonly has = (name: string): boolean => this.model.module.lookup(name) !== undefined;
 
   private compile(coverage: boolean): Program {
@@ -202,9 +202,9 @@ export class Specification {
   }
 
   /**
-   * The steps that the specification allows from a state for a line of a process.
-   * @param message what the line's message is in the specification
-   * @throws TlaError `evaluation` where the action has no value, as it may be where a log says what cannot be
+   * Returns the steps that the specification allows from a state for one line of a process.
+   * @param message the line's message as a TLA+ value
+   * @throws TlaError `evaluation` if the action cannot be evaluated, which an impossible log can cause
    */
   steps(state: State, process: number, event: Event, message: number | undefined): readonly Step[] {
     const { heap, program } = this;
@@ -220,7 +220,7 @@ export class Specification {
     return this.found;
   }
 
-  /** What `steps` finds the conditions of the action to be. */
+  /** Like `steps`, but returns how often each guard was true and false. */
   guards(state: State, process: number, event: Event, message: number | undefined): readonly CountedGuard[] {
     const { program } = this;
     this.counting ??= this.compile(true);
@@ -234,26 +234,26 @@ export class Specification {
     }
     this.program = program;
     const guards = this.counting.coverage()?.flatMap((action) => action.guards) ?? [];
-    // Which action it is is no condition of it.
+    // Conditions that only select a branch, such as the dispatch on the action's name, are left out.
     return guards
       .filter(({ kind }) => kind === 'guard')
       .map(({ at, text, ...counts }) => ({ at, text, true: counts.true, false: counts.false }));
   }
 
-  /** The conditions that are false where `steps` finds none. */
+  /** Returns the guards that were false, to explain why `steps` found no step. */
   falseGuards(state: State, process: number, event: Event, message: number | undefined): readonly FalseGuard[] {
     const guards = this.guards(state, process, event, message);
     return guards.filter((g) => g.false > 0).map(({ at, text }) => ({ at, text }));
   }
 
-  /** What a definition says of data, in a state. */
+  /** Evaluates a definition in a state, with a JSON argument and a JSON result. */
   told(definition: string, data: Json, state: State): Json {
     const { heap, program } = this;
     this.load(state);
     return toJson(heap, program.value(definition, fromJson(heap, data)));
   }
 
-  /** The variables that have a value of their own in each step: what they are after it is of no use. @param step any line that is explained */
+  /** Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant. @param event any explained event */
   givenFor(state: State, event: Event, message: number | undefined): readonly string[] {
     const { heap, program } = this;
     if (!this.has(GIVEN)) return [];
@@ -262,7 +262,7 @@ export class Specification {
     return given === heap.emptySeq ? [] : heap.shapeFields(heap.domain(given)).map((name) => heap.strVal(name));
   }
 
-  /** The state with the values that a record has for some of its variables. */
+  /** Returns the state with the variables in a record replaced by the record's values. */
   private replaced(state: State, record: number, definition: string): State {
     const { heap } = this;
     const changed = [...state];
@@ -274,7 +274,7 @@ export class Specification {
     return changed;
   }
 
-  /** The line as a record. */
+  /** Converts a line to a TLA+ record. */
   private lineOf({ action, parameters }: Event, message: number | undefined): number {
     const { heap } = this;
     const fields = new Map([['action', heap.str(action)]]);
@@ -283,13 +283,13 @@ export class Specification {
     return recordOf(heap, fields);
   }
 
-  /** May a message leave before the disk has what its turn has changed? */
+  /** Returns true if a message may be sent before its turn's disk write. */
   leavesEarly(message: number): boolean {
     const { heap, program } = this;
     return this.has(EARLY) && heap.boolVal(program.value(EARLY, message));
   }
 
-  /** The names of the properties that steps are held against, once one was. */
+  /** Returns the names of the checked properties. The list is empty until a step has satisfied them. */
   properties(): readonly string[] {
     const { heap, allHold } = this;
     return allHold < 0 ? [] : heap.shapeFields(heap.domain(allHold)).map((name) => heap.strVal(name));

@@ -1,7 +1,7 @@
 /**
- * Is there a behaviour of the specification that explains the logs of all processes of a group? Each log has an order; between logs there is
- * only one: what is received was sent before. An action reads and changes variables of its process alone, and takes a message that was sent,
- * so whatever order is chosen within these bounds, the same steps are allowed. docs/adr/0017 has the argument.
+ * Searches for a behaviour of the specification that explains the logs of all processes in a group. Each log is ordered, and the only
+ * order between logs is that a message is sent before it is received. An action touches only its own process's variables and the
+ * messages, so every interleaving with this order allows the same steps. docs/adr/0017 has the argument.
  */
 
 import { TlaError } from '../checker/common/errors.ts';
@@ -16,67 +16,67 @@ import type { Specification, State, Step } from './specification.ts';
 
 interface Process {
   readonly log: Log;
-  /** Its name in the specification. */
+  /** The process's name as a heap value. */
   id: number;
   readonly turns: Iterator<Turn, void, void>;
   turn: Turn | undefined;
   shown: Shown | undefined;
 }
 
-/** An event of a message that was not sent. */
+/** An event that receives a message that has not been sent. */
 interface Waiting {
   readonly process: Process;
   readonly event: Event;
   readonly message: Told;
-  /** What was sent in its place, perhaps. */
+  /** A similar message that was sent and may be the intended one. */
   readonly near: Near | undefined;
 }
 
-/** An event, and the step of the specification that it is. */
+/** An event, with the step of the specification that explains it. */
 export interface ExplainedEvent {
-  /** Its heap has the values of the step. */
+  /** The specification whose heap contains the step's values. */
   readonly spec: Specification;
   readonly log: Log;
   readonly event: Event;
-  /** The state that it was taken from. */
+  /** The state before the step. */
   readonly from: State;
   readonly step: Step;
 }
 
-/** Where some of the events of a process lead. */
+/** The result of following some events of one process. */
 interface Reached {
   readonly state: State;
   readonly shown: Shown | undefined;
-  /** The steps on the way. */
+  /** The steps that were taken. */
   readonly steps: readonly Step[];
-  /** Messages of steps that a crash took back. */
+  /** The messages that were sent early by steps that a crash then undid. */
   readonly early?: readonly number[];
 }
 
-/** What a validation may take. */
+/** The resource limits of a validation. */
 export interface Limits {
-  /** New values after which those that are of no use any more are thrown away. A value takes some 60 bytes. */
+  /** Unused values are discarded after this many new values. A value takes about 60 bytes. */
   readonly garbage: number;
-  /** Values that are of use; beyond them it stops. */
+  /** The validation stops if more values than this are still in use. */
   readonly values: number;
-  /** So many of the last messages are remembered when values are thrown away. */
+  /** The number of recent messages that are kept when values are discarded. */
   readonly messages: number;
   /**
-   * Turns that a process takes before the others have theirs. With many, little is asked whether what was received is there; but nobody may run so
-   * far ahead that what it has sent is forgotten before it is received.
+   * The number of consecutive turns that one process may take. More turns need fewer lookups, but a process that runs too far ahead
+   * has its messages forgotten before they are received.
    */
   readonly ahead: number;
 }
 
 export interface ValidatorOptions extends Limits {
-  /** The logs are there to their ends: what nobody has sent in them was not sent. Those of a server that was killed may lack their last lines. */
+  /** True if the logs are complete, so a message that they do not send was never sent. A killed server's log may lack its last lines. */
   readonly areWhole: boolean;
-  /** The lines of a log of another format, in which all processes write. */
+  /** The lines of a log in another format, which all processes share. */
   readonly foreign: Iterator<ForeignLine, void, void> | undefined;
   readonly foreignName: string;
-  /** Is told of each event that is explained, in the order of the behaviour that is found. */
+  /** Called for each explained event, in the order of the behaviour that is found. */
   readonly onExplained: ((explained: ExplainedEvent) => void) | undefined;
-  /** Is told of lines that are skipped. */
+  /** Receives notes about skipped lines. */
   readonly onNote: ((note: string) => void) | undefined;
 }
 
@@ -92,10 +92,10 @@ const OPTIONS: ValidatorOptions = {
   onNote: undefined,
 };
 
-/** So many turns of each process show whose fault it is that nobody can go on. */
-const WHILE = 1000;
+/** When all processes are blocked, each runs at most this many more turns to find out which one is at fault. */
+const MAX_TRIAL_TURNS = 1000;
 
-/** Why a line has no explanation: no step is as it says; the action has no value there; or the step violates a property. */
+/** Why a line is unexplained: no step matches it, its action fails to evaluate, or its step violates a property. */
 type Why = 'no step' | 'no value' | 'violation';
 
 /** Thrown at the first line that has no explanation. */
@@ -108,7 +108,7 @@ class Stuck extends Error {
   }
 }
 
-/** Thrown where a limit is reached. */
+/** Thrown when a limit is reached. */
 class OutOfBounds extends Error {}
 
 /** Thrown at a line that the specification does not understand. */
@@ -127,23 +127,23 @@ export class Validator {
   private readonly processes: readonly Process[];
   private readonly group: number;
   private readonly options: ValidatorOptions;
-  /** Values are sorted out when there are so many. */
-  private most: number;
+  /** Unused values are discarded when the heap exceeds this size. */
+  private renewAt: number;
   private readonly actions: Map<string, number> = new Map();
   private state: State;
   private events = 0;
   private readonly known: Set<string> = new Set();
-  /** The lines of another format that the module skips. */
+  /** The lines of a foreign log that the module skipped. */
   private readonly skipped: { count: number; first: number } = { count: 0, first: 0 };
   private onExplained: ValidatorOptions['onExplained'];
-  /** Of how many events of a turn what they received is known to have been sent. Who waits for a message asks for it again and again. */
+  /** For each turn, the number of leading events whose messages have been found. A blocked turn is checked many times. */
   private received: WeakMap<Turn, number> = new WeakMap();
 
   constructor(spec: Specification, logs: readonly Log[], group: number, options: Partial<ValidatorOptions> = {}) {
     [this.spec, this.group, this.state] = [spec, group, spec.initial];
     this.options = { ...OPTIONS, ...options };
     this.onExplained = this.options.onExplained;
-    this.most = spec.heap.count + this.options.garbage;
+    this.renewAt = spec.heap.count + this.options.garbage;
     this.network = new Network(spec.heap);
     this.explainer = new Explainer(spec, this.network);
     this.processes = logs.map((log) => {
@@ -152,7 +152,7 @@ export class Validator {
     });
   }
 
-  /** @param onProgress called now and then with the number of events; true: stop */
+  /** Runs the validation. @param onProgress called regularly with the number of events; it returns true to stop the run */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     try {
       while (this.advance()) if (onProgress(this.events)) return this.result('incomplete', 'it was stopped');
@@ -173,7 +173,7 @@ export class Validator {
     return { verdict, message, events: this.events, actions: this.actions, at: undefined };
   }
 
-  /** Each process goes on for as long as it has what it received, but not far ahead of the others. @returns whether any did */
+  /** Lets each process take turns until it needs an unsent message or reaches the `ahead` limit. Returns true if any process advanced. */
   private advance(): boolean {
     if (this.options.foreign !== undefined) return this.takeLine(this.options.foreign);
     let hasMoved = false;
@@ -182,13 +182,13 @@ export class Validator {
         this.take(process, process.turn);
         process.turn = process.turns.next().value ?? undefined;
         hasMoved = true;
-        if (this.spec.heap.count > this.most) this.renew();
+        if (this.spec.heap.count > this.renewAt) this.renew();
       }
     }
     return hasMoved;
   }
 
-  /** The next line of a log in which all processes write: nothing can happen before it. */
+  /** Takes the next line of a shared log. Its lines are totally ordered, so no other line can go first. */
   private takeLine(lines: Iterator<ForeignLine, void, void>): boolean {
     const { value } = lines.next();
     if (value === undefined) return false;
@@ -204,7 +204,7 @@ export class Validator {
     if (!this.isReady(process.turn)) return false;
     this.take(process, process.turn);
     process.turn = undefined;
-    if (this.spec.heap.count > this.most) this.renew();
+    if (this.spec.heap.count > this.renewAt) this.renew();
     return true;
   }
 
@@ -224,7 +224,7 @@ export class Validator {
     return new Unknown(at, `has the event ${what}, which ${this.spec.path} does not understand (${why.split('\n', 1)[0]})`);
   }
 
-  /** Call it for an event without a step. @throws Unknown where the specification does not know its action */
+  /** Call this for an event without a step. @throws Unknown if the specification does not know the event's action */
   private checkKnown({ log }: Process, { action, line }: Event): void {
     if (this.known.has(action) || this.actions.has(action)) return;
     if (this.spec.lacksAction(action))
@@ -235,14 +235,14 @@ export class Validator {
     this.known.add(action);
   }
 
-  /** Goes on with a heap that has only what is still of use. @throws OutOfBounds where that is too much */
+  /** Copies the values that are still in use to a fresh heap. @throws OutOfBounds if there are too many */
   private renew(): void {
     const { processes, options } = this;
     const old = this.spec;
     const packer = new ValuePacker(old.heap);
     const add = (value: number): number => packer.add(value);
-    const going = processes.flatMap(({ id, turn }) => (turn === undefined && options.foreign === undefined ? [] : [id]));
-    const state = old.kept(this.state, going).map(add);
+    const active = processes.flatMap(({ id, turn }) => (turn === undefined && options.foreign === undefined ? [] : [id]));
+    const state = old.kept(this.state, active).map(add);
     const records = processes.map(({ shown }) => shown && add(shown.record));
     const messages = this.network.shortened(options.messages).map(add);
     this.spec = old.renewed();
@@ -255,16 +255,16 @@ export class Validator {
       if (process.shown !== undefined && record !== undefined) process.shown = { ...process.shown, record: find(record) };
     });
     this.network = this.network.renewed(heap, messages.map(find));
-    // What was there may be forgotten.
+    // Messages that were found earlier may now be forgotten.
     this.received = new WeakMap();
     this.explainer = new Explainer(this.spec, this.network);
     if (heap.count > options.values)
       throw new OutOfBounds(`the state of the specification has more than ${options.values} values, the limit`);
-    // What is of use may grow with the logs: it must not be sorted out again and again.
-    this.most = heap.count + Math.max(options.garbage, heap.count);
+    // The threshold grows with the live data, so that a growing state is not copied too often.
+    this.renewAt = heap.count + Math.max(options.garbage, heap.count);
   }
 
-  /** Was all sent that is received in this turn? */
+  /** Returns true if every message that this turn receives has been sent. */
   private isReady(turn: Turn): boolean {
     const { events } = turn;
     const known = this.received.get(turn) ?? 0;
@@ -276,7 +276,7 @@ export class Validator {
   private take(process: Process, { events, restart }: Turn): void {
     const after = this.follow(process, events);
     const reached = restart === undefined ? after : this.atRestart(process, after, restart);
-    this.tell(process, events, reached.steps);
+    this.reportExplained(process, events, reached.steps);
     this.state = reached.state;
     process.shown = reached.shown;
     for (const { sent } of reached.steps) for (const m of sent) this.network.add(m);
@@ -288,7 +288,7 @@ export class Validator {
     }
   }
 
-  private tell({ log }: Process, events: readonly Event[], steps: readonly Step[]): void {
+  private reportExplained({ log }: Process, events: readonly Event[], steps: readonly Step[]): void {
     const { onExplained, spec } = this;
     if (onExplained === undefined) return;
     let from = this.state;
@@ -300,7 +300,7 @@ export class Validator {
     });
   }
 
-  /** @throws Stuck where the specification does not allow what the log says */
+  /** Explains a turn's events in order. @throws Stuck if the specification does not allow one of them */
   private follow(process: Process, events: readonly Event[]): Reached {
     let [state, shown] = [this.state, process.shown];
     const steps: Step[] = [];
@@ -311,13 +311,13 @@ export class Validator {
           this.checkKnown(process, event);
           continue;
         }
-        this.tell(process, events, steps);
+        this.reportExplained(process, events, steps);
         return this.notTaken(process, event, this.explainer.differences(event, left, shown));
       }
       const found = this.explainer.explain(process.id, state, event, shown);
       const { step } = found;
       if (step === undefined || step.violated.length > 0) {
-        this.tell(process, events, steps);
+        this.reportExplained(process, events, steps);
         return step === undefined ? this.stuck(process, state, event, found, shown) : this.violated(process, event, step.violated);
       }
       state = step.state;
@@ -328,8 +328,8 @@ export class Validator {
   }
 
   /**
-   * The last turn of a process that was killed may have happened or not: what it had on its disk when it started again tells. One that did not happen has
-   * changed nothing on the disk; but what came before its first change was seen, and some messages had left.
+   * Decides whether a killed process's last turn took effect, from the disk contents that it logged on restart. If the turn was lost,
+   * the steps before its first disk change still count, and so do the messages that may be sent before the disk write.
    */
   private atRestart(process: Process, after: Reached, restart: Event): Reached {
     const explained = (state: State): boolean => this.explainer.explain(process.id, state, restart, undefined).step !== undefined;
@@ -341,7 +341,7 @@ export class Validator {
       return { state: steps[kept - 1]?.state ?? this.state, shown: process.shown, steps: steps.slice(0, kept), early };
     }
     const found = this.explainer.explain(process.id, after.state, restart, undefined);
-    this.tell(process, process.turn?.events ?? [], after.steps);
+    this.reportExplained(process, process.turn?.events ?? [], after.steps);
     return this.stuck(process, after.state, restart, found, undefined);
   }
 
@@ -359,7 +359,10 @@ export class Validator {
     throw this.unexplained(process, event, `the specification has another ${names} after this action`, { differences });
   }
 
-  /** What assumed messages allow must not be held against a server that did not take it: they may have come too early. */
+  /**
+   * Reports an allowed action that the server did not take. It counts as a violation, so `pretend` does not blame the server if an
+   * assumed message merely came too early.
+   */
   private notTaken(process: Process, event: Event, differences: readonly Difference[]): never {
     throw this.unexplained(
       process,
@@ -374,7 +377,7 @@ export class Validator {
     throw this.unexplained(process, event, `the specification allows this step, which violates ${properties.join(', ')}`, {}, 'violation');
   }
 
-  /** Nobody can go on: a message was received that was not sent. */
+  /** Called when every process is blocked, which means that some log receives a message that was never sent. */
   private missing(): never {
     const waiting = this.processes.flatMap((process) =>
       (process.turn?.events ?? []).flatMap((event) => {
@@ -385,13 +388,13 @@ export class Validator {
       }),
     );
     for (const { process, event } of waiting) this.checkKnown(process, event);
-    const going = new Set(this.processes.flatMap(({ log, turn }) => (turn === undefined ? [] : [log.header.process])));
+    const active = new Set(this.processes.flatMap(({ log, turn }) => (turn === undefined ? [] : [log.header.process])));
     const left = waiting.length > 1 ? this.neverSent(waiting) : waiting;
     const [first] = left;
     if (first === undefined) throw new Error('internal: a turn is not ready, and nothing is missing');
-    // Whoever waits for what is not to be had here keeps the others waiting, whose messages may be as they should be.
+    // If any missing message may have been sent outside these logs, that could block all processes, so the result is only incomplete.
     for (const one of left) {
-      const doubt = this.doubtOf(one, going);
+      const doubt = this.doubtOf(one, active);
       if (doubt !== undefined) throw new OutOfBounds(`${one.process.log.name}:${one.event.line} handles a message that ${doubt}`);
     }
     const { message, near } = first;
@@ -399,21 +402,24 @@ export class Validator {
     throw this.unexplained(first.process, first.event, `nobody has sent this message: ${JSON.stringify(message)}${alike}`, {});
   }
 
-  /** Why a message that nobody has sent may have been sent all the same. @param going the processes whose logs have not ended */
-  private doubtOf({ process, message }: Waiting, going: ReadonlySet<string>): string | undefined {
+  /**
+   * Returns a reason why a message that is missing from the logs may still have been sent. @param active the processes whose logs
+   * continue
+   */
+  private doubtOf({ process, message }: Waiting, active: ReadonlySet<string>): string | undefined {
     if (this.network.mayBeForgotten(message)) return 'may have been sent too long before to be remembered';
     if (this.options.areWhole) return undefined;
-    const silent = this.sendersOf(message, process).find((name) => !going.has(name));
+    const silent = this.sendersOf(message, process).find((name) => !active.has(name));
     if (silent === undefined) return undefined;
     const log = this.processes.find(({ log: { header } }) => header.process === silent)?.log.name;
     const why = log === undefined ? `there is no log of ${silent}` : `${log} ends before ${silent} can have sent it`;
     return `nobody has sent in these logs, and ${why}`;
   }
 
-  /** The processes that a message names besides its receiver: one of them has sent it. Where it names none, all others. */
+  /** Returns the possible senders of a message: the other processes that it names, or all other processes if it names none. */
   private sendersOf(message: Told, receiver: Process): readonly string[] {
     const { process, groups } = receiver.log.header;
-    // Any constant that lists the receiver lists processes.
+    // A constant that lists the receiver is assumed to be a list of processes.
     const lists = Object.values(groups[this.group] ?? {}).filter((x) => Array.isArray(x) && x.includes(process));
     const others = [...new Set(lists.flat())].filter((name) => typeof name === 'string' && name !== process);
     const named = others.filter((name) => Object.values(message).includes(name));
@@ -421,22 +427,23 @@ export class Validator {
   }
 
   /**
-   * Whoever waits for a message that was never sent keeps others waiting, whose logs are as they should be. So all go on for a while as if they had
-   * what they wait for. It is not their fault if it is sent then; it is if they cannot have handled it even so.
+   * Finds the process at fault when several are blocked, because one that waits for a bogus message also blocks correct ones. All
+   * processes run on for a while as if their messages had arrived. A process is cleared if its message is then sent, and is blamed if
+   * it cannot handle its message even so.
    */
   private neverSent(waiting: readonly Waiting[]): readonly Waiting[] {
     const { events } = this;
     const actions = [...this.actions];
-    this.most = Number.POSITIVE_INFINITY;
+    this.renewAt = Number.POSITIVE_INFINITY;
     this.onExplained = undefined;
-    // One field of it may be wrong. Taken for the message that was sent, it lets the others get what they wait for.
+    // If a sent message differs in only one field, assume that it was meant, so that the other processes can proceed.
     const guessed = new Set<Told>();
     for (const { message, near } of waiting) {
       if (near !== undefined) guessed.add(message);
       this.network.assume(message, near?.message);
     }
     let left = waiting;
-    for (let n = 0; n < WHILE && left.length > 1; n++) {
+    for (let n = 0; n < MAX_TRIAL_TURNS && left.length > 1; n++) {
       const wrong = this.processes.flatMap((process) => this.pretend(process, left, guessed));
       const still = wrong.length > 0 ? wrong : left.filter(({ message }) => !this.network.isSent(message));
       if (still.length > 0) left = still;
@@ -448,9 +455,9 @@ export class Validator {
   }
 
   /**
-   * Takes a turn, if there is one that can be taken.
-   * @param guessed the messages that are taken for others; one that cannot be is taken as it is told
-   * @returns those who cannot have handled in it what they wait for
+   * Takes one turn of a process, if it has one that is ready.
+   * @param guessed the logged messages that are replaced by a similar sent one; a guess that fails falls back to the logged fields
+   * @returns the waiting events of this turn, if the turn cannot be explained
    */
   private pretend(process: Process, waiting: readonly Waiting[], guessed: Set<Told>): readonly Waiting[] {
     const { turn } = process;
@@ -464,10 +471,10 @@ export class Validator {
       const guesses = turn.events.flatMap(({ message }) => (message !== undefined && guessed.delete(message) ? [message] : []));
       for (const message of guesses) this.network.assume(message);
       if (guesses.length > 0) return [];
-      // What is assumed may have come too early: before others have committed what it says is committed.
+      // An assumed message may have come too early, for example before the entries that it reports as committed were committed.
       if (error.why === 'violation') return [];
       process.turn = undefined;
-      // Logs need not show all of a message: what an action misses in it is no fault.
+      // An evaluation error is not the server's fault, because the log may omit fields of the message that the action reads.
       return error.why === 'no value' ? [] : waiting.filter(({ event }) => turn.events.includes(event));
     }
   }
