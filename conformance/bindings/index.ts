@@ -7,9 +7,9 @@ import { multiPaxosStepBinding, snapshotsStepBinding } from './multi-paxos/step.
 import { paxosBinding } from './paxos/binding.ts';
 import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
 import { pullRaftBinding } from './pull-raft/binding.ts';
-import { pullRaftMembersBinding } from './pull-raft/members.ts';
-import { pullRaftMembersStepBinding } from './pull-raft/members-step.ts';
-import { pullRaftReconfigBinding, pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/parts.ts';
+import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './pull-raft/members.ts';
+import { pullRaftReconfigBinding } from './pull-raft/reconfig.ts';
+import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from './pull-raft/step.ts';
 import { jointRaftBinding } from './raft/binding.ts';
 import { raftLeaseBinding } from './raft/leases.ts';

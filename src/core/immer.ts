@@ -11,3 +11,6 @@ export const produce: Immer['produce'] = immer.produce;
 
 /** The mutable view of a state that `produce` passes to its callback. */
 export type Draft<T> = DraftOf<T>;
+
+/** Lets a recipe assign a readonly value, such as the result of `insert`, to a field of the draft. It changes only the type. */
+export { castDraft } from 'immer';

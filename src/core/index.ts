@@ -18,7 +18,7 @@ export {
   within,
 } from './collections.ts';
 export { andThen, type Course, inTurn, type Taken, take, takeAll, unlessIdle, unlessRefused } from './course.ts';
-export { type Draft, produce } from './immer.ts';
+export { castDraft, type Draft, produce } from './immer.ts';
 export { append, changedPlaces, finder, items, type List, replaced, spliced } from './list.ts';
 export { changeMembers, type MemberChange, notCaughtUp, whyNoSuccessor } from './members.ts';
 export { moveOf, received } from './move.ts';

@@ -1,12 +1,25 @@
-import { append, compare, except, insert, mapOf, none, type Outcome, type Step, same, spliced, update, within } from '../core/index.ts';
-import { Id, NewerConfig } from './configurations.ts';
+import {
+  append,
+  castDraft,
+  compare,
+  except,
+  insert,
+  mapOf,
+  none,
+  produce,
+  type Step,
+  same,
+  spliced,
+  update,
+  within,
+} from '../core/index.ts';
 import {
   Agrees,
   Allowed,
   Appended,
   Current,
   EntryAt,
-  HasCommittedInTerm,
+  Id,
   IsQuorum,
   LastIndex,
   LastPosition,
@@ -15,6 +28,7 @@ import {
   MaxPosition,
   MinPosition,
   Newer,
+  NewerConfig,
   NoPosition,
   NoPositions,
   Reported,
@@ -26,7 +40,6 @@ import {
   heartbeatResponse,
   pullEntriesRequest,
   pullEntriesResponse,
-  readResponse,
   requestVoteRequest,
   requestVoteResponse,
   stepUpRequest,
@@ -41,6 +54,7 @@ import type {
   PullRaftConfig,
   PullRaftDurable,
   PullRaftMessage,
+  PullRaftOutcome,
   PullRaftState,
   Reading,
   RequestVoteRequest,
@@ -52,29 +66,29 @@ import type {
 } from './types.ts';
 
 /**
- * The actions of spec/pull-raft/PullRaft.tla, with its names: one function for each, in its order. A
- * guard is an early `return undefined`, one for each conjunct, in the order of the conjuncts. Where an action of the specification
- * says that there is a message, the function takes the message: callers deliver only messages
- * that are in flight, of that type and to this member. "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in MongoDB"
- * (NSDI 2021), tickets are those of MongoDB's tracker; "Raft section 5.2" and "Figure 2" are of Diego Ongaro and John Ousterhout, "In
- * Search of an Understandable Consensus Algorithm" (extended version, 2014), "thesis 6.4" of Diego Ongaro, "Consensus: Bridging Theory
- * and Practice" (2014).
+ * The actions of spec/pull-raft/PullRaft.tla, one function each, with the same names and in the same order. Each guard is an early `return
+ * undefined`, in the order of the conjuncts. An action that handles a message takes it as a parameter, and the caller checks that the
+ * message is addressed to this member.
+ *
+ * "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in MongoDB" (NSDI 2021). SERVER numbers
+ * are tickets in MongoDB's tracker. "Raft" is Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm"
+ * (extended version, 2014). "Thesis" is Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  */
 
-// What several actions of PullRaft.tla do in the same way: its definitions that are no actions by themselves.
+// The published namespace `actions` also contains the actions of the features.
+export { BringConfig, HandleConfigRequest, HandleConfigResponse, Reconfigure, SendConfig } from './members.ts';
+export { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
+export { InitialSync, TakeSnapshot } from './snapshots.ts';
 
-/** What an action does with a member. */
-type Acted = Outcome<PullRaftState, PullRaftMessage>;
-
-/** PullRaft!NoReading: on every member that is not primary, and on a primary without reads. */
+/** PullRaft!NoReading: no reads are waiting. */
 const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
-/** PullRaft!MayStand: the bounds let the member stand in the next term; in reality any voter may, in any term. */
+/** PullRaft!MayStand: any voter may run for election, unless the bounds of a model exclude it from the next term. */
 function MayStand(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
   return c.voters.includes(i) && (c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i));
 }
 
-/** What candidate i sends to all the other voters, once or in a dry run; `s` is its state after that. */
+/** The vote requests that candidate i sends to the other voters. `s` is its state after the action. */
 function askForVotes(c: PullRaftConfig, i: string, s: PullRaftState, dryRun: boolean): readonly PullRaftMessage[] {
   return c.voters.filter((j) => j !== i).map((j) => requestVoteRequest(i, s, j, dryRun));
 }
@@ -85,14 +99,14 @@ function StartElection(c: PullRaftConfig, i: string, s: PullRaftState): Step<Pul
   return { state, send: askForVotes(c, i, state, false) };
 }
 
-// Elections: those of Raft, section 5.2, with a dry run before.
+// Elections follow Raft, section 5.2, and may begin with a dry run.
 
 /**
- * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has heard of no primary for a while. In a dry run it first asks whether
- * it would be elected, and raises no term: a member that was cut off must not depose a primary on its return. A primary does not
- * stand.
+ * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has not heard from a primary for a while, so it runs for election. In a
+ * dry run it first asks whether it would win, without raising its term, so that a member that was cut off does not depose the primary when
+ * it returns.
  */
-export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
+export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!MayStand(c, i, s)) return undefined;
   if (s.state === 'Primary') return undefined;
   if (!c.dryRun) return StartElection(c, i, s);
@@ -100,18 +114,18 @@ export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
   return { state, send: askForVotes(c, i, state, true) };
 }
 
-/** PullRaft!BecomeCandidate, thesis 9.6. A majority would elect the member: now it stands. */
-export function BecomeCandidate(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
+/** PullRaft!BecomeCandidate, thesis 9.6. The dry run has succeeded, so the member starts the real election. */
+export function BecomeCandidate(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'DryRunCandidate') return undefined;
   if (!IsQuorum(c, s.votesGranted)) return undefined;
   return StartElection(c, i, s);
 }
 
 /**
- * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. Whoever hears of a higher term adopts it, and is a secondary. The message
- * stays, for its own action: so a report of a newer term deposes a primary before it could be counted.
+ * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. A member that sees a higher term adopts it and becomes a secondary. The message
+ * is handled afterwards, so a report with a newer term deposes a primary before the primary can count it.
  */
-export function UpdateTerm(s: PullRaftState, t: Term): Acted {
+export function UpdateTerm(s: PullRaftState, t: Term): PullRaftOutcome {
   if (t <= s.currentTerm) return undefined;
   const state: PullRaftState = {
     ...s,
@@ -125,11 +139,10 @@ export function UpdateTerm(s: PullRaftState, t: Term): Acted {
 }
 
 /**
- * PullRaft!HandleRequestVoteRequest, Raft sections 5.2 and 5.4.1. One vote a term, for a log that is not behind; in a dry run nothing is
- * promised, and only a reply is sent. A request of a newer term waits for UpdateTerm. No vote for a member whose configuration is older
- * (PullRaftReconfig.tla).
+ * PullRaft!HandleRequestVoteRequest, Raft sections 5.2 and 5.4.1. A member grants one vote per term, to a candidate whose log and
+ * configuration are at least as new as its own. A vote in a dry run is not recorded.
  */
-export function HandleRequestVoteRequest(i: string, s: PullRaftState, m: RequestVoteRequest): Acted {
+export function HandleRequestVoteRequest(i: string, s: PullRaftState, m: RequestVoteRequest): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const isFree = m.dryRun || s.votedFor === undefined || s.votedFor === m.from;
   const mayVote = isFree && !NewerConfig(Id(s.config), Id(m.config));
@@ -139,10 +152,10 @@ export function HandleRequestVoteRequest(i: string, s: PullRaftState, m: Request
 }
 
 /**
- * PullRaft!HandleRequestVoteResponse, Raft section 5.2. A vote for a candidate. It counts only in the term that it was given in, and a
- * dry run's only in a dry run.
+ * PullRaft!HandleRequestVoteResponse, Raft section 5.2. A candidate counts a vote only in the term in which it was granted. Votes from a
+ * dry run count only in a dry run.
  */
-export function HandleRequestVoteResponse(s: PullRaftState, m: RequestVoteResponse): Acted {
+export function HandleRequestVoteResponse(s: PullRaftState, m: RequestVoteResponse): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== (m.dryRun ? 'DryRunCandidate' : 'Candidate')) return undefined;
   if (!m.voteGranted) return undefined;
@@ -150,10 +163,10 @@ export function HandleRequestVoteResponse(s: PullRaftState, m: RequestVoteRespon
 }
 
 /**
- * PullRaft!BecomePrimary, Raft section 5.2, and the paper. Votes from a majority make a primary. It keeps its sync source, from which it
- * may still catch up; what it knows of the others' positions is of older terms, and it starts anew.
+ * PullRaft!BecomePrimary, Raft section 5.2, and the paper. A candidate with a majority of the votes becomes primary. It keeps its sync
+ * source so that it can catch up, and forgets the other members' positions because they are from older terms.
  */
-export function BecomePrimary(c: PullRaftConfig, s: PullRaftState): Acted {
+export function BecomePrimary(c: PullRaftConfig, s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'Candidate') return undefined;
   if (!IsQuorum(c, s.votesGranted)) return undefined;
   return { state: { ...s, state: 'Primary', votesGranted: none(), lastPosition: NoPositions(c) }, send: none() };
@@ -162,30 +175,29 @@ export function BecomePrimary(c: PullRaftConfig, s: PullRaftState): Acted {
 // Writing.
 
 /**
- * PullRaft!WriteFirstEntry, the paper, and Raft section 8. Catch-up is over, by success or because it took too long: the primary writes
- * the first entry of its term, a no-op, because it must commit an entry of its own term before it knows what is committed. From now
- * on it pulls from nobody.
+ * PullRaft!WriteFirstEntry, the paper, and Raft section 8. The primary ends its catch-up and stops pulling. It writes a no-op, because it
+ * must commit an entry of its own term before it knows which entries are committed.
  */
-export function WriteFirstEntry(s: PullRaftState): Acted {
+export function WriteFirstEntry(s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'Primary') return undefined;
   if (LastTerm(s) === s.currentTerm) return undefined;
   return { state: { ...s, log: append(s.log, { term: s.currentTerm }), syncSource: undefined, cursor: -1 }, send: none() };
 }
 
-/** PullRaft!ClientRequest, Raft section 5.3. The primary, once it accepts writes, gets a command from a client. */
-export function ClientRequest(c: PullRaftConfig, s: PullRaftState, v: Value): Acted {
+/** PullRaft!ClientRequest, Raft section 5.3. The primary appends a client's command to its log. */
+export function ClientRequest(c: PullRaftConfig, s: PullRaftState, v: Value): PullRaftOutcome {
   if (!Writable(s)) return undefined;
   if (c.bounds !== undefined && LastIndex(s) >= c.bounds.maxIndex) return undefined;
   return { state: { ...s, log: append(s.log, { term: s.currentTerm, value: v }) }, send: none() };
 }
 
-// Pulling: any member asks any other for what follows its own log.
+// Pulling. Any member may ask any other for the entries that follow its own log.
 
 /**
- * PullRaft!ChooseSyncSource, the paper. The member chooses j as its sync source, in place of none or of another that gives errors or is
- * slow. Which one is best is left open: safety must not depend on it. A primary that writes has none.
+ * PullRaft!ChooseSyncSource, the paper. The member chooses j as its sync source. Any choice is allowed, because safety must not depend on
+ * it. A primary that accepts writes has no sync source.
  */
-export function ChooseSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, j: string): Acted {
+export function ChooseSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
   if (Writable(s)) return undefined;
   if (j === i || !within(c.bounds?.syncFrom[i], j)) return undefined;
   if (s.syncSource === j) return undefined;
@@ -193,39 +205,39 @@ export function ChooseSyncSource(c: PullRaftConfig, i: string, s: PullRaftState,
 }
 
 /**
- * PullRaft!PullEntries, the paper. The member asks its sync source for the entries from its own last one on: that one is to be compared,
- * the rest to be appended.
+ * PullRaft!PullEntries, the paper. The member asks its sync source for entries, starting at the index of its own last entry. It will
+ * compare the first entry of the response and append the rest.
  */
-export function PullEntries(i: string, s: PullRaftState): Acted {
+export function PullEntries(i: string, s: PullRaftState): PullRaftOutcome {
   if (s.syncSource === undefined) return undefined;
   return { state: s, send: [pullEntriesRequest(i, s, s.syncSource, false)] };
 }
 
 /**
- * PullRaft!GetMore, the paper (mongo: getMore). The member asks for more: what follows its last entry, which need not be compared again
- * where there is a cursor.
+ * PullRaft!GetMore, the paper (MongoDB's getMore). A member with a cursor asks for the entries after its last one, without comparing the
+ * logs again.
  */
-export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
+export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!c.cursor) return undefined;
   if (s.cursor === -1) return undefined;
-  // Who has a cursor has a source: they are given up together.
+  // This guard only narrows the type, because a member with a cursor always has a sync source.
   if (s.syncSource === undefined) return undefined;
   return { state: s, send: [pullEntriesRequest(i, s, s.syncSource, true)] };
 }
 
 /**
- * PullRaft!HandlePullEntriesRequest, the paper, and PullRaftInitialSync!SyncHandlePullEntriesRequest. Any member answers any other, whatever the
- * term and role of either; and with its snapshot where it no longer has the entries.
+ * PullRaft!HandlePullEntriesRequest, the paper, and PullRaftInitialSync!SyncHandlePullEntriesRequest. A member answers every query,
+ * regardless of terms and roles. It sends its snapshot if it has compacted the requested entries.
  */
-export function HandlePullEntriesRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesRequest): Acted {
+export function HandlePullEntriesRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesRequest): PullRaftOutcome {
   return { state: s, send: [pullEntriesResponse(c, i, s, m.from, m.index, m.exclusive)] };
 }
 
 /**
- * PullRaft!HandlePullEntriesResponse, the paper. The logs meet: what follows is appended, and the member learns the commit point of its
- * source.
+ * PullRaft!HandlePullEntriesResponse, the paper. The logs match, so the member appends the new entries and learns its source's commit
+ * point.
  */
-export function HandlePullEntriesResponse(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): Acted {
+export function HandlePullEntriesResponse(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
   if (!Agrees(s, m)) return undefined;
@@ -236,11 +248,11 @@ export function HandlePullEntriesResponse(c: PullRaftConfig, s: PullRaftState, m
 }
 
 /**
- * PullRaft!Rollback, the paper, and SERVER-27403 and SERVER-54374. The logs do not meet, and the source's is newer: the member takes back
- * its last entry, gives up its source and any election that it stands in, and learns no commit point. The way back to the common
- * point is several of these steps. Who is elected rolls back nothing.
+ * PullRaft!Rollback, the paper, and SERVER-27403 and SERVER-54374. The logs diverge and the source's log is newer, so the member removes
+ * its last entry. It also leaves its source and abandons any election, and it does not learn a commit point. The action repeats until the
+ * logs match. A primary never rolls back.
  */
-export function Rollback(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): Acted {
+export function Rollback(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
   if (m.exclusive) return undefined;
@@ -260,7 +272,7 @@ export function Rollback(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResp
 }
 
 /** PullRaft!LeaveSyncSource, the paper, and SERVER-27403. The member leaves a sync source that is of no use to it. */
-export function LeaveSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesResponse): Acted {
+export function LeaveSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Useless(c, i, s, m)) return undefined;
   return { state: { ...s, syncSource: undefined, cursor: -1 }, send: none() };
@@ -269,20 +281,19 @@ export function LeaveSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, 
 // Positions and the commit point.
 
 /**
- * PullRaft!UpdatePosition, the paper. The member tells its sync source what it knows of everybody's position: its own news, and what it
- * was told itself.
+ * PullRaft!UpdatePosition, the paper. The member reports its own position to its sync source, and forwards the positions that other
+ * members have reported to it.
  */
-export function UpdatePosition(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
+export function UpdatePosition(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (s.syncSource === undefined) return undefined;
   return { state: s, send: [updatePositionRequest(c, i, s, s.syncSource)] };
 }
 
 /**
- * PullRaft!HandleUpdatePositionRequest, the paper, and SERVER-22136. The member merges what is reported: of each the newest position,
- * and nothing about itself. A report of a newer term waits for UpdateTerm: the member adopts the term before it passes on what it
- * was told, or counts it.
+ * PullRaft!HandleUpdatePositionRequest, the paper, and SERVER-22136. The member keeps the newest known position of every other member. A
+ * report with a newer term waits for UpdateTerm, so the member adopts that term before it forwards or counts the positions.
  */
-export function HandleUpdatePositionRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: UpdatePositionRequest): Acted {
+export function HandleUpdatePositionRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: UpdatePositionRequest): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const merged = mapOf(c.servers, (k) => {
     const known = s.lastPosition[k] ?? NoPosition;
@@ -292,8 +303,8 @@ export function HandleUpdatePositionRequest(c: PullRaftConfig, i: string, s: Pul
 }
 
 /**
- * PullRaft!Committable: only entries of the primary's own term are committed by counting; those before them come along. Here the
- * highest of them, which is all that is asked for.
+ * The maximum of PullRaft!Committable: the highest uncommitted index that a majority has reported. Only entries of the primary's own term
+ * are committed by counting. Earlier entries are committed with them.
  */
 function Committable(c: PullRaftConfig, i: string, s: PullRaftState): Index | undefined {
   for (let n = LastIndex(s); n > s.commitPoint.index; n--) {
@@ -302,92 +313,62 @@ function Committable(c: PullRaftConfig, i: string, s: PullRaftState): Index | un
   return undefined;
 }
 
-/** PullRaft!AdvanceCommitPoint, the paper, and Raft section 5.4.2. The primary commits what a majority has reported. */
-export function AdvanceCommitPoint(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
+/** PullRaft!AdvanceCommitPoint, the paper, and Raft section 5.4.2. The primary commits the entries that a majority has reported. */
+export function AdvanceCommitPoint(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'Primary') return undefined;
   const n = Committable(c, i, s);
   if (n === undefined) return undefined;
   return { state: { ...s, commitPoint: { term: s.currentTerm, index: n } }, send: none() };
 }
 
-// Heartbeats, by which positions and the commit point travel as well.
+// Heartbeats, which also carry positions and the commit point.
 
 /**
- * PullRaft!LearnByHeartbeat, SERVER-27123: the sender's position; and its commit point, only if that is of the term of the member's own
- * last entry, without which it cannot tell whether it is on the same branch. No further than its log reaches.
+ * PullRaft!LearnByHeartbeat, SERVER-27123. The member learns the sender's position. It learns the sender's commit point only if that has
+ * the term of its own last entry, because otherwise the two logs may have diverged. Its commit point never passes the end of its log.
  */
-function LearnByHeartbeat(s: PullRaftState, m: HeartbeatRequest | HeartbeatResponse): Pick<PullRaftState, 'lastPosition' | 'commitPoint'> {
-  const known = s.lastPosition[m.from] ?? NoPosition;
-  const lastPosition = except(s.lastPosition, m.from, MaxPosition(known, m.position));
-  if (m.commitPoint.term !== LastTerm(s)) return { lastPosition, commitPoint: s.commitPoint };
-  return { lastPosition, commitPoint: MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s))) };
+function LearnByHeartbeat(s: PullRaftState, m: HeartbeatRequest | HeartbeatResponse): PullRaftState {
+  return produce(s, (next) => {
+    // A draft cannot set the key `__proto__`, which is a valid name for a member.
+    next.lastPosition = except(s.lastPosition, m.from, MaxPosition(s.lastPosition[m.from] ?? NoPosition, m.position));
+    if (m.commitPoint.term === LastTerm(s)) next.commitPoint = MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)));
+  });
 }
 
-/** PullRaft!Heartbeat, the paper. The member sends j, who is another, a heartbeat. */
-export function Heartbeat(c: PullRaftConfig, i: string, s: PullRaftState, j: string): Acted {
+/** PullRaft!Heartbeat, the paper. The member sends a heartbeat to another member j. */
+export function Heartbeat(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
   if (!within(c.bounds?.heartbeating, i)) return undefined;
   if (j === i) return undefined;
   return { state: s, send: [heartbeatRequest(i, s, j)] };
 }
 
 /**
- * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The member learns from the heartbeat, and answers with what it was
- * before. One of a newer term waits for UpdateTerm.
+ * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The member learns from the heartbeat. Its response describes its state
+ * before that.
  */
-export function HandleHeartbeatRequest(i: string, s: PullRaftState, m: HeartbeatRequest): Acted {
+export function HandleHeartbeatRequest(i: string, s: PullRaftState, m: HeartbeatRequest): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
-  return { state: update(s, LearnByHeartbeat(s, m)), send: [heartbeatResponse(i, s, m.from, m.round)] };
+  return { state: LearnByHeartbeat(s, m), send: [heartbeatResponse(i, s, m.from, m.round)] };
 }
 
 /**
- * PullRaft!HandleHeartbeatResponse, the paper, and thesis 6.4. The member learns from the answer; in the term of the primary it confirms
- * that the primary still leads, for the round that it answers.
+ * PullRaft!HandleHeartbeatResponse, the paper, and thesis 6.4. The member learns from the response. A response in the primary's term also
+ * confirms, for its round of reads, that the primary still leads.
  */
-export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse): Acted {
+export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const { batch, round, acks } = s.reading;
   const confirms = batch.length > 0 && m.term === s.currentTerm && m.round === round;
-  const reading = confirms ? update(s.reading, { acks: insert(acks, m.from) }) : s.reading;
-  return { state: update(s, { ...LearnByHeartbeat(s, m), reading }), send: none() };
-}
-
-// Linearizable reads without a write to the log.
-
-/**
- * PullRaft!ClientRead, Raft section 8. The primary takes a read. It must know all that is committed, which it does once it has committed
- * an entry of its term. That no client asks twice under one name is the affair of the clients, and of the history.
- */
-export function ClientRead(s: PullRaftState, r: string): Acted {
-  if (s.state !== 'Primary') return undefined;
-  if (!HasCommittedInTerm(s)) return undefined;
-  return { state: { ...s, reading: { ...s.reading, queue: insert(s.reading.queue, r) } }, send: none() };
-}
-
-/**
- * PullRaft!StartReadRound, thesis 6.4. All the reads that wait become one batch, which one round of heartbeats confirms. No message is
- * sent for it: the number of the round rides on the next heartbeat, and only an answer to one of those can prove that the member led
- * after the reads had come.
- */
-export function StartReadRound(i: string, s: PullRaftState): Acted {
-  const { queue, batch, round } = s.reading;
-  if (queue.length === 0) return undefined;
-  if (batch.length > 0) return undefined;
-  return { state: { ...s, reading: { queue: none(), batch: queue, round: round + 1, acks: [i] } }, send: none() };
-}
-
-/** PullRaft!AnswerReads, thesis 6.4. A majority has confirmed that the member still leads: the whole batch is answered. */
-export function AnswerReads(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
-  const { batch, acks } = s.reading;
-  if (batch.length === 0) return undefined;
-  if (!IsQuorum(c, acks)) return undefined;
-  const send = batch.map((r) => readResponse(r, i, s));
-  return { state: { ...s, reading: { ...s.reading, batch: none(), acks: none() } }, send };
+  const state = produce(LearnByHeartbeat(s, m), (next) => {
+    if (confirms) next.reading.acks = castDraft(insert(acks, m.from));
+  });
+  return { state, send: none() };
 }
 
 // Handing over.
 
-/** PullRaft!StepDown, the paper, and thesis 3.10. The primary steps down, and tells j, which has all of its log, to stand. */
-export function StepDown(c: PullRaftConfig, i: string, s: PullRaftState, j: string): Acted {
+/** PullRaft!StepDown, the paper, and thesis 3.10. The primary steps down and tells j, which has its whole log, to run for election. */
+export function StepDown(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
   if (!Writable(s)) return undefined;
   if (!within(c.bounds?.successor, j) || !c.voters.includes(j) || j === i) return undefined;
   if (compare(s.lastPosition[j], LastPosition(s)) !== 0) return undefined;
@@ -395,10 +376,10 @@ export function StepDown(c: PullRaftConfig, i: string, s: PullRaftState, j: stri
 }
 
 /**
- * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The member stands at once, without a dry run: the primary of its own term
- * asked for it.
+ * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The member runs for election without a dry run, because the primary of its
+ * term has asked it to.
  */
-export function HandleStepUpRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: StepUpRequest): Acted {
+export function HandleStepUpRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: StepUpRequest): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Secondary') return undefined;
   if (!MayStand(c, i, s)) return undefined;
@@ -406,17 +387,18 @@ export function HandleStepUpRequest(c: PullRaftConfig, i: string, s: PullRaftSta
 }
 
 /**
- * PullRaft!MayHaveLost: a primary may give an entry to others while it writes it. If it crashes meanwhile it has lost the entry, and cannot
- * tell. So whoever may have led in its last term takes it for lost, and others compare their logs with its own anew.
+ * PullRaft!MayHaveLost. A primary may send an entry while it is still writing it to disk, so a crash can lose an entry that others have. A
+ * member that may have been primary in its current term therefore counts a restart as a rollback, which makes the others compare logs with
+ * it again.
  */
 function MayHaveLost(c: PullRaftConfig, i: string | undefined, d: PullRaftDurable): boolean {
   return c.cursor && i !== undefined && d.votedFor === i && LastTerm(d) === d.currentTerm;
 }
 
 /**
- * PullRaft!Restart, Raft Figure 2, persistent and volatile state, and PullRaftInitialSync!SyncRestart. The member crashes and restarts: what is
- * durable is all that it has; what is committed after its snapshot it has to be told again.
- * @param i who restarts. It may be left out for one that was never primary, or gave nothing to others before that was on its disk
+ * PullRaft!Restart, Raft Figure 2, and PullRaftInitialSync!SyncRestart. The member restarts with only its durable state. Its commit point
+ * falls back to its snapshot.
+ * @param i the member's name. It may be omitted if the member never sends an entry before that entry is on its disk.
  */
 export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): PullRaftState {
   const { snapshot, config } = d;

@@ -1,5 +1,6 @@
-import { at, compare, countIn, type Model, none } from '../core/index.ts';
-import { Overlap } from './configurations.ts';
+import { match } from 'ts-pattern';
+import { at, compare, countIn, kept, type Model, none } from '../core/index.ts';
+import { Overlap } from './log.ts';
 import {
   BecomePrimary,
   Commit,
@@ -19,8 +20,8 @@ import {
 import type { Index } from './types.ts';
 
 /**
- * Members that vote and hold no data (arbiters), and members that may not stand (priority 0): spec/pull-raft/PullLogArbiters.tla, with its names. It says
- * why they matter.
+ * Arbiters, which vote but store no data, and members that may not run for election (priority 0). This is
+ * spec/pull-raft/PullLogArbiters.tla under the same names, and it extends the model in reconfig.ts.
  */
 
 /** The constants of the specification. */
@@ -43,32 +44,38 @@ function isArbiter({ arbiters }: ArbitersConfig, i: string): boolean {
   return arbiters.includes(i);
 }
 
-/** PullLogArbiters!candidates: who may stand, as i has heard. */
+/** PullLogArbiters!candidates: the members that may run for election, according to member i's configuration. */
 function candidatesOf(s: ReplicaSet, i: string): readonly string[] {
   return at(s.members, i).config.candidates ?? none();
 }
 
-/** PullLogArbiters!Elect. A member is elected, if it may stand. */
+/** PullLogArbiters!Elect. Member i is elected, if its configuration lets it run for election. */
 export function Elect(c: ArbitersConfig, s: ReplicaSet, i: string, Q: readonly string[]): Acted {
   return candidatesOf(s, i).includes(i) ? BecomePrimary(c, s, i, Q) : undefined;
 }
 
-/** PullLogArbiters!StepDown. The primary steps down in its own term, whoever has its log. */
+/** PullLogArbiters!StepDown. The primary steps down without changing its term, even if no other member has its log. */
 export function StepDown(s: ReplicaSet, i: string): Acted {
   return at(s.members, i).state === 'Primary' ? having(s, i, { state: 'Secondary' }) : undefined;
 }
 
-/** PullLogArbiters!PullData. A member gets the next entry of another one, unless it is an arbiter. */
+/** PullLogArbiters!PullData. A member that is not an arbiter copies the next entry from member j. */
 export function PullData(c: ArbitersConfig, s: ReplicaSet, i: string, j: string): Acted {
   return isArbiter(c, i) ? undefined : Pull(s, i, j);
 }
 
-/** PullLogArbiters!MayFewCommit, both quorum conditions: nobody can be elected any more by an older configuration, or was in a newer term. */
+/**
+ * PullLogArbiters!MayFewCommit: both quorum conditions hold, so no older configuration can elect a primary and none was elected in a newer
+ * term.
+ */
 function MayFewCommit(s: ReplicaSet, i: string): boolean {
   return ConfigIsHeld(s, i) && TermIsHeld(s, i);
 }
 
-/** PullLogArbiters!IsHeldByData: is the primary's log up to index n on a majority, or on all members that have data? */
+/**
+ * PullLogArbiters!IsHeldByData: true if a majority has the primary's log up to index n. While `MayFewCommit` holds, it is enough that all
+ * members with data have it.
+ */
 function IsHeldByData(c: ArbitersConfig): typeof IsHeld {
   return (s, i, n) => {
     if (IsHeld(s, i, n)) return true;
@@ -77,12 +84,12 @@ function IsHeldByData(c: ArbitersConfig): typeof IsHeld {
   };
 }
 
-/** PullLogArbiters!CommitData. The primary commits its log up to index n, the last of which is of its term. */
+/** PullLogArbiters!CommitData. The primary commits its log up to index n. The entry at n must be from its own term. */
 export function CommitData(c: ArbitersConfig, s: ReplicaSet, i: string, n: Index): Acted {
   return Commit(s, i, n, IsHeldByData(c));
 }
 
-/** PullLogArbiters!ChangeMembers. The primary changes the members, or who of them may stand. It stays, and may stand. */
+/** PullLogArbiters!ChangeMembers. The primary changes the members, or which of them may run for election. It may not exclude itself. */
 export function ChangeMembers(c: ArbitersConfig, s: ReplicaSet, i: string, { members, standing }: Omit<ChangeMembersAction, 'i'>): Acted {
   const { state, config, currentTerm: term } = at(s.members, i);
   if (state !== 'Primary') return undefined;
@@ -91,7 +98,7 @@ export function ChangeMembers(c: ArbitersConfig, s: ReplicaSet, i: string, { mem
   if (!standing.every((j) => members.includes(j) && !isArbiter(c, j))) return undefined;
   if (compare([members, standing], [config.members, candidatesOf(s, i)]) === 0) return undefined;
   if (!Overlap(config.members, members)) return undefined;
-  // Who gets a vote may stand only after the next change.
+  // A new voter may run for election only after a further change.
   if (!standing.every((j) => config.members.includes(j))) return undefined;
   if (!ConfigIsHeld(s, i)) return undefined;
   if (!TermIsHeld(s, i)) return undefined;
@@ -99,10 +106,10 @@ export function ChangeMembers(c: ArbitersConfig, s: ReplicaSet, i: string, { mem
   return having(s, i, { config: { members, candidates: standing, version: config.version + 1, term } });
 }
 
-function actionsOf(c: ArbitersConfig, before: readonly WithoutArbiters[]): readonly Action[] {
+function actionsOf(c: ArbitersConfig, base: readonly WithoutArbiters[]): readonly Action[] {
   const sets = subsets(c.servers);
   return [
-    ...before.flatMap((a) => (a.type === 'Reconfigure' ? [] : [a])),
+    ...base.flatMap((a) => (a.type === 'Reconfigure' ? [] : [a])),
     ...c.servers.map((i) => ({ type: 'StepDown', i }) as const),
     ...c.servers.flatMap((i) =>
       sets.flatMap((members) => sets.map((standing) => ({ type: 'ChangeMembers', i, members, standing }) as const)),
@@ -110,33 +117,50 @@ function actionsOf(c: ArbitersConfig, before: readonly WithoutArbiters[]): reado
   ];
 }
 
-function next(c: ArbitersConfig, before: Model<ReplicaSet, WithoutArbiters>, s: ReplicaSet, a: Action): Acted {
-  switch (a.type) {
-    case 'BecomePrimary':
-      return Elect(c, s, a.i, a.Q);
-    case 'StepDown':
-      return StepDown(s, a.i);
-    case 'Pull':
-      return PullData(c, s, a.i, a.j);
-    case 'Commit':
-      return CommitData(c, s, a.i, a.n);
-    case 'ChangeMembers':
-      return ChangeMembers(c, s, a.i, a);
-    default:
-      return before.next(s, a);
-  }
+/** The function that takes an action. `replicaSet` caches it, because a search tries every action in every state. */
+function transition(c: ArbitersConfig, base: Model<ReplicaSet, WithoutArbiters>, action: Action): (s: ReplicaSet) => Acted {
+  return match(action)
+    .returnType<(s: ReplicaSet) => Acted>()
+    .with({ type: 'ChangeMembers' }, (change) => (s) => ChangeMembers(c, s, change.i, change))
+    .with(
+      { type: 'BecomePrimary' },
+      ({ i, Q }) =>
+        (s) =>
+          Elect(c, s, i, Q),
+    )
+    .with(
+      { type: 'StepDown' },
+      ({ i }) =>
+        (s) =>
+          StepDown(s, i),
+    )
+    .with(
+      { type: 'Pull' },
+      ({ i, j }) =>
+        (s) =>
+          PullData(c, s, i, j),
+    )
+    .with(
+      { type: 'Commit' },
+      ({ i, n }) =>
+        (s) =>
+          CommitData(c, s, i, n),
+    )
+    .with({ type: 'UpdateTerm' }, { type: 'Write' }, { type: 'Rollback' }, { type: 'TakeConfig' }, (same) => (s) => base.next(s, same))
+    .exhaustive();
 }
 
-/** The whole replica set. */
+/** The replica set as a model that can be explored. */
 export function replicaSet(c: ArbitersConfig): Model<ReplicaSet, Action> {
-  const before = replicaSetWithout(c);
+  const base = replicaSetWithout(c);
   const candidates = c.initMembers.filter((i) => !isArbiter(c, i));
-  const init = before
+  const init = base
     .init()
     .map((s) => c.servers.reduce((all, i) => having(all, i, { config: { ...at(all.members, i).config, candidates } }), s));
   const actions = actionsOf(
     c,
-    init.flatMap((s) => [...before.actions(s)]),
+    init.flatMap((s) => [...base.actions(s)]),
   );
-  return { init: () => init, actions: () => actions, next: (s, a) => next(c, before, s, a) };
+  const transitionOf = kept((action: Action) => transition(c, base, action));
+  return { init: () => init, actions: () => actions, next: (s, action) => transitionOf(action)(s) };
 }

@@ -1,15 +1,6 @@
+import { match } from 'ts-pattern';
 import { type Reader, read } from '../core/index.ts';
-import type {
-  ConfigId,
-  ConfigRequest,
-  ConfigResponse,
-  Entry,
-  MemberConfig,
-  Position,
-  PullRaftDurable,
-  PullRaftMessage,
-  PullRaftSnapshot,
-} from './types.ts';
+import type { ConfigId, Entry, MemberConfig, Position, PullRaftDurable, PullRaftMessage, PullRaftSnapshot } from './types.ts';
 
 /**
  * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
@@ -18,7 +9,7 @@ import type {
 
 const { all, fieldsOf, flag, index, list, name, names, omittable, peek, record, text } = read;
 
-/** An entry has a value, or it is a no-op and has none. */
+/** An entry without a value is a no-op. */
 const entry: Reader<Entry> = (x) => {
   const isNoOp = peek(x, 'value') === undefined;
   const fields = fieldsOf(x, isNoOp ? ['term'] : ['term', 'value']);
@@ -29,7 +20,7 @@ const entry: Reader<Entry> = (x) => {
   return value === undefined ? undefined : { term, value };
 };
 
-/** Before the first entry there is no term, and after it there is no entry without one. */
+/** The term and the index are either both 0 or both positive. */
 const position: Reader<Position> = (x) => {
   const fields = fieldsOf(x, ['term', 'index']) ?? [];
   const found = [index(fields[0]), index(fields[1])] as const;
@@ -37,7 +28,7 @@ const position: Reader<Position> = (x) => {
   return { term: found[0], index: found[1] };
 };
 
-/** The position of an entry, and any texts. */
+/** A snapshot covers at least one entry. */
 const snapshot: Reader<PullRaftSnapshot> = (x) => {
   const fields = fieldsOf(x, ['position', 'machine']) ?? [];
   const found = [position(fields[0]), list(text)(fields[1])] as const;
@@ -51,7 +42,7 @@ const configId: Reader<ConfigId> = (x) => {
   return all(found) && found[0] > 0 ? { version: found[0], term: found[1] } : undefined;
 };
 
-/** Somebody has a vote, and nobody is named twice. */
+/** A configuration has at least one voter, and no member is both a voter and a learner. */
 const memberConfig: Reader<MemberConfig> = (x) => {
   const fields = fieldsOf(x, ['voters', 'learners', 'version', 'term']) ?? [];
   const found = [names(fields[0]), names(fields[1]), configId({ version: fields[2], term: fields[3] })] as const;
@@ -92,7 +83,7 @@ interface Head {
   readonly term: number;
 }
 
-/** The values of a message that has, after those, just these fields; without the type, which is known. */
+/** Reads a message that has exactly the common fields and the fields in `rest`. */
 function partsOf(x: unknown, rest: readonly string[]): { readonly head: Head; readonly rest: readonly unknown[] } | undefined {
   const fields = fieldsOf(x, [...HEAD, ...rest]) ?? [];
   const found = [name(fields[1]), name(fields[2]), index(fields[3])] as const;
@@ -117,7 +108,7 @@ function requestVoteResponse(x: unknown): PullRaftMessage | undefined {
   return { type: 'RequestVoteResponse', ...head, dryRun: found[0], voteGranted: found[1] };
 }
 
-/** It carries no term. */
+/** A query carries no term, so its `term` must be 0. */
 function pullEntriesRequest(x: unknown): PullRaftMessage | undefined {
   const { head, rest } = partsOf(x, ['index', 'exclusive']) ?? { rest: [] };
   const found = [index(rest[0]), flag(rest[1])] as const;
@@ -170,44 +161,33 @@ function readResponse(x: unknown): PullRaftMessage | undefined {
   return { type: 'ReadResponse', from: found[0], term: 0, read: found[1], index: found[2] };
 }
 
-/** Like `decode`, for the two messages of membership changes: `ConfigRequest` and `ConfigResponse`. */
-export function decodeConfig(x: unknown): ConfigRequest | ConfigResponse | undefined {
-  const type = peek(x, 'type');
+function configRequest(x: unknown): PullRaftMessage | undefined {
   const { head, rest } = partsOf(x, ['config']) ?? { rest: [] };
-  if (head === undefined) return undefined;
-  if (type === 'ConfigRequest') {
-    const config = memberConfig(rest[0]);
-    return config && { type, ...head, config };
-  }
-  const config = type === 'ConfigResponse' ? configId(rest[0]) : undefined;
-  return config && { type: 'ConfigResponse', ...head, config };
+  const config = memberConfig(rest[0]);
+  return head && config && { type: 'ConfigRequest', ...head, config };
+}
+
+function configResponse(x: unknown): PullRaftMessage | undefined {
+  const { head, rest } = partsOf(x, ['config']) ?? { rest: [] };
+  const config = configId(rest[0]);
+  return head && config && { type: 'ConfigResponse', ...head, config };
 }
 
 /**
  * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
- * message. The two messages of membership changes need `decodeConfig`: use `decode(x) ?? decodeConfig(x)` to accept all messages.
+ * message.
  */
 export function decode(x: unknown): PullRaftMessage | undefined {
-  const type = peek(x, 'type');
-  switch (type) {
-    case 'RequestVoteRequest':
-      return requestVoteRequest(x);
-    case 'RequestVoteResponse':
-      return requestVoteResponse(x);
-    case 'PullEntriesRequest':
-      return pullEntriesRequest(x);
-    case 'PullEntriesResponse':
-      return pullEntriesResponse(x);
-    case 'UpdatePositionRequest':
-      return updatePositionRequest(x);
-    case 'HeartbeatRequest':
-    case 'HeartbeatResponse':
-      return heartbeat(x, type);
-    case 'StepUpRequest':
-      return stepUpRequest(x);
-    case 'ReadResponse':
-      return readResponse(x);
-    default:
-      return undefined;
-  }
+  return match(peek(x, 'type'))
+    .with('RequestVoteRequest', () => requestVoteRequest(x))
+    .with('RequestVoteResponse', () => requestVoteResponse(x))
+    .with('PullEntriesRequest', () => pullEntriesRequest(x))
+    .with('PullEntriesResponse', () => pullEntriesResponse(x))
+    .with('UpdatePositionRequest', () => updatePositionRequest(x))
+    .with('HeartbeatRequest', 'HeartbeatResponse', (type) => heartbeat(x, type))
+    .with('StepUpRequest', () => stepUpRequest(x))
+    .with('ReadResponse', () => readResponse(x))
+    .with('ConfigRequest', () => configRequest(x))
+    .with('ConfigResponse', () => configResponse(x))
+    .otherwise(() => undefined);
 }

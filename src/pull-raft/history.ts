@@ -1,3 +1,4 @@
+import { match } from 'ts-pattern';
 import {
   compare,
   except,
@@ -26,21 +27,21 @@ import type {
   PullRaftSystem,
 } from './types.ts';
 
-/** The history variables of PullRaft.tla: what its properties speak of, and no member knows. */
+/** The history variables of PullRaft.tla. Properties refer to them, but no member can read them. */
 
 /** Running members and their messages. */
 type RunningSystem = System<RunningMember, PullRaftMessage>;
 
-/** PullRaft!Init, the history: nobody was elected, nothing written or committed, no read asked for. */
+/** PullRaft!Init, for the history variables. */
 export function initHistory(c: PullRaftModelConfig): PullRaftHistory {
   return { elections: none(), written: c.bounds.electable.map(() => none()), committed: none(), asked: mapOf(c.reads, () => -1) };
 }
 
 /**
- * PullRaft!CommittedBy: what is committed when a primary says that it is up to index n. What differs is replaced, so that a primary that
- * commits something else at a committed index is seen doing it.
+ * PullRaft!CommittedBy: the committed entries after a primary commits up to index n. A conflicting entry replaces the recorded one, so
+ * that the invariants can detect the conflict.
  */
-export function CommittedBy(s: PullRaftState, n: Index, committed: readonly CommittedEntry[]): readonly CommittedEntry[] {
+function CommittedBy(s: PullRaftState, n: Index, committed: readonly CommittedEntry[]): readonly CommittedEntry[] {
   let result = committed;
   const base = Base(s);
   for (const [place, entry] of s.log.slice(0, n - base).entries()) {
@@ -52,44 +53,36 @@ export function CommittedBy(s: PullRaftState, n: Index, committed: readonly Comm
   return result;
 }
 
-/** The whole log of a member: what its snapshot stands for is committed. */
+/** A member's whole log. The entries that its snapshot covers are committed, so they are taken from the history. */
 function wholeLog(s: PullRaftState, committed: readonly CommittedEntry[]): readonly Entry[] {
   return Base(s) === 0 ? items(s.log) : [...committed.slice(0, Base(s)).map(({ entry }) => entry), ...items(s.log)];
 }
 
-/**
- * What one action of member i, from `before` to `after`, adds to the history; `undefined` where no client asks for it: a read is
- * asked for once, under its name.
- */
-export function remember(
+/** The history after member i has taken an action. It is `undefined` if a read's name is reused, which clients never do. */
+function remember(
   h: PullRaftHistory,
   i: string,
-  input: { readonly type: string; readonly r?: string },
+  input: PullRaftInput,
   before: PullRaftState,
   after: PullRaftState,
 ): PullRaftHistory | undefined {
-  const { type, r = '' } = input;
-  switch (type) {
-    case 'BecomePrimary':
-      return update(h, { elections: insert(h.elections, { term: before.currentTerm, primary: i }) });
-    case 'WriteFirstEntry':
-    case 'ClientRequest':
-      return { ...h, written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)) };
-    case 'AdvanceCommitPoint':
-      return update(h, { committed: CommittedBy(before, after.commitPoint.index, h.committed) });
-    case 'ClientRead':
-      return h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined;
-    default:
-      return h;
-  }
+  return match(input)
+    .with({ type: 'BecomePrimary' }, () => update(h, { elections: insert(h.elections, { term: before.currentTerm, primary: i }) }))
+    .with({ type: 'WriteFirstEntry' }, { type: 'ClientRequest' }, () => ({
+      ...h,
+      written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)),
+    }))
+    .with({ type: 'AdvanceCommitPoint' }, () => update(h, { committed: CommittedBy(before, after.commitPoint.index, h.committed) }))
+    .with({ type: 'ClientRead' }, ({ r }) => (h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined))
+    .otherwise(() => h);
 }
 
-/** The history variables as an observer of the whole system. */
+/** Maintains the history variables for a system with one action per step. */
 export function pullRaftObserver(c: PullRaftModelConfig): Observer<PullRaftSystem, PullRaftAction, PullRaftHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
-/** The same for events: what each of the actions that an event leads to adds. */
+/** Maintains the history variables for a system of running members, with one event per step. */
 export function pullRaftStepObserver(c: PullRaftModelConfig): Observer<RunningSystem, PullRaftStepAction, PullRaftHistory> {
   return observerOfEvents<RunningMember, PullRaftMessage, PullRaftInput, PullRaftEvent, PullRaftHistory>(
     () => initHistory(c),

@@ -2,15 +2,14 @@
 
 export * as actions from './actions.ts';
 export * as arbiters from './arbiters.ts';
-export { ConfigOf } from './configurations.ts';
-export { decode, decodeConfig, decodeDurable } from './decode.ts';
+export { decode, decodeDurable } from './decode.ts';
 export { initHistory, pullRaftObserver, pullRaftStepObserver } from './history.ts';
-export * as initialSync from './initial-sync.ts';
 export { type Invariant, invariants, type StepProperty, stepProperties } from './invariants.ts';
 export {
   Agrees,
   Appended,
   Base,
+  ConfigOf,
   EntryAt,
   HasCommittedInTerm,
   IsQuorum,
@@ -27,21 +26,43 @@ export {
   Useless,
   Writable,
 } from './log.ts';
-export * as members from './members.ts';
-export * as membersStep from './members-step.ts';
-export { inputs, isBetweenMembers, pullRaft } from './next.ts';
+export { ConfigIsHeld, LogIsHeld } from './members.ts';
+export { inputs, isBetweenMembers, isConfigMessage } from './messages.ts';
+export {
+  type CoreAction,
+  type CoreEvent,
+  pullRaft,
+  pullRaftMembers,
+  pullRaftMembersStep,
+  pullRaftSnapshots,
+  pullRaftSnapshotsStep,
+  pullRaftStep,
+  type SnapshotsEvent,
+} from './next.ts';
 export { progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export * as reconfig from './reconfig.ts';
 export {
+  isChange,
+  nextMembers,
   type PullRaftEvent,
   type PullRaftStepAction,
   plan,
-  pullRaftStep,
   type RunningMember,
   runningProtocol,
   step,
   type Taken,
+  whyNotNow,
+  whyRefused,
 } from './step.ts';
 export type * from './types.ts';
-export type { Delivery, PullRaftAction, PullRaftInput } from './types.ts';
+
+// Names from earlier releases.
+
+/** @deprecated Use `protocol`, `actions` and `pullRaftMembers`. */
+export * as members from './aliases.ts';
+/** @deprecated Use `step`, `runningProtocol` and `pullRaftMembersStep`. */
+export * as membersStep from './aliases.ts';
+export { decodeConfig } from './aliases.ts';
+/** @deprecated Use `protocol`, `actions`, `step`, `pullRaftSnapshots` and `pullRaftSnapshotsStep`. */
+export * as initialSync from './aliases-initial-sync.ts';

@@ -1,3 +1,4 @@
+import { match } from 'ts-pattern';
 import { at, compare, items, none } from '../core/index.ts';
 import { IsQuorum, LastIndex, LastOf, LastTerm, Newer, NoPosition } from './log.ts';
 import { protocol } from './protocol.ts';
@@ -14,13 +15,13 @@ import type {
 } from './types.ts';
 
 /**
- * The invariants and action properties of spec/pull-raft/PullRaft.tla, with its names: what the code can check of itself, in tests and
- * in running systems. The refinements are between specifications and are checked there.
+ * The invariants and action properties of spec/pull-raft/PullRaft.tla, under the same names, for checking states of the code. They apply
+ * to systems without snapshots or membership changes. The refinements are checked only on the specifications.
  */
 
 // PullRaft!TypeOK: the values that each variable may have in a model.
 
-/** What the sets of the specification have for members. */
+/** Membership tests for the sets of the specification. */
 interface Sets {
   readonly isTerm: (x: number) => boolean;
   readonly isServer: (x: string) => boolean;
@@ -54,28 +55,25 @@ function setsOf(c: PullRaftModelConfig): Sets {
   };
 }
 
-/** The parts of a message that messages of its type have for themselves. */
-function isBody(c: PullRaftModelConfig, v: Sets, m: PullRaftMessage): boolean {
-  switch (m.type) {
-    case 'RequestVoteRequest':
-      return v.isPosition(m.position);
-    case 'RequestVoteResponse':
-    case 'StepUpRequest':
-      return true;
-    case 'PullEntriesRequest':
-      return m.term === 0 && v.isIndex(m.index);
-    case 'PullEntriesResponse': {
+/** Checks the fields that depend on the type of a message. PullRaft.tla has no configuration messages. */
+function isBody(c: PullRaftModelConfig, v: Sets, message: PullRaftMessage): boolean {
+  return match(message)
+    .with({ type: 'RequestVoteRequest' }, (m) => v.isPosition(m.position))
+    .with({ type: 'RequestVoteResponse' }, { type: 'StepUpRequest' }, () => true)
+    .with({ type: 'PullEntriesRequest' }, (m) => m.term === 0 && v.isIndex(m.index))
+    .with({ type: 'PullEntriesResponse' }, (m) => {
       const points = v.isPosition(m.position) && v.isPosition(m.commitPoint);
       return v.isIndex(m.index) && m.entries.every(v.isEntry) && points && isNat(m.rollbackId) && v.isNobodyOrServer(m.syncSource);
-    }
-    case 'UpdatePositionRequest':
-      return c.servers.every((j) => v.isPosition(m.positions[j]));
-    case 'HeartbeatRequest':
-    case 'HeartbeatResponse':
-      return v.isPosition(m.position) && v.isPosition(m.commitPoint) && v.isRound(m.round);
-    case 'ReadResponse':
-      return m.term === 0 && v.isRead(m.read) && v.isIndex(m.index);
-  }
+    })
+    .with({ type: 'UpdatePositionRequest' }, (m) => c.servers.every((j) => v.isPosition(m.positions[j])))
+    .with(
+      { type: 'HeartbeatRequest' },
+      { type: 'HeartbeatResponse' },
+      (m) => v.isPosition(m.position) && v.isPosition(m.commitPoint) && v.isRound(m.round),
+    )
+    .with({ type: 'ReadResponse' }, (m) => m.term === 0 && v.isRead(m.read) && v.isIndex(m.index))
+    .with({ type: 'ConfigRequest' }, { type: 'ConfigResponse' }, () => false)
+    .exhaustive();
 }
 
 function isMessage(c: PullRaftModelConfig, v: Sets, m: PullRaftMessage): boolean {
@@ -102,7 +100,7 @@ function isState(c: PullRaftModelConfig, v: Sets, s: PullRaftState, i: string): 
   ].every((holds) => holds);
 }
 
-/** Every variable holds what its comment says. */
+/** Every variable has a value of its declared type, within the model's bounds. */
 export function TypeOK(c: PullRaftModelConfig, s: ObservedPullRaft): boolean {
   const v = setsOf(c);
   const { elections, written, committed, asked } = s.history;
@@ -129,7 +127,7 @@ function eachMember(c: PullRaftModelConfig, s: ObservedPullRaft, holds: (state: 
   return c.servers.every((i) => holds(at(s.processes, i)));
 }
 
-/** Does it hold of each member, before and after the step? */
+/** True if `holds` accepts every member's states before and after the step. */
 function eachStep(
   c: PullRaftModelConfig,
   s: ObservedPullRaft,
@@ -139,7 +137,7 @@ function eachStep(
   return c.servers.every((i) => holds(at(s.processes, i), at(t.processes, i)));
 }
 
-/** Are the first n entries of both logs there, and the same? */
+/** True if both logs have at least n entries and agree on the first n. */
 function agreeUpTo(n: Index, a: PullRaftState, b: PullRaftState): boolean {
   if (a.log === b.log) return n <= LastIndex(a);
   return n <= LastIndex(a) && n <= LastIndex(b) && compare(a.log.slice(0, n), b.log.slice(0, n)) === 0;
@@ -149,13 +147,13 @@ function agreeUpTo(n: Index, a: PullRaftState, b: PullRaftState): boolean {
 export const ElectionSafety: Invariant = (_, s) =>
   s.history.elections.every((e) => s.history.elections.every((f) => e.term !== f.term || e.primary === f.primary));
 
-/** Logs that hold an entry of the same index and term are the same up to there. */
+/** If two logs have an entry with the same index and term, they are identical up to that entry. */
 export const LogMatching: Invariant = (c, s) =>
   eachMember(c, s, (a) =>
     eachMember(c, s, (b) => items(a.log).every(({ term }, k) => b.log.at(k)?.term !== term || agreeUpTo(k + 1, a, b))),
   );
 
-/** A log is the beginning of what the primary of its last term wrote: nobody mixes histories. */
+/** Every log is a prefix of the log that the primary of its last term wrote. */
 export const LogsAreWritten: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     if (state.log.length === 0) return true;
@@ -163,33 +161,33 @@ export const LogsAreWritten: Invariant = (c, s) =>
     return compare(items(state.log), written.slice(0, LastIndex(state))) === 0;
   });
 
-/** Does the member hold the entry that was committed at index k? */
+/** True if the member has the entry that was committed at index k. */
 function Holds(s: ObservedPullRaft, state: PullRaftState, k: Index): boolean {
   return k <= LastIndex(state) && compare(state.log.at(k - 1), s.history.committed[k - 1]?.entry) === 0;
 }
 
-/** What was committed in a term is in the logs of the primaries of all higher terms. */
+/** An entry that was committed in a term is in the log of every primary of a higher term. */
 export const LeaderCompleteness: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     if (state.state !== 'Primary') return true;
     return s.history.committed.every(({ term }, k) => term >= state.currentTerm || Holds(s, state, k + 1));
   });
 
-/** What is committed stays on the disks of so many that no majority is left that lacks it: whoever is elected has asked one that has it. */
+/** Every quorum contains a member that has each committed entry. */
 export const CommittedIsDurable: Invariant = (c, s) =>
   s.history.committed.every((_, k) => {
     const lacking = c.servers.filter((i) => !Holds(s, at(s.processes, i), k + 1));
     return !IsQuorum(c, lacking);
   });
 
-/** The commit point of a member is never beyond its log: it is the position of one of its entries. */
+/** A member's commit point is the position of an entry in its own log. */
 export const CommitPointInLog: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     const p = state.commitPoint;
     return p.index <= LastIndex(state) && compare(p, LastOf(state.log.slice(0, p.index))) === 0;
   });
 
-/** All that a member calls committed is what primaries have committed: no two members differ in it. */
+/** Every entry up to a member's commit point is the entry that a primary committed at that index. */
 export const CommitPointIsCommitted: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     const { index } = state.commitPoint;
@@ -197,13 +195,13 @@ export const CommitPointIsCommitted: Invariant = (c, s) =>
     return s.history.committed.slice(0, index).every((_, k) => Holds(s, state, k + 1));
   });
 
-/** A read is answered from a state that is not older than what was committed when it was asked for, and that is committed. */
+/** A read sees only committed entries, including every entry that was committed before the read was requested. */
 export const ReadsAreLinearizable: Invariant = (_, s) => {
   const { asked, committed } = s.history;
   return s.network.every((m) => m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length));
 };
 
-/** What belongs to an election or to a primary is empty in every other state; and a primary that has written pulls from nobody. */
+/** Only candidates have votes, and only primaries have reads. No member pulls from itself, and a writable primary pulls from nobody. */
 export const StateHasItsOwn: Invariant = (c, s) =>
   c.servers.every((i) => {
     const member = at(s.processes, i);
@@ -215,7 +213,7 @@ export const StateHasItsOwn: Invariant = (c, s) =>
     return (!isRead || state === 'Primary') && (syncSource === undefined || (syncSource !== i && !isWritable));
   });
 
-/** Whom a member counts has answered it in this term. */
+/** Every vote, read acknowledgement and cursor that a member holds comes from a response that was sent to it. */
 export const CountedHaveAnswered: Invariant = (c, s) =>
   c.servers.every((i) => {
     const { state, currentTerm, votesGranted, reading, syncSource, cursor } = at(s.processes, i);
@@ -231,16 +229,16 @@ export const CountedHaveAnswered: Invariant = (c, s) =>
     return isCompared && votesGranted.every((j) => j === i || hasVoted(j)) && reading.acks.every((j) => j === i || hasReplied(j));
   });
 
-/** The request that a response is for. */
+/** The type of request that each type of response answers. */
 const Requested: Partial<Readonly<Record<PullRaftMessage['type'], PullRaftMessage['type']>>> = {
   RequestVoteResponse: 'RequestVoteRequest',
   PullEntriesResponse: 'PullEntriesRequest',
   HeartbeatResponse: 'HeartbeatRequest',
 };
 
-/** Nobody responds unless it was asked, and then to the one that asked, in a term that is not older than the request. */
+/** Every response answers a request from its receiver, and its term is at least the request's term. */
 export const ResponsesHaveRequests: Invariant = (_, s) => {
-  // The oldest terms, by who asked whom for what: a long walk has sent too many messages to look through all for each.
+  // Index the oldest term by type, sender and receiver, because a long walk sends too many messages for a nested search.
   const asked = new Map<string, Term>();
   for (const m of s.network) {
     const key = `${m.type} ${m.from} ${m.to}`;
@@ -252,14 +250,14 @@ export const ResponsesHaveRequests: Invariant = (_, s) => {
   });
 };
 
-/** Does a message say that member j is there? */
+/** True if the message reports this position for member j. */
 function reports(m: PullRaftMessage, j: string, { term, index }: Position): boolean {
   if (m.type !== 'UpdatePositionRequest' && m.type !== 'HeartbeatRequest' && m.type !== 'HeartbeatResponse') return false;
   const position = m.type === 'UpdatePositionRequest' ? m.positions[j] : m.position;
   return position?.index === index && position.term === term && (m.type === 'UpdatePositionRequest' || m.from === j);
 }
 
-/** What a member knows of the position of another one was reported to it, in a term that it has adopted. */
+/** Every position that a member knows was reported to it, in its current term or an earlier one. */
 export const PositionsAreReported: Invariant = (c, s) =>
   c.servers.every((i) => {
     const { currentTerm, lastPosition } = at(s.processes, i);
@@ -269,20 +267,20 @@ export const PositionsAreReported: Invariant = (c, s) =>
     });
   });
 
-/** The first entry of a term is the no-op of its primary, and the others are commands of clients. */
+/** The first entry of each term is a no-op, and all other entries are clients' commands. */
 export const TermsBeginWithNoOp: Invariant = (c, s) =>
   eachMember(c, s, ({ log }) =>
     items(log).every(({ term, value }, k) => (value === undefined) === (k === 0 || log.at(k - 1)?.term !== term)),
   );
 
-/** A primary at which reads wait knows all that was committed in older terms. */
+/** A primary with waiting reads knows every entry that was committed in an older term. */
 export const ReadersKnowCommitted: Invariant = (c, s) =>
   eachMember(c, s, ({ reading, currentTerm, commitPoint }) => {
     if (reading.queue.length + reading.batch.length === 0) return true;
     return s.history.committed.slice(commitPoint.index).every(({ term }) => term >= currentTerm);
   });
 
-/** A read waits in one place, and not after it was answered. */
+/** A read waits in at most one queue or batch, and only until it is answered. */
 export const ReadsWaitOnce: Invariant = (c, s) => {
   const waiting = c.servers.flatMap((i) => {
     const { queue, batch } = at(s.processes, i).reading;
@@ -292,10 +290,10 @@ export const ReadsWaitOnce: Invariant = (c, s) => {
   return new Set(waiting).size === waiting.length && s.network.every((m) => m.type !== 'ReadResponse' || !waiting.includes(m.read));
 };
 
-/** Terms do not go back, not even by a crash. */
+/** A member's term never decreases, even after a crash. */
 export const MonotonicTerm: StepProperty = (c, s, t) => eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
 
-/** In a term a vote is not taken back. */
+/** A member never changes its vote within a term. */
 export const VoteIsFinal: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === undefined) return true;
@@ -303,8 +301,8 @@ export const VoteIsFinal: StepProperty = (c, s, t) =>
   });
 
 /**
- * What the dry run is for: a member raises its term only after a majority would elect it, because a primary told it to stand, or
- * because it heard of the term from another. Without the dry run nothing is claimed.
+ * With dry runs, a member raises its term only if a majority would elect it, a primary has handed over to it, or it has seen that term in
+ * a message.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
   !c.dryRun ||
@@ -312,12 +310,12 @@ export const TermNeedsMajority: StepProperty = (c, s, t) =>
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
     if (currentTerm <= before.currentTerm) return true;
-    const toldToStand = (m: PullRaftMessage): boolean => m.type === 'StepUpRequest' && m.term === before.currentTerm;
-    if (s.network.some((m) => m.to === i && (m.term === currentTerm || toldToStand(m)))) return true;
+    const isHandover = (m: PullRaftMessage): boolean => m.type === 'StepUpRequest' && m.term === before.currentTerm;
+    if (s.network.some((m) => m.to === i && (m.term === currentTerm || isHandover(m)))) return true;
     return before.state === 'DryRunCandidate' && IsQuorum(c, before.votesGranted);
   });
 
-/** A member that has been told what is committed forgets it only in a crash, and then all of it at once. */
+/** A member's commit point moves back only when the member restarts. */
 export const MonotonicCommitPoint: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
     const before = at(s.processes, i);
@@ -327,18 +325,18 @@ export const MonotonicCommitPoint: StepProperty = (c, s, t) =>
     return c.bounds.crashable.includes(i) && compare({ ...s, processes: { ...s.processes, [i]: restarted } }, t) === 0;
   });
 
-/** As long as a primary is primary, it forgets nothing of what the others have reported. */
+/** The positions that a primary knows never move back while it is primary. */
 export const MonotonicLastPosition: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Primary' || after.state !== 'Primary') return true;
     return c.servers.every((j) => !Newer(at(before.lastPosition, j), at(after.lastPosition, j)));
   });
 
-/** What a member knows to be committed it does not roll back. */
+/** A member never rolls back an entry at or before its commit point. */
 export const NoRollbackBehindCommitPoint: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => before.log === after.log || agreeUpTo(before.commitPoint.index, before, after));
 
-/** A primary appends to its log, and neither overwrites nor deletes; once it has written, all that it appends is of its term. */
+/** A primary only appends to its log. After its first entry, it appends only entries of its own term. */
 export const PrimaryAppendOnly: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Primary' || after.state !== 'Primary') return true;
@@ -347,15 +345,15 @@ export const PrimaryAppendOnly: StepProperty = (c, s, t) =>
     return after.log.slice(LastIndex(before)).every(({ term }) => term === before.currentTerm);
   });
 
-/** Has the sync source that i had before the step sent it such an answer? */
+/** True if member i's sync source has sent it a response that satisfies `is`. */
 function sourceHasSent(s: ObservedPullRaft, i: string, is: (m: PullEntriesResponse) => boolean): boolean {
   const { syncSource } = at(s.processes, i);
   return s.network.some((m) => m.type === 'PullEntriesResponse' && m.to === i && m.from === syncSource && is(m));
 }
 
 /**
- * What a member appends and has not written itself, its sync source has sent it: a primary where there is no chaining, and in the
- * member's own term where that is checked.
+ * A member appends only entries that it wrote or that its sync source sent. Without chaining, the source must be a primary. With
+ * `sourceTermChecked`, the source must be in the member's term.
  */
 export const EntriesAreFromSource: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -368,8 +366,7 @@ export const EntriesAreFromSource: StepProperty = (c, s, t) =>
   });
 
 /**
- * A member takes back an entry only for the log of its sync source, which is newer and does not have it; where there is no chaining, for
- * that of a primary.
+ * A member rolls back an entry only if its sync source has a newer log without that entry. Without chaining, the source must be a primary.
  */
 export const RollbackIsForNewer: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -383,14 +380,14 @@ export const RollbackIsForNewer: StepProperty = (c, s, t) =>
     });
   });
 
-/** A primary becomes nothing but a secondary, and nobody but a candidate becomes primary. */
+/** Only a candidate becomes primary, and a primary can only become a secondary. */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   eachStep(c, s, t, ({ state: before }, { state: after }) => {
     if (before === 'Primary') return after === 'Primary' || after === 'Secondary';
     return after !== 'Primary' || before === 'Candidate';
   });
 
-/** A primary tells nobody to stand but another voter whose log is not behind, or that is in another term by now. */
+/** A primary hands over only to a voter whose log is up to date, unless that member has moved on to another term. */
 export const TransferIsToEqual: StepProperty = (c, s, t) =>
   t.network.every((m) => {
     if (m.type !== 'StepUpRequest' || s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)) return true;
@@ -398,7 +395,7 @@ export const TransferIsToEqual: StepProperty = (c, s, t) =>
     return other.currentTerm !== m.term || (c.voters.includes(m.to) && !Newer(LastOf(primary.log), LastOf(other.log)));
   });
 
-/** A read that a primary has taken waits until it is answered, as long as that one is primary. */
+/** A primary keeps each read until it answers it or steps down. */
 export const NoReadIsLost: StepProperty = (c, s, t) => {
   const waiting = ({ reading }: PullRaftState): readonly string[] => [...reading.queue, ...reading.batch];
   const isAnswered = (read: string): boolean => t.network.some((m) => m.type === 'ReadResponse' && m.read === read);

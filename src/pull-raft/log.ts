@@ -1,7 +1,10 @@
-import { countIn, except, kept, type List, mapOf, spliced } from '../core/index.ts';
+import { sortedSet } from '../core/collections.ts';
+import { countIn, except, kept, type List, mapOf, none, spliced } from '../core/index.ts';
 import type {
+  ConfigId,
   Entry,
   Index,
+  MemberConfig,
   Position,
   PositionMap,
   PullEntriesResponse,
@@ -11,16 +14,16 @@ import type {
   Term,
 } from './types.ts';
 
-/** The definitions of PullRaft.tla that actions share: positions, majorities, a member's log, and what the answer of a sync source says of it. */
+/** The operators that the actions share: positions, logs, quorums and configurations. */
 
-/** PullRaft!NoPosition: before the first entry there is no position. */
+/** PullRaft!NoPosition: the position of an empty log. */
 export const NoPosition: Position = { term: 0, index: 0 };
 
-const nowhere = kept((servers: readonly string[]): PositionMap => mapOf(servers, () => NoPosition));
+const noPositionsOf = kept((servers: readonly string[]): PositionMap => mapOf(servers, () => NoPosition));
 
-/** PullRaft!NoPositions: of nobody anything is known. One object for all members, as most begin with it. */
+/** PullRaft!NoPositions: no member's position is known. The result is cached, so all members share one object. */
 export function NoPositions(c: PullRaftConfig): PositionMap {
-  return nowhere(c.servers);
+  return noPositionsOf(c.servers);
 }
 
 /** PullRaft!Newer: positions are compared by term first, then by index. */
@@ -28,7 +31,7 @@ export function Newer(p: Position, q: Position): boolean {
   return p.term > q.term || (p.term === q.term && p.index > q.index);
 }
 
-/** PullRaft!MaxPosition; the first one where they are equal, so that what was known stays the same object. */
+/** PullRaft!MaxPosition. It returns `p` if both are equal, so that an unchanged state keeps its identity. */
 export function MaxPosition(p: Position, q: Position): Position {
   return Newer(q, p) ? q : p;
 }
@@ -38,7 +41,7 @@ export function MinPosition(p: Position, q: Position): Position {
   return Newer(p, q) ? q : p;
 }
 
-/** PullRaft!IsQuorum: majorities of the voters. Members that do not vote may stand in S: they do not count. */
+/** PullRaft!IsQuorum: true if S contains a majority of the voters. */
 export function IsQuorum(c: PullRaftConfig, S: readonly string[]): boolean {
   return 2 * countIn(c.voters, S) > c.voters.length;
 }
@@ -49,7 +52,7 @@ export function LastOf(entries: List<Entry>): Position {
   return last === undefined ? NoPosition : { term: last.term, index: entries.length };
 }
 
-/** PullRaftInitialSync!base: the entries up to this index are in the member's snapshot alone. */
+/** PullRaftInitialSync!base: the last index that the member's snapshot covers, or 0 without a snapshot. */
 export function Base(s: PullRaftDurable): Index {
   return s.snapshot?.position.index ?? 0;
 }
@@ -59,12 +62,12 @@ export function EntryAt(s: PullRaftDurable, k: Index): Entry | undefined {
   return k > Base(s) ? s.log.at(k - Base(s) - 1) : undefined;
 }
 
-/** PullRaft!LastIndex: the index of the last entry; 0 if there is none. */
+/** PullRaft!LastIndex: the index of the last entry, or 0 if there is none. */
 export function LastIndex(s: PullRaftDurable): Index {
   return Base(s) + s.log.length;
 }
 
-/** PullRaft!LastTerm: the term of the last entry; 0 if there is none. */
+/** PullRaft!LastTerm: the term of the last entry, or 0 if there is none. */
 export function LastTerm(s: PullRaftDurable): Term {
   return LastPosition(s).term;
 }
@@ -75,12 +78,12 @@ export function LastPosition(s: PullRaftDurable): Position {
   return last === undefined ? (s.snapshot?.position ?? NoPosition) : { term: last.term, index: LastIndex(s) };
 }
 
-/** PullRaft!Positions: what member i knows of everybody's position; its own is in its log. */
+/** PullRaft!Positions: the last known position of every member. Member i takes its own position from its log. */
 export function Positions(i: string, s: PullRaftState): PositionMap {
   return except(s.lastPosition, i, LastPosition(s));
 }
 
-/** PullRaft!Reported: the members that have reported a position of the primary's term that is not before index n. */
+/** PullRaft!Reported: the members that have reported a position in the primary's term, at index n or later. */
 export function Reported(c: PullRaftConfig, i: string, s: PullRaftState, n: Index): readonly string[] {
   const positions = Positions(i, s);
   return c.servers.filter((j) => {
@@ -89,25 +92,22 @@ export function Reported(c: PullRaftConfig, i: string, s: PullRaftState, n: Inde
   });
 }
 
-/**
- * PullRaft!Writable: a primary accepts writes once it has written the first entry of its term; until then it is only elected, and may
- * catch up.
- */
+/** PullRaft!Writable: a primary accepts writes once it has written the first entry of its term. Until then it may catch up. */
 export function Writable(s: PullRaftState): boolean {
   return s.state === 'Primary' && LastTerm(s) === s.currentTerm;
 }
 
-/** PullRaft!HasCommittedInTerm: has the primary committed an entry of its own term? Only then does it know all that is committed. */
+/** PullRaft!HasCommittedInTerm: a primary knows all committed entries only after it has committed an entry of its own term. */
 export function HasCommittedInTerm(s: PullRaftState): boolean {
   return s.commitPoint.term === s.currentTerm;
 }
 
-/** PullRaft!Current: does m answer what the member would ask its sync source now, with entries? Then one of three actions is for it. */
+/** PullRaft!Current: true if m carries entries and answers the query that the member would send now. */
 export function Current(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
   return m.snapshot === undefined && IsAnswer(c, s, m);
 }
 
-/** The same for any answer, also one with a snapshot. */
+/** True if m comes from the member's sync source and answers the query that the member would send now. */
 export function IsAnswer(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
   if (m.term > s.currentTerm) return false;
   if (s.syncSource !== m.from) return false;
@@ -116,43 +116,88 @@ export function IsAnswer(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResp
   return true;
 }
 
-/** PullRaft!Allowed: may a member pull from one that is what the sender of m was? */
+/** PullRaft!Allowed: without chaining, a member may pull only from a primary. */
 export function Allowed(c: PullRaftConfig, m: PullEntriesResponse): boolean {
   return c.chaining || m.primary;
 }
 
 /**
- * PullRaft!Agrees: does the source hold the member's last entry? The first entry of m says so; or the cursor, if the source has rolled
- * back nothing since they were compared.
+ * PullRaft!Agrees: true if the source has the member's last entry. A new query compares the first entry of m. A continued query only
+ * checks that the source has not rolled back since that comparison.
  */
 export function Agrees(s: PullRaftState, m: PullEntriesResponse): boolean {
   if (m.exclusive) return m.rollbackId === s.cursor;
   return m.index === 0 || m.entries[0]?.term === LastTerm(s);
 }
 
-/** PullRaft!Appended: the member's log with what is new in m. */
+/** PullRaft!Appended: the member's log, followed by the new entries in m. */
 export function Appended(s: PullRaftState, m: PullEntriesResponse): List<Entry> {
   return spliced(s.log, s.log.length, m.entries.slice(m.exclusive || m.index === 0 ? 0 : 1));
 }
 
 /**
- * PullRaft!LearnedFrom: what is learned of the commit point of a source, once the own log ends at this position, and is the beginning of the
- * source's. No further than they reach (SERVER-39831), and nothing as long as they end in a term before that of the commit point: they
- * are committed then, but only by what follows them, and a log that forked off in between looks newer.
+ * PullRaft!LearnedFrom: the commit point that a member learns from its source. `last` is the end of the member's log, which is a prefix of
+ * the source's log. The result never exceeds `last` (SERVER-39831). The member learns nothing while its last term is older than the commit
+ * point's term, because a log that forked between those terms would look newer and could still cause a rollback.
  */
 export function LearnedFrom(m: PullEntriesResponse, last: Position): Position {
   return m.commitPoint.term <= last.term ? MinPosition(m.commitPoint, last) : NoPosition;
 }
 
 /**
- * PullRaft!Useless: a source that the member may not have; one that rolled back while the query went on; one whose log does not meet
- * its own and is not newer (SERVER-27403), or is, but the member is elected and rolls back nothing; and one that is not ahead, and
- * will not be, for it has no source of its own, or has this member, and is not primary.
+ * PullRaft!Useless: true if the member should leave its sync source, for one of these reasons.
+ * - The member may not pull from that source.
+ * - The source has rolled back during the query.
+ * - The logs diverge, but the member cannot roll back, because it is primary or the source is not ahead (SERVER-27403).
+ * - The source is not ahead and will not get ahead, because it is not primary and pulls from nobody or from this member.
  */
 export function Useless(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesResponse): boolean {
   const ahead = Newer(m.position, LastPosition(s));
   if (!Allowed(c, m)) return true;
   if (m.exclusive && !Agrees(s, m)) return true;
-  if (!m.exclusive && !Agrees(s, m) && (s.state === 'Primary' || !ahead)) return true;
-  return Agrees(s, m) && !ahead && (m.syncSource === undefined || m.syncSource === i) && !m.primary;
+  if (!Agrees(s, m) && (s.state === 'Primary' || !ahead)) return true;
+  return !ahead && (m.syncSource === undefined || m.syncSource === i) && !m.primary;
+}
+
+// Configurations: spec/pull-raft/Configurations.tla and PullRaftReconfig.tla.
+
+/** Configurations!NewerConfig: configurations are compared by term first, then by version. */
+export function NewerConfig(c: ConfigId, d: ConfigId): boolean {
+  return c.term > d.term || (c.term === d.term && c.version > d.version);
+}
+
+/** Configurations!IsMajority: true if S contains a majority of these members. */
+export function IsMajority(S: readonly string[], members: readonly string[]): boolean {
+  return 2 * countIn(members, S) > members.length;
+}
+
+/**
+ * Configurations!Overlap: true if every majority of `before` intersects every majority of `after`. `needed` is the smallest number of
+ * common members that a majority contains. Two majorities must intersect if together they need more common members than exist.
+ */
+export function Overlap(before: readonly string[], after: readonly string[]): boolean {
+  const common = countIn(before, after);
+  const needed = (members: readonly string[]): number => Math.max(0, Math.floor(members.length / 2) + 1 - (members.length - common));
+  return needed(before) + needed(after) > common;
+}
+
+const FIRST: ConfigId = { version: 1, term: 0 };
+
+/** PullRaftReconfig!Id: the version and term of a configuration. `undefined` means the first configuration. */
+export function Id(c: ConfigId | undefined): ConfigId {
+  return c === undefined ? FIRST : { version: c.version, term: c.term };
+}
+
+/** `config[i]`: the member's configuration, which may be the first one. */
+export function ConfigOf(c: PullRaftConfig, s: PullRaftState): MemberConfig {
+  return s.config ?? { voters: sortedSet(c.voters), learners: none(), ...FIRST };
+}
+
+const withMembers = kept((c: PullRaftConfig) =>
+  kept(({ voters, learners }: MemberConfig): PullRaftConfig => ({ ...c, voters, members: [...voters, ...learners] })),
+);
+
+/** PullRaftReconfig!Among: the constants, with the voters of the member's current configuration in place of the first voters. */
+export function among(c: PullRaftConfig, { config }: PullRaftState): PullRaftConfig {
+  return config === undefined ? c : withMembers(c)(config);
 }

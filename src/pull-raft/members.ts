@@ -1,91 +1,42 @@
-import {
-  type Assembly,
-  compare,
-  insert,
-  none,
-  type Observer,
-  type Outcome,
-  observerOfActions,
-  type Protocol,
-  type System,
-  within,
-} from '../core/index.ts';
-import { among, ConfigOf, Id, IsMajority, NewerConfig, Overlap } from './configurations.ts';
-import { initHistory, remember } from './history.ts';
-import * as initialSync from './initial-sync.ts';
-import { HasCommittedInTerm, IsQuorum, Reported } from './log.ts';
-import { moveOf } from './next.ts';
-import type {
-  ConfigRequest,
-  ConfigResponse,
-  MemberConfig,
-  Members,
-  PullRaftConfig,
-  PullRaftDurable,
-  PullRaftHistory,
-  PullRaftMessage,
-  PullRaftModelConfig,
-  PullRaftState,
-} from './types.ts';
-
 /**
- * Pull-based Raft whose members change: spec/pull-raft/PullRaftReconfig.tla, and what the package has without that, under the same names. All else that a
- * member does it does as before, among the voters that it knows of (`among`).
+ * Membership changes: the actions that spec/pull-raft/PullRaftReconfig.tla adds. The other actions need no change, because `protocol.step`
+ * passes them the voters of the member's current configuration. reconfig.ts names the paper.
  */
+import { compare, insert, none, within } from '../core/index.ts';
+import { among, ConfigOf, HasCommittedInTerm, Id, IsMajority, IsQuorum, NewerConfig, Overlap, Reported } from './log.ts';
+import type { ConfigRequest, ConfigResponse, MemberConfig, Members, PullRaftConfig, PullRaftOutcome, PullRaftState } from './types.ts';
 
-/** What members send each other. */
-export type Message = PullRaftMessage | ConfigRequest | ConfigResponse;
-
-type ConfigAct =
-  | { readonly type: 'BringConfig' }
-  | { readonly type: 'Reconfigure'; readonly wanted: Members }
-  | { readonly type: 'SendConfig'; readonly j: string };
-type ConfigDelivery =
-  | { readonly type: 'HandleConfigRequest'; readonly m: ConfigRequest }
-  | { readonly type: 'HandleConfigResponse'; readonly m: ConfigResponse };
-
-export type Input = initialSync.Input | ConfigAct | ConfigDelivery;
-export type Action =
-  | initialSync.Action
-  | ({ readonly i: string } & ConfigAct)
-  | ({ readonly i: string; readonly j: string } & ConfigDelivery);
-
-/** What an action does with a member. */
-type Acted = Outcome<PullRaftState, Message>;
-
-/** Is this one of the two messages that only members that change have? */
-export function isConfigMessage(m: Message): m is ConfigRequest | ConfigResponse {
-  return m.type === 'ConfigRequest' || m.type === 'ConfigResponse';
-}
-
-/** A member with another configuration, which only those named have confirmed. */
-function having(s: PullRaftState, config: MemberConfig, heldBy: readonly string[]): PullRaftState {
+/** The member with a new configuration, which only the members in `heldBy` have confirmed. */
+function withConfig(s: PullRaftState, config: MemberConfig, heldBy: readonly string[]): PullRaftState {
   return { ...s, config, heldBy };
 }
 
 /**
- * PullRaftReconfig!BringConfig. The primary brings its configuration into its own term, so that it is newer than all that others have made of it. In the paper that is a part
- * of the election; here it may come later, but before the primary changes anything.
+ * PullRaftReconfig!BringConfig. The primary stamps its configuration with its own term, which makes it newer than any configuration of an
+ * earlier primary. The paper does this during the election. Here it may happen later, but before the primary changes the members.
  */
-export function BringConfig(c: PullRaftConfig, i: string, s: PullRaftState): Acted {
+export function BringConfig(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   const config = ConfigOf(c, s);
   if (s.state !== 'Primary') return undefined;
   if (config.term >= s.currentTerm) return undefined;
-  return { state: having(s, { ...config, term: s.currentTerm }, [i]), send: none() };
+  return { state: withConfig(s, { ...config, term: s.currentTerm }, [i]), send: none() };
 }
 
-/** PullRaftReconfig!ConfigIsHeld, the two quorum conditions: a majority has this configuration, and is in the term of the primary. */
+/** PullRaftReconfig!ConfigIsHeld, the paper's two quorum conditions: a majority has this configuration and is in the primary's term. */
 export function ConfigIsHeld({ config, heldBy = none(), currentTerm }: PullRaftState): boolean {
   return config?.term === currentTerm && IsMajority(heldBy, config.voters);
 }
 
-/** PullRaftReconfig!LogIsHeld, the log condition: what was committed is committed by the present voters, too, by an entry of the primary's term. */
+/**
+ * PullRaftReconfig!LogIsHeld, the paper's log condition: the commit point is in the primary's term, and a majority of the current voters
+ * has reached it.
+ */
 export function LogIsHeld(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
   return HasCommittedInTerm(s) && IsQuorum(among(c, s), Reported(c, i, s, s.commitPoint.index));
 }
 
-/** PullRaftReconfig!Reconfigure, the paper. The primary changes the members: who comes or goes, and who gets a vote. It may leave itself. */
-export function Reconfigure(c: PullRaftConfig, i: string, s: PullRaftState, { voters, learners }: Members): Acted {
+/** PullRaftReconfig!Reconfigure, the paper. The primary changes the voters and learners. It may remove itself. */
+export function Reconfigure(c: PullRaftConfig, i: string, s: PullRaftState, { voters, learners }: Members): PullRaftOutcome {
   const config = ConfigOf(c, s);
   if (s.state !== 'Primary') return undefined;
   if (config.version >= (c.bounds?.maxVersion ?? Number.POSITIVE_INFINITY)) return undefined;
@@ -94,11 +45,13 @@ export function Reconfigure(c: PullRaftConfig, i: string, s: PullRaftState, { vo
   if (!Overlap(config.voters, voters)) return undefined;
   if (!ConfigIsHeld(s)) return undefined;
   if (!LogIsHeld(c, i, s)) return undefined;
-  return { state: having(s, { voters, learners, version: config.version + 1, term: s.currentTerm }, [i]), send: none() };
+  return { state: withConfig(s, { voters, learners, version: config.version + 1, term: s.currentTerm }, [i]), send: none() };
 }
 
-/** PullRaftReconfig!SendConfig. The member tells j which configuration it has, unless it is the first one, which everybody has. */
-export function SendConfig(c: PullRaftConfig, i: string, s: PullRaftState, j: string): Acted {
+/**
+ * PullRaftReconfig!SendConfig. The member sends its configuration to j. The first configuration is not sent, because every member has it.
+ */
+export function SendConfig(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
   const { currentTerm: term, config } = s;
   if (!within(c.bounds?.heartbeating, i)) return undefined;
   if (j === i) return undefined;
@@ -107,72 +60,20 @@ export function SendConfig(c: PullRaftConfig, i: string, s: PullRaftState, j: st
 }
 
 /**
- * PullRaftReconfig!HandleConfigRequest. The member takes over a newer configuration, unless it is primary, and says which one it has then. A message of a newer term waits for
- * UpdateTerm: so who has a configuration is in its term. It does not stand any more: the votes that it has are a majority of other voters.
+ * PullRaftReconfig!HandleConfigRequest. A member that is not primary adopts a newer configuration. It also abandons any election, because
+ * its votes came from the old voters. The response names the configuration that the member now has.
  */
-export function HandleConfigRequest(i: string, s: PullRaftState, m: ConfigRequest): Acted {
+export function HandleConfigRequest(i: string, s: PullRaftState, m: ConfigRequest): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const isTaken = s.state !== 'Primary' && NewerConfig(m.config, Id(s.config));
-  const state: PullRaftState = isTaken ? { ...having(s, m.config, none()), state: 'Secondary', votesGranted: none() } : s;
+  const state: PullRaftState = isTaken ? { ...withConfig(s, m.config, none()), state: 'Secondary', votesGranted: none() } : s;
   return { state, send: [{ type: 'ConfigResponse', to: m.from, from: i, term: s.currentTerm, config: Id(state.config) }] };
 }
 
-/** PullRaftReconfig!HandleConfigResponse. The sender has the member's configuration, and is in its term. */
-export function HandleConfigResponse(s: PullRaftState, m: ConfigResponse): Acted {
+/** PullRaftReconfig!HandleConfigResponse. The member records that the sender has the same configuration and the same term. */
+export function HandleConfigResponse(s: PullRaftState, m: ConfigResponse): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (compare(m.config, Id(s.config)) !== 0) return undefined;
   const { heldBy = none() } = s;
   return { state: heldBy.includes(m.from) ? s : { ...s, heldBy: insert(heldBy, m.from) }, send: none() };
-}
-
-export const protocol: Protocol<PullRaftConfig, PullRaftState, Input, Message, PullRaftDurable> = {
-  ...initialSync.protocol,
-  step(c, i, s, input) {
-    switch (input.type) {
-      case 'BringConfig':
-        return BringConfig(c, i, s);
-      case 'Reconfigure':
-        return Reconfigure(c, i, s, input.wanted);
-      case 'SendConfig':
-        return SendConfig(c, i, s, input.j);
-      case 'HandleConfigRequest':
-        return HandleConfigRequest(i, s, input.m);
-      case 'HandleConfigResponse':
-        return HandleConfigResponse(s, input.m);
-      default:
-        return initialSync.protocol.step(c, i, s, input);
-    }
-  },
-};
-
-/** Every instance of every action that does not need a message. */
-function actions(c: PullRaftModelConfig): readonly Action[] {
-  const { servers, bounds } = c;
-  return [
-    ...initialSync.pullRaft.actions(c),
-    ...servers.map((i) => ({ type: 'BringConfig', i }) as const),
-    ...servers.flatMap((i) => (bounds.wanted ?? none()).map((wanted) => ({ type: 'Reconfigure', i, wanted }) as const)),
-    ...servers.flatMap((i) => servers.map((j) => ({ type: 'SendConfig', i, j }) as const)),
-  ];
-}
-
-export const pullRaft: Assembly<PullRaftModelConfig, PullRaftState, Input, Message, PullRaftDurable, Action> = {
-  protocol,
-  network: 'set',
-  processes: (c) => c.servers,
-  actions,
-  deliveries: (c, m) => {
-    if (!isConfigMessage(m)) return initialSync.pullRaft.deliveries?.(c, m) ?? none();
-    const [i, j] = [m.to, m.from];
-    const handled =
-      m.type === 'ConfigRequest'
-        ? ({ type: 'HandleConfigRequest', i, j, m } as const)
-        : ({ type: 'HandleConfigResponse', i, j, m } as const);
-    return [{ type: 'UpdateTerm', i, t: m.term }, handled];
-  },
-  move: (_, action) => moveOf(action),
-};
-
-export function pullRaftObserver(c: PullRaftModelConfig): Observer<System<PullRaftState, Message>, Action, PullRaftHistory> {
-  return observerOfActions(() => initHistory(c), remember);
 }

@@ -1,14 +1,19 @@
+import { match } from 'ts-pattern';
 import { none } from '../core/index.ts';
-import { Id } from './configurations.ts';
-import { Base, LastIndex, LastPosition, Positions } from './log.ts';
+import { Base, Id, LastIndex, LastPosition, Positions } from './log.ts';
 import type {
+  ConfigRequest,
+  ConfigResponse,
+  Delivery,
   Entry,
   HeartbeatRequest,
   HeartbeatResponse,
   Index,
+  MemberMessage,
   PullEntriesRequest,
   PullEntriesResponse,
   PullRaftConfig,
+  PullRaftMessage,
   PullRaftState,
   ReadResponse,
   RequestVoteRequest,
@@ -18,11 +23,11 @@ import type {
 } from './types.ts';
 
 /**
- * The messages, as PullRaft.tla defines them. Each is made in one place, so that its fields are in one order.
- * `s` is the state of member i.
+ * The messages, and the actions that handle them. Each message has one constructor, because `compare` depends on the order of fields. In a
+ * constructor, `s` is the state of the sender i.
  */
 
-/** PullRaft!RequestVoteRequest, and PullRaftReconfig!VoteRequest; `s` is the state after the action, whose term it is. */
+/** PullRaft!RequestVoteRequest and PullRaftReconfig!VoteRequest. `s` is the state after the action, so it has the new term. */
 export function requestVoteRequest(i: string, s: PullRaftState, j: string, dryRun: boolean): RequestVoteRequest {
   const m: RequestVoteRequest = { type: 'RequestVoteRequest', to: j, from: i, term: s.currentTerm, dryRun, position: LastPosition(s) };
   return s.config === undefined ? m : { ...m, config: Id(s.config) };
@@ -33,14 +38,14 @@ export function requestVoteResponse(i: string, s: PullRaftState, j: string, dryR
   return { type: 'RequestVoteResponse', to: j, from: i, term: s.currentTerm, dryRun, voteGranted };
 }
 
-/** PullRaft!PullEntriesRequest: it carries no term, and that is the point. */
+/** PullRaft!PullEntriesRequest. Unlike Raft's AppendEntries, it carries no term. */
 export function pullEntriesRequest(i: string, s: PullRaftState, j: string, exclusive: boolean): PullEntriesRequest {
   return { type: 'PullEntriesRequest', to: j, from: i, term: 0, index: LastIndex(s), exclusive };
 }
 
 /**
- * The entries from index n on, up to the last one. Of the last one in the snapshot only the term is left, which is all that is compared.
- * PullRaftInitialSync!EntriesResponse.
+ * PullRaftInitialSync!EntriesResponse: the entries from index n to `last`. The last entry of a snapshot is sent without its value, which
+ * is enough because the receiver only compares its term.
  */
 function entriesFrom(s: PullRaftState, n: Index, last: Index): readonly Entry[] {
   const base = Base(s);
@@ -48,10 +53,7 @@ function entriesFrom(s: PullRaftState, n: Index, last: Index): readonly Entry[] 
   return s.snapshot !== undefined && n === base ? [{ term: s.snapshot.position.term }, ...entries] : entries;
 }
 
-/**
- * PullRaft!PullEntriesResponse: the entries from the index on, or after it. PullRaftInitialSync!SnapshotResponse: the snapshot, for one that
- * needs others.
- */
+/** PullRaft!PullEntriesResponse, or PullRaftInitialSync!SnapshotResponse if the requested entries have been compacted. */
 export function pullEntriesResponse(
   c: PullRaftConfig,
   i: string,
@@ -71,13 +73,13 @@ export function pullEntriesResponse(
   return snapshot === undefined ? whole : { ...whole, snapshot };
 }
 
-/** PullRaft!UpdatePositionRequest: what the member knows of everybody's position. */
+/** PullRaft!UpdatePositionRequest. */
 export function updatePositionRequest(c: PullRaftConfig, i: string, s: PullRaftState, j: string): UpdatePositionRequest {
   const term = c.positionTerm ? s.currentTerm : 0;
   return { type: 'UpdatePositionRequest', to: j, from: i, term, positions: Positions(i, s) };
 }
 
-/** PullRaft!HeartbeatRequest: the round of reads that the primary is confirming rides along. */
+/** PullRaft!HeartbeatRequest. It carries the round of reads that the primary is confirming. */
 export function heartbeatRequest(i: string, s: PullRaftState, j: string): HeartbeatRequest {
   const { currentTerm: term, commitPoint, reading } = s;
   const { round } = reading;
@@ -98,4 +100,36 @@ export function stepUpRequest(i: string, s: PullRaftState, j: string): StepUpReq
 /** PullRaft!ReadResponse. */
 export function readResponse(r: string, i: string, s: PullRaftState): ReadResponse {
   return { type: 'ReadResponse', from: i, term: 0, read: r, index: s.commitPoint.index };
+}
+
+/** True for the two messages that only membership changes use. */
+export function isConfigMessage(m: PullRaftMessage): m is ConfigRequest | ConfigResponse {
+  return m.type === 'ConfigRequest' || m.type === 'ConfigResponse';
+}
+
+/** True if both the sender and the receiver are servers of the replica set. A member ignores any other message. */
+export function isBetweenMembers(c: PullRaftConfig, m: PullRaftMessage): m is MemberMessage {
+  return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(m.from);
+}
+
+/** The inputs that can handle a message. A sync source's response has several, and their guards decide which one applies. */
+export function inputs(message: MemberMessage): readonly Delivery[] {
+  return match(message)
+    .returnType<readonly Delivery[]>()
+    .with({ type: 'RequestVoteRequest' }, (m) => [{ type: 'HandleRequestVoteRequest', m }])
+    .with({ type: 'RequestVoteResponse' }, (m) => [{ type: 'HandleRequestVoteResponse', m }])
+    .with({ type: 'PullEntriesRequest' }, (m) => [{ type: 'HandlePullEntriesRequest', m }])
+    .with({ type: 'PullEntriesResponse' }, (m) => [
+      { type: 'HandlePullEntriesResponse', m },
+      { type: 'Rollback', m },
+      { type: 'LeaveSyncSource', m },
+      ...(m.snapshot === undefined ? [] : [{ type: 'InitialSync', m } as const]),
+    ])
+    .with({ type: 'UpdatePositionRequest' }, (m) => [{ type: 'HandleUpdatePositionRequest', m }])
+    .with({ type: 'HeartbeatRequest' }, (m) => [{ type: 'HandleHeartbeatRequest', m }])
+    .with({ type: 'HeartbeatResponse' }, (m) => [{ type: 'HandleHeartbeatResponse', m }])
+    .with({ type: 'StepUpRequest' }, (m) => [{ type: 'HandleStepUpRequest', m }])
+    .with({ type: 'ConfigRequest' }, (m) => [{ type: 'HandleConfigRequest', m }])
+    .with({ type: 'ConfigResponse' }, (m) => [{ type: 'HandleConfigResponse', m }])
+    .exhaustive();
 }

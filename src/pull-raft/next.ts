@@ -1,116 +1,136 @@
-import type { Assembly, Move } from '../core/index.ts';
-import { protocol } from './protocol.ts';
-import type {
-  Delivery,
-  MemberMessage,
-  PullRaftAction,
-  PullRaftConfig,
-  PullRaftDurable,
-  PullRaftInput,
-  PullRaftMessage,
-  PullRaftModelConfig,
-  PullRaftState,
-  Term,
-} from './types.ts';
-
 /**
- * PullRaft!Next: the domains of its quantifiers, and what each action is made of. The domains are constants, as in the specification,
- * but for the messages, which are taken from the network; whether an action is enabled is said by its guards alone.
+ * The whole system for each specification: the domains of the quantifiers in its Next. Actions that handle a message come from the
+ * network, and the others from the constants. Only an action's guards decide whether it is enabled.
  */
+import { type Assembly, type MemberChange, moveOf, none, received, unlessIdle } from '../core/index.ts';
+import { inputs, isBetweenMembers } from './messages.ts';
+import { protocol } from './protocol.ts';
+import { type PullRaftEvent, type PullRaftStepAction, type RunningMember, runningProtocol, step } from './step.ts';
+import type { PullRaftAction, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftModelConfig, PullRaftState } from './types.ts';
 
-/** Every instance of every action that does not need a message, in the order of Next. */
-export function actions(c: PullRaftModelConfig): readonly PullRaftAction[] {
-  const { servers, values, reads, bounds } = c;
-  const alone = <T extends PullRaftAction>(make: (i: string) => T): readonly T[] => servers.map(make);
-  const about = <T extends PullRaftAction>(make: (i: string, j: string) => T): readonly T[] =>
-    servers.flatMap((i) => servers.map((j) => make(i, j)));
-  return [
-    ...alone((i) => ({ type: 'Timeout', i })),
-    ...alone((i) => ({ type: 'BecomeCandidate', i })),
-    ...alone((i) => ({ type: 'BecomePrimary', i })),
-    ...alone((i) => ({ type: 'WriteFirstEntry', i })),
-    ...servers.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
-    ...about((i, j) => ({ type: 'ChooseSyncSource', i, j })),
-    ...alone((i) => ({ type: 'PullEntries', i })),
-    ...alone((i) => ({ type: 'GetMore', i })),
-    ...alone((i) => ({ type: 'UpdatePosition', i })),
-    ...alone((i) => ({ type: 'AdvanceCommitPoint', i })),
-    ...about((i, j) => ({ type: 'Heartbeat', i, j })),
-    ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
-    ...alone((i) => ({ type: 'StartReadRound', i })),
-    ...alone((i) => ({ type: 'AnswerReads', i })),
-    ...about((i, j) => ({ type: 'StepDown', i, j })),
-    ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
-  ];
+type Config = PullRaftModelConfig;
+type Actions<A extends PullRaftAction> = Assembly<Config, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable, A>;
+type Events<A extends PullRaftStepAction> = Assembly<Config, RunningMember, PullRaftEvent, PullRaftMessage, PullRaftDurable, A>;
+
+const FEATURE_ACTIONS = [
+  'TakeSnapshot',
+  'InitialSync',
+  'BringConfig',
+  'Reconfigure',
+  'SendConfig',
+  'HandleConfigRequest',
+  'HandleConfigResponse',
+] as const;
+
+/** An action of PullRaft.tla, which has neither snapshots nor membership changes. */
+export type CoreAction = Exclude<PullRaftAction, { readonly type: (typeof FEATURE_ACTIONS)[number] }>;
+
+/** An event that is not a membership change. */
+export type SnapshotsEvent = Exclude<PullRaftStepAction, MemberChange>;
+
+/** An event that is neither a snapshot nor a membership change. */
+export type CoreEvent = Exclude<SnapshotsEvent, { readonly type: 'TakeSnapshot' }>;
+
+function isCore(action: PullRaftAction): action is CoreAction {
+  return FEATURE_ACTIONS.every((type) => type !== action.type);
 }
 
-/** The inputs that a message is: which actions handle it. For the answer of a sync source there are three; their guards say which. */
-export function inputs(m: MemberMessage): readonly Delivery[] {
-  switch (m.type) {
-    case 'RequestVoteRequest':
-      return [{ type: 'HandleRequestVoteRequest', m }];
-    case 'RequestVoteResponse':
-      return [{ type: 'HandleRequestVoteResponse', m }];
-    case 'PullEntriesRequest':
-      return [{ type: 'HandlePullEntriesRequest', m }];
-    case 'PullEntriesResponse':
-      return [
-        { type: 'HandlePullEntriesResponse', m },
-        { type: 'Rollback', m },
-        { type: 'LeaveSyncSource', m },
-      ];
-    case 'UpdatePositionRequest':
-      return [{ type: 'HandleUpdatePositionRequest', m }];
-    case 'HeartbeatRequest':
-      return [{ type: 'HandleHeartbeatRequest', m }];
-    case 'HeartbeatResponse':
-      return [{ type: 'HandleHeartbeatResponse', m }];
-    case 'StepUpRequest':
-      return [{ type: 'HandleStepUpRequest', m }];
-  }
+/** The action of this type for each member i. */
+function each<const T>({ servers }: Config, type: T): readonly { readonly type: T; readonly i: string }[] {
+  return servers.map((i) => ({ type, i }));
 }
 
-/** Is this a message from a member to a member? The others are in no domain of Next. */
-export function isBetweenMembers(c: PullRaftConfig, m: PullRaftMessage): m is MemberMessage {
-  return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(m.from);
+/** The action of this type for each pair of members i and j. */
+function pairs<const T>(c: Config, type: T): readonly { readonly type: T; readonly i: string; readonly j: string }[] {
+  return each(c, type).flatMap((action) => c.servers.map((j) => ({ ...action, j })));
 }
 
-/** What a message in flight gives rise to: that its receiver takes over its term, if it has one, and that it handles the message. */
-export function deliveries(c: PullRaftModelConfig, m: PullRaftMessage): readonly PullRaftAction[] {
+/** The actions that a message enables. Its receiver can adopt its term, if it has one, and can handle it. */
+function deliveries(c: Config, m: PullRaftMessage): readonly PullRaftAction[] {
   if (!isBetweenMembers(c, m)) return [];
   const handled = inputs(m).map((input) => ({ ...input, i: m.to, j: m.from }));
   return m.term === 0 ? handled : [{ type: 'UpdateTerm', i: m.to, t: m.term }, ...handled];
 }
 
-/** An action, or an event, of member i: with the message that it brings, or with the term that one brings. */
-interface Asked<M> {
-  readonly type: string;
-  readonly i: string;
-  readonly m?: M;
-  readonly t?: Term;
-}
-
-/** Whose step an action is, and what that member receives. An action says what its member can be asked to do, so it is its input. */
-export function moveOf<I extends Asked<M>, M extends { readonly to?: string | undefined; readonly term: Term }>(
-  action: I | { readonly type: 'Restart'; readonly i: string },
-): Move<I, M> {
-  if (isRestart(action)) return { kind: 'restart', at: action.i };
-  const { i, m: message, t } = action;
-  if (message !== undefined) return { kind: 'deliver', at: i, message, input: action };
-  if (t === undefined) return { kind: 'act', at: i, input: action };
-  return { kind: 'receive', at: i, input: (m) => (m.to === i && m.term === t ? action : undefined) };
-}
-
-function isRestart(action: { readonly type: string }): action is { readonly type: 'Restart'; readonly i: string } {
-  return action.type === 'Restart';
-}
-
-/** Pull-based Raft with its Next, ready to be lifted to a whole system. Its network is a set, as `msgs` is. */
-export const pullRaft: Assembly<PullRaftModelConfig, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable, PullRaftAction> = {
+/** The system of PullRaft.tla. Its network is a set, like `msgs`. */
+export const pullRaft: Actions<CoreAction> = {
   protocol,
   network: 'set',
   processes: (c) => c.servers,
-  actions,
+  actions: (c) => [
+    ...each(c, 'Timeout'),
+    ...each(c, 'BecomeCandidate'),
+    ...each(c, 'BecomePrimary'),
+    ...each(c, 'WriteFirstEntry'),
+    ...each(c, 'ClientRequest').flatMap((action) => c.values.map((v) => ({ ...action, v }))),
+    ...pairs(c, 'ChooseSyncSource'),
+    ...each(c, 'PullEntries'),
+    ...each(c, 'GetMore'),
+    ...each(c, 'UpdatePosition'),
+    ...each(c, 'AdvanceCommitPoint'),
+    ...pairs(c, 'Heartbeat'),
+    ...each(c, 'ClientRead').flatMap((action) => c.reads.map((r) => ({ ...action, r }))),
+    ...each(c, 'StartReadRound'),
+    ...each(c, 'AnswerReads'),
+    ...pairs(c, 'StepDown'),
+    ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+  ],
+  deliveries: (c, m) => deliveries(c, m).filter(isCore),
+  move: (c, action: PullRaftAction) => {
+    if (action.type !== 'UpdateTerm') return moveOf<PullRaftMessage, PullRaftInput>(c, action);
+    // UpdateTerm needs any message with that term to be in flight.
+    return { kind: 'receive', at: action.i, input: (m) => (m.to === action.i && m.term === action.t ? action : undefined) };
+  },
+};
+
+/** The system of PullRaftInitialSync.tla, which adds snapshots. */
+export const pullRaftSnapshots: Actions<PullRaftAction> = {
+  ...pullRaft,
+  actions: (c) => [...pullRaft.actions(c), ...each(c, 'TakeSnapshot')],
   deliveries,
-  move: (_, action) => moveOf(action),
+};
+
+/** The system of PullRaftReconfig.tla, which adds snapshots and membership changes. */
+export const pullRaftMembers: Actions<PullRaftAction> = {
+  ...pullRaftSnapshots,
+  actions: (c) => [
+    ...pullRaftSnapshots.actions(c),
+    ...each(c, 'BringConfig'),
+    ...each(c, 'Reconfigure').flatMap((action) => (c.bounds.wanted ?? none()).map((wanted) => ({ ...action, wanted }))),
+    ...pairs(c, 'SendConfig'),
+  ],
+};
+
+/** A system of running members, with one event per step. It corresponds to PullRaft.tla. */
+export const pullRaftStep: Events<CoreEvent> = {
+  protocol: { ...runningProtocol, step: (c, i, s, event) => unlessIdle(s, step(c, i, s, event)) },
+  network: 'set',
+  processes: (c) => c.servers,
+  actions: (c) => [
+    ...c.servers.flatMap((i) => (['ElectionTimeout', 'HeartbeatTimeout'] as const).map((type) => ({ type, i }))),
+    ...each(c, 'ClientRequest').flatMap((event) => c.values.map((v) => ({ ...event, v }))),
+    ...each(c, 'ClientRead').flatMap((event) => c.reads.map((r) => ({ ...event, r }))),
+    ...pairs(c, 'TransferLeadership'),
+    ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+  ],
+  deliveries: received,
+  move: moveOf<PullRaftMessage, PullRaftEvent>,
+};
+
+/** A system of running members that also take snapshots. It corresponds to PullRaftInitialSync.tla. */
+export const pullRaftSnapshotsStep: Events<SnapshotsEvent> = {
+  ...pullRaftStep,
+  actions: (c) => [...pullRaftStep.actions(c), ...each(c, 'TakeSnapshot')],
+};
+
+/** A system of running members that also take snapshots and change their membership. It corresponds to PullRaftReconfig.tla. */
+export const pullRaftMembersStep: Events<PullRaftStepAction> = {
+  ...pullRaftStep,
+  actions: (c) => [
+    ...pullRaftSnapshotsStep.actions(c),
+    ...pairs(c, 'AddLearner'),
+    ...pairs(c, 'AddServer'),
+    ...pairs(c, 'RemoveServer'),
+    ...each(c, 'ChangeVoters').flatMap((event) => (c.bounds.wanted ?? none()).map(({ voters }) => ({ ...event, voters }))),
+  ],
 };

@@ -4,29 +4,26 @@ import { Agrees, Allowed, Current, EntryAt, HasCommittedInTerm, IsQuorum, LastIn
 import type { ObservedPullRaft, PullEntriesResponse, PullRaftAction, PullRaftModelConfig, PullRaftState } from './types.ts';
 
 /**
- * What pull-based Raft needs to get on: bounded properties that stand for what spec/pull-raft/PullRaft.tla could say only with fairness,
- * as that the commit point comes to be known everywhere in the end. Each speaks of the actions that are enabled in one state, or of
- * some state that a model reaches. That a protocol does not get stuck is more than that; that it gets stuck shows in one of these.
+ * Bounded substitutes for the liveness properties of spec/pull-raft/PullRaft.tla, which would need fairness. Each property says either
+ * that an action is enabled in a state, or that a model reaches some state. They detect common ways to get stuck, but they do not prove
+ * liveness.
  */
 
 /** A property of a state, and of the actions that can be taken in it. */
 export type Enabledness = (c: PullRaftModelConfig, s: ObservedPullRaft, enabled: readonly PullRaftAction[]) => boolean;
 
-/** What the member might hear from its sync source now. */
+/** The responses in flight that answer the member's current query. */
 function answers(c: PullRaftModelConfig, s: ObservedPullRaft, i: string): readonly PullEntriesResponse[] {
   const state = at(s.processes, i);
   return s.network.flatMap((m) => (m.type === 'PullEntriesResponse' && m.to === i && Current(c, state, m) ? [m] : []));
 }
 
-/** Can the member do this with the answer? */
+/** True if the action of this type is enabled for member i and response m. */
 function can(enabled: readonly PullRaftAction[], type: PullRaftAction['type'], i: string, m: PullEntriesResponse): boolean {
   return enabled.some((a) => a.type === type && a.i === i && 'm' in a && (a.m === m || compare(a.m, m) === 0));
 }
 
-/**
- * Two members that pull from each other, and neither of which is primary, get nothing more: whoever learns that its source pulls from
- * itself, and is not ahead, can leave it. Otherwise they may wait for each other for ever.
- */
+/** A member can leave a source that pulls from it, is not primary and is not ahead. Otherwise the two could wait for each other forever. */
 export const CyclesAreLeft: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
@@ -36,7 +33,7 @@ export const CyclesAreLeft: Enabledness = (c, s, enabled) =>
     });
   });
 
-/** A source that has no source of its own, is not primary and is not ahead will not be ahead: the member can leave it. */
+/** A member can leave a source that pulls from nobody, is not primary and is not ahead. */
 export const IdleSourceIsLeft: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
@@ -46,14 +43,14 @@ export const IdleSourceIsLeft: Enabledness = (c, s, enabled) =>
     });
   });
 
-/** What follows the member's log, from a source that it may have and that holds its last entry, can be appended at once. */
+/** A member can append the entries of an allowed source that has its last entry. */
 export const NewsAreTaken: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
     return answers(c, s, i).every((m) => !Allowed(c, m) || !Agrees(state, m) || can(enabled, 'HandlePullEntriesResponse', i, m));
   });
 
-/** A member whose log does not meet that of its source, which is newer, can go back: without that it would never get anything from it. */
+/** A member can roll back if its log diverges from its source's newer log. Otherwise it could never replicate from that source. */
 export const ForkIsRolledBack: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
@@ -64,7 +61,7 @@ export const ForkIsRolledBack: Enabledness = (c, s, enabled) =>
     });
   });
 
-/** Has a majority reported an entry of the primary's own term which it has not committed? */
+/** True if a majority has reported an uncommitted entry of the primary's own term. */
 function hasMore(c: PullRaftModelConfig, i: string, state: PullRaftState): boolean {
   const positions = Positions(i, state);
   for (let n = state.commitPoint.index + 1; n <= LastIndex(state); n++) {
@@ -74,7 +71,7 @@ function hasMore(c: PullRaftModelConfig, i: string, state: PullRaftState): boole
   return false;
 }
 
-/** What a majority of the voters has reported, of the primary's own term, can be committed at once. */
+/** A primary can commit an entry of its own term as soon as a majority of the voters has reported it. */
 export const CommitsWhatItCan: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
@@ -82,39 +79,36 @@ export const CommitsWhatItCan: Enabledness = (c, s, enabled) =>
     return enabled.some((a) => a.type === 'AdvanceCommitPoint' && a.i === i);
   });
 
-/** The members that were never elected, and so know only from others what is committed, but know something of it. */
+/** The members that know a commit point although they were never primary. */
 function informed(c: PullRaftModelConfig, s: ObservedPullRaft): readonly string[] {
   return c.servers.filter((i) => at(s.processes, i).commitPoint.index > 0 && s.history.elections.every((e) => e.primary !== i));
 }
 
-/**
- * One of the two ways in which the commit point comes to be known: from the sync source. A member knows something of it that no
- * heartbeat told it.
- */
+/** Some member has learned a commit point without any heartbeat, so it came from a sync source. */
 export const LearnsFromItsSource: Invariant = (c, s) =>
   informed(c, s).some((i) => {
     const isHeartbeat = (type: string): boolean => type === 'HeartbeatRequest' || type === 'HeartbeatResponse';
     return s.network.every((m) => m.to !== i || !isHeartbeat(m.type));
   });
 
-/** The other way: by heartbeats. A member knows something of the commit point that no answer to a query told it. */
+/** Some member has learned a commit point that no sync source sent it, so it came from a heartbeat. */
 export const LearnsByHeartbeat: Invariant = (c, s) =>
   informed(c, s).some((i) => s.network.every((m) => m.to !== i || m.type !== 'PullEntriesResponse' || m.commitPoint.index === 0));
 
-/** Of the terms in which somebody may stand, each is reached by a primary: an old vote does not stand in its way. */
+/** Every term in which some member may run for election has had a primary. This fails if votes from old terms block elections. */
 export const EveryTermCanHaveAPrimary: Invariant = (c, s) => {
   const terms = new Set(s.history.elections.map((e) => e.term));
   return c.bounds.electable.every((who, t) => who.length === 0 || terms.has(t + 1));
 };
 
-/** A new primary comes to know what is committed, even if no client asks for anything. */
+/** Some primary has committed an entry of its own term, which must be possible without any client request. */
 export const NewPrimaryCommits: Invariant = (c, s) =>
   c.servers.some((i) => {
     const state = at(s.processes, i);
     return state.state === 'Primary' && HasCommittedInTerm(state);
   });
 
-/** Properties by what they speak of; what is `reachable` is said of some state that can be reached. */
+/** The `enabled` properties hold in every state. Each `reachable` property holds in at least one reachable state. */
 export interface Progress {
   readonly enabled: Readonly<Record<string, Enabledness>>;
   readonly reachable: Readonly<Record<string, Invariant>>;

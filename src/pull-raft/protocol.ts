@@ -1,78 +1,57 @@
-import { none, type Outcome, type Protocol, unreachable } from '../core/index.ts';
+/** Pull-based Raft as a `Protocol`, with one input for each action of its specifications. */
+import { match } from 'ts-pattern';
+import { none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
-import { among } from './configurations.ts';
-import type { Entry, PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftState } from './types.ts';
-
-/** Pull-based Raft as a protocol: one kind of process, and one input for each action of the specification. */
+import { among } from './log.ts';
+import * as members from './members.ts';
+import * as reads from './reads.ts';
+import * as snapshots from './snapshots.ts';
+import type { Entry, PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftOutcome, PullRaftState } from './types.ts';
 
 /** PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync source. */
 export function init(c: PullRaftConfig): PullRaftState {
   return actions.Restart(c, { currentTerm: 0, votedFor: undefined, log: none(), rollbackId: 0 });
 }
 
-/**
- * One step of one member, among the voters that it knows of. That the members that an input names are members is the affair of Next, as in the
- * specification.
- */
-export function step(all: PullRaftConfig, i: string, s: PullRaftState, input: PullRaftInput): Outcome<PullRaftState, PullRaftMessage> {
-  const c = among(all, s);
-  switch (input.type) {
-    case 'Timeout':
-      return actions.Timeout(c, i, s);
-    case 'BecomeCandidate':
-      return actions.BecomeCandidate(c, i, s);
-    case 'UpdateTerm':
-      return actions.UpdateTerm(s, input.t);
-    case 'HandleRequestVoteRequest':
-      return actions.HandleRequestVoteRequest(i, s, input.m);
-    case 'HandleRequestVoteResponse':
-      return actions.HandleRequestVoteResponse(s, input.m);
-    case 'BecomePrimary':
-      return actions.BecomePrimary(c, s);
-    case 'WriteFirstEntry':
-      return actions.WriteFirstEntry(s);
-    case 'ClientRequest':
-      return actions.ClientRequest(c, s, input.v);
-    case 'ChooseSyncSource':
-      return actions.ChooseSyncSource(c, i, s, input.j);
-    case 'PullEntries':
-      return actions.PullEntries(i, s);
-    case 'GetMore':
-      return actions.GetMore(c, i, s);
-    case 'HandlePullEntriesRequest':
-      return actions.HandlePullEntriesRequest(c, i, s, input.m);
-    case 'HandlePullEntriesResponse':
-      return actions.HandlePullEntriesResponse(c, s, input.m);
-    case 'Rollback':
-      return actions.Rollback(c, s, input.m);
-    case 'LeaveSyncSource':
-      return actions.LeaveSyncSource(c, i, s, input.m);
-    case 'UpdatePosition':
-      return actions.UpdatePosition(c, i, s);
-    case 'HandleUpdatePositionRequest':
-      return actions.HandleUpdatePositionRequest(c, i, s, input.m);
-    case 'AdvanceCommitPoint':
-      return actions.AdvanceCommitPoint(c, i, s);
-    case 'Heartbeat':
-      return actions.Heartbeat(c, i, s, input.j);
-    case 'HandleHeartbeatRequest':
-      return actions.HandleHeartbeatRequest(i, s, input.m);
-    case 'HandleHeartbeatResponse':
-      return actions.HandleHeartbeatResponse(s, input.m);
-    case 'ClientRead':
-      return actions.ClientRead(s, input.r);
-    case 'StartReadRound':
-      return actions.StartReadRound(i, s);
-    case 'AnswerReads':
-      return actions.AnswerReads(c, i, s);
-    case 'StepDown':
-      return actions.StepDown(c, i, s, input.j);
-    case 'HandleStepUpRequest':
-      return actions.HandleStepUpRequest(c, i, s, input.m);
-    default:
-      return unreachable(input);
-  }
+/** Applies one input to member i. As in the specification, Next checks that the servers named in an input exist. */
+export function step(constants: PullRaftConfig, i: string, s: PullRaftState, input: PullRaftInput): PullRaftOutcome {
+  const c = among(constants, s);
+  return match(input)
+    .with({ type: 'Timeout' }, () => actions.Timeout(c, i, s))
+    .with({ type: 'BecomeCandidate' }, () => actions.BecomeCandidate(c, i, s))
+    .with({ type: 'UpdateTerm' }, ({ t }) => actions.UpdateTerm(s, t))
+    .with({ type: 'HandleRequestVoteRequest' }, ({ m }) => actions.HandleRequestVoteRequest(i, s, m))
+    .with({ type: 'HandleRequestVoteResponse' }, ({ m }) => actions.HandleRequestVoteResponse(s, m))
+    .with({ type: 'BecomePrimary' }, () => actions.BecomePrimary(c, s))
+    .with({ type: 'WriteFirstEntry' }, () => actions.WriteFirstEntry(s))
+    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
+    .with({ type: 'ChooseSyncSource' }, ({ j }) => actions.ChooseSyncSource(c, i, s, j))
+    .with({ type: 'PullEntries' }, () => actions.PullEntries(i, s))
+    .with({ type: 'GetMore' }, () => actions.GetMore(c, i, s))
+    .with({ type: 'HandlePullEntriesRequest' }, ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
+    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
+    .with({ type: 'Rollback' }, ({ m }) => actions.Rollback(c, s, m))
+    .with({ type: 'LeaveSyncSource' }, ({ m }) => actions.LeaveSyncSource(c, i, s, m))
+    .with({ type: 'UpdatePosition' }, () => actions.UpdatePosition(c, i, s))
+    .with({ type: 'HandleUpdatePositionRequest' }, ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
+    .with({ type: 'AdvanceCommitPoint' }, () => actions.AdvanceCommitPoint(c, i, s))
+    .with({ type: 'Heartbeat' }, ({ j }) => actions.Heartbeat(c, i, s, j))
+    .with({ type: 'HandleHeartbeatRequest' }, ({ m }) => actions.HandleHeartbeatRequest(i, s, m))
+    .with({ type: 'HandleHeartbeatResponse' }, ({ m }) => actions.HandleHeartbeatResponse(s, m))
+    .with({ type: 'ClientRead' }, ({ r }) => reads.ClientRead(s, r))
+    .with({ type: 'StartReadRound' }, () => reads.StartReadRound(i, s))
+    .with({ type: 'AnswerReads' }, () => reads.AnswerReads(c, i, s))
+    .with({ type: 'StepDown' }, ({ j }) => actions.StepDown(c, i, s, j))
+    .with({ type: 'HandleStepUpRequest' }, ({ m }) => actions.HandleStepUpRequest(c, i, s, m))
+    .with({ type: 'TakeSnapshot' }, ({ machine }) => snapshots.TakeSnapshot(c, i, s, machine))
+    .with({ type: 'InitialSync' }, ({ m }) => snapshots.InitialSync(c, s, m))
+    .with({ type: 'BringConfig' }, () => members.BringConfig(c, i, s))
+    .with({ type: 'Reconfigure' }, ({ wanted }) => members.Reconfigure(c, i, s, wanted))
+    .with({ type: 'SendConfig' }, ({ j }) => members.SendConfig(c, i, s, j))
+    .with({ type: 'HandleConfigRequest' }, ({ m }) => members.HandleConfigRequest(i, s, m))
+    .with({ type: 'HandleConfigResponse' }, ({ m }) => members.HandleConfigResponse(s, m))
+    .exhaustive();
 }
 
 /**
@@ -94,12 +73,12 @@ export function durable(s: PullRaftState): PullRaftDurable {
   return { ...d, log: arrayOf(d.log) };
 }
 
-/** The member after a crash, from what was on disk. */
+/** The member's state after a crash, rebuilt from its durable state. */
 export function restart(c: PullRaftConfig, i: string, d: PullRaftDurable): PullRaftState {
   return actions.Restart(c, d, i);
 }
 
-/** The four functions together, as a driver or a system wants them. */
+/** Pull-based Raft for one member, with one action per step. */
 export const protocol: Protocol<PullRaftConfig, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable> = {
   init,
   step,

@@ -1,40 +1,41 @@
-import { at, compare, countIn, except, insert, type Model, mapOf, none } from '../core/index.ts';
-import { IsMajority, NewerConfig, Overlap } from './configurations.ts';
+import { match } from 'ts-pattern';
+import { at, compare, countIn, except, insert, kept, type Model, mapOf, none } from '../core/index.ts';
+import { IsMajority, NewerConfig, Overlap } from './log.ts';
 import type { Election, Index, Term } from './types.ts';
 
 /**
- * How the members of a replica set change: spec/pull-raft/PullLogReconfig.tla, with its names. Each action is a function of what the members have, and
- * a guard is an early `return undefined`. No server runs this: it has no messages. "The paper" is William Schultz, Siyuan Zhou, Ian Dardik
+ * Membership changes at the level of logs: spec/pull-raft/PullLogReconfig.tla, under the same names. This model has no messages, so each
+ * action reads and changes the whole replica set. Servers run members.ts instead. "The paper" is William Schultz, Siyuan Zhou, Ian Dardik
  * and Stavros Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
  */
 
-/** Who the members are. It stands beside the log, and not in it. */
+/** The members of the replica set. A configuration is stored outside the log. */
 export interface Configuration {
   readonly members: readonly string[];
   readonly version: number;
-  /** The term of the primary that made it, or brought it into its term. */
+  /** The term of the last primary that made or adopted this configuration. */
   readonly term: Term;
-  /** Who of them may stand; undefined where all may: see arbiters.ts. */
+  /** The members that may run for election (see arbiters.ts). If it is undefined, all may. */
   readonly candidates?: readonly string[] | undefined;
 }
 
-/** What one member has. */
+/** The state of one member. */
 export interface Member {
   readonly currentTerm: Term;
   readonly state: 'Secondary' | 'Primary';
-  /** The term of each entry, which says with its index which entry it is. */
+  /** The term of each entry. The term and the index identify an entry. */
   readonly log: readonly Term[];
   readonly config: Configuration;
 }
 
-/** An entry that was committed, with the term of the primary that did. */
+/** A committed entry, with the term of the primary that committed it. */
 export interface Commit {
   readonly term: Term;
   readonly index: Index;
   readonly entry: Term;
 }
 
-/** All members, and what no member knows. */
+/** All members, and the history variables. */
 export interface ReplicaSet {
   readonly members: Readonly<Record<string, Member>>;
   readonly elections: readonly Election[];
@@ -57,40 +58,40 @@ export type Action =
   | { readonly type: 'Commit'; readonly i: string; readonly n: Index }
   | { readonly type: 'Reconfigure'; readonly i: string; readonly members: readonly string[] };
 
-/** What an action makes of the replica set. */
+/** The next state, or `undefined` if the action is not enabled. */
 type Acted = ReplicaSet | undefined;
 
-/** All subsets of a sorted list, sorted. */
+/** All subsets of a sorted list. Each subset is sorted too. */
 export function subsets(all: readonly string[]): readonly (readonly string[])[] {
   const found: (readonly string[])[] = [none()];
   for (const x of all) found.push(...found.map((S) => [...S, x]));
   return found;
 }
 
-/** PullLogReconfig!NewerLog: the later last term is the newer log, and then the longer one. */
+/** PullLogReconfig!NewerLog: logs are compared by their last term, and then by length. */
 function NewerLog(a: Member, b: Member): boolean {
   const [last, other] = [a.log.at(-1) ?? 0, b.log.at(-1) ?? 0];
   return last > other || (last === other && a.log.length > b.log.length);
 }
 
-/** PullLogReconfig!Holds: does the one hold the log of the other up to index n? */
+/** PullLogReconfig!Holds: true if a has b's log up to index n. */
 function Holds(a: Member, b: Member, n: Index): boolean {
   return a.log.length >= n && a.log[n - 1] === b.log[n - 1];
 }
 
-/** The replica set with another member i. */
+/** The replica set with a change to member i. */
 export function having(s: ReplicaSet, i: string, change: Partial<Member>): ReplicaSet {
   return { ...s, members: except(s.members, i, { ...at(s.members, i), ...change }) };
 }
 
-/** PullLogReconfig!MayVote: neither the log nor the configuration of a voter may be newer. */
+/** PullLogReconfig!MayVote: a voter's log and configuration must not be newer than the candidate's. */
 function MayVote(voter: Member, candidate: Member, t: Term): boolean {
   return voter.currentTerm < t && !NewerLog(voter, candidate) && !NewerConfig(voter.config, candidate.config);
 }
 
 /**
- * PullLogReconfig!BecomePrimary, the paper. A member is elected by Q, a majority of those that it takes for the members, and brings its configuration into
- * its own term.
+ * PullLogReconfig!BecomePrimary, the paper. Member i is elected by Q, a majority of its configuration. It stamps that configuration with
+ * its new term.
  */
 export function BecomePrimary(c: ReconfigConfig, s: ReplicaSet, i: string, Q: readonly string[]): Acted {
   const member = at(s.members, i);
@@ -108,7 +109,7 @@ export function BecomePrimary(c: ReconfigConfig, s: ReplicaSet, i: string, Q: re
   return { ...s, members, elections: insert(s.elections, { term: t, primary: i }) };
 }
 
-/** PullLogReconfig!UpdateTerm. A member hears of another one's term. */
+/** PullLogReconfig!UpdateTerm. Member i adopts the higher term of member j. */
 export function UpdateTerm(s: ReplicaSet, i: string, j: string): Acted {
   const { currentTerm } = at(s.members, j);
   if (currentTerm <= at(s.members, i).currentTerm) return undefined;
@@ -123,18 +124,18 @@ export function Write(c: ReconfigConfig, s: ReplicaSet, i: string): Acted {
   return having(s, i, { log: [...log, currentTerm] });
 }
 
-/** PullLogReconfig!Pull. A member gets the next entry of another one, whose log begins as its own. */
+/** PullLogReconfig!Pull. Member i copies the next entry from member j, whose log extends its own. */
 export function Pull(s: ReplicaSet, i: string, j: string): Acted {
   const [member, source] = [at(s.members, i), at(s.members, j)];
   const { log } = member;
   if (member.state !== 'Secondary') return undefined;
   const next = source.log[log.length];
   if (next === undefined) return undefined;
-  if (log.length > 0 && !Holds(source, member, log.length)) return undefined;
+  if (!Holds(source, member, log.length)) return undefined;
   return having(s, i, { log: [...log, next] });
 }
 
-/** PullLogReconfig!Rollback. A member takes back its last entry, which the newer log of another one does not have. */
+/** PullLogReconfig!Rollback. Member i removes its last entry, because the newer log of member j does not contain it. */
 export function Rollback(s: ReplicaSet, i: string, j: string): Acted {
   const [member, source] = [at(s.members, i), at(s.members, j)];
   const last = member.log.at(-1);
@@ -151,16 +152,15 @@ export function holders(s: ReplicaSet, i: string, n: Index): readonly string[] {
   return primary.config.members.filter((j) => at(s.members, j).currentTerm === primary.currentTerm && Holds(at(s.members, j), primary, n));
 }
 
-/** PullLogReconfig!IsHeld: is the primary's log up to index n on a majority of its members, in its term? */
+/** PullLogReconfig!IsHeld: true if a majority of the primary's members is in its term and has its log up to index n. */
 export function IsHeld(s: ReplicaSet, i: string, n: Index): boolean {
   return IsMajority(holders(s, i, n), at(s.members, i).config.members);
 }
 
-/** PullLogReconfig!Commit. The primary commits its log up to index n, the last of which is of its term. */
+/** PullLogReconfig!Commit. The primary commits its log up to index n. The entry at n must be from its own term. */
 export function Commit(s: ReplicaSet, i: string, n: Index, isHeld: typeof IsHeld = IsHeld): Acted {
   const { state, log, currentTerm: term } = at(s.members, i);
   if (state !== 'Primary') return undefined;
-  if (n > log.length) return undefined;
   if (log[n - 1] !== term) return undefined;
   if (!isHeld(s, i, n)) return undefined;
   return { ...s, committed: log.slice(0, n).reduce((all, entry, k) => insert(all, { term, index: k + 1, entry }), s.committed) };
@@ -168,7 +168,7 @@ export function Commit(s: ReplicaSet, i: string, n: Index, isHeld: typeof IsHeld
 
 // Configurations.
 
-/** PullLogReconfig!TakeConfig, the paper. A member hears of another one's configuration, which is newer. */
+/** PullLogReconfig!TakeConfig, the paper. Member i adopts the newer configuration of member j. */
 export function TakeConfig(s: ReplicaSet, i: string, j: string): Acted {
   const { config } = at(s.members, j);
   if (at(s.members, i).state !== 'Secondary') return undefined;
@@ -185,7 +185,7 @@ export function ConfigIsHeld(s: ReplicaSet, i: string): boolean {
   );
 }
 
-/** PullLogReconfig!TermIsHeld, the second one: a majority of the members is in the primary's term. */
+/** PullLogReconfig!TermIsHeld, the second quorum condition: a majority of the members is in the primary's term. */
 export function TermIsHeld(s: ReplicaSet, i: string): boolean {
   const { config, currentTerm } = at(s.members, i);
   return IsMajority(
@@ -194,7 +194,10 @@ export function TermIsHeld(s: ReplicaSet, i: string): boolean {
   );
 }
 
-/** PullLogReconfig!LogIsHeld, the log condition: what was committed is committed in this configuration, too, by an entry of the primary's term. */
+/**
+ * PullLogReconfig!LogIsHeld, the log condition: if any entry is committed, the primary has committed in its own term, and a majority of
+ * this configuration has those entries.
+ */
 export function LogIsHeld(s: ReplicaSet, i: string, isHeld: typeof IsHeld = IsHeld): boolean {
   const { currentTerm } = at(s.members, i);
   const own = s.committed.filter(({ term }) => term === currentTerm);
@@ -234,55 +237,90 @@ function actionsOf(c: ReconfigConfig): readonly Action[] {
   ];
 }
 
-function next(c: ReconfigConfig, s: ReplicaSet, a: Action): Acted {
-  switch (a.type) {
-    case 'BecomePrimary':
-      return BecomePrimary(c, s, a.i, a.Q);
-    case 'UpdateTerm':
-      return UpdateTerm(s, a.i, a.j);
-    case 'Write':
-      return Write(c, s, a.i);
-    case 'Pull':
-      return Pull(s, a.i, a.j);
-    case 'Rollback':
-      return Rollback(s, a.i, a.j);
-    case 'Commit':
-      return Commit(s, a.i, a.n);
-    case 'TakeConfig':
-      return TakeConfig(s, a.i, a.j);
-    case 'Reconfigure':
-      return Reconfigure(c, s, a.i, a.members);
-  }
+/** The function that takes an action. `replicaSet` caches it, because a search tries every action in every state. */
+function transition(c: ReconfigConfig, action: Action): (s: ReplicaSet) => Acted {
+  return match(action)
+    .returnType<(s: ReplicaSet) => Acted>()
+    .with(
+      { type: 'BecomePrimary' },
+      ({ i, Q }) =>
+        (s) =>
+          BecomePrimary(c, s, i, Q),
+    )
+    .with(
+      { type: 'UpdateTerm' },
+      ({ i, j }) =>
+        (s) =>
+          UpdateTerm(s, i, j),
+    )
+    .with(
+      { type: 'Write' },
+      ({ i }) =>
+        (s) =>
+          Write(c, s, i),
+    )
+    .with(
+      { type: 'Pull' },
+      ({ i, j }) =>
+        (s) =>
+          Pull(s, i, j),
+    )
+    .with(
+      { type: 'Rollback' },
+      ({ i, j }) =>
+        (s) =>
+          Rollback(s, i, j),
+    )
+    .with(
+      { type: 'Commit' },
+      ({ i, n }) =>
+        (s) =>
+          Commit(s, i, n),
+    )
+    .with(
+      { type: 'TakeConfig' },
+      ({ i, j }) =>
+        (s) =>
+          TakeConfig(s, i, j),
+    )
+    .with(
+      { type: 'Reconfigure' },
+      ({ i, members }) =>
+        (s) =>
+          Reconfigure(c, s, i, members),
+    )
+    .exhaustive();
 }
 
 /** The invariants of PullLogReconfig.tla, with its names. */
 export const invariants: Readonly<Record<string, (s: ReplicaSet) => boolean>> = {
-  /** At most one primary is elected in a term, whatever the configurations by which it was. */
+  /** At most one primary is elected in a term, even by different configurations. */
   ElectionSafety: ({ elections }) => elections.every((e) => elections.every((f) => e.term !== f.term || e.primary === f.primary)),
-  /** Logs that hold an entry of the same index and term are the same up to there. */
+  /** If two logs have an entry with the same index and term, they are identical up to that entry. */
   LogMatching: ({ members }) =>
     Object.values(members).every((a) =>
       Object.values(members).every((b) =>
         a.log.every((_, k) => !Holds(b, a, k + 1) || compare(a.log.slice(0, k + 1), b.log.slice(0, k + 1)) === 0),
       ),
     ),
-  /** What was committed in a term is in the logs of the primaries of all higher terms, whoever the members are by then. */
+  /** An entry that was committed in a term is in the log of every primary of a higher term, across all membership changes. */
   LeaderCompleteness: ({ members, committed }) =>
     Object.values(members).every(
       ({ state, currentTerm, log }) => state !== 'Primary' || committed.every((x) => x.term >= currentTerm || log[x.index - 1] === x.entry),
     ),
-  /** At an index one entry is committed. */
+  /** At most one entry is committed at each index. */
   CommitsAgree: ({ committed }) => committed.every((x) => committed.every((y) => x.index !== y.index || x.entry === y.entry)),
 };
 
-/** The whole replica set. */
+/** The replica set as a model that can be explored. */
 export function replicaSet(c: ReconfigConfig): Model<ReplicaSet, Action> {
   const actions = actionsOf(c);
+  const transitionOf = kept((action: Action) => transition(c, action));
   const config: Configuration = { members: c.initMembers, version: 1, term: 0 };
   const members = mapOf(c.servers, (): Member => ({ currentTerm: 0, state: 'Secondary', log: none(), config }));
   return {
     init: () => [{ members, elections: none(), committed: none() }],
     actions: () => actions,
-    next: (s, action) => next(c, s, action),
+    next: (s, action) => transitionOf(action)(s),
   };
 }

@@ -1,21 +1,42 @@
+/**
+ * A running member. It turns each event into a sequence of the specification's actions, so every safety property of the specification also
+ * holds for it. The specification leaves some choices open, and this file makes them:
+ *
+ * - Only a primary sends heartbeats, and a member pulls from the sender of a heartbeat. Chains of sync sources therefore form only while
+ *   the primary changes.
+ * - A query from a member that is up to date waits until there are new entries (MongoDB's awaitData).
+ * - A new primary writes its first entry immediately. It does not catch up, because uncommitted entries may be lost.
+ * - No configuration is sent before the first membership change. After that, every new primary stamps its configuration with its term and
+ *   sends it to the members.
+ * - A member sends its configuration to a candidate that has an older one, so removed members also learn of a change.
+ * - The primary carries out a membership change in as many steps as it needs. If it is deposed first, the operator must ask again. A
+ *   primary that removes itself hands over at the end.
+ */
+import { match } from 'ts-pattern';
+import { sortedSet } from '../core/collections.ts';
 import {
-  type Assembly,
   andThen,
   type Course as CourseOf,
+  changeMembers,
+  compare,
   insert,
   inTurn,
+  type MemberChange,
   none,
+  notCaughtUp,
   type Outcome,
   type Protocol,
   type Taken as TakenBy,
   take as takeIfEnabled,
-  unlessIdle,
 } from '../core/index.ts';
-import { among } from './configurations.ts';
-import { IsQuorum, LastIndex, LastTerm } from './log.ts';
-import { inputs, isBetweenMembers, moveOf } from './next.ts';
+import { AdvanceCommitPoint, BecomeCandidate, BecomePrimary } from './actions.ts';
+import { among, ConfigOf, HasCommittedInTerm, Id, IsQuorum, LastIndex, LastTerm, NewerConfig, Overlap, Reported } from './log.ts';
+import { ConfigIsHeld, LogIsHeld } from './members.ts';
+import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
+import { AnswerReads } from './reads.ts';
 import type {
+  ConfigRequest,
   HeartbeatRequest,
   MemberMessage,
   Members,
@@ -25,73 +46,68 @@ import type {
   PullRaftDurable,
   PullRaftInput,
   PullRaftMessage,
-  PullRaftModelConfig,
+  PullRaftOutcome,
   PullRaftState,
   UpdatePositionRequest,
   Value,
 } from './types.ts';
 
-/**
- * What a running member does at once: an event from outside, and then all that follows from it without another one. It is a sequence of the
- * actions of PullRaft.tla and nothing else, so that whatever holds of those holds of it. What the specification leaves open is decided
- * here, for speed and not for safety:
- *
- * - Only a primary sends heartbeats. Whoever gets one pulls from its sender; so there are chains only while the primary changes.
- * - Who asks for more than there is gets no answer until there is more (mongo: awaitData). An entry takes as many messages as in Raft.
- * - Whoever is elected writes its first entry at once, and does not catch up before: what was not committed need not be saved.
- */
-
-/** A member while it runs: what the specification has of it, and what is of use only to be quick. */
+/** A running member: its state in the specification, and some bookkeeping that does not affect safety. */
 export interface RunningMember extends PullRaftState {
-  /** Who is primary in the member's term, as far as it has heard from it. */
+  /** The primary of the member's term, if the member has received a heartbeat from it. */
   readonly primary: string | undefined;
-  /** The queries of members that have all that there is, one of each. */
+  /** The queries that wait for new entries, at most one per member. */
   readonly waiting: readonly PullEntriesRequest[];
-  /** Who the members shall be once the change is complete that the primary was asked for (members-step.ts). */
+  /** The membership that this primary is changing to. */
   readonly wanted?: Members;
 }
 
-/** What happens to a running member. */
+/** Every event of a running member. */
 export type PullRaftEvent =
   | { readonly type: 'Receive'; readonly m: PullRaftMessage }
   | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout' }
   | { readonly type: 'ClientRequest'; readonly v: Value }
   | { readonly type: 'ClientRead'; readonly r: string }
-  | { readonly type: 'TransferLeadership'; readonly j: string };
+  | { readonly type: 'TransferLeadership'; readonly j: string }
+  | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
+  | MemberChange;
+
+/** An event of the whole system, which happens to member `i`. */
+export type PullRaftStepAction = ({ readonly i: string } & PullRaftEvent) | { readonly type: 'Restart'; readonly i: string };
 
 /** The state after an event, the messages to send, and the actions that were taken, in order. */
 export type Taken = TakenBy<RunningMember, PullRaftMessage, PullRaftInput>;
 
-/** One member in the course of an event. */
+/** A part of an event's handling, which may take further actions. */
 type Course = CourseOf<RunningMember, PullRaftMessage, PullRaftInput>;
 
 const ignore: Course = (run) => run;
 
-/** What an action makes of a running member. In another term it does not know who is primary. */
-export function acted<M>(s: RunningMember, outcome: Outcome<PullRaftState, M>): Outcome<RunningMember, M> {
+/** Carries the result of an action over to a running member. The member forgets the primary when its term changes. */
+function running(s: RunningMember, outcome: PullRaftOutcome): Outcome<RunningMember, PullRaftMessage> {
   if (outcome === undefined) return undefined;
   const { state, send } = outcome;
   if (state === s) return { state: s, send };
   return { state: { ...state, primary: state.currentTerm === s.currentTerm ? s.primary : undefined, waiting: s.waiting }, send };
 }
 
-/** One action of a running member. */
-function act(c: PullRaftConfig, i: string, s: RunningMember, input: PullRaftInput): Outcome<RunningMember, PullRaftMessage> {
-  return acted(s, protocol.step(c, i, s, input));
-}
-
 /** Takes an action if it is enabled. */
 function take(c: PullRaftConfig, i: string, input: PullRaftInput): Course {
-  return takeIfEnabled((state, taken: PullRaftInput) => act(c, i, state, taken), input);
+  return call(input, (s) => protocol.step(c, i, s, input));
 }
 
-/** A primary tells all members that it is. */
+/** Like `take`, but calls the action directly. `settle` tries four actions after most events, so it avoids the cost of dispatching them. */
+function call(input: PullRaftInput, action: (s: PullRaftState) => PullRaftOutcome): Course {
+  return takeIfEnabled((s) => running(s, action(s)), input);
+}
+
+/** Sends a heartbeat to every other member. */
 function heartbeats(c: PullRaftConfig, i: string): Course {
   return inTurn(...(c.members ?? c.servers).map((j) => take(c, i, { type: 'Heartbeat', j })));
 }
 
-/** Answers those that wait for more than there was, if there is more now. */
-export function answerWaiting(c: PullRaftConfig, i: string): Course {
+/** Answers the waiting queries if the end of the log has moved. */
+function answerWaiting(c: PullRaftConfig, i: string): Course {
   return (run) => {
     const due = run.state.waiting.filter((m) => m.index !== LastIndex(run.state));
     if (due.length === 0) return run;
@@ -100,23 +116,26 @@ export function answerWaiting(c: PullRaftConfig, i: string): Course {
   };
 }
 
-/** What follows from any change, as far as it follows at once. */
+/** Takes the actions that the last change may have enabled, because no later event would trigger them. */
 function settle(c: PullRaftConfig, i: string): Course {
   return inTurn(
-    take(c, i, { type: 'BecomeCandidate' }),
-    andThen(take(c, i, { type: 'BecomePrimary' }), inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i))),
-    take(c, i, { type: 'AdvanceCommitPoint' }),
-    take(c, i, { type: 'AnswerReads' }),
+    call({ type: 'BecomeCandidate' }, (s) => BecomeCandidate(c, i, s)),
+    andThen(
+      call({ type: 'BecomePrimary' }, (s) => BecomePrimary(c, s)),
+      inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i)),
+    ),
+    call({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s)),
+    call({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s)),
     answerWaiting(c, i),
   );
 }
 
-/** Asks the sync source for what it has: for more, if what there is was compared before. */
-function ask(c: PullRaftConfig, i: string): Course {
+/** Asks the sync source for entries. It continues the query if the logs have already been compared. */
+function pull(c: PullRaftConfig, i: string): Course {
   return (run) => take(c, i, { type: run.state.cursor === -1 ? 'PullEntries' : 'GetMore' })(run);
 }
 
-/** A query: who has all that there is waits for more. */
+/** Answers a query, or lets it wait if its sender is up to date. */
 function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
   return (run) => {
     const { state } = run;
@@ -129,13 +148,16 @@ function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Cours
   };
 }
 
-/** The member pulls from the primary of its term, from now on. */
+/** Chooses j as the sync source, and sends it a first query. */
 function follow(c: PullRaftConfig, i: string, j: string): Course {
   return andThen(take(c, i, { type: 'ChooseSyncSource', j }), take(c, i, { type: 'PullEntries' }));
 }
 
-/** An answer of the sync source. What is new is reported at once, and the member asks for more. */
-function useAnswer(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
+/**
+ * Handles entries from the sync source. If the logs match, the member reports any progress and asks for more. Otherwise it rolls back or
+ * leaves the source, and starts a new query if the source is the current primary.
+ */
+function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   return (run) => {
     const { log, currentTerm } = run.state;
     const taken = take(c, i, { type: 'HandlePullEntriesResponse', m })(run);
@@ -150,8 +172,14 @@ function useAnswer(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course
   };
 }
 
-/** A report: a member that pulls itself passes on what is new in it. */
-function useReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
+/** Installs a snapshot, reports the new position, and asks for the entries that follow. */
+function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
+  const resume = inTurn(take(c, i, { type: 'UpdatePosition' }), take(c, i, { type: 'PullEntries' }));
+  return andThen(take(c, i, { type: 'InitialSync', m }), resume);
+}
+
+/** Merges a report of positions, and forwards it to the sync source if it contains anything new. */
+function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
   return (run) => {
     const after = take(c, i, { type: 'HandleUpdatePositionRequest', m })(run);
     return after.state.lastPosition === run.state.lastPosition ? after : take(c, i, { type: 'UpdatePosition' })(after);
@@ -159,10 +187,10 @@ function useReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Cour
 }
 
 /**
- * A heartbeat: it is the primary's, if it is of the member's term. The primary may have lost an entry that the member has from it, and have written another one in its
- * place. If the member goes on to ask for more, it waits for ever. So it compares again.
+ * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member pulls from it. A member whose log has
+ * diverged from the primary's could wait forever for more entries, so it compares the logs again.
  */
-function useHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
+function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
   return andThen(take(c, i, { type: 'HandleHeartbeatRequest', m }), (run) => {
     const { state } = run;
     if (m.term !== state.currentTerm) return run;
@@ -172,123 +200,223 @@ function useHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course
   });
 }
 
-/** What a message says, after its term. */
-function handle(c: PullRaftConfig, i: string, m: MemberMessage): Course {
-  switch (m.type) {
-    case 'PullEntriesRequest':
-      return answerQuery(c, i, m);
-    case 'PullEntriesResponse':
-      return useAnswer(c, i, m);
-    case 'UpdatePositionRequest':
-      return useReport(c, i, m);
-    case 'HeartbeatRequest':
-      return useHeartbeat(c, i, m);
-    default:
-      return inTurn(...inputs(m).map((input) => take(c, i, input)));
-  }
+/** Handles a message after the member has adopted its term. */
+function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
+  const settled = (course: Course): Course => andThen(course, settle(c, i));
+  return match(message)
+    .with({ type: 'PullEntriesRequest' }, (m) => settled(answerQuery(c, i, m)))
+    .with({ type: 'PullEntriesResponse' }, (m) => settled(m.snapshot === undefined ? receiveEntries(c, i, m) : installSnapshot(c, i, m)))
+    .with({ type: 'UpdatePositionRequest' }, (m) => settled(receiveReport(c, i, m)))
+    .with({ type: 'HeartbeatRequest' }, (m) => settled(receiveHeartbeat(c, i, m)))
+    .with({ type: 'HeartbeatResponse' }, { type: 'RequestVoteRequest' }, { type: 'RequestVoteResponse' }, { type: 'StepUpRequest' }, (m) =>
+      settled(inTurn(...inputs(m).map((input) => take(c, i, input)))),
+    )
+    .with({ type: 'ConfigRequest' }, (m) => receiveConfig(c, i, m))
+    .with({ type: 'ConfigResponse' }, (m) => take(c, i, { type: 'HandleConfigResponse', m }))
+    .exhaustive();
 }
 
-/** A message comes in: the term first, then what the message says. One that nobody wants is dropped. */
+/** Adopts the term of a message and then handles it. A message from a stranger, or for another member, is dropped. */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
-  return inTurn(take(c, i, { type: 'UpdateTerm', t: m.term }), andThen(handle(c, i, m), settle(c, i)));
+  return inTurn(take(c, i, { type: 'UpdateTerm', t: m.term }), handle(c, i, m));
 }
 
-/** A read comes in. A member that is a majority by itself need not ask anybody whether it still leads. */
+/** Queues a read. A primary that is the only voter answers immediately, because it needs no confirmation. */
 function read(c: PullRaftConfig, i: string, r: string): Course {
   const alone = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : ignore;
   return andThen(take(c, i, { type: 'ClientRead', r }), inTurn(alone, settle(c, i)));
 }
 
-/** A primary shows that it is there; any other member asks once more, as its query may have been lost, or its source restarted. */
-function beat(c: PullRaftConfig, i: string): Course {
+/**
+ * A primary sends heartbeats. Any other member repeats its query, because the query may have been lost or its source may have restarted.
+ */
+function onHeartbeatTimeout(c: PullRaftConfig, i: string): Course {
   const lead = inTurn(take(c, i, { type: 'StartReadRound' }), heartbeats(c, i), settle(c, i));
-  return (run) => (run.state.state === 'Primary' ? lead : ask(c, i))(run);
+  return (run) => (run.state.state === 'Primary' ? lead : pull(c, i))(run);
 }
 
-/** What an event leads to. */
-function course(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
-  switch (event.type) {
-    case 'Receive':
-      return receive(c, i, event.m);
-    case 'ElectionTimeout':
-      return andThen(take(c, i, { type: 'Timeout' }), settle(c, i));
-    case 'HeartbeatTimeout':
-      return beat(c, i);
-    case 'ClientRequest':
-      return andThen(take(c, i, event), settle(c, i));
-    case 'ClientRead':
-      return read(c, i, event.r);
-    case 'TransferLeadership':
-      return c.servers.includes(event.j) ? take(c, i, { type: 'StepDown', j: event.j }) : ignore;
-  }
+// Membership changes.
+
+/** True if the event is a request for a membership change. */
+export function isChange(event: PullRaftEvent): event is MemberChange {
+  return event.type === 'AddLearner' || event.type === 'AddServer' || event.type === 'RemoveServer' || event.type === 'ChangeVoters';
 }
 
-/** What a member does when something happens to it. Deterministic, total, and without any effect but its result. */
-export function step(c: PullRaftConfig, i: string, state: RunningMember, event: PullRaftEvent): Taken {
-  return course(among(c, state), i, event)({ state, send: none(), taken: none() });
+/** Explains why the primary cannot begin any membership change now, or returns `undefined` if it can. */
+export function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): string | undefined {
+  if (s.wanted !== undefined) return 'the previous change is not complete yet';
+  if (!HasCommittedInTerm(s)) return 'it has committed nothing in its term yet';
+  // A configuration from an older term is no obstacle, because the change begins by stamping it with the current term.
+  const isUnconfirmed = s.config?.term === s.currentTerm && !ConfigIsHeld(s);
+  if (isUnconfirmed) return 'a majority has not confirmed yet who the members are';
+  return LogIsHeld(c, i, s) ? undefined : 'a majority of the voters has not reported yet what is committed';
 }
 
-/** The actions of the specification that an event leads to, in order. */
+/** A learner counts as caught up if it is at most this many full responses behind. Under load it is always somewhat behind. */
+const MAX_RESPONSES_BEHIND = 64;
+
+/** Returns the members after a change, or the reason why the primary refuses it. */
+function changed(c: PullRaftConfig, i: string, s: RunningMember, change: MemberChange): Members | string {
+  const { voters, learners } = ConfigOf(c, s);
+  const members = whyNotNow(c, i, s) ?? changeMembers({ voters, learners }, change, c.servers);
+  if (typeof members === 'string') return members;
+  const { index } = s.commitPoint;
+  const caughtUp = [...voters, ...Reported(c, i, s, index - MAX_RESPONSES_BEHIND * (c.maxEntries ?? 0))];
+  const behind = members.voters.find((j) => !caughtUp.includes(j));
+  return behind === undefined ? members : notCaughtUp(behind, { has: s.lastPosition[behind]?.index ?? 0, needs: index });
+}
+
+/** Explains why the primary refuses a change, or returns `undefined` if it accepts the change. */
+export function whyRefused(c: PullRaftConfig, i: string, s: RunningMember, change: MemberChange): string | undefined {
+  const members = changed(c, i, s, change);
+  return typeof members === 'string' ? members : undefined;
+}
+
+/**
+ * The next configuration on the way to `wanted`. This is `wanted` itself if the majorities overlap. Otherwise one voter is added or
+ * removed.
+ */
+export function nextMembers({ voters, learners }: Members, wanted: Members): Members {
+  if (Overlap(voters, wanted.voters)) return wanted;
+  const firstOf = (these: readonly string[], others: readonly string[]): readonly string[] =>
+    these.filter((j) => !others.includes(j)).slice(0, 1);
+  const hasTooMany = voters.length > wanted.voters.length;
+  const next = hasTooMany
+    ? voters.filter((j) => !firstOf(voters, wanted.voters).includes(j))
+    : [...voters, ...firstOf(wanted.voters, voters)].toSorted();
+  const rest = [...learners, ...wanted.learners, ...wanted.voters].filter((j) => !next.includes(j));
+  return { voters: next, learners: sortedSet(rest) };
+}
+
+/** Sends the configuration to `names`, and a heartbeat to every current member. */
+function announce(c: PullRaftConfig, i: string, names: readonly string[]): Course {
+  return (run) => {
+    const configs = names.map((j) => take(c, i, { type: 'SendConfig', j }));
+    const beats = allMembers(ConfigOf(c, run.state)).map((j) => take(c, i, { type: 'Heartbeat', j }));
+    return inTurn(...configs, ...beats)(run);
+  };
+}
+
+function allMembers({ voters, learners }: Members): readonly string[] {
+  return [...voters, ...learners];
+}
+
+function withoutWanted({ wanted: _, ...state }: RunningMember): RunningMember {
+  return state;
+}
+
+/** Takes the next step of a membership change. It also lets a new primary stamp its configuration with its term. */
+function advanceChange(c: PullRaftConfig, i: string): Course {
+  return (run) => {
+    const { state } = run;
+    const { wanted } = state;
+    if (wanted === undefined && state.config === undefined) return run;
+    if (state.state !== 'Primary') return wanted === undefined ? run : { ...run, state: withoutWanted(state) };
+    const config = ConfigOf(c, state);
+    const brought = andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, allMembers(config)))(run);
+    if (brought !== run || wanted === undefined) return brought;
+    const { voters, learners } = config;
+    if (compare([voters, learners], [wanted.voters, wanted.learners]) === 0) {
+      if (!ConfigIsHeld(state)) return run;
+      // A primary that has removed itself hands over to a voter that has its whole log.
+      return voters.includes(i)
+        ? { ...run, state: withoutWanted(state) }
+        : inTurn(...voters.map((j) => take(c, i, { type: 'StepDown', j })))(run);
+    }
+    const next = nextMembers(config, wanted);
+    const told = [...new Set([...allMembers(config), ...allMembers(next)])];
+    return andThen(take(c, i, { type: 'Reconfigure', wanted: next }), announce(c, i, told))(run);
+  };
+}
+
+/** Repeats `advanceChange` until the primary has to wait for other members. */
+function advanceChangeFully(c: PullRaftConfig, i: string): Course {
+  const once = advanceChange(c, i);
+  return (run) => {
+    let [before, after] = [run, once(run)];
+    while (after !== before) [before, after] = [after, once(after)];
+    return after;
+  };
+}
+
+/**
+ * Handles a configuration. A primary does not adopt it. If the primary still has the first configuration, it stamps that one with its
+ * term, which overrides the change that an earlier primary left unfinished.
+ */
+function receiveConfig(c: PullRaftConfig, i: string, m: ConfigRequest): Course {
+  const override = andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, c.voters));
+  return inTurn(take(c, i, { type: 'HandleConfigRequest', m }), (run) => (run.state.config === undefined ? override(run) : run));
+}
+
+/** Records the requested members, unless the change is refused. `advanceChange` then carries it out. */
+function requestChange(c: PullRaftConfig, i: string, change: MemberChange): Course {
+  return (run) => {
+    const wanted = changed(c, i, run.state, change);
+    if (typeof wanted === 'string') return run;
+    const after = advanceChangeFully(c, i)({ ...run, state: { ...run.state, wanted } });
+    // A change that cannot begin immediately is refused too.
+    return after.taken.length === 0 ? run : after;
+  };
+}
+
+/**
+ * Runs after each event once the membership has changed. A primary resends its configuration until every member has confirmed it. A member
+ * sends its configuration to a candidate with an older one, and to a primary whose configuration it has not received yet. A member without
+ * a vote cannot run for election, so its election timeout only makes it forget the primary.
+ */
+function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
+  return (run) => {
+    const { config, state, currentTerm, heldBy = none() } = run.state;
+    if (config === undefined) return run;
+    const sendTo = (names: readonly string[]): Taken => inTurn(...names.map((j) => take(c, i, { type: 'SendConfig', j })))(run);
+    const replyIf = (isNeeded: boolean, j: string): Taken => (isNeeded && c.servers.includes(j) ? sendTo([j]) : run);
+    return match(event)
+      .with({ type: 'HeartbeatTimeout' }, () => (state === 'Primary' ? sendTo(allMembers(config).filter((j) => !heldBy.includes(j))) : run))
+      .with({ type: 'ElectionTimeout' }, () => (config.voters.includes(i) ? run : { ...run, state: { ...run.state, primary: undefined } }))
+      .with({ type: 'Receive', m: { type: 'RequestVoteRequest' } }, ({ m }) => replyIf(NewerConfig(config, Id(m.config)), m.from))
+      .with({ type: 'Receive', m: { type: 'HeartbeatRequest' } }, ({ m }) =>
+        replyIf(m.term === currentTerm && config.term < currentTerm, m.from),
+      )
+      .otherwise(() => run);
+  };
+}
+
+// Events.
+
+/** The actions that an event causes directly. */
+function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
+  return match(event)
+    .with({ type: 'Receive' }, ({ m }) => receive(c, i, m))
+    .with({ type: 'ClientRequest' }, (request) => andThen(take(c, i, request), settle(c, i)))
+    .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
+    .with({ type: 'ElectionTimeout' }, () => andThen(take(c, i, { type: 'Timeout' }), settle(c, i)))
+    .with({ type: 'HeartbeatTimeout' }, () => onHeartbeatTimeout(c, i))
+    .with({ type: 'TransferLeadership' }, ({ j }) => (c.servers.includes(j) ? take(c, i, { type: 'StepDown', j }) : ignore))
+    .with({ type: 'TakeSnapshot' }, (snapshot) => take(c, i, snapshot))
+    .when(isChange, (change) => requestChange(c, i, change))
+    .exhaustive();
+}
+
+/** Applies one event to a running member. It is a pure function, and accepts any event in any state. */
+export function step(constants: PullRaftConfig, i: string, state: RunningMember, event: PullRaftEvent): Taken {
+  const c = among(constants, state);
+  return inTurn(actionsForEvent(c, i, event), spreadConfig(c, i, event), advanceChangeFully(c, i))({ state, send: none(), taken: none() });
+}
+
+/** The actions of the specification that an event causes, in order. */
 export function plan(c: PullRaftConfig, i: string, state: RunningMember, event: PullRaftEvent): readonly PullRaftInput[] {
   return step(c, i, state, event).taken;
 }
 
-/** A member that has just started. */
 function started(s: PullRaftState): RunningMember {
   return { ...s, primary: undefined, waiting: none() };
 }
 
-/** A running member as a protocol whose steps are actions: what a trace is told of a step in between. */
+/** A running member as a `Protocol` with one action per step. Trace logs use it to find the states between the actions of an event. */
 export const runningProtocol: Protocol<PullRaftConfig, RunningMember, PullRaftInput, PullRaftMessage, PullRaftDurable> = {
   init: (c, i) => started(protocol.init(c, i)),
-  step: act,
+  step: (c, i, s, input) => running(s, protocol.step(c, i, s, input)),
   durable: protocol.durable,
   restart: (c, i, d) => started(protocol.restart(c, i, d)),
-};
-
-/** An event of the whole system: which member it happens to. */
-export type PullRaftStepAction = ({ readonly i: string } & PullRaftEvent) | { readonly type: 'Restart'; readonly i: string };
-
-const stepProtocol: Protocol<PullRaftConfig, RunningMember, PullRaftEvent, PullRaftMessage, PullRaftDurable> = {
-  ...runningProtocol,
-  step: (c, i, s, event) => unlessIdle(s, step(c, i, s, event)),
-};
-
-/** Every event that needs no message. */
-function events(c: PullRaftModelConfig): readonly PullRaftStepAction[] {
-  const { servers, values, reads, bounds } = c;
-  const kinds = ['ElectionTimeout', 'HeartbeatTimeout'] as const;
-  return [
-    ...servers.flatMap((i) => kinds.map((type) => ({ type, i }))),
-    ...servers.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
-    ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
-    ...servers.flatMap((i) => servers.map((j) => ({ type: 'TransferLeadership', i, j }) as const)),
-    ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
-  ];
-}
-
-/** A message comes to the member that it is for; the answer to a read is for a client. */
-export function deliveries<M extends { readonly to?: string | undefined }>(
-  _: PullRaftModelConfig,
-  m: M,
-): readonly { readonly type: 'Receive'; readonly i: string; readonly m: M }[] {
-  return m.to === undefined ? none() : [{ type: 'Receive', i: m.to, m }];
-}
-
-/** Running members as a whole system: the same network, and events for actions. */
-export const pullRaftStep: Assembly<
-  PullRaftModelConfig,
-  RunningMember,
-  PullRaftEvent,
-  PullRaftMessage,
-  PullRaftDurable,
-  PullRaftStepAction
-> = {
-  protocol: stepProtocol,
-  network: 'set',
-  processes: (c) => c.servers,
-  actions: events,
-  deliveries,
-  move: (_, action) => moveOf(action),
 };

@@ -1,71 +1,50 @@
-import type { List, Observed, System } from '../core/index.ts';
+import type { List, Observed, Outcome, System } from '../core/index.ts';
 
 /**
- * The data of pull-based Raft: what spec/pull-raft/PullRaft.tla declares, with its names. How the state of the code corresponds to
- * the variables of the specification, where `s` is an `ObservedPullRaft`:
+ * The data of pull-based Raft, under the names of spec/pull-raft/PullRaft.tla. In an `ObservedPullRaft` named `s`, the variable `x[i]` of
+ * the specification is `s.processes[i].x`, `msgs` is `s.network`, and the history variables are in `s.history`. The constants are in
+ * `PullRaftConfig`. The code represents some values differently:
  *
- * | PullRaft.tla      | code                              | where they differ in form                                  |
- * |-------------------|-----------------------------------|------------------------------------------------------------|
- * | `currentTerm[i]`  | `s.processes[i].currentTerm`      |                                                            |
- * | `votedFor[i]`     | `s.processes[i].votedFor`         | `Nil` is `undefined`                                       |
- * | `log[i]`          | `s.processes[i].log`              | from 0, so that index `k` stands at `k - 1`, or, behind a snapshot, at `k - 1 - base` |
- * | `base[i]`         | `s.processes[i].snapshot`         | its position has it; PullRaftInitialSync.tla |
- * | `rollbackId[i]`   | `s.processes[i].rollbackId`       |                                                            |
- * | `config[i]`       | `s.processes[i].config`           | the first one is not there; PullRaftReconfig.tla           |
- * | `heldBy[i]`       | `s.processes[i].heldBy`           | there with `config`                                        |
- * | `state[i]`        | `s.processes[i].state`            |                                                            |
- * | `votesGranted[i]` | `s.processes[i].votesGranted`     | a set of members: here sorted, none twice                  |
- * | `syncSource[i]`   | `s.processes[i].syncSource`       | `Nil` is `undefined`                                       |
- * | `cursor[i]`       | `s.processes[i].cursor`           |                                                            |
- * | `commitPoint[i]`  | `s.processes[i].commitPoint`      |                                                            |
- * | `lastPosition[i]` | `s.processes[i].lastPosition`     |                                                            |
- * | `reading[i]`      | `s.processes[i].reading`          | sets: here sorted, none twice                              |
- * | `msgs`            | `s.network`                       | a set of messages: here sorted, none twice                 |
- * | `elections`       | `s.history.elections`             | a set: here sorted, none twice                             |
- * | `written`         | `s.history.written`               | from 0, so that term `t` stands at `t - 1`                 |
- * | `committed`       | `s.history.committed`             | from 0                                                     |
- * | `asked`           | `s.history.asked`                 |                                                            |
- *
- * A message is the record of the same fields. What is `Nil` in it is not there: a no-op has no `value`, the answer of a member
- * without a sync source has no `syncSource`, and a `ReadResponse`, which goes to a client, has no `to`. Constants of the
- * specification are in the configuration.
+ * - A set is a sorted array without duplicates.
+ * - `Nil` is `undefined`. In a message the field is omitted, as with the `value` of a no-op.
+ * - Arrays count from 0, so the entry with index `k` is `log[k - 1]`, or `log[k - 1 - base]` after a snapshot.
+ * - `base[i]` of PullRaftInitialSync.tla is the index of the snapshot's position, or 0 without a snapshot.
+ * - `config` and `heldBy` of PullRaftReconfig.tla are omitted while the member has the first configuration.
  */
 
-/** The number of a term; 0 is before the first. */
+/** A term number. Term 0 precedes the first election. */
 export type Term = number;
 
-/** A place in the log, from 1; 0 is before the first. */
+/** A log index. The first entry has index 1. */
 export type Index = number;
 
-/** A command of a client. */
+/** A client's command. */
 export type Value = string;
 
-/** `Entry(t, value)`: a command of a client, or, without a value, the no-op of a new primary. */
+/** `Entry(t, value)`: a client's command. An entry without a value is the no-op of a new primary. */
 export interface Entry {
   readonly term: Term;
   readonly value?: Value;
 }
 
-/** `Position(t, index)`: where an entry stands, with its term (mongo: an OpTime). */
+/** `Position(t, index)`: the term and index of an entry. MongoDB calls this an OpTime. */
 export interface Position {
   readonly term: Term;
   readonly index: Index;
 }
 
-/** What one member knows of each member's position. */
+/** The last known position of each member. */
 export type PositionMap = Readonly<Record<string, Position>>;
 
-/**
- * What a member has in place of the entries up to a position (PullRaftInitialSync.tla). What is not there stands for none.
- */
+/** Replaces a member's log entries up to a position (PullRaftInitialSync.tla). */
 export interface PullRaftSnapshot {
-  /** The position of the last of them. */
+  /** The position of the last entry that the snapshot covers. */
   readonly position: Position;
-  /** What they have made: a state machine, as texts. */
+  /** The state machine at that position, serialized as strings. */
   readonly machine: readonly string[];
 }
 
-/** Which configuration it is: the later term is the newer one, and then the later version. */
+/** Identifies a configuration. Configurations are ordered by term, and then by version. */
 export interface ConfigId {
   readonly version: number;
   readonly term: Term;
@@ -74,27 +53,27 @@ export interface ConfigId {
 /** The members of a configuration. Both lists are sorted. */
 export interface Members {
   readonly voters: readonly string[];
-  /** They get the log, and have no vote. */
+  /** Learners replicate the log but do not vote. */
   readonly learners: readonly string[];
 }
 
-/** Who the members are, beside the log, with the term of the primary that made it (PullRaftReconfig.tla). */
+/** A configuration, which is stored outside the log. Its term is the term of the primary that made it (PullRaftReconfig.tla). */
 export interface MemberConfig extends ConfigId, Members {}
 
 /** `reading[i]`: the reads that wait on a primary. */
 export interface Reading {
-  /** Those that came since the last round began. */
+  /** The reads that arrived since the current round began. */
   readonly queue: readonly string[];
-  /** Those that this round confirms. */
+  /** The reads that the current round confirms. */
   readonly batch: readonly string[];
   readonly round: number;
-  /** Who has confirmed that the primary still leads. */
+  /** The members that have confirmed in this round that the primary still leads. */
   readonly acks: readonly string[];
 }
 
-/** The bounds of a model. In reality there are none. */
+/** The bounds that make a model finite. A real server has none. */
 export interface PullRaftBounds {
-  /** `Electable`: the members that may stand in each term, from term 1. */
+  /** `Electable`: the members that may run for election in each term, starting with term 1. */
   readonly electable: readonly (readonly string[])[];
   /** `SyncFrom`: the members from which each may pull. */
   readonly syncFrom: Readonly<Record<string, readonly string[]>>;
@@ -104,11 +83,11 @@ export interface PullRaftBounds {
   readonly successor: readonly string[];
   /** The last index that a client's request may get. */
   readonly maxIndex: Index;
-  /** `Compacting`: the members that may take snapshots; absent: all. */
+  /** `Compacting`: the members that may take snapshots. The default is all members. */
   readonly compacting?: readonly string[];
-  /** `Wanted`: the members for which a primary may be asked; absent: none. */
+  /** `Wanted`: the memberships that an operator may request. The default is none. */
   readonly wanted?: readonly Members[];
-  /** How often the members may change, and one. */
+  /** `MaxVersion`: the highest version of a configuration. The first configuration has version 1. */
   readonly maxVersion?: number;
 }
 
@@ -116,26 +95,26 @@ export interface PullRaftBounds {
 export interface PullRaftConfig {
   /** `Server`: the members of the replica set. */
   readonly servers: readonly string[];
-  /** `Voter`: those that vote; the others replicate and report, but are not counted. Where members change, those that vote at first. */
+  /** `Voter`: the voters of the first configuration. The other members replicate the log, but do not count towards a quorum. */
   readonly voters: readonly string[];
-  /** To whom a running primary sends heartbeats; absent: to all servers. */
+  /** The members that receive a running primary's heartbeats. The default is all servers. */
   readonly members?: readonly string[];
-  /** UpdatePosition carries the sender's term (SERVER-22136). Without it, what is committed can be lost: it is there to show that. */
+  /** UpdatePosition carries the sender's term (SERVER-22136). Turn this off only to see how committed entries get lost. */
   readonly positionTerm: boolean;
-  /** A member ignores what comes from a sync source of an older term; the paper does not ask for that. */
+  /** A member ignores responses from a sync source in an older term. The paper does not require this. */
   readonly sourceTermChecked: boolean;
-  /** A member may pull from one that is not primary. */
+  /** A member may pull from a secondary. */
   readonly chaining: boolean;
   /** A member asks whether it would be elected before it raises its term. */
   readonly dryRun: boolean;
-  /** A query may be continued after the last entry that it brought, without comparing again. */
+  /** A member may continue a query after the last entry that it received, without comparing the logs again. */
   readonly cursor: boolean;
-  /** `MaxEntries`: how many new entries one response carries at most; without it, all that there are. */
+  /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
   readonly bounds?: PullRaftBounds;
 }
 
-/** All the constants: also what clients ask for. */
+/** The constants of a model, which include the clients' requests. */
 export interface PullRaftModelConfig extends PullRaftConfig {
   readonly bounds: PullRaftBounds;
   readonly values: readonly Value[];
@@ -143,33 +122,33 @@ export interface PullRaftModelConfig extends PullRaftConfig {
   readonly reads: readonly string[];
 }
 
-/** What a member must find again after a crash: `durableVars`. */
+/** `durableVars`: the state that must survive a crash. */
 export interface PullRaftDurable {
   readonly currentTerm: Term;
   readonly votedFor: string | undefined;
   readonly log: List<Entry>;
   /** How many entries the member has ever rolled back. */
   readonly rollbackId: number;
-  /** What stands for the entries before those in the log. */
+  /** Covers the entries that precede `log`. */
   readonly snapshot?: PullRaftSnapshot;
-  /** Who the members are; absent: those of the first configuration, as nothing has changed them. */
+  /** The current configuration. It is omitted while the member has the first one. */
   readonly config?: MemberConfig;
 }
 
 export type Role = 'Secondary' | 'DryRunCandidate' | 'Candidate' | 'Primary';
 
-/** One member. */
+/** The state of one member. */
 export interface PullRaftState extends PullRaftDurable {
   readonly state: Role;
   readonly votesGranted: readonly string[];
   /** The member from which this one pulls, and to which it reports. */
   readonly syncSource: string | undefined;
-  /** The source's rollbackId when entries were last compared with it, or -1: nothing to continue. */
+  /** The source's `rollbackId` when the logs were last compared, or -1 if there is no query to continue. */
   readonly cursor: number;
   readonly commitPoint: Position;
   readonly lastPosition: PositionMap;
   readonly reading: Reading;
-  /** Who has confirmed, in the term of `config`, that it has that; there with it. */
+  /** The members that have confirmed, in the term of `config`, that they have `config`. It is present whenever `config` is. */
   readonly heldBy?: readonly string[];
 }
 
@@ -181,7 +160,7 @@ export interface RequestVoteRequest {
   readonly term: Term;
   readonly dryRun: boolean;
   readonly position: Position;
-  /** Which configuration the candidate has; absent: the first one. */
+  /** The candidate's configuration. It is omitted for the first configuration. */
   readonly config?: ConfigId;
 }
 
@@ -194,7 +173,7 @@ export interface RequestVoteResponse {
   readonly voteGranted: boolean;
 }
 
-/** A query for the entries from an index on, or for those after it. It carries no term. */
+/** Asks for the entries from `index` on, or after `index` if `exclusive` is set. It carries no term. */
 export interface PullEntriesRequest {
   readonly type: 'PullEntriesRequest';
   readonly to: string;
@@ -204,7 +183,7 @@ export interface PullEntriesRequest {
   readonly exclusive: boolean;
 }
 
-/** The entries, if the source has any there, and what it says of itself; `index` and `exclusive` say what it answers. */
+/** The requested entries and the source's metadata. `index` and `exclusive` repeat the request. */
 export interface PullEntriesResponse {
   readonly type: 'PullEntriesResponse';
   readonly to: string;
@@ -218,11 +197,11 @@ export interface PullEntriesResponse {
   readonly rollbackId: number;
   readonly primary: boolean;
   readonly syncSource?: string;
-  /** In place of entries: the source no longer has those that it was asked for. */
+  /** Is sent instead of entries if the source has compacted the requested ones. */
   readonly snapshot?: PullRaftSnapshot;
 }
 
-/** What the sender knows of everybody's position. Without `positionTerm` its term is 0. */
+/** Reports the last known position of every member. Its term is 0 if `positionTerm` is off. */
 export interface UpdatePositionRequest {
   readonly type: 'UpdatePositionRequest';
   readonly to: string;
@@ -231,7 +210,7 @@ export interface UpdatePositionRequest {
   readonly positions: PositionMap;
 }
 
-/** A heartbeat, or the answer to one; `round` is the round of reads that the primary is confirming. */
+/** A heartbeat or its response. `round` is the round of reads that the primary is confirming. */
 export interface HeartbeatMessage<T extends 'HeartbeatRequest' | 'HeartbeatResponse'> {
   readonly type: T;
   readonly to: string;
@@ -246,7 +225,7 @@ export type HeartbeatRequest = HeartbeatMessage<'HeartbeatRequest'>;
 
 export type HeartbeatResponse = HeartbeatMessage<'HeartbeatResponse'>;
 
-/** The primary that stepped down asks its successor to stand at once. */
+/** A primary that has stepped down asks its successor to run for election immediately. */
 export interface StepUpRequest {
   readonly type: 'StepUpRequest';
   readonly to: string;
@@ -254,7 +233,7 @@ export interface StepUpRequest {
   readonly term: Term;
 }
 
-/** A member says which configuration it has (PullRaftReconfig.tla). Before the first change nobody does. */
+/** Carries the sender's configuration (PullRaftReconfig.tla). The first configuration is never sent. */
 export interface ConfigRequest {
   readonly type: 'ConfigRequest';
   readonly to: string;
@@ -263,7 +242,7 @@ export interface ConfigRequest {
   readonly config: MemberConfig;
 }
 
-/** Which one the receiver has after that. */
+/** Names the configuration that a member has after it has handled a `ConfigRequest`. */
 export interface ConfigResponse {
   readonly type: 'ConfigResponse';
   readonly to: string;
@@ -272,7 +251,7 @@ export interface ConfigResponse {
   readonly config: ConfigId;
 }
 
-/** What a client gets for a read: what is committed up to this index. */
+/** Tells a client that its read may be served from the entries up to `index`. */
 export interface ReadResponse {
   readonly type: 'ReadResponse';
   readonly to?: undefined;
@@ -282,7 +261,7 @@ export interface ReadResponse {
   readonly index: Index;
 }
 
-/** What members send each other. */
+/** A message from one member to another. */
 export type MemberMessage =
   | RequestVoteRequest
   | RequestVoteResponse
@@ -291,51 +270,56 @@ export type MemberMessage =
   | UpdatePositionRequest
   | HeartbeatRequest
   | HeartbeatResponse
-  | StepUpRequest;
+  | StepUpRequest
+  | ConfigRequest
+  | ConfigResponse;
 
-/** `Messages` of the specification. */
+/** Every message of the protocol. */
 export type PullRaftMessage = MemberMessage | ReadResponse;
 
-/** History: who was elected in which term. */
+/** Records that a member was elected in a term. */
 export interface Election {
   readonly term: Term;
   readonly primary: string;
 }
 
-/** History: an entry that was committed, with the term of the primary that committed it. */
+/** Records a committed entry, with the term of the primary that committed it. */
 export interface CommittedEntry {
   readonly entry: Entry;
   readonly term: Term;
 }
 
-/** The history variables: what the properties speak of, and no member knows. */
+/** The history variables. Properties refer to them, but no member can read them. */
 export interface PullRaftHistory {
   readonly elections: readonly Election[];
-  /** The log of each term's primary, from term 1, with all that it wrote. */
+  /** The longest log of each term's primary, starting with term 1. */
   readonly written: readonly (readonly Entry[])[];
   readonly committed: readonly CommittedEntry[];
-  /** How much was committed when each read was asked for, or -1 before that. */
+  /** The number of committed entries when each read was requested, or -1 if it has not been requested yet. */
   readonly asked: Readonly<Record<string, number>>;
 }
 
 export type PullRaftSystem = System<PullRaftState, PullRaftMessage>;
 
-/** A whole system with its history: a state of the specification. */
+/** A whole system with its history, which corresponds to a state of the specification. */
 export type ObservedPullRaft = Observed<PullRaftSystem, PullRaftHistory>;
 
-// What can happen: to one member, as its inputs, and to the whole system, as the actions of the specification.
-
-/** What a member does of itself, or for a client. */
-type Act =
+/** An input that is not a message: a timeout, a request, or a step that the member takes by itself. */
+type LocalInput =
   | { readonly type: 'Timeout' | 'BecomeCandidate' | 'BecomePrimary' }
   | { readonly type: 'UpdateTerm'; readonly t: Term }
   | { readonly type: 'WriteFirstEntry' | 'PullEntries' | 'GetMore' | 'UpdatePosition' | 'AdvanceCommitPoint' }
   | { readonly type: 'ClientRequest'; readonly v: Value }
   | { readonly type: 'ChooseSyncSource' | 'Heartbeat' | 'StepDown'; readonly j: string }
   | { readonly type: 'ClientRead'; readonly r: string }
-  | { readonly type: 'StartReadRound' | 'AnswerReads' };
+  | { readonly type: 'StartReadRound' | 'AnswerReads' }
+  /** A server passes its serialized state machine as `machine`. Without it, the snapshot contains the entries themselves. */
+  | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
+  | { readonly type: 'BringConfig' }
+  | { readonly type: 'Reconfigure'; readonly wanted: Members }
+  | { readonly type: 'SendConfig'; readonly j: string };
 
-/** An input that is a message, for the action that handles it. The answer of a sync source is for one of three. */
+/** An input that delivers a message to an action that handles it. */
 export type Delivery =
   | { readonly type: 'HandleRequestVoteRequest'; readonly m: RequestVoteRequest }
   | { readonly type: 'HandleRequestVoteResponse'; readonly m: RequestVoteResponse }
@@ -344,16 +328,22 @@ export type Delivery =
   | { readonly type: 'HandleUpdatePositionRequest'; readonly m: UpdatePositionRequest }
   | { readonly type: 'HandleHeartbeatRequest'; readonly m: HeartbeatRequest }
   | { readonly type: 'HandleHeartbeatResponse'; readonly m: HeartbeatResponse }
-  | { readonly type: 'HandleStepUpRequest'; readonly m: StepUpRequest };
+  | { readonly type: 'HandleStepUpRequest'; readonly m: StepUpRequest }
+  | { readonly type: 'InitialSync'; readonly m: PullEntriesResponse }
+  | { readonly type: 'HandleConfigRequest'; readonly m: ConfigRequest }
+  | { readonly type: 'HandleConfigResponse'; readonly m: ConfigResponse };
 
-/** What one member can be asked to do. The type says which action of the specification that is, the rest are its parameters. */
-export type PullRaftInput = Act | Delivery;
+/** Every input of one member. `type` names an action of the specification, and the other fields are its parameters. */
+export type PullRaftInput = LocalInput | Delivery;
 
 /**
- * An action of the whole system: the names of the specification, for the action and for its parameters. Where the specification
- * says that there is a message, the action also carries it: there may be several, and each is a step of its own.
+ * An action of the whole system, in which member `i` acts. An action that handles a message from `j` also carries the message, because
+ * several may be in flight and each gives a different step.
  */
 export type PullRaftAction =
-  | ({ readonly i: string } & Act)
+  | ({ readonly i: string } & LocalInput)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };
+
+/** The result of an action: the member's next state and the messages to send, or `undefined` if the action is not enabled. */
+export type PullRaftOutcome = Outcome<PullRaftState, PullRaftMessage>;

@@ -153,12 +153,12 @@ describe.each([
 describe('pull-based Raft', () => {
   const pairs = ['RequestVote', 'PullEntries', 'Heartbeat', 'Config'].flatMap((name) => [`${name}Request`, `${name}Response`]);
   const options = { positionTerm: true, sourceTermChecked: false, chaining: true, dryRun: true, cursor: true };
-  testRoundTrips<pullRaft.PullRaftConfig, pullRaft.RunningMember, pullRaft.members.Message, pullRaft.PullRaftDurable>(
+  testRoundTrips<pullRaft.PullRaftConfig, pullRaft.RunningMember, pullRaft.PullRaftMessage, pullRaft.PullRaftDurable>(
     {
       config: (servers, voters) => ({ servers, voters, members: voters, ...options }),
-      protocol: pullRaft.membersStep.runningProtocol,
-      step: pullRaft.membersStep.step,
-      decode: (x) => pullRaft.decode(x) ?? pullRaft.decodeConfig(x),
+      protocol: pullRaft.runningProtocol,
+      step: pullRaft.step,
+      decode: pullRaft.decode,
       decodeDurable: pullRaft.decodeDurable,
       log: (s) => s.log,
       leads: (s) => s.state === 'Primary',

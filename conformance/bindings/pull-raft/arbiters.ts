@@ -1,12 +1,12 @@
-/** Arbiters, and members that may not stand: spec/pull-raft/PullLogArbiters.tla and src/pull-raft/arbiters.ts. */
+/** Binds src/pull-raft/arbiters.ts to spec/pull-raft/PullLogArbiters.tla. */
 import { at, none } from '../../../src/core/index.ts';
 import { arbiters, type reconfig } from '../../../src/pull-raft/index.ts';
 import { type Binding, ofPart, type Plain, type SpecStep } from '../../lockstep/binding.ts';
 import { asNames } from '../../lockstep/tla.ts';
 import { renamed } from '../common/systems.ts';
-import { membersOf, pullRaftReconfigBinding, type ReconfigVariable, reconfigConfig } from './parts.ts';
+import { membersOf, pullRaftReconfigBinding, type ReconfigVariable, reconfigConfig } from './reconfig.ts';
 
-/** What an action of the code is there. Those that are not named have nothing to do with arbiters. */
+/** The specification's names for the code's actions. It groups all other actions as `AsBefore`. */
 const NAMES = {
   BecomePrimary: 'Elect',
   Pull: 'PullData',
@@ -18,7 +18,7 @@ const NAMES = {
 
 type Name = (typeof NAMES)[keyof typeof NAMES] | 'AsBefore';
 
-/** An action of the code under the name that it has in the specification. */
+/** An action of the code, under its name in the specification. */
 interface Named {
   readonly type: Name;
   readonly action: arbiters.Action;
@@ -33,7 +33,7 @@ function arbitersConfig(constant: (name: string) => Plain): arbiters.ArbitersCon
   return { ...reconfigConfig(constant), arbiters: asNames(constant('Arbiter')) };
 }
 
-/** @param own the module with the code to check, which may be a mutant */
+/** @param own the module under test, which may be a mutant */
 export function pullRaftArbitersBinding(
   own: typeof arbiters = arbiters,
 ): Binding<reconfig.ReplicaSet, Named, ReconfigVariable | 'candidates'> {
@@ -76,7 +76,7 @@ export function pullRaftArbitersBinding(
       };
     },
     source: (name) => {
-      if (name === 'AsBefore') return { file: 'src/pull-raft/reconfig.ts', name: 'next' };
+      if (name === 'AsBefore') return { file: 'src/pull-raft/reconfig.ts', name: 'transition' };
       if (name === 'TakeCandidates') return { file: 'src/pull-raft/reconfig.ts', name: 'TakeConfig' };
       return { file: 'src/pull-raft/arbiters.ts', name };
     },

@@ -1,24 +1,26 @@
-import { at, items, type List, type Model, type Observed, type System } from '../../../src/core/index.ts';
-import * as code from '../../../src/pull-raft/index.ts';
-import {
-  type CommittedEntry,
-  type ConfigId,
-  type Election,
-  type Entry,
-  type ObservedPullRaft,
-  type Position,
-  type PositionMap,
-  type PullRaftAction,
-  type PullRaftConfig,
-  type PullRaftHistory,
-  type PullRaftMessage,
-  type PullRaftModelConfig,
-  type PullRaftSnapshot,
-  type PullRaftState,
-  pullRaft,
-  pullRaftObserver,
-  type Reading,
+/** Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this mapping of states and messages. */
+import { match } from 'ts-pattern';
+import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
+import type {
+  CommittedEntry,
+  ConfigId,
+  CoreAction,
+  Election,
+  Entry,
+  MemberConfig,
+  ObservedPullRaft,
+  Position,
+  PositionMap,
+  PullRaftAction,
+  PullRaftDurable,
+  PullRaftInput,
+  PullRaftMessage,
+  PullRaftModelConfig,
+  PullRaftSnapshot,
+  PullRaftState,
+  Reading,
 } from '../../../src/pull-raft/index.ts';
+import * as code from '../../../src/pull-raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
@@ -33,20 +35,18 @@ import { asMap, asNames, asNumber, asSets, type Tla, type TlaValue } from '../..
 import { rememberingModel } from '../../system/model.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
+import { readsModels } from './reads.ts';
 
-/** Pull-based Raft: spec/pull-raft/PullRaft.tla and src/pull-raft, variable by variable and action by action. */
+/** The module under test, which is src/pull-raft or a mutant of it. */
+export type Code = typeof code;
 
 type PullRaftHelper = Helper<PullRaftState, PullRaftMessage>;
 
-/** @param own the module with the functions, which may be a mutant */
-export function pullRaftHelpers(
-  t: Tla,
-  c: PullRaftConfig,
-  v: Values & { readonly message: (m: PullRaftMessage) => TlaValue },
-  own: typeof import('../../../src/pull-raft/index.ts'),
-): Readonly<Record<string, PullRaftHelper>> {
-  const { ofProcess, ofMessage, ofSets } = asked<PullRaftState, PullRaftMessage>(t, v.message);
-  /** Of two positions that the member knows: each that was reported to it, and what it knows to be committed. */
+/** The operators that both sides define. A report evaluates them to find the cause of a difference. */
+export function pullRaftHelpers(t: Tla, c: PullRaftModelConfig, own: Code): Readonly<Record<string, PullRaftHelper>> {
+  const v = values(t, c);
+  const { ofProcess, ofMessage, ofSets } = asked<PullRaftState, PullRaftMessage>(t, message(t, v));
+  /** Applies `is` to the member's commit point and each position that it knows, in both orders. */
   const ofPositions =
     (is: (p: Position, q: Position) => TlaValue): PullRaftHelper =>
     (s, { i }) => {
@@ -71,10 +71,10 @@ export function pullRaftHelpers(
   };
 }
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
-type Table = Refinement<ObservedPullRaft, PullRaftAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
+/** A table that lacks a variable or an action of the specification does not compile. */
+type Table = Refinement<ObservedPullRaft, CoreAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
-/** The constants of the specification, as the code wants them. */
+/** Reads the model's constants into the code's configuration. */
 export function pullRaftConfig(constant: (name: string) => Plain): PullRaftModelConfig {
   return {
     servers: asNames(constant('Server')),
@@ -98,32 +98,27 @@ export function pullRaftConfig(constant: (name: string) => Plain): PullRaftModel
   };
 }
 
-/** What the values of the code are in the specification. What is shared by identity is built once. */
+/** Converts the code's values to TLA+ values. Each object is converted only once. */
 interface Values {
   readonly name: (x: string | undefined) => TlaValue;
   readonly names: (x: readonly string[]) => TlaValue;
   readonly entry: (x: Entry) => TlaValue;
   readonly log: (x: List<Entry>) => TlaValue;
-  /** The entries that a snapshot stands for. */
+  /** The entries that a snapshot covers. */
   readonly snapshot: (x: PullRaftSnapshot) => TlaValue;
   readonly position: (x: Position) => TlaValue;
   readonly positions: (x: PositionMap) => TlaValue;
   readonly reading: (x: Reading) => TlaValue;
-  /** Which configuration it is (PullRaftReconfig.tla). */
   readonly configId: (x: ConfigId) => TlaValue;
+  readonly config: (x: MemberConfig) => TlaValue;
 }
 
-/** What a snapshot has in a model: the entries themselves. */
+/** In a model, a snapshot contains the entries themselves, as JSON. */
 function entriesIn({ machine }: PullRaftSnapshot): readonly Entry[] {
   return machine.map((text): Entry => JSON.parse(text));
 }
 
-/** Which configuration it is, as a value of PullRaftReconfig.tla. */
-export function configIdOf(t: Tla): (x: ConfigId) => TlaValue {
-  return t.cached(({ version, term }: ConfigId) => t.record({ version: t.int(version), term: t.int(term) }));
-}
-
-function values(t: Tla, { servers }: PullRaftModelConfig): Values {
+export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
   const nil = t.model('Nil');
   const name = (x: string | undefined): TlaValue => (x === undefined ? nil : t.model(x));
   const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
@@ -140,45 +135,46 @@ function values(t: Tla, { servers }: PullRaftModelConfig): Values {
     reading: t.cached((x: Reading) =>
       t.record({ queue: names(x.queue), batch: names(x.batch), round: t.int(x.round), acks: names(x.acks) }),
     ),
-    configId: configIdOf(t),
+    configId: t.cached((x: ConfigId) => t.record({ version: t.int(x.version), term: t.int(x.term) })),
+    config: t.cached((x: MemberConfig) =>
+      t.record({ voters: names(x.voters), learners: names(x.learners), version: t.int(x.version), term: t.int(x.term) }),
+    ),
   };
 }
 
-/** A message as the record of the specification. */
+/** Converts a message to the specification's record. */
 function message(t: Tla, v: Values): (m: PullRaftMessage) => TlaValue {
-  return t.cached((m: PullRaftMessage) => {
-    const head = { type: t.str(m.type), to: v.name(m.to), from: t.model(m.from), term: t.int(m.term) };
-    switch (m.type) {
-      case 'RequestVoteRequest':
-        return t.record({
-          ...head,
-          dryRun: t.bool(m.dryRun),
-          position: v.position(m.position),
-          ...(m.config && { config: v.configId(m.config) }),
-        });
-      case 'RequestVoteResponse':
-        return t.record({ ...head, dryRun: t.bool(m.dryRun), voteGranted: t.bool(m.voteGranted) });
-      case 'PullEntriesRequest':
-        return t.record({ ...head, index: t.int(m.index), exclusive: t.bool(m.exclusive) });
-      case 'PullEntriesResponse': {
+  const fields = (message: PullRaftMessage): Readonly<Record<string, TlaValue>> =>
+    match(message)
+      .returnType<Readonly<Record<string, TlaValue>>>()
+      .with({ type: 'RequestVoteRequest' }, (m) => ({
+        dryRun: t.bool(m.dryRun),
+        position: v.position(m.position),
+        ...(m.config && { config: v.configId(m.config) }),
+      }))
+      .with({ type: 'RequestVoteResponse' }, (m) => ({ dryRun: t.bool(m.dryRun), voteGranted: t.bool(m.voteGranted) }))
+      .with({ type: 'PullEntriesRequest' }, (m) => ({ index: t.int(m.index), exclusive: t.bool(m.exclusive) }))
+      .with({ type: 'PullEntriesResponse' }, (m) => {
         const entries = m.snapshot === undefined ? v.log(m.entries) : v.snapshot(m.snapshot);
         const answer = { index: t.int(m.index), exclusive: t.bool(m.exclusive), entries };
         const points = { position: v.position(m.position), commitPoint: v.position(m.commitPoint) };
         const source = { rollbackId: t.int(m.rollbackId), syncSource: v.name(m.syncSource), primary: t.bool(m.primary) };
-        const type = t.str(m.snapshot === undefined ? m.type : 'SnapshotResponse');
-        return t.record({ ...head, type, ...answer, ...points, ...source });
-      }
-      case 'UpdatePositionRequest':
-        return t.record({ ...head, positions: v.positions(m.positions) });
-      case 'HeartbeatRequest':
-      case 'HeartbeatResponse':
-        return t.record({ ...head, position: v.position(m.position), commitPoint: v.position(m.commitPoint), round: t.int(m.round) });
-      case 'StepUpRequest':
-        return t.record(head);
-      case 'ReadResponse':
-        return t.record({ ...head, read: t.model(m.read), index: t.int(m.index) });
-    }
-  });
+        return { type: t.str(m.snapshot === undefined ? m.type : 'SnapshotResponse'), ...answer, ...points, ...source };
+      })
+      .with({ type: 'UpdatePositionRequest' }, (m) => ({ positions: v.positions(m.positions) }))
+      .with({ type: 'HeartbeatRequest' }, { type: 'HeartbeatResponse' }, (m) => ({
+        position: v.position(m.position),
+        commitPoint: v.position(m.commitPoint),
+        round: t.int(m.round),
+      }))
+      .with({ type: 'StepUpRequest' }, () => ({}))
+      .with({ type: 'ReadResponse' }, (m) => ({ read: t.model(m.read), index: t.int(m.index) }))
+      .with({ type: 'ConfigRequest' }, (m) => ({ config: v.config(m.config) }))
+      .with({ type: 'ConfigResponse' }, (m) => ({ config: v.configId(m.config) }))
+      .exhaustive();
+  return t.cached((m: PullRaftMessage) =>
+    t.record({ type: t.str(m.type), to: v.name(m.to), from: t.model(m.from), term: t.int(m.term), ...fields(m) }),
+  );
 }
 
 /** The table of actions, in the order of the specification. */
@@ -216,33 +212,18 @@ function steps(t: Tla): Table['actions'] {
   };
 }
 
-/** The variables of the specification, as functions of a state of the code. */
-export function pullRaftVariables(
-  t: Tla,
-  config: PullRaftModelConfig,
-): Refinement<ObservedPullRaft, PullRaftAction, Variable>['variables'] {
-  return variablesWith(t, config, pullRaftMessage(t, config));
+/** The variables `V` of a specification, as functions of a state of the code. */
+export type Variables<V extends string> = Readonly<Record<V, Abstraction<ObservedPullRaft>>>;
+
+/** A variable that has one value for each member. */
+export function perMember(t: Tla, { servers }: PullRaftModelConfig, value: (p: PullRaftState) => TlaValue): Abstraction<ObservedPullRaft> {
+  return ofPart(processesOf, (all) => t.fn(servers, (i) => value(at(all, i))));
 }
 
-/** A message as the record of the specification. */
-export function pullRaftMessage(t: Tla, config: PullRaftModelConfig): (m: PullRaftMessage) => TlaValue {
-  return message(t, values(t, config));
-}
-
-/** The same for members that send other messages, too. */
-export function variablesWith<M>(
-  t: Tla,
-  config: PullRaftModelConfig,
-  msg: (m: M) => TlaValue,
-): Readonly<Record<Variable, Abstraction<Observed<System<PullRaftState, M>, PullRaftHistory>>>> {
+/** The variables of PullRaft.tla. */
+export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variables<Variable> {
   const v = values(t, config);
-  const { servers, reads } = config;
-  /** The function over the members that the specification has for one of their fields. */
-  const field = <X>(
-    of: (p: PullRaftState) => X,
-    value: (x: X) => TlaValue,
-  ): Abstraction<Observed<System<PullRaftState, M>, PullRaftHistory>> =>
-    ofPart(processesOf, (all) => t.fn(servers, (i) => value(of(at(all, i)))));
+  const msg = message(t, v);
   const log = t.cached((p: PullRaftState) =>
     p.snapshot === undefined ? v.log(p.log) : t.seq([...entriesIn(p.snapshot), ...items(p.log)].map(v.entry)),
   );
@@ -253,19 +234,19 @@ export function variablesWith<M>(
   const committed = t.cached((x: readonly CommittedEntry[]) =>
     t.seq(x.map((e) => t.record({ entry: v.entry(e.entry), term: t.int(e.term) }))),
   );
-  const asked = t.cached((x: Readonly<Record<string, number>>) => t.fn(reads, (r) => t.int(x[r] ?? -1)));
+  const asked = t.cached((x: Readonly<Record<string, number>>) => t.fn(config.reads, (r) => t.int(x[r] ?? -1)));
   return {
-    currentTerm: field((p) => p.currentTerm, t.int),
-    votedFor: field((p) => p.votedFor, v.name),
-    log: ofPart(processesOf, (all) => t.fn(servers, (i) => log(at(all, i)))),
-    rollbackId: field((p) => p.rollbackId, t.int),
-    state: field((p) => p.state, t.str),
-    votesGranted: field((p) => p.votesGranted, v.names),
-    syncSource: field((p) => p.syncSource, v.name),
-    cursor: field((p) => p.cursor, t.int),
-    commitPoint: field((p) => p.commitPoint, v.position),
-    lastPosition: field((p) => p.lastPosition, v.positions),
-    reading: field((p) => p.reading, v.reading),
+    currentTerm: perMember(t, config, (p) => t.int(p.currentTerm)),
+    votedFor: perMember(t, config, (p) => v.name(p.votedFor)),
+    log: perMember(t, config, log),
+    rollbackId: perMember(t, config, (p) => t.int(p.rollbackId)),
+    state: perMember(t, config, (p) => t.str(p.state)),
+    votesGranted: perMember(t, config, (p) => v.names(p.votesGranted)),
+    syncSource: perMember(t, config, (p) => v.name(p.syncSource)),
+    cursor: perMember(t, config, (p) => t.int(p.cursor)),
+    commitPoint: perMember(t, config, (p) => v.position(p.commitPoint)),
+    lastPosition: perMember(t, config, (p) => v.positions(p.lastPosition)),
+    reading: perMember(t, config, (p) => v.reading(p.reading)),
     msgs: ofPart(networkOf, (network) => t.set(network.map(msg))),
     elections: ofPart(historyOf, (h) => elections(h.elections)),
     written: ofPart(historyOf, (h) => written(h.written)),
@@ -289,10 +270,7 @@ const models: readonly BoundModel[] = [
   { name: 'cycle', config: 'models/MCPullRaft_cycle.cfg', size: 'default' },
   { name: 'unchained', config: 'models/MCPullRaft_unchained.cfg', size: 'default' },
   { name: 'nonvoter', config: 'models/MCPullRaft_nonvoter.cfg', size: 'default' },
-  { name: 'reads_nonvoter', config: 'models/MCPullRaft_reads_nonvoter.cfg', size: 'default' },
   { name: 'handover', config: 'models/MCPullRaft_handover.cfg', size: 'large' },
-  { name: 'reads', config: 'models/MCPullRaft_reads.cfg', size: 'large' },
-  { name: 'rounds', config: 'models/MCPullRaft_rounds.cfg', size: 'large' },
   { name: 'report', config: 'models/MCPullRaft_report.cfg', size: 'large' },
   { name: 'fourth', config: 'models/MCPullRaft_fourth.cfg', size: 'default' },
   { name: 'rollback_crash', config: 'models/MCPullRaft_rollback_crash.cfg', size: 'default' },
@@ -300,43 +278,54 @@ const models: readonly BoundModel[] = [
   { name: 'terms_cursor', config: 'models/MCPullRaft_terms_cursor.cfg', size: 'default' },
   { name: 'together', config: 'models/MCPullRaft_together.cfg', size: 'default' },
   { name: 'refused', config: 'models/MCPullRaft_refused.cfg', size: 'default' },
-  { name: 'reads_pair', config: 'models/MCPullRaft_reads_pair.cfg', size: 'default' },
   { name: 'forked', config: 'models/MCPullRaft_forked.cfg', size: 'default' },
   { name: 'late', config: 'models/MCPullRaft_late.cfg', size: 'default' },
-  { name: 'reads_again', config: 'models/MCPullRaft_reads_again.cfg', size: 'default' },
-  { name: 'reads_large', config: 'models/MCPullRaft_reads_large.cfg', size: 'large' },
-  { name: 'deposed', config: 'models/MCPullRaft_deposed.cfg', size: 'large' },
+  ...readsModels,
   { name: 'deep', config: 'models/MCPullRaft_deep.cfg', size: 'large' },
   { name: 'walks', config: 'models/MCPullRaft_walks.cfg', size: 'walks' },
 ];
 
-/** Where the code of an action stands. */
-function source(name: PullRaftAction['type']): { readonly file: string; readonly name: string } {
-  return { file: 'src/pull-raft/actions.ts', name };
+const FILES: Partial<Readonly<Record<string, string>>> = {
+  ClientRead: 'reads',
+  StartReadRound: 'reads',
+  AnswerReads: 'reads',
+  TakeSnapshot: 'snapshots',
+  InitialSync: 'snapshots',
+  BringConfig: 'members',
+  Reconfigure: 'members',
+  SendConfig: 'members',
+  HandleConfigRequest: 'members',
+  HandleConfigResponse: 'members',
+};
+
+/** Finds the function of an action. The specifications of the features add a prefix to some actions, and group the unchanged ones. */
+export function source(action: string): { readonly file: string; readonly name: string } {
+  if (['Other', 'Same', 'SameSync'].includes(action)) return { file: 'src/pull-raft/protocol.ts', name: 'step' };
+  const name = action.replace(/^(Sync|Config)/, '');
+  return { file: `src/pull-raft/${FILES[name] ?? 'actions'}.ts`, name };
 }
 
-/** The definitions of the specification that the code has, too; `own` is the module with their functions. */
-export function pullRaftDefinitions(t: Tla, config: PullRaftModelConfig, own: typeof code): ReturnType<typeof pullRaftHelpers> {
-  const v = values(t, config);
-  return pullRaftHelpers(t, config, { ...v, message: message(t, v) }, own);
+/** The whole system with its history variables, one action per step. */
+export function systemOf<A extends PullRaftAction>(
+  assembly: Assembly<PullRaftModelConfig, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable, A>,
+  config: PullRaftModelConfig,
+): Model<ObservedPullRaft, A> {
+  return observed<PullRaftState, PullRaftMessage, A, code.PullRaftHistory>(
+    rememberingModel(assembly, config),
+    code.pullRaftObserver(config),
+  );
 }
 
-/** A binding of pull-based Raft; `assembly` is the code to check, which the mutation runner replaces by a mutant, and `own` the module that it is of. */
-export function pullRaftBinding(
-  assembly: typeof pullRaft = pullRaft,
-  own: typeof code = code,
-): Binding<ObservedPullRaft, PullRaftAction, Variable> {
+/** The binding of PullRaft.tla, action by action. */
+export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, CoreAction, Variable> {
   return {
     protocol: 'pull-raft',
     spec: 'spec/pull-raft/MCPullRaft.tla',
     models,
-    code: (constant): Model<ObservedPullRaft, PullRaftAction> => {
-      const config = pullRaftConfig(constant);
-      return observed(rememberingModel(assembly, config), pullRaftObserver(config));
-    },
+    code: (constant) => systemOf(own.pullRaft, pullRaftConfig(constant)),
     refinement: (t, constant): Table => {
       const config = pullRaftConfig(constant);
-      return { variables: pullRaftVariables(t, config), actions: steps(t), helpers: pullRaftDefinitions(t, config, own) };
+      return { variables: pullRaftVariables(t, config), actions: steps(t), helpers: pullRaftHelpers(t, config, own) };
     },
     source,
   };

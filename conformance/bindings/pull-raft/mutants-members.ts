@@ -1,15 +1,10 @@
-import type { Bound, Catalogue, Mutant, Story } from '../../mutation/catalogue.ts';
-import { boundByModels } from '../../mutation/catalogue.ts';
-import { pullRaftMembersBinding } from './members.ts';
-import { pullRaftMembersStepBinding } from './members-step.ts';
-
-type Code = typeof import('../../../src/pull-raft/index.ts');
-
-/** Bugs of members that change while they run, as changes to src/pull-raft. */
+/** Bugs in membership changes, as changes to src/pull-raft. */
+import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './members.ts';
 
 const MEMBERS = 'src/pull-raft/members.ts';
 
-/** A model in which the specification, with the same mistake put in, violates the property. */
+/** A model in which the specification has the same bug and violates the property. */
 function story(name: string): Story {
   return { spec: 'spec/pull-raft/MCPullRaftReconfig.tla', config: `spec/pull-raft/bugs/PullRaftReconfig_${name}_bug.cfg` };
 }
@@ -101,8 +96,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'ElectionSafety',
     file: MEMBERS,
     in: 'HandleConfigRequest',
-    find: "{ ...having(s, m.config, none()), state: 'Secondary', votesGranted: none() }",
-    replace: 'having(s, m.config, none())',
+    find: "{ ...withConfig(s, m.config, none()), state: 'Secondary', votesGranted: none() }",
+    replace: 'withConfig(s, m.config, none())',
     model: 'handover',
     story: story('StillStands'),
   },
@@ -120,13 +115,9 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-/** The code of members that change; the models say what goes wrong. */
-export const membersBound: Bound = boundByModels('pull-raft/members', (own?: Code) => pullRaftMembersBinding(own?.members));
+const members = boundByModels('pull-raft/members', pullRaftMembersBinding);
 
-/** The same as it runs. */
-export const membersStepBound: Bound = boundByModels('pull-raft/members-step', (own?: Code) =>
-  pullRaftMembersStepBinding(own?.membersStep),
-);
+export const membersBounds: readonly Bound[] = [members, boundByModels('pull-raft/members-step', pullRaftMembersStepBinding)];
 
-/** The mutants D1 to D9 of members that change while they run, of which D8 is the control. */
-export const pullRaftMembersMutants: Catalogue = { ...membersBound, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };
+/** The mutants D1 to D9. D8 is the control. */
+export const pullRaftMembersMutants: Catalogue = { ...members, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };

@@ -1,17 +1,10 @@
+/** Bugs that implementations of pull-based Raft have had or could have, as changes to src/pull-raft. */
 import { mapValues } from '../../../src/core/index.ts';
-import {
-  invariants,
-  type ObservedPullRaft,
-  reconfig as original,
-  type PullRaftAction,
-  progress,
-  stepProperties,
-} from '../../../src/pull-raft/index.ts';
+import { type CoreAction, invariants, type ObservedPullRaft, progress, stepProperties } from '../../../src/pull-raft/index.ts';
 import type { Plain } from '../../lockstep/binding.ts';
 import {
   type AnySubject,
   anySubject,
-  type Bound,
   boundByModels,
   type Catalogue,
   type LoadModule,
@@ -19,22 +12,18 @@ import {
   type Properties,
   type Story,
 } from '../../mutation/catalogue.ts';
-import { pullRaftBinding, pullRaftConfig } from './binding.ts';
-import { arbitersBound } from './mutants-arbiters.ts';
-import { membersBound, membersStepBound } from './mutants-members.ts';
-import { pullRaftReconfigBinding, pullRaftSyncBinding, pullRaftSyncStepBinding } from './parts.ts';
+import { type Code, pullRaftBinding, pullRaftConfig } from './binding.ts';
+import { membersBounds } from './mutants-members.ts';
+import { reconfigBounds } from './mutants-reconfig.ts';
+import { snapshotsBounds } from './mutants-snapshots.ts';
 import { pullRaftStepBinding } from './step.ts';
 
-type Code = typeof import('../../../src/pull-raft/index.ts');
-
-/** Bugs that implementations of pull-based Raft had, or could have, as changes to src/pull-raft. */
-
-/** A model in which the specification, with the same mistake put in, violates the property. */
+/** A model in which the specification has the same bug and violates the property. */
 function bugStory(name: string): Story {
   return { spec: 'spec/pull-raft/MCPullRaftBug.tla', config: `spec/pull-raft/bugs/PullRaft_${name}_bug.cfg` };
 }
 
-/** A model of the specification as it is. */
+/** A model of the correct specification. */
 function modelStory(name: string): Story {
   return { spec: 'spec/pull-raft/MCPullRaft.tla', config: `spec/pull-raft/models/MCPullRaft_${name}.cfg` };
 }
@@ -114,7 +103,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'NoRollbackBehindCommitPoint',
     file: ACTIONS,
     in: 'LearnByHeartbeat',
-    guard: 'm.commitPoint.term',
+    find: 'if (m.commitPoint.term === LastTerm(s)) next.commitPoint',
+    replace: 'next.commitPoint',
     model: 'together',
   },
   {
@@ -141,7 +131,7 @@ const mutants: readonly Mutant[] = [
     model: 'small',
     story: modelStory('small'),
   },
-  // Pulling, rolling back and counting votes; P16 is no bug.
+  // Pulling, rolling back and counting votes.
   {
     id: 'P9',
     title: 'a member rolls back whenever the logs do not meet',
@@ -241,8 +231,8 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-/** What PullRaft.tla and src/pull-raft/progress.ts say, of a model with these constants. */
-export function pullRaftProperties(constant: (name: string) => Plain): Properties<ObservedPullRaft, PullRaftAction> {
+/** The properties of PullRaft.tla and src/pull-raft/progress.ts, for a model with these constants. */
+export function pullRaftProperties(constant: (name: string) => Plain): Properties<ObservedPullRaft, CoreAction> {
   const c = pullRaftConfig(constant);
   return {
     states: mapValues(invariants, (holds) => (s) => holds(c, s)),
@@ -252,212 +242,16 @@ export function pullRaftProperties(constant: (name: string) => Plain): Propertie
   };
 }
 
-/** What is loaded is a copy of src/pull-raft/index.ts but for a change, bound as that is. */
 async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/pull-raft/index.ts')>();
   return anySubject({
-    mutant: pullRaftBinding(mutated.pullRaft),
+    mutant: pullRaftBinding(await load<Code>()),
     original: pullRaftBinding(),
     limits: { states: 20_000, walks: 0, steps: 0 },
     properties: pullRaftProperties,
   });
 }
 
-/** The code of a running server. Its steps are several of the specification, and what goes wrong in them is nothing that a property names. */
-const step = boundByModels('pull-raft/step', (own?: Code) => pullRaftStepBinding(own?.pullRaftStep, own));
-
-const SYNC = 'src/pull-raft/initial-sync.ts';
-
-const ofSnapshots: readonly Mutant[] = [
-  {
-    id: 'I1',
-    title: 'a snapshot of all that there is',
-    why: 'Uncommitted entries may be rolled back, and then nobody has the entries that the snapshot contains.',
-    breaks: '',
-    file: SYNC,
-    in: 'TakeSnapshot',
-    find: '{ commitPoint: position } = s',
-    replace: 'position = LastPosition(s)',
-    imports: { './log.ts': ['LastPosition'] },
-    model: 'small',
-  },
-  {
-    id: 'I2',
-    title: 'an old snapshot is taken',
-    why: 'The member has made progress since it asked, and reported it. The old snapshot takes back entries that were counted.',
-    breaks: '',
-    file: SYNC,
-    in: 'InitialSync',
-    guard: '!IsAnswer(c, s, m)',
-    model: 'small',
-  },
-  {
-    id: 'I3',
-    title: 'a member starts anew without its vote',
-    why: 'It votes a second time in its term, and two members are elected.',
-    breaks: '',
-    file: SYNC,
-    in: 'InitialSync',
-    find: 'cursor: -1',
-    replace: 'cursor: -1, votedFor: undefined',
-    model: 'voters',
-  },
-  {
-    id: 'I4',
-    title: 'who asks for the last entry of a snapshot gets the next one',
-    why: 'The member takes the first entry for the one to compare, and its log lacks an entry from then on.',
-    breaks: '',
-    file: 'src/pull-raft/messages.ts',
-    in: 'entriesFrom',
-    find: 's.snapshot !== undefined && n === base ? [{ term: s.snapshot.position.term }, ...entries] : entries',
-    replace: 'entries',
-    model: 'cursor',
-  },
-  {
-    id: 'I5',
-    title: 'a snapshot of one that is no primary, without chaining',
-    why: 'If members pull only from the primary, they must also start again only from the primary.',
-    breaks: '',
-    file: SYNC,
-    in: 'InitialSync',
-    guard: '!Allowed(c, m)',
-    model: 'unchained',
-  },
-  {
-    id: 'I6',
-    title: 'a member that restarts does not know what its snapshot says',
-    why: 'Everything in a snapshot is committed. A member that has forgotten that may roll it back.',
-    breaks: '',
-    file: ACTIONS,
-    in: 'Restart',
-    find: 'snapshot?.position ?? NoPosition',
-    replace: 'NoPosition',
-    model: 'cursor',
-  },
-  {
-    id: 'I7',
-    title: 'the order of the guards',
-    why: 'A control: an answer must be current, and from an allowed source, in either order.',
-    breaks: '',
-    file: SYNC,
-    in: 'InitialSync',
-    find: 'if (!IsAnswer(c, s, m)) return undefined; if (!Allowed(c, m)) return undefined;',
-    replace: 'if (!Allowed(c, m)) return undefined;\n  if (!IsAnswer(c, s, m)) return undefined;',
-    model: 'small',
-    control: true,
-  },
-];
-
-/** The code of a member whose log is cut; the models say what goes wrong. */
-const sync = boundByModels('pull-raft/initial-sync', (own?: Code) => pullRaftSyncBinding(own?.initialSync));
-
-/** The same as it runs. */
-const syncStep = boundByModels('pull-raft/initial-sync-step', (own?: Code) => pullRaftSyncStepBinding(own?.initialSync));
-
-/** The mutants I1 to I7 of members whose logs are cut, of which I7 is the control. */
-export const pullRaftSyncMutants: Catalogue = { ...sync, entry: 'src/pull-raft/index.ts', mutants: ofSnapshots, beside: 'pull-raft' };
-
-const RECONFIG = 'src/pull-raft/reconfig.ts';
-
-/** A model in which a change of members goes wrong. */
-function changeStory(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullLogReconfig.tla', config: `spec/pull-raft/bugs/PullLogReconfig_${name}_bug.cfg` };
-}
-
-const ofChanges: readonly Mutant[] = [
-  {
-    id: 'C1',
-    title: 'configurations without a term',
-    why: 'Two primaries make two configurations with the same version. Neither is newer, and their majorities need not intersect.',
-    breaks: 'ElectionSafety',
-    file: RECONFIG,
-    in: 'BecomePrimary',
-    find: 'config: { ...config, term: t }',
-    replace: 'config',
-    also: [
-      { file: RECONFIG, in: 'Reconfigure', find: 'version: config.version + 1, term', replace: 'version: config.version + 1, term: 0' },
-    ],
-    model: 'three',
-    story: changeStory('WithoutTerm'),
-  },
-  {
-    id: 'C2',
-    title: 'a change before what was committed is committed in the configuration',
-    why: 'An entry is on a majority of the members before two more join, but not after. The new members elect one that lacks it.',
-    breaks: 'LeaderCompleteness',
-    file: RECONFIG,
-    in: 'Reconfigure',
-    guard: '!LogIsHeld(s, i)',
-    model: 'alone',
-    story: changeStory('LogNotHeld'),
-  },
-  {
-    id: 'C3',
-    title: 'a change before a majority has the last configuration',
-    why: 'Two changes in a row remove so many members that the old and the new ones each elect a primary.',
-    breaks: 'ElectionSafety',
-    file: RECONFIG,
-    in: 'Reconfigure',
-    guard: '!ConfigIsHeld(s, i)',
-    model: 'three',
-    story: changeStory('ConfigNotHeld'),
-  },
-  {
-    id: 'C4',
-    title: 'a change before a majority is in the term of the primary',
-    why: 'A deposed primary that does not know it changes the members until it is alone, and elects itself.',
-    breaks: 'ElectionSafety',
-    file: RECONFIG,
-    in: 'Reconfigure',
-    guard: '!TermIsHeld(s, i)',
-    model: 'three',
-    story: changeStory('TermNotHeld'),
-  },
-  {
-    id: 'C5',
-    title: 'any members after any others',
-    why: 'A majority before the change and a majority after it share no member.',
-    breaks: 'ElectionSafety',
-    file: RECONFIG,
-    in: 'Reconfigure',
-    guard: 'Overlap(config.members, members)',
-    model: 'three',
-    story: changeStory('Overlap'),
-  },
-  {
-    id: 'C6',
-    title: 'the order of the two quorum conditions',
-    why: 'A control: both must hold, in either order.',
-    breaks: '',
-    file: RECONFIG,
-    in: 'Reconfigure',
-    find: 'if (!ConfigIsHeld(s, i)) return undefined; if (!TermIsHeld(s, i)) return undefined;',
-    replace: 'if (!TermIsHeld(s, i)) return undefined;\n  if (!ConfigIsHeld(s, i)) return undefined;',
-    model: 'alone',
-    control: true,
-  },
-];
-
-/** The code of members that change. */
-const changes: Bound = {
-  protocol: 'pull-raft/reconfig',
-  spec: pullRaftReconfigBinding().spec,
-  models: pullRaftReconfigBinding().models,
-  async subject(load) {
-    const { reconfig } = await load<typeof import('../../../src/pull-raft/index.ts')>();
-    return anySubject({
-      mutant: pullRaftReconfigBinding(reconfig),
-      original: pullRaftReconfigBinding(),
-      limits: { states: 20_000, walks: 0, steps: 0 },
-      properties: () => ({ states: original.invariants, steps: {} }),
-    });
-  },
-};
-
-/** The mutants C1 to C6 of members that change, of which C6 is the control. */
-export const pullRaftReconfigMutants: Catalogue = { ...changes, entry: 'src/pull-raft/index.ts', mutants: ofChanges, beside: 'pull-raft' };
-
-/** The mutants P1 to P15 of pull-based Raft, and P16, the control. */
+/** The mutants P1 to P16. P16 is the control. */
 export const pullRaftMutants: Catalogue = {
   protocol: 'pull-raft',
   entry: 'src/pull-raft/index.ts',
@@ -465,5 +259,5 @@ export const pullRaftMutants: Catalogue = {
   models: pullRaftBinding().models,
   mutants,
   subject,
-  others: [step, sync, syncStep, changes, arbitersBound, membersBound, membersStepBound],
+  others: [boundByModels('pull-raft/step', pullRaftStepBinding), ...snapshotsBounds, ...reconfigBounds, ...membersBounds],
 };

@@ -1,20 +1,23 @@
 /**
- * Pull-based Raft as it runs: spec/pull-raft/PullRaft.tla and src/pull-raft/step.ts. Each event is several actions of the specification, one
- * after another, or none: which ones, the code says itself.
+ * Binds running members (src/pull-raft/step.ts) to spec/pull-raft/PullRaft.tla. Each event corresponds to the sequence of actions that
+ * `plan` returns for it, which may be empty.
  */
-import { at, compare, type Model, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
+import { match } from 'ts-pattern';
+import { type Assembly, at, compare, type Model, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import {
+  type CoreEvent,
   inputs,
   isBetweenMembers,
   LastIndex,
   type PullRaftAction,
+  type PullRaftDurable,
   type PullRaftEvent,
   type PullRaftHistory,
   type PullRaftInput,
   type PullRaftMessage,
+  type PullRaftModelConfig,
   type PullRaftStepAction,
-  pullRaftStep,
   type RunningMember,
 } from '../../../src/pull-raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
@@ -23,10 +26,10 @@ import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { kept, perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, specStepOf, strangersOf } from '../common/systems.ts';
-import { pullRaftConfig, pullRaftDefinitions, pullRaftVariables } from './binding.ts';
+import { type Code, pullRaftConfig, pullRaftHelpers, pullRaftVariables } from './binding.ts';
 import type { Variable } from './generated.ts';
 
-/** One event sends several messages, so these models allow for more of them, and have fewer states nevertheless. */
+/** One event sends several messages, so these models have higher bounds on messages. They still have fewer states. */
 const models: readonly BoundModel[] = [
   { name: 'pulling', config: 'models/MCPullRaft_step.cfg', size: 'default' },
   { name: 'reads', config: 'models/MCPullRaft_step_reads.cfg', size: 'default' },
@@ -35,23 +38,41 @@ const models: readonly BoundModel[] = [
   { name: 'unchained', config: 'models/MCPullRaft_step_unchained.cfg', size: 'default' },
 ];
 
-type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
+/** A system of running members, with its history variables. */
+export type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
+export type MemberEvent = { readonly i: string } & PullRaftEvent;
 
-type Table = Refinement<Running, PullRaftStepAction, Variable>;
+type Table = Refinement<Running, CoreEvent, Variable>;
 type Owed = OwedStep<Running>;
-type Received = Extract<PullRaftStepAction, { readonly type: 'Receive' }>;
 
-/** What an input is as an action of the system. */
-function actionOf(i: string, input: PullRaftInput): PullRaftAction {
+/** The action in which member i takes this input. */
+export function actionOf(i: string, input: PullRaftInput): PullRaftAction {
   return 'm' in input ? { ...input, i, j: input.m.from } : { ...input, i };
 }
 
-function steps(t: Tla, config: ReturnType<typeof pullRaftConfig>, own: typeof code): Table['actions'] {
-  const specStep = specStepOf(t);
-  const ofMember = perEvent((member: RunningMember, a: { readonly i: string } & PullRaftEvent) =>
+/** The whole system of running members, one event per step. */
+export function runningSystemOf<A extends PullRaftStepAction>(
+  assembly: Assembly<PullRaftModelConfig, RunningMember, PullRaftEvent, PullRaftMessage, PullRaftDurable, A>,
+  config: PullRaftModelConfig,
+  own: Code,
+): Model<Running, A> {
+  const observer = rememberingObserver(own.pullRaftStepObserver(config));
+  return observed<RunningMember, PullRaftMessage, A, PullRaftHistory>(rememberingModel(assembly, config), observer);
+}
+
+/** The specification's steps for an event. */
+type Planned = (a: PullRaftStepAction, from: Running) => readonly SpecStep[];
+
+/** Maps an event to the actions that the code plans for it. `specStep` names each action in the specification. */
+export function plannedSteps(config: PullRaftModelConfig, own: Code, specStep: (a: PullRaftAction) => SpecStep): Planned {
+  const ofMember = perEvent((member: RunningMember, a: MemberEvent) =>
     own.plan(config, a.i, member, a).map((input) => specStep(actionOf(a.i, input))),
   );
-  const planned = (a: { readonly i: string } & PullRaftEvent, from: Running): readonly SpecStep[] => ofMember(at(from.processes, a.i), a);
+  return (a, from) => (a.type === 'Restart' ? [specStep(a)] : ofMember(at(from.processes, a.i), a));
+}
+
+/** The rows of the action table that all bindings of running members share. */
+export function coreEvents(planned: Planned): Table['actions'] {
   return {
     Receive: planned,
     ElectionTimeout: planned,
@@ -59,33 +80,33 @@ function steps(t: Tla, config: ReturnType<typeof pullRaftConfig>, own: typeof co
     ClientRequest: planned,
     ClientRead: planned,
     TransferLeadership: planned,
-    Restart: (a) => [specStep(a)],
+    Restart: planned,
   };
 }
 
-/** Does the sender of a message say that it is the primary of the member's term? */
-function isOfPrimary(m: code.members.Message, { currentTerm }: RunningMember): boolean {
+/** True if the message shows that its sender is the primary of the member's term. */
+function isOfPrimary(m: PullRaftMessage, { currentTerm }: RunningMember): boolean {
   return m.term === currentTerm && (m.type === 'HeartbeatRequest' || (m.type === 'PullEntriesResponse' && m.primary));
 }
 
-/** A member knows the primary of its term from the heartbeats, until the term ends or it restarts. */
-export function knowsThePrimary(a: code.membersStep.StepAction, before: RunningMember, after: RunningMember): boolean {
+/** A member learns the primary from a heartbeat, and forgets it when its term changes or it restarts. */
+export function knowsThePrimary(a: PullRaftStepAction, before: RunningMember, after: RunningMember): boolean {
   if (a.type === 'Receive' && a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, after)) return after.primary === a.m.from;
   const isKept = a.type !== 'Restart' && after.currentTerm === before.currentTerm;
   return after.primary === (isKept ? before.primary : undefined);
 }
 
-/** What a running member keeps beside what the specification has of it, and whom it pulls from, which the specification leaves open. */
-function properties(config: ReturnType<typeof pullRaftConfig>, own: typeof code): NonNullable<Table['properties']> {
+/** Checks the bookkeeping that the specification lacks, and the choice of sync source that it leaves open. */
+function properties(config: PullRaftModelConfig, own: Code): NonNullable<Table['properties']> {
   const isQuery = (a: PullRaftStepAction, after: RunningMember): boolean =>
     a.type === 'Receive' && a.m.type === 'PullEntriesRequest' && a.m.exclusive && a.m.index === LastIndex(after);
-  /** The sync sources that a member chooses at a message. */
-  const chosenAt = perEvent((member: RunningMember, a: Received) =>
+  /** The sync sources that a member chooses during an event. */
+  const chosenAt = perEvent((member: RunningMember, a: MemberEvent) =>
     own.plan(config, a.i, member, a).flatMap((step) => (step.type === 'ChooseSyncSource' ? [step.j] : [])),
   );
   return {
     KnowsThePrimary: (a, to, from) => knowsThePrimary(a, at(from.processes, a.i), at(to.processes, a.i)),
-    /** Who asks for more than there is waits, with one query; and nobody else does. */
+    /** A member keeps exactly the queries of up-to-date members waiting, and only the latest query of each. */
     OthersWaitForMore: (a, to, from) => {
       const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
       const asked = a.type === 'Receive' && isQuery(a, after) ? [a.m] : [];
@@ -93,7 +114,7 @@ function properties(config: ReturnType<typeof pullRaftConfig>, own: typeof code)
       const waiting = [...kept.filter((m) => m.index === LastIndex(after)), ...asked];
       return after.waiting.length === waiting.length && waiting.every((m) => after.waiting.some((known) => compare(known, m) === 0));
     },
-    /** Whomever it chooses to pull from has just said that it is the primary. */
+    /** A member chooses a sync source only when that source has just shown that it is the primary. */
     PullsFromThePrimary: (a, to, from) => {
       const chosen = a.type === 'Receive' ? chosenAt(at(from.processes, a.i), a) : [];
       return chosen.every((j) => a.type === 'Receive' && j === a.m.from && isOfPrimary(a.m, at(to.processes, a.i)));
@@ -101,35 +122,35 @@ function properties(config: ReturnType<typeof pullRaftConfig>, own: typeof code)
   };
 }
 
-/** What follows from any change. No event will remind the member of it. */
+/** A member must take these actions as soon as they are enabled, because no later event would trigger them. */
 const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AdvanceCommitPoint', 'AnswerReads', 'GetMore'];
 
 /**
- * What a member owes at an event. The specification says what it may do, and never that it has to. A running one does what the event asks for, and
- * then all that nothing else would make it do. A new primary also says that it is one, and whoever has chosen a source asks it. Whom a member
- * pulls from, and that only a primary sends heartbeats, is decided in src/pull-raft/step.ts: the rest of what is possible is not owed.
+ * The steps that a member must take for an event. The specification only says which steps are allowed, so without this check, code that
+ * did nothing would pass. A member must do what the event asks for, and then every enabled action in `AT_ONCE`. A new primary must send
+ * heartbeats, and a member that chooses a sync source must query it.
  */
-function debts(t: Tla, config: ReturnType<typeof pullRaftConfig>): NonNullable<Table['owed']> {
+function owedSteps(t: Tla, config: PullRaftModelConfig): NonNullable<Table['owed']> {
   const { servers } = config;
   const specStep = specStepOf(t);
   const heartbeats = mapOf(servers, (i) => servers.map((j) => once(specStep({ type: 'Heartbeat', i, j }))));
   const settled = mapOf(servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
-  /** What a message asks of whom it is for; one step is enough. */
+  /** The actions that can handle a message. The receiver must take one of them. */
   const asks = kept((m: PullRaftMessage) => {
     const steps = isBetweenMembers(config, m) ? inputs(m).map((input) => specStep(actionOf(m.to, input))) : [];
     return steps.map((step) => ({ ...step, unless: steps }));
   });
   const networkOf = kept((m: PullRaftMessage) => [m]);
   const answers = (m: PullRaftMessage, to: Running): readonly Owed[] => {
-    // Of all messages only this one has come.
+    // Only this message has been delivered, so the others are hidden.
     const alone = { ...to, network: networkOf(m) };
     return asks(m).map((step) => ({ ...step, in: alone }));
   };
   const received = (i: string, m: PullRaftMessage, to: Running, from: Running): readonly Owed[] => {
     const [before, after] = [at(from.processes, i), at(to.processes, i)];
-    // Who has all that there is gets no answer until there is more.
+    // A query from an up-to-date member waits for new entries.
     const waits = m.type === 'PullEntriesRequest' && m.exclusive && m.index === LastIndex(after);
-    // Whoever has left the primary of its term, such as to roll back, pulls from it again.
+    // A member that has left the primary, for example to roll back, must choose it again.
     const follows = m.type !== 'PullEntriesResponse' || (before.syncSource === m.from && after.syncSource === undefined);
     const isPrimary = follows && isOfPrimary(m, after);
     return [
@@ -138,17 +159,20 @@ function debts(t: Tla, config: ReturnType<typeof pullRaftConfig>): NonNullable<T
       ...(isPrimary ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })] : []),
     ];
   };
-  const asked = (a: PullRaftStepAction, to: Running, from: Running): readonly Owed[] => {
-    const { i } = a;
-    if (a.type === 'Receive') return received(i, a.m, to, from);
-    if (a.type === 'ElectionTimeout') return [once(specStep({ type: 'Timeout', i }))];
-    if (a.type === 'TransferLeadership') return [once(specStep({ type: 'StepDown', i, j: a.j }))];
-    if (a.type !== 'HeartbeatTimeout') return [once(specStep(a))];
+  const onHeartbeatTimeout = (i: string, to: Running): readonly Owed[] => {
     const { state, cursor } = at(to.processes, i);
     if (state === 'Primary') return [specStep({ type: 'StartReadRound', i }), ...at(heartbeats, i)];
-    // What it asked before may be lost: it asks again.
+    // The previous query may have been lost, so the member must repeat it.
     return [{ ...once(specStep({ type: cursor === -1 ? 'PullEntries' : 'GetMore', i })), in: { ...to, network: none() } }];
   };
+  const asked = (a: CoreEvent, to: Running, from: Running): readonly Owed[] =>
+    match(a)
+      .with({ type: 'Receive' }, ({ i, m }) => received(i, m, to, from))
+      .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
+      .with({ type: 'HeartbeatTimeout' }, ({ i }) => onHeartbeatTimeout(i, to))
+      .with({ type: 'TransferLeadership' }, ({ i, j }) => [once(specStep({ type: 'StepDown', i, j }))])
+      .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, { type: 'Restart' }, () => [once(specStep(a))])
+      .exhaustive();
   return (a, to, from) => {
     const { i } = a;
     const [before, after] = [at(from.processes, i), at(to.processes, i)];
@@ -166,32 +190,26 @@ function debts(t: Tla, config: ReturnType<typeof pullRaftConfig>): NonNullable<T
   };
 }
 
-/** A binding of pull-based Raft's events; `assembly` is the code to check, and `own` the module that it is of, which says what it does: a mutant replaces both. */
-export function pullRaftStepBinding(
-  assembly: typeof pullRaftStep = pullRaftStep,
-  own: typeof code = code,
-): Binding<Running, PullRaftStepAction, Variable> {
+/** The binding of PullRaft.tla, event by event. */
+export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEvent, Variable> {
   return {
     protocol: 'pull-raft',
     part: 'step',
     relation: 'refines',
     spec: 'spec/pull-raft/MCPullRaft.tla',
     models,
-    code: (constant): Model<Running, PullRaftStepAction> => {
-      const config = pullRaftConfig(constant);
-      return observed(rememberingModel(assembly, config), rememberingObserver(own.pullRaftStepObserver(config)));
-    },
+    code: (constant) => runningSystemOf(own.pullRaftStep, pullRaftConfig(constant), own),
     refinement: (t, constant): Table => {
       const config = pullRaftConfig(constant);
       return {
         variables: pullRaftVariables(t, config),
-        actions: steps(t, config, own),
-        owed: debts(t, config),
+        actions: coreEvents(plannedSteps(config, own, specStepOf(t))),
+        owed: owedSteps(t, config),
         properties: properties(config, own),
         strangers: strangersOf(config.servers, (to, from, { currentTerm }): PullRaftMessage => {
           return { type: 'RequestVoteRequest', to, from, term: currentTerm + 1, dryRun: false, position: { term: 0, index: 0 } };
         }),
-        helpers: pullRaftDefinitions(t, config, own),
+        helpers: pullRaftHelpers(t, config, own),
       };
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),

@@ -1,28 +1,32 @@
+import { match } from 'ts-pattern';
 import { none, notCaughtUp, read, whyNoSuccessor } from '../../core/index.ts';
 import {
   Base,
   ConfigOf,
   decode,
-  decodeConfig,
   decodeDurable,
   EntryAt,
   LastIndex,
-  type members,
-  membersStep,
   type PullRaftConfig,
   type PullRaftDurable,
+  type PullRaftInput,
+  type PullRaftMessage,
   type RunningMember,
+  runningProtocol,
+  step,
   Writable,
+  whyNotNow,
+  whyRefused,
 } from '../../pull-raft/index.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
 import type { Role, Runnable, View } from '../contract/runnable.ts';
 
-/** Pull-based Raft as the shell runs it: src/pull-raft/step.ts, initial-sync.ts and members-step.ts. */
+/** Adapts src/pull-raft/step.ts to the replica loop. */
 
-/** So many entries one answer carries at most; each is a batch of commands. */
+/** The maximum number of entries in one response. Each entry is a batch of commands. */
 const MAX_ENTRIES = 16;
 
-/** Who has no vote learns, whatever it was before that. */
+/** A member without a vote is shown as a learner, unless it is still primary. */
 function roleOf(c: PullRaftConfig, self: string, s: RunningMember): Role {
   return s.state === 'Primary' || ConfigOf(c, s).voters.includes(self) ? ROLES[s.state] : 'learner';
 }
@@ -34,38 +38,38 @@ const ROLES: Readonly<Record<RunningMember['state'], Role>> = {
   Primary: 'leader',
 };
 
-/** Whoever hears from a primary, or votes for a candidate, waits anew; and whoever stands. */
-function restartsTimer(before: RunningMember, after: RunningMember, taken: readonly members.Input[]): boolean {
+/** The election timer restarts when the member hears from the primary, grants a vote or runs for election. */
+function restartsTimer(before: RunningMember, after: RunningMember, taken: readonly PullRaftInput[]): boolean {
   const votes = after.votedFor !== undefined && (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
   return votes || taken.some((input) => input.type === 'Timeout' || isFromPrimary(after, input));
 }
 
-function isFromPrimary(s: RunningMember, input: members.Input): boolean {
+function isFromPrimary(s: RunningMember, input: PullRaftInput): boolean {
   if (input.type === 'HandlePullEntriesResponse' || input.type === 'InitialSync') return input.m.primary && input.m.term === s.currentTerm;
   return input.type === 'HandleHeartbeatRequest' && input.m.term === s.currentTerm;
 }
 
 /**
- * A primary gives entries to others while it writes them: PullRaftOnDisk.tla says why that is safe. The first entry of its term is written before. What it says is
- * committed is on its own disk, too, as it may be a part of the majority.
+ * A primary may send entries while it is still writing them to disk, as PullRaftOnDisk.tla shows. The first entry of its term must already
+ * be on its disk. The commit point in the response must be too, because the primary may have counted itself in the majority.
  */
-function leavesEarly(m: members.Message, written: RunningMember | undefined, s: RunningMember): boolean {
+function leavesEarly(m: PullRaftMessage, written: RunningMember | undefined, s: RunningMember): boolean {
   if (m.type !== 'PullEntriesResponse' || m.snapshot !== undefined || written === undefined || Base(written) !== Base(s)) return false;
   return Writable(written) && written.currentTerm === s.currentTerm && m.commitPoint.index <= LastIndex(written);
 }
 
-/** Why a primary does not hand over now. */
+/** Explains why the primary cannot hand over to j now. */
 function whyNoTransfer(c: PullRaftConfig, self: string, s: RunningMember, j: string): string {
   return whyNoSuccessor(self, ConfigOf(c, s).voters, j) ?? notCaughtUp(j, { has: s.lastPosition[j]?.index ?? 0, needs: LastIndex(s) });
 }
 
-/** Who the members are, and while a change goes on, who they shall be. */
+/** The current members. During a change, these are the requested members, and `outgoing` lists the current voters. */
 function membersIn(c: PullRaftConfig, s: RunningMember): Pick<View, 'voters' | 'learners' | 'outgoing'> {
   const { voters, learners } = ConfigOf(c, s);
   return s.wanted === undefined ? { voters, learners } : { ...s.wanted, outgoing: voters };
 }
 
-export const pullRaft: Runnable<PullRaftConfig, RunningMember, members.Message, members.Input, PullRaftDurable> = {
+export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, PullRaftDurable> = {
   name: 'pull-raft',
   config: (voters, _, servers) => ({
     servers,
@@ -78,51 +82,34 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, members.Message, 
     cursor: true,
     maxEntries: MAX_ENTRIES,
   }),
-  init: membersStep.runningProtocol.init,
-  restart: membersStep.runningProtocol.restart,
+  init: runningProtocol.init,
+  restart: runningProtocol.restart,
   durable: sharedDurable,
-  act: membersStep.runningProtocol.step,
-  step: (c, i, s, event) => {
-    switch (event.type) {
-      case 'Receive':
-      case 'ElectionTimeout':
-      case 'HeartbeatTimeout':
-      case 'ClientRequest':
-      case 'ClientRead':
-        return membersStep.step(c, i, s, event);
-      case 'TakeSnapshot': {
-        const { machine } = event;
-        return membersStep.step(c, i, s, { type: event.type, ...(machine && { machine }) });
-      }
-      case 'AddLearner':
-      case 'AddServer':
-      case 'RemoveServer':
-        return membersStep.step(c, i, s, { type: event.type, j: event.j });
-      case 'TransferLeadership':
-        return membersStep.step(c, i, s, { type: event.type, j: event.j });
-      default:
-        // What the protocol does not have it refuses.
-        return { state: s, send: [], taken: [] };
-    }
-  },
+  act: runningProtocol.step,
+  step: (c, i, s, event) =>
+    match(event)
+      .with({ type: 'Receive' }, { type: 'ClientRequest' }, { type: 'ClientRead' }, (e) => step(c, i, s, e))
+      .with({ type: 'ElectionTimeout' }, { type: 'HeartbeatTimeout' }, { type: 'TransferLeadership' }, (e) => step(c, i, s, e))
+      .with({ type: 'AddLearner' }, { type: 'AddServer' }, { type: 'RemoveServer' }, (e) => step(c, i, s, e))
+      .with({ type: 'TakeSnapshot' }, ({ machine }) => step(c, i, s, { type: 'TakeSnapshot', ...(machine && { machine }) }))
+      // A handover takes one step, so there is never one to abort.
+      .with({ type: 'AbortTransfer' }, () => ({ state: s, send: [], taken: [] }))
+      .exhaustive(),
   newVoters: {
-    step: membersStep.step,
-    whyRefused: (s, change, c, self) => membersStep.whyRefused(c, self, s, change) ?? 'it makes no sense',
+    step: step,
+    whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) ?? 'it makes no sense',
   },
   whyRefused: (self, s, event, c) => {
     if (!('j' in event)) return 'it makes no sense';
     const { type, j } = event;
-    return (
-      (type === 'TransferLeadership' ? whyNoTransfer(c, self, s, j) : membersStep.whyRefused(c, self, s, { type, j })) ??
-      'it makes no sense'
-    );
+    return (type === 'TransferLeadership' ? whyNoTransfer(c, self, s, j) : whyRefused(c, self, s, { type, j })) ?? 'it makes no sense';
   },
-  whyUnsettled: membersStep.whyNotNow,
-  decode: (x) => decodeConfig(x) ?? decode(x),
+  whyUnsettled: whyNotNow,
+  decode,
   receiver: (m) => m.to,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly,
-  // All else is an answer, or a report that others make use of.
+  // A later message cannot replace a response or a report, because the receiver needs each of them.
   replaceable: (m) => {
     if (m.type === 'PullEntriesResponse' && m.snapshot !== undefined) return 'snapshot';
     return m.type === 'HeartbeatRequest' ? 'light' : undefined;
@@ -148,7 +135,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, members.Message, 
   }),
   restored: (_, { meta, snapshot, machine, first, log }) => {
     if (typeof meta !== 'object') return undefined;
-    // Folders that were written without snapshots have no such record.
+    // A folder that was written before snapshots existed has no snapshot record.
     const index = first - 1;
     const taken = index === 0 ? {} : { snapshot: { position: { term: read.peek(snapshot, 'lastIncludedTerm'), index }, machine } };
     const isWhole = index === (read.peek(snapshot, 'lastIncludedIndex') ?? 0);

@@ -1,4 +1,8 @@
-/** What a trace log shows of pull-based Raft: the names of spec/pull-raft/PullRaft.tla, and of TracePullRaft.tla where a variable is long. */
+/**
+ * Writes pull-based Raft to a trace log, with the names of spec/pull-raft/PullRaft.tla. Long variables are abbreviated as in
+ * TracePullRaft.tla.
+ */
+import { match, P } from 'ts-pattern';
 import { items, type Taken } from '../../core/index.ts';
 import {
   Base,
@@ -7,8 +11,9 @@ import {
   isBetweenMembers,
   LastIndex,
   LastTerm,
-  members,
   type PullRaftConfig,
+  type PullRaftInput,
+  type PullRaftMessage,
   type PullRaftState,
 } from '../../pull-raft/index.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
@@ -18,72 +23,48 @@ function shortEntry(e: Entry): unknown {
   return { term: e.term, value: e.value === undefined ? 'Nil' : commandId(e.value) };
 }
 
-function message(m: members.Message): Readonly<Record<string, unknown>> {
+function message(m: PullRaftMessage): Readonly<Record<string, unknown>> {
   if (m.type !== 'PullEntriesResponse') return { ...m };
   const { snapshot, ...rest } = m;
   if (snapshot !== undefined) {
-    // What is in a snapshot its sender's log has shown.
+    // The contents of a snapshot are omitted, because the sender's trace log already shows them.
     const { entries: _, ...told } = rest;
     return { ...told, type: 'SnapshotResponse', syncSource: m.syncSource ?? 'Nil' };
   }
   return { ...m, entries: m.entries.map(shortEntry), syncSource: m.syncSource ?? 'Nil' };
 }
 
-function parameters(_: PullRaftConfig, input: members.Input): Readonly<Record<string, unknown>> {
-  switch (input.type) {
-    case 'UpdateTerm':
-      return { t: input.t };
-    case 'ClientRequest':
-      return { v: commandId(input.v) };
-    case 'ClientRead':
-      return { r: input.r };
-    case 'Reconfigure':
-      return { wanted: input.wanted };
-    default:
-      if ('j' in input) return { j: input.j };
-      return 'm' in input ? { j: input.m.from } : {};
-  }
+function parameters(_: PullRaftConfig, input: PullRaftInput): Readonly<Record<string, unknown>> {
+  return match(input)
+    .with({ type: 'UpdateTerm' }, ({ t }) => ({ t }))
+    .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
+    .with({ type: 'ClientRead' }, ({ r }) => ({ r }))
+    .with({ type: 'Reconfigure' }, ({ wanted }) => ({ wanted }))
+    .with({ j: P.string }, ({ j }) => ({ j }))
+    .otherwise((other) => ('m' in other ? { j: other.m.from } : {}));
 }
 
-/** A message is handled, a timer has its effect, a request is taken; and a primary knows by each heartbeat what is committed. */
+/** The actions that an event should cause. The log records any that were not taken, so validation can check that they were not enabled. */
 function due(
   c: PullRaftConfig,
   i: string,
-  event: ReplicaEvent<members.Message>,
-  { state }: Taken<PullRaftState, members.Message, members.Input>,
-): readonly members.Input[] {
-  switch (event.type) {
-    case 'Receive': {
-      const { m } = event;
-      if (members.isConfigMessage(m)) {
-        const isWanted = m.to === i && c.servers.includes(m.from);
-        const handled =
-          m.type === 'ConfigRequest' ? ({ type: 'HandleConfigRequest', m } as const) : ({ type: 'HandleConfigResponse', m } as const);
-        return isWanted ? [{ type: 'UpdateTerm', t: m.term }, handled] : [];
-      }
-      // A query may wait until there is something to answer.
-      const isWanted = isBetweenMembers(c, m) && m.to === i && m.type !== 'PullEntriesRequest';
-      if (isWanted && m.type === 'PullEntriesResponse' && m.snapshot !== undefined)
-        return [
-          { type: 'UpdateTerm', t: m.term },
-          { type: 'InitialSync', m },
-        ];
-      return isWanted ? [{ type: 'UpdateTerm', t: m.term }, ...inputs(m)] : [];
-    }
-    case 'ElectionTimeout':
-      return [{ type: 'Timeout' }];
-    case 'HeartbeatTimeout':
-      return state.state === 'Primary' ? [{ type: 'AdvanceCommitPoint' }] : [];
-    case 'ClientRequest':
-    case 'ClientRead':
-      return [event];
-    case 'TakeSnapshot':
-      return [{ type: event.type }];
-    case 'TransferLeadership':
-      return c.servers.includes(event.j) ? [{ type: 'StepDown', j: event.j }] : [];
-    default:
-      return [];
-  }
+  event: ReplicaEvent<PullRaftMessage>,
+  { state }: Taken<PullRaftState, PullRaftMessage, PullRaftInput>,
+): readonly PullRaftInput[] {
+  return match(event)
+    .returnType<readonly PullRaftInput[]>()
+    .with({ type: 'Receive' }, ({ m }) => {
+      // A query may wait until there are new entries.
+      if (!isBetweenMembers(c, m) || m.to !== i || m.type === 'PullEntriesRequest') return [];
+      const handlers = inputs(m);
+      return [{ type: 'UpdateTerm', t: m.term }, ...('snapshot' in m ? handlers.filter(({ type }) => type === 'InitialSync') : handlers)];
+    })
+    .with({ type: 'ElectionTimeout' }, () => [{ type: 'Timeout' }])
+    .with({ type: 'HeartbeatTimeout' }, () => (state.state === 'Primary' ? [{ type: 'AdvanceCommitPoint' }] : []))
+    .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, (request) => [request])
+    .with({ type: 'TakeSnapshot' }, () => [{ type: 'TakeSnapshot' }])
+    .with({ type: 'TransferLeadership' }, ({ j }) => (c.servers.includes(j) ? [{ type: 'StepDown', j }] : []))
+    .otherwise(() => []);
 }
 
 function seen(s: PullRaftState): Readonly<Record<string, unknown>> {
@@ -106,8 +87,7 @@ function seen(s: PullRaftState): Readonly<Record<string, unknown>> {
   };
 }
 
-/** Pull-based Raft as a trace log shows it. */
-export const tracedPullRaft: Traced<PullRaftConfig, PullRaftState, members.Message, members.Input> = {
+export const tracedPullRaft: Traced<PullRaftConfig, PullRaftState, PullRaftMessage, PullRaftInput> = {
   protocol: 'pull-raft',
   constants: (c) => ({
     Server: c.servers,

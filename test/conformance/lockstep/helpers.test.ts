@@ -27,7 +27,7 @@ const runningRaft: Bind = async (url) => {
 };
 const pullRaft: Bind = async (url) => {
   const own: typeof import('../../../src/pull-raft/index.ts') = await import(url);
-  return anyBinding(pullRaftBinding(own.pullRaft, own));
+  return anyBinding(pullRaftBinding(own));
 };
 const multiPaxos: Bind = async (url) => {
   const own: typeof import('../../../src/multi-paxos/index.ts') = await import(url);

@@ -50,11 +50,23 @@ const running: Readonly<Record<string, Running>> = {
     catalogue: pullRaftMutants,
     bind: async (url) => {
       const own: typeof import('../../../src/pull-raft/index.ts') = await import(url);
-      return anyBinding(pullRaftStepBinding(own.pullRaftStep, own));
+      return anyBinding(pullRaftStepBinding(own));
     },
     bugs: [
-      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitPoint' })", 'AdvanceCommitPoint(s1)', 'MCPullRaft_step_reads'],
-      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCPullRaft_step_reads'],
+      [
+        'commits',
+        'settle',
+        "call({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s))",
+        'AdvanceCommitPoint(s1)',
+        'MCPullRaft_step_reads',
+      ],
+      [
+        'answers a read',
+        'settle',
+        "call({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s))",
+        'AnswerReads(s1)',
+        'MCPullRaft_step_reads',
+      ],
       ['replies', 'handle', 'take(c, i, input)', 'HandleRequestVoteRequest(s2, s1)', 'MCPullRaft_step_reads'],
     ],
   },

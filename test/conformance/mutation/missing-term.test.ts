@@ -13,7 +13,7 @@ import { boundsOf } from '../../../conformance/mutation/judge.ts';
 import { readSources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { replay } from '../../../conformance/replay/index.ts';
 import type { Model as CodeModel } from '../../../src/core/index.ts';
-import type { ObservedPullRaft, PullRaftAction } from '../../../src/pull-raft/index.ts';
+import type { CoreAction, ObservedPullRaft } from '../../../src/pull-raft/index.ts';
 import {
   constantsOf,
   counterexample,
@@ -43,7 +43,7 @@ beforeAll(async () => {
   const copy = writeCopy(await readSources(root, pullRaftMutants), P1);
   try {
     const mutated: typeof import('../../../src/pull-raft/index.ts') = await import(copy.url);
-    mutant = pullRaftBinding(mutated.pullRaft);
+    mutant = pullRaftBinding(mutated);
   } finally {
     copy.remove();
   }
@@ -65,7 +65,7 @@ function orderOf(model: Model): ReadonlyMap<string, number> {
 }
 
 /** The steps from a state, in the order of the specification. */
-function stepsFrom(code: CodeModel<ObservedPullRaft, PullRaftAction>, from: Way, order: ReadonlyMap<string, number>): readonly Way[] {
+function stepsFrom(code: CodeModel<ObservedPullRaft, CoreAction>, from: Way, order: ReadonlyMap<string, number>): readonly Way[] {
   return [...code.actions(from.state)]
     .flatMap((action) => {
       const state = code.next(from.state, action);
@@ -75,12 +75,12 @@ function stepsFrom(code: CodeModel<ObservedPullRaft, PullRaftAction>, from: Way,
 }
 
 /** The shortest way of the code, alone, to a state where the property does not hold; of several the first in that order. */
-function shortest(code: CodeModel<ObservedPullRaft, PullRaftAction>, model: Model, property: string): readonly string[] {
+function shortest(code: CodeModel<ObservedPullRaft, CoreAction>, model: Model, property: string): readonly string[] {
   return withProgram(withoutProperties(model), (program) => search(code, model, property, boundsOf(program, pullRaftBinding())));
 }
 
 function search(
-  code: CodeModel<ObservedPullRaft, PullRaftAction>,
+  code: CodeModel<ObservedPullRaft, CoreAction>,
   model: Model,
   property: string,
   within: ((s: ObservedPullRaft) => boolean) | undefined,

@@ -54,7 +54,7 @@ describe('each half of a mutant is caught by itself', () => {
   });
 
   it('P8: the commit point is learned from the sync source alone', async () => {
-    const learned = 'commitPoint: MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)))';
+    const learned = 'MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)))';
     const file = 'src/pull-raft/actions.ts';
     const half: Mutant = {
       ...known('P8'),
@@ -62,7 +62,7 @@ describe('each half of a mutant is caught by itself', () => {
       file,
       in: 'LearnByHeartbeat',
       find: learned,
-      replace: 'commitPoint: s.commitPoint',
+      replace: 's.commitPoint',
     };
     expect(await found(half, await oneHeartbeat())).toMatchObject({
       verdict: 'killed',

@@ -10,7 +10,7 @@ import type { Binding, Plain } from '../../../conformance/lockstep/binding.ts';
 import { toPlain } from '../../../conformance/lockstep/tla.ts';
 import { loadSpec } from '../../../conformance/project/spec-files.ts';
 import { type Model as CodeModel, compare } from '../../../src/core/index.ts';
-import type { ObservedPullRaft, PullRaftAction, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
+import type { CoreAction, ObservedPullRaft, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 
 /** The root of the package. */
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -18,7 +18,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** The trace that was written by `lockstep check ... --config MCPullRaft_noterm_bug.cfg --trace-out`. */
 const golden = readFileSync(new URL('golden/pull-raft-missing-term.itf.json', import.meta.url), 'utf8');
 
-export type PullRaftBinding = Binding<ObservedPullRaft, PullRaftAction>;
+export type PullRaftBinding = Binding<ObservedPullRaft, CoreAction>;
 
 /** A model of spec/pull-raft/MCPullRaft.tla. */
 export async function loadPullRaft(name: string): Promise<Model> {
@@ -71,7 +71,7 @@ export function labelText(name: string, parameters: readonly Plain[]): string {
 }
 
 /** What the specification calls an action of the code. */
-export function labelOf(a: PullRaftAction): string {
+export function labelOf(a: CoreAction): string {
   if ('j' in a) return labelText(a.type, [a.i, a.j]);
   if (a.type === 'UpdateTerm') return labelText(a.type, [a.i, a.t]);
   if (a.type === 'ClientRequest') return labelText(a.type, [a.i, a.v]);
@@ -79,7 +79,7 @@ export function labelOf(a: PullRaftAction): string {
 }
 
 /** The other states that an action of this name leads to; a state that several lead to is one. */
-function after(code: CodeModel<ObservedPullRaft, PullRaftAction>, s: ObservedPullRaft, label: string): readonly ObservedPullRaft[] {
+function after(code: CodeModel<ObservedPullRaft, CoreAction>, s: ObservedPullRaft, label: string): readonly ObservedPullRaft[] {
   const found: ObservedPullRaft[] = [];
   for (const action of code.actions(s)) {
     const t = labelOf(action) === label ? code.next(s, action) : undefined;
@@ -89,7 +89,7 @@ function after(code: CodeModel<ObservedPullRaft, PullRaftAction>, s: ObservedPul
 }
 
 /** The states of the code along these actions. @throws Error unless each leads to one other state, and no more */
-export function along(code: CodeModel<ObservedPullRaft, PullRaftAction>, labels: readonly string[]): readonly ObservedPullRaft[] {
+export function along(code: CodeModel<ObservedPullRaft, CoreAction>, labels: readonly string[]): readonly ObservedPullRaft[] {
   const states = [...code.init()];
   for (const label of labels) {
     const next = states.slice(-1).flatMap((s) => after(code, s, label));

@@ -1,35 +1,40 @@
-/** Members that change while they run: what is said of that, by whom, and in which steps. */
+/** Membership changes in a running replica set. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare, countIn } from '../../../src/core/index.ts';
 import {
+  actions,
   type ConfigRequest,
   type ConfigResponse,
   decode,
   decodeConfig,
   decodeDurable,
   type Members,
-  members,
-  membersStep,
+  nextMembers,
   type PullRaftConfig,
+  type PullRaftEvent,
+  type PullRaftInput,
+  type PullRaftMessage,
+  plan,
   type RunningMember,
+  runningProtocol,
+  step,
+  whyRefused,
 } from '../../../src/pull-raft/index.ts';
 import { RunningCluster } from '../running.ts';
 import { c, entries, position, primary, requestVote, secondary } from './make.ts';
 
-const { nextMembers, runningProtocol, step, plan } = membersStep;
-
 /** Five servers, of which three are members at first. */
 const five: PullRaftConfig = { ...c, servers: ['s1', 's2', 's3', 's4', 's5'], members: c.voters };
 
-type Event = Exclude<membersStep.Event, { readonly type: 'Receive' }>;
+type Event = Exclude<PullRaftEvent, { readonly type: 'Receive' }>;
 
 /** s1 leads the others, and has committed the first entry of its term. */
-function started(config = five): RunningCluster<PullRaftConfig, RunningMember, members.Message, members.Input, Event, unknown> {
+function started(config = five): RunningCluster<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, Event, unknown> {
   const { init, restart, durable } = runningProtocol;
   const again = (constants: PullRaftConfig, i: string, x: unknown): RunningMember =>
     restart(constants, i, decodeDurable(x) ?? expect.unreachable());
-  const cluster = new RunningCluster<PullRaftConfig, RunningMember, members.Message, members.Input, Event, unknown>(
+  const cluster = new RunningCluster<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, Event, unknown>(
     config,
     config.servers,
     {
@@ -50,7 +55,7 @@ const response: ConfigResponse = { type: 'ConfigResponse', to: 's1', from: 's2',
 
 describe('what comes from the network, or from the disk', () => {
   it('is read back as it was written', () => {
-    for (const m of [request, response]) expect(decodeConfig(JSON.parse(JSON.stringify(m)))).toEqual(m);
+    for (const m of [request, response]) expect([decode, decodeConfig].map((f) => f(JSON.parse(JSON.stringify(m))))).toEqual([m, m]);
     const asked = requestVote(2, position(1, 1), { config: { version: 2, term: 1 } });
     expect(decode(JSON.parse(JSON.stringify(asked)))).toEqual(asked);
     const durable = { currentTerm: 2, votedFor: 's1', log: entries(1), rollbackId: 0, config };
@@ -61,10 +66,10 @@ describe('what comes from the network, or from the disk', () => {
     const wrong = [{ voters: [] }, { voters: ['s2', 's1'] }, { learners: ['s1'] }, { version: 0 }, { term: -1 }, { more: 1 }];
     for (const change of wrong) {
       const bad = { ...config, ...change };
-      expect(decodeConfig({ ...request, config: bad })).toBeUndefined();
+      expect(decode({ ...request, config: bad })).toBeUndefined();
       expect(decodeDurable({ currentTerm: 2, votedFor: 's1', log: [], rollbackId: 0, config: bad })).toBeUndefined();
     }
-    expect(decodeConfig({ ...response, config })).toBeUndefined();
+    expect(decode({ ...response, config })).toBeUndefined();
     expect(decode({ ...requestVote(2), config })).toBeUndefined();
   });
 });
@@ -187,7 +192,7 @@ describe('a change', () => {
     const s = primary(2, { log: entries(2), commitPoint: position(2, 1), config: wide, heldBy: wide.voters, lastPosition: known });
     const leader: RunningMember = { ...s, primary: undefined, waiting: [] };
     const change = { type: 'RemoveServer', j: 's4' } as const;
-    expect(membersStep.whyRefused(five, 's1', leader, change)).toBe('a majority of the voters has not reported yet what is committed');
+    expect(whyRefused(five, 's1', leader, change)).toBe('a majority of the voters has not reported yet what is committed');
     expect(step(five, 's1', leader, change)).toEqual({ state: leader, send: [], taken: [] });
     const heard = { ...leader, lastPosition: { ...known, s3: position(2, 1) } };
     expect(step(five, 's1', heard, change).state.config).toMatchObject({ voters: ['s1', 's2', 's3'], version: 4 });
@@ -196,11 +201,11 @@ describe('a change', () => {
   it('waits until what was committed is committed by the present voters, and a majority has confirmed the last one', () => {
     const s = primary(2, { log: entries(2, 2), commitPoint: position(2, 1), config, heldBy: ['s1', 's2'] });
     const wanted: Members = { voters: ['s1', 's2'], learners: [] };
-    expect(members.Reconfigure(five, 's1', s, wanted)).toBeUndefined();
+    expect(actions.Reconfigure(five, 's1', s, wanted)).toBeUndefined();
     const known = { ...s, lastPosition: { ...s.lastPosition, s2: position(2, 1) } };
-    expect(members.Reconfigure(five, 's1', known, wanted)?.state.config).toEqual({ ...wanted, version: 4, term: 2 });
-    expect(members.Reconfigure(five, 's1', { ...known, heldBy: ['s1'] }, wanted)).toBeUndefined();
-    expect(members.Reconfigure(five, 's1', secondary({ config, heldBy: [] }), wanted)).toBeUndefined();
+    expect(actions.Reconfigure(five, 's1', known, wanted)?.state.config).toEqual({ ...wanted, version: 4, term: 2 });
+    expect(actions.Reconfigure(five, 's1', { ...known, heldBy: ['s1'] }, wanted)).toBeUndefined();
+    expect(actions.Reconfigure(five, 's1', secondary({ config, heldBy: [] }), wanted)).toBeUndefined();
   });
 });
 

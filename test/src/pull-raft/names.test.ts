@@ -7,7 +7,7 @@ import { config, model, start } from './models.ts';
 
 const { next, parameters, position: placeOf } = specification('pull-raft/PullRaft');
 
-const code = read('src/pull-raft/actions.ts');
+const [core, reads] = [read('src/pull-raft/actions.ts'), read('src/pull-raft/reads.ts')];
 
 /** One message of each type, to s1 from s2, in term 1 where it has a term. */
 const messages: readonly MemberMessage[] = [
@@ -30,8 +30,9 @@ const forMessages = next.filter((name) => name.startsWith('Handle') || ['Rollbac
 describe('PullRaft.tla and src/pull-raft', () => {
   it('have the same actions in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
-    expect(exported(code)).toEqual(next);
-    expect(Object.keys(actions).sort()).toEqual([...next].sort());
+    expect(exported(core)).toEqual(next.filter((name) => !name.includes('Read')));
+    expect(exported(reads)).toEqual(next.filter((name) => name.includes('Read')));
+    expect(Object.keys(actions)).toEqual(expect.arrayContaining([...next]));
     expect([...next].sort((a, b) => placeOf(a) - placeOf(b))).toEqual(next);
   });
 
@@ -66,6 +67,6 @@ describe('PullRaft.tla and src/pull-raft', () => {
 
   it('each action names its operator and its source', () => {
     for (const name of next)
-      expect(code).toMatch(new RegExp(`PullRaft!${name}, (the paper|Raft (sections?|Figure) \\d|thesis \\d|SERVER-\\d)`));
+      expect(core + reads).toMatch(new RegExp(`PullRaft!${name}, (the paper|Raft (sections?|Figure) \\d|thesis \\d|SERVER-\\d)`));
   });
 });

@@ -71,7 +71,7 @@ describe('thesis 6.4, steps 3 and 4: AnswerReads', () => {
     expect(AnswerReads(two, 's1', { ...s, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } })).toBeDefined();
   });
 
-  it('not without reads', () => {
-    expect(AnswerReads(c, 's1', primary(2, { reading: reading({ queue: ['r1'], acks: ['s1', 's2'] }) }))).toBeUndefined();
+  it('not before a round has begun, even on the only voter', () => {
+    expect(AnswerReads({ ...c, voters: ['s1'] }, 's1', primary(2, { reading: reading({ queue: ['r1'] }) }))).toBeUndefined();
   });
 });

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
-import { read } from '../specification.ts';
+import { exported, read } from '../specification.ts';
 import { testsIn, titles, uncalled, unnamed } from '../titles.ts';
 
 /** Tests of what the papers do not speak of, each with what that is. */
@@ -65,8 +65,10 @@ describe('the tests of the core', () => {
     expect(SUBJECTS.filter((subject) => !all.includes(`the paper, ${subject}`))).toEqual([]);
   });
 
-  it('call every action', () => {
-    expect(uncalled(Object.keys(actions), texts)).toEqual([]);
+  it('call every action except the membership changes, which members.test.ts covers', () => {
+    const members = exported(read('src/pull-raft/members.ts'));
+    const others = Object.keys(actions).filter((name) => !members.includes(name));
+    expect(uncalled(others, texts)).toEqual([]);
   });
 
   it('are all there but those that are listed, which are there too', () => {

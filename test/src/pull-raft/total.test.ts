@@ -19,14 +19,15 @@ import { compare } from '../../../src/core/index.ts';
 import {
   decode,
   inputs,
+  isBetweenMembers,
   Newer,
   type PullRaftConfig,
   type PullRaftInput,
   type PullRaftMessage,
   type PullRaftState,
   protocol,
+  pullRaft,
 } from '../../../src/pull-raft/index.ts';
-import { isBetweenMembers, pullRaft } from '../../../src/pull-raft/next.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting, anyMessage, anyState } from './arbitrary.ts';
 import { c } from './make.ts';

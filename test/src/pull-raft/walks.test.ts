@@ -3,8 +3,9 @@
  * vote, and crashes, much as in spec/pull-raft/models/MCPullRaft_walks.cfg. After each step every invariant and every property of a step is looked at.
  */
 import { describe, expect, it } from 'vitest';
-import { actions, type ObservedPullRaft, type PullRaftAction, type PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
+import type { ObservedPullRaft, PullRaftAction, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
+import { specification } from '../specification.ts';
 import { type Weights, walk } from '../walk.ts';
 import { model } from './models.ts';
 import { cast, Play } from './play.ts';
@@ -81,11 +82,12 @@ function seldom(names: readonly string[], walks: readonly ReadonlyMap<string, nu
 
 describe('the paper, and Raft Figure 3, along random walks', () => {
   it('every action fires, and keeps the properties of the specification', () => {
+    const { next } = specification('pull-raft/PullRaft');
     const walks: ReadonlyMap<string, number>[] = [];
     // Chance decides how soon everything has happened; that it happens is what is expected.
     do walks.push(walked({}, 5), walked({}, 8, led));
-    while (seldom(Object.keys(actions), walks).length > 0 && walks.length < 10);
-    expect(seldom(Object.keys(actions), walks)).toEqual([]);
+    while (seldom(next, walks).length > 0 && walks.length < 10);
+    expect(seldom(next, walks)).toEqual([]);
   });
 
   it('with the source’s term checked, without chaining, cursors and dry runs as well (the paper, dry run)', () => {

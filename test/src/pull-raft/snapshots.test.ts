@@ -1,19 +1,10 @@
-/** Logs that are cut: who may take a snapshot, who gets one, and what it goes on from. */
+/** Snapshots: when a member takes one, who receives it, and how pulling continues afterwards. */
 import { describe, expect, it } from 'vitest';
 import { items } from '../../../src/core/index.ts';
-import {
-  actions,
-  Base,
-  decode,
-  decodeDurable,
-  initialSync,
-  LastPosition,
-  type PullRaftState,
-  protocol,
-} from '../../../src/pull-raft/index.ts';
+import { actions, Base, decode, decodeDurable, LastPosition, type PullRaftState, protocol, step } from '../../../src/pull-raft/index.ts';
 import { c, entries, position, primary, pull, type pulled, secondary } from './make.ts';
 
-const { InitialSync, TakeSnapshot } = initialSync;
+const { InitialSync, TakeSnapshot } = actions;
 
 /** A primary with four entries, of which two are in its snapshot. */
 const source =
@@ -74,7 +65,7 @@ describe('the paper, sync source: a member that starts anew', () => {
   it('reports what it has, and asks on', () => {
     const running = { ...empty, primary: 's1', waiting: [] };
     const m = { ...answerTo(0), to: 's2', from: 's1' };
-    const { taken, send } = initialSync.step(c, 's2', running, { type: 'Receive', m });
+    const { taken, send } = step(c, 's2', running, { type: 'Receive', m });
     expect(taken.map(({ type }) => type)).toEqual(['InitialSync', 'UpdatePosition', 'PullEntries']);
     expect(send).toMatchObject([
       { type: 'UpdatePositionRequest', positions: { s2: position(2, 2) } },

@@ -1,0 +1,92 @@
+/** Bugs in snapshots and initial sync, as changes to src/pull-raft. */
+import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/catalogue.ts';
+import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './snapshots.ts';
+
+const SYNC = 'src/pull-raft/snapshots.ts';
+
+const mutants: readonly Mutant[] = [
+  {
+    id: 'I1',
+    title: 'a snapshot of all that there is',
+    why: 'Uncommitted entries may be rolled back, and then nobody has the entries that the snapshot contains.',
+    breaks: '',
+    file: SYNC,
+    in: 'TakeSnapshot',
+    find: '{ commitPoint: position } = s',
+    replace: 'position = LastPosition(s)',
+    imports: { './log.ts': ['LastPosition'] },
+    model: 'small',
+  },
+  {
+    id: 'I2',
+    title: 'an old snapshot is taken',
+    why: 'The member has made progress since it asked, and reported it. The old snapshot takes back entries that were counted.',
+    breaks: '',
+    file: SYNC,
+    in: 'InitialSync',
+    guard: '!IsAnswer(c, s, m)',
+    model: 'small',
+  },
+  {
+    id: 'I3',
+    title: 'a member starts anew without its vote',
+    why: 'It votes a second time in its term, and two members are elected.',
+    breaks: '',
+    file: SYNC,
+    in: 'InitialSync',
+    find: 'cursor: -1',
+    replace: 'cursor: -1, votedFor: undefined',
+    model: 'voters',
+  },
+  {
+    id: 'I4',
+    title: 'who asks for the last entry of a snapshot gets the next one',
+    why: 'The member takes the first entry for the one to compare, and its log lacks an entry from then on.',
+    breaks: '',
+    file: 'src/pull-raft/messages.ts',
+    in: 'entriesFrom',
+    find: 's.snapshot !== undefined && n === base ? [{ term: s.snapshot.position.term }, ...entries] : entries',
+    replace: 'entries',
+    model: 'cursor',
+  },
+  {
+    id: 'I5',
+    title: 'a snapshot of one that is no primary, without chaining',
+    why: 'If members pull only from the primary, they must also start again only from the primary.',
+    breaks: '',
+    file: SYNC,
+    in: 'InitialSync',
+    guard: '!Allowed(c, m)',
+    model: 'unchained',
+  },
+  {
+    id: 'I6',
+    title: 'a member that restarts does not know what its snapshot says',
+    why: 'Everything in a snapshot is committed. A member that has forgotten that may roll it back.',
+    breaks: '',
+    file: 'src/pull-raft/actions.ts',
+    in: 'Restart',
+    find: 'snapshot?.position ?? NoPosition',
+    replace: 'NoPosition',
+    model: 'cursor',
+  },
+  {
+    id: 'I7',
+    title: 'the order of the guards',
+    why: 'A control: an answer must be current, and from an allowed source, in either order.',
+    breaks: '',
+    file: SYNC,
+    in: 'InitialSync',
+    find: 'if (!IsAnswer(c, s, m)) return undefined; if (!Allowed(c, m)) return undefined;',
+    replace: 'if (!Allowed(c, m)) return undefined;\n  if (!IsAnswer(c, s, m)) return undefined;',
+    model: 'small',
+    control: true,
+  },
+];
+
+const sync = boundByModels('pull-raft/initial-sync', pullRaftSyncBinding);
+
+export const snapshotsBounds: readonly Bound[] = [sync, boundByModels('pull-raft/initial-sync-step', pullRaftSyncStepBinding)];
+
+/** The mutants I1 to I7. I7 is the control. */
+export const pullRaftSyncMutants: Catalogue = { ...sync, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };
