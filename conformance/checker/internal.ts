@@ -7,8 +7,10 @@
 export { Analysis, hasEffects } from './compile/analysis.ts';
 export { drawConstants } from './compile/evaluate.ts';
 export type { Counted } from './compile/guards.ts';
+export { toJavaBytes } from './compile/java-values.ts';
 export { ATOM, coversDomains, type Layout, LayoutMismatch, layoutOf, learnShape, movedLayout, plainLayout } from './compile/layout.ts';
-export { aroundStep } from './compile/natives-run.ts';
+export { json } from './compile/natives-json.ts';
+export { recordOf, setOf } from './compile/natives-support.ts';
 export { decisiveVariables } from './compile/possible.ts';
 export { compileProgram, type Predicate, type Program, type Sink } from './compile/program.ts';
 export { type ActionInstance, placeOfAction } from './compile/split.ts';
@@ -31,7 +33,6 @@ export {
   initUpTo,
   KeptProgram,
   loadValues,
-  Repeated,
   Steps,
   successorsOf,
   ValueIn,
@@ -61,12 +62,20 @@ export {
 } from './semantics/ir.ts';
 export { buildModel, hasBehaviour, impliedBy, withoutProperties } from './semantics/model.ts';
 export type { RunOptions } from './semantics/run.ts';
-export { LevelError, Redefinition } from './semantics/scope.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
 export { operatorOfSymbol } from './syntax/operators.ts';
 export { parseModule, parseModules } from './syntax/parser.ts';
 export { nextModule, type Token, tokensOf } from './syntax/tokens.ts';
+// What `lockstep tlc` needs in order to answer like TLC.
+export { type Failure, failureIn } from './tlc/failure.ts';
+export { InstanceActions, UNNAMED_ACTION } from './tlc/instance-actions.ts';
+export { misleadingFields } from './tlc/lint.ts';
+export { placeOf, spanOf } from './tlc/places.ts';
+export { withTlcNames } from './tlc/property-names.ts';
+export { RuleViolation, withoutNext, withTlcRules } from './tlc/rules.ts';
+export { variableWriter } from './tlc/state-values.ts';
+export { inTlcOrder } from './tlc/variable-order.ts';
 export { Random } from './values/chance.ts';
 export { type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation, TRUE } from './values/heap.ts';
 export { isPlainName, selectorText } from './values/paths.ts';

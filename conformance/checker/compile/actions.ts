@@ -205,7 +205,7 @@ export class ActionCompiler {
 
   private cases(x: Arms, from: number, ctx: Ctx, rest: Rest, loc: Loc): void {
     const take = (value: X | undefined, c: Ctx): void => {
-      if (value === undefined) this.g.fail(c, 'Attempted to evaluate a CASE with no conditions true', loc);
+      if (value === undefined) this.g.fail(c, 'No condition of this CASE is true, and it has no OTHER', loc);
       else this.item(value, c, rest);
     };
     if (this.counters === undefined && x.arms.length > this.g.thresholds.nestedArms) return overArms(this.g, x, ctx, take);

@@ -69,9 +69,9 @@ function bigUnion(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   return { js: g.at(x.loc, `H.bigUnion(${g.any(arg(x, 0), ctx)})`), rep: 'id', lazy: true };
 }
 
-/** TLC fails where such a formula is asked for its value, and not before. */
+/** As in TLC, a temporal formula is an error only when it is evaluated, not when it is compiled. */
 function temporal(g: Gen, form: string, x: X, ctx: Ctx): Code {
-  return g.fail(ctx, `TLC encountered a temporal formula (${form}) when evaluating a predicate or action.`, x.loc);
+  return g.fail(ctx, `A temporal formula (${form}) has no value in a single state or step`, x.loc);
 }
 
 const PRIMITIVES: Readonly<Record<string, Primitive>> = {

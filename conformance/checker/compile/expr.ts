@@ -1,5 +1,6 @@
 /** Logic, control, names and calls. Every handler returns code without side effects, and writes before it what must run first. */
 import { nth } from '../common/cast.ts';
+import type { Loc } from '../common/errors.ts';
 import { asWritten } from '../semantics/chains.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import { TRUE } from '../values/heap.ts';
@@ -99,7 +100,7 @@ export function genIf(g: Gen, x: XOf<'if'>, ctx: Ctx): Code {
 }
 
 export function genCase(g: Gen, x: XOf<'case'>, ctx: Ctx): Code {
-  const none = x.none ?? 'Attempted to evaluate a CASE with no conditions true';
+  const none = x.none ?? 'No condition of this CASE is true, and it has no OTHER';
   return genConditional(g, x.arms, x.other, (c) => g.fail(c, none, x.loc), ctx);
 }
 
@@ -114,7 +115,7 @@ function samePaths(g: Gen, a: X, b: X, ctx: Ctx): Code | undefined {
 }
 
 /** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
-export function genEq(g: Gen, a: X, b: X, ctx: Ctx): Code {
+export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
   const paths = samePaths(g, a, b, ctx);
   if (paths !== undefined) return paths;
   const ca = g.gen(a, ctx);
@@ -131,7 +132,7 @@ export function genEq(g: Gen, a: X, b: X, ctx: Ctx): Code {
   const k = ca.konst ?? cb.konst;
   // An untyped model value can be compared with everything.
   if (k !== undefined && g.heap.isUntypedModel(k)) return bool(`(${ta} === ${tb})`);
-  return bool(`(${ta} === ${tb} || ${g.at(a.loc, `H.eq(${ta}, ${tb})`)})`);
+  return bool(`(${ta} === ${tb} || ${g.at(loc, `H.eq(${ta}, ${tb})`)})`);
 }
 
 export function genNot(g: Gen, x: X, ctx: Ctx): Code {
@@ -149,8 +150,8 @@ export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) =
     const a = g.tmp(ctx, { js: g.bool(arg(x, 0), ctx), rep: 'bool' });
     return bool(`(${a.js} === ${g.bool(arg(x, 1), ctx)})`);
   },
-  '=': (g, x, ctx) => genEq(g, arg(x, 0), arg(x, 1), ctx),
-  '/=': (g, x, ctx) => bool(`!${genEq(g, arg(x, 0), arg(x, 1), ctx).js}`),
+  '=': (g, x, ctx) => genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc),
+  '/=': (g, x, ctx) => bool(`!${genEq(g, arg(x, 0), arg(x, 1), ctx, x.loc).js}`),
   "'": (g, x, ctx) => g.gen(arg(x, 0), { ...ctx, mode: 'T' }),
   UNCHANGED: (g, x, ctx) => genUnchanged(g, arg(x, 0), ctx),
 };

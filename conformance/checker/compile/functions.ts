@@ -82,7 +82,8 @@ function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
   if (fn.k === 'fcn' && fn.self === undefined && isBeta(g, fn)) return beta(g, fn, at, x, ctx);
   const { js: f, lazy } = functionValue(g, x.fn, ctx);
   const a = g.gen(x.arg, ctx);
-  const js = a.rep === 'int' ? `AT(${f}, ${a.js})` : `H.apply(${f}, ${g.toPart(a)})`;
+  const [key] = g.operands(ctx, [a.rep === 'int' ? a.js : g.toPart(a)]);
+  const js = `${a.rep === 'int' ? 'AT' : 'H.apply'}(${f}, ${key})`;
   return { js: g.at(x.loc, js), rep: 'id', ...(lazy === true ? { lazy } : {}) };
 }
 
@@ -110,7 +111,9 @@ function beta(g: Gen, fn: XOf<'fcn'>, at: Ctx, x: XOf<'fcnApply'>, ctx: Ctx): Co
   const b = nth(fn.bounds, 0);
   const a = g.tmp(ctx, g.gen(x.arg, ctx));
   const inner: Ctx = { ...at, block: ctx.block };
-  const test = memberOf(g, a, b.set, inner);
+  // An argument of the wrong kind is an error in the application, not in the definition of the domain.
+  const isInterval = b.set.k === 'call' && b.set.op.name === '..';
+  const test = memberOf(g, a, isInterval ? { ...b.set, loc: x.loc } : b.set, inner);
   if (test.js !== 'true') ctx.block.out.line(`if (!${test.js}) outside(${g.toId(a)}, ${g.loc(x.loc)});`);
   const [sym] = b.syms;
   return sym === undefined ? a : g.gen(fn.body, g.bind(inner, sym, a));

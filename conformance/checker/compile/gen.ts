@@ -184,8 +184,8 @@ export class Gen {
     return this.toBool(this.gen(x, ctx), x.loc);
   }
 
-  int(x: X, ctx: Ctx): string {
-    return this.toInt(this.gen(x, ctx), x.loc);
+  int(x: X, ctx: Ctx, operator?: string): string {
+    return this.toInt(this.gen(x, ctx), x.loc, operator);
   }
 
   toId(c: Code, loc: Loc | undefined = this.site): string {
@@ -213,10 +213,11 @@ export class Gen {
     return c.rep === 'int' ? `B(I(${c.js}), ${this.loc(loc)})` : `B(${c.js}, ${this.loc(loc)})`;
   }
 
-  toInt(c: Code, loc: Loc): string {
+  /** @param operator names the operator in the error message if the value is not an integer */
+  toInt(c: Code, loc: Loc, operator?: string): string {
     if (c.rep === 'int') return c.js;
     if (c.konst !== undefined && this.heap.isInt(c.konst)) return String(this.heap.intVal(c.konst));
-    return c.rep === 'bool' ? `N(${this.toId(c)}, ${this.loc(loc)})` : `N(${c.js}, ${this.loc(loc)})`;
+    return `N(${c.rep === 'bool' ? this.toId(c) : c.js}, ${this.loc(loc)}${operator === undefined ? '' : `, "${operator}"`})`;
   }
 
   /** Stores a value in a temporary variable, so that it can be used several times. */
@@ -318,6 +319,11 @@ export class Gen {
   /** `(P = place, js)`: remembers where an evaluation error would be. */
   at(loc: Loc, js: string): string {
     return `(P = ${this.loc(loc)}, ${js})`;
+  }
+
+  /** Evaluates operands in advance if one of them calls `at`, because it would overwrite the location of the operator. */
+  operands(ctx: Ctx, operands: readonly string[]): readonly string[] {
+    return operands.some((js) => js.includes('(P = ')) ? operands.map((js) => this.tmpJs(ctx, js)) : operands;
   }
 
   /** Code that fails when it is reached. */

@@ -11,7 +11,8 @@ const KIND = { bool: 0, int: 1, string: 3, record: 4, set: 5, tuple: 7, function
 /** The most elements that fit into two bytes. */
 const SHORT = 0x7fff;
 
-export function toJavaBytes(heap: Heap, value: number): Uint8Array {
+/** @param modelValues the model values in TLC's order. Without them, a model value cannot be written. */
+export function toJavaBytes(heap: Heap, value: number, modelValues: readonly string[] = []): Uint8Array {
   const bytes: number[] = [];
   const int = (n: number): void => void bytes.push((n >> 24) & 255, (n >> 16) & 255, (n >> 8) & 255, n & 255);
   const length = (n: number): void => {
@@ -20,9 +21,9 @@ export function toJavaBytes(heap: Heap, value: number): Uint8Array {
   };
   const string = (text: string): void => {
     bytes.push(KIND.string);
-    // Its numbers in the table of names, which whoever reads it does not need.
-    int(-1);
+    // TLC's reader skips these two numbers.
     int(0);
+    int(-1);
     int(text.length);
     for (let i = 0; i < text.length; i++) bytes.push(text.charCodeAt(i) & 255);
   };
@@ -33,7 +34,10 @@ export function toJavaBytes(heap: Heap, value: number): Uint8Array {
       bytes.push(KIND.int);
       int(heap.intVal(v));
     } else if (kind === K_STR) string(heap.strVal(v));
-    else if (kind === K_SET) {
+    else if (kind === K_MODEL && modelValues.length > 0) {
+      bytes.push(KIND.model);
+      length(modelValues.indexOf(heap.modelName(v)));
+    } else if (kind === K_SET) {
       bytes.push(KIND.set);
       // A negative size: TLC has to bring the elements into its own order.
       int(-heap.size(v));

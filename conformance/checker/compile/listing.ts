@@ -72,10 +72,10 @@ function refuse(heap: Heap, id: number): never {
   const operands = heap.parts(id).slice(0, kind === L_FILTER || kind === L_FUNCTION ? 1 : undefined);
   const size = heap.sizeBound(kind === L_FUNCTION ? heap.domain(id) : id);
   if (kind === L_SUBSET && size >= 2 ** 31 && size < Infinity)
-    throw new TlaError('evaluation', `Overflow when computing the number of elements in:\n${heap.toText(id)}`);
+    throw new TlaError('evaluation', `${heap.toText(id)} has too many elements to count in 32 bits`);
   // This fails with the limit that the set exceeds.
   if (size < Infinity) heap.norm(id);
   const infinite = operands.find((one) => !heap.isSettled(one) && heap.sizeBound(one) === Infinity);
   if (infinite !== undefined) return refuse(heap, lazyPart(heap, infinite));
-  throw new TlaError('evaluation', `TLC has found a state in which the value of a variable contains ${heap.toText(id)}`);
+  throw new TlaError('evaluation', `A state cannot contain ${heap.toText(id)}, because it cannot be listed`);
 }

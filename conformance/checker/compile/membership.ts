@@ -57,5 +57,5 @@ export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Cod
   // The same values are tested again and again (messages, logs): the answer is kept for each id.
   const cache = g.functions.get(`member/${set}`) ?? g.ref('M', { bits: new Uint8Array(1024) });
   g.functions.set(`member/${set}`, cache);
-  return bool(`inConst(${cache}, ${set}, ${id}, ${g.loc(loc)})`);
+  return bool(g.at(loc, `inConst(${cache}, ${set}, ${id})`));
 }

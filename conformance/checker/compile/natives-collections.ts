@@ -94,7 +94,8 @@ function foldFunctionOnSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Co
   const f = literal ? '' : g.tmpJs(ctx, g.id(fn, ctx));
   if (!literal) ctx.block.out.line(`${g.at(loc, `${shared(g, 'foldedFunction', foldedFunction)}(H, ${f})`)};`);
   const set = g.constantOf(value(args, 3));
-  if (set !== undefined && !g.heap.isSet(set)) return g.fail(ctx, `The fourth ${SHOULD_BE_SET}${g.heap.toText(set)}`, loc);
+  if (set !== undefined && !g.heap.isSet(set))
+    return g.fail(ctx, `FoldFunctionOnSet needs a set as its fourth argument, not ${g.heap.toText(set)}`, loc);
   return accumulate(g, base, ctx, (scope, body) => {
     forEach(g, value(args, 3), scope, (e, inner) => {
       body(inner, (acc) => {
@@ -107,8 +108,6 @@ function foldFunctionOnSet(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Co
     });
   });
 }
-
-const SHOULD_BE_SET = 'argument of FoldFunctionOnSet should be a set, but instead it is:\n';
 
 function foldedFunction(heap: Heap, f: number): void {
   if (!heap.isFn(f)) wrongArgument(heap, 'third', 'FoldFunctionOnSet', 'function', f);
@@ -191,7 +190,7 @@ function antiFunction(heap: Heap, f: number): number {
   const keys = elementsOf(heap, heap.domain(f));
   const back = new Map(keys.map((key, i) => [heap.fnValue(f, i), key] as const));
   if (back.size < keys.length)
-    throw new TlaError('evaluation', `A value occurs multiple times in the function domain, in AntiFunction of\n${heap.toText(f)}`);
+    throw new TlaError('evaluation', `AntiFunction cannot invert ${heap.toText(f)}, because two keys have the same value`);
   const domain = setOf(heap, [...back.keys()]);
   const base = heap.begin();
   for (const v of elementsOf(heap, domain)) heap.push(back.get(v) ?? 0);
@@ -219,9 +218,10 @@ const chooseUnique: Native = (g, args, ctx, loc) => {
 function unique(heap: Heap, set: number, test: (e: number) => number): number {
   const [found, another] = elementsOf(heap, set).filter((e) => test(e) === TRUE);
   if (found !== undefined && another === undefined) return found;
-  const place = 'line 163, col 26 to line 164, col 64 of module FiniteSetsExt';
-  const message = `Attempted to compute the value of an expression of form\nCHOOSE x \\in S: P, but no element of S satisfied P.\n${place}`;
-  throw new TlaError('evaluation', message);
+  throw new TlaError(
+    'evaluation',
+    `ChooseUnique found ${found === undefined ? 'no' : 'more than one'} element that satisfies its condition`,
+  );
 }
 
 /** The set that a fold of module Folds goes through. */
@@ -232,8 +232,7 @@ const folded: Native = (g, args, ctx, loc) => {
 
 function foldedSet(heap: Heap, set: number): number {
   if (heap.isSet(set)) return set;
-  const text = heap.toText(set);
-  throw new TlaError('evaluation', `Attempted to check if the non-enumerable value\n${text}\nis element of\nSUBSET ${text}`);
+  throw new TlaError('evaluation', `A fold needs a set, not ${heap.toText(set)}`);
 }
 
 export const FOLDS: NativeTable = { Folded: folded };
@@ -364,9 +363,7 @@ function bagList(heap: Heap, b: number): readonly number[] {
   return elementsOf(heap, heap.domain(b)).flatMap((e, i) => {
     const n = heap.fnValue(b, i);
     if (heap.isInt(n) && heap.intVal(n) > 0) return Array.from({ length: heap.intVal(n) }, () => e);
-    const copies = heap.toText(n);
-    const message = `Applying FoldBag to the following value,\nwhich is not an element of Nat:\n${copies} (in: ${heap.toText(e)}:>${copies})`;
-    throw new TlaError('evaluation', message);
+    throw new TlaError('evaluation', `FoldBag needs positive counts, but ${heap.toText(e)} has the count ${heap.toText(n)}`);
   });
 }
 

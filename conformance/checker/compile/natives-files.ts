@@ -47,7 +47,7 @@ function fromJson(heap: Heap, node: unknown, run: Run): number {
     );
   if (typeof node === 'object' && node !== null)
     return recordOf(heap, Object.fromEntries(Object.entries(node).map(([name, n]) => [name, fromJson(heap, n, run)])));
-  throw new TlaError('evaluation', `Cannot convert value: unsupported JSON value ${JSON.stringify(node)}`);
+  throw new TlaError('evaluation', `The JSON value ${JSON.stringify(node)} has no counterpart in TLA+`);
 }
 
 function parsed(heap: Heap, text: string, run: Run): number {
@@ -178,7 +178,7 @@ function deserialize(from: Outside, heap: Heap, path: number, options: number): 
     return outcome(heap, 0, new TextDecoder(charset).decode(bytesOf(from, textArgument(heap, path, 'first', 'Deserialize'), false)), '');
   } catch (error) {
     if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-    return outcome(heap, 1, '', `Deserialize error reading from the file: ${error.message}`);
+    return outcome(heap, 1, '', `Deserialize cannot read the file: ${error.message}`);
   }
 }
 
@@ -293,15 +293,16 @@ function serialize(effects: Effects, heap: Heap, text: number, path: number, opt
   const wanted = field('openOptions');
   const open = Array.from({ length: heap.len(wanted) }, (_, i) => textArgument(heap, heap.at(wanted, i + 1), 'third', 'Serialize'));
   try {
-    if (heap.kind(text) !== K_STR) return outcome(heap, 1, '', `Serialize error invalid parameters: ${heap.toText(text)} is no string`);
+    if (heap.kind(text) !== K_STR) return outcome(heap, 1, '', `Serialize needs a string, not ${heap.toText(text)}`);
     const unknown = open.find((option) => !isOpenOption(option));
     if (unknown !== undefined) throw new TlaError('evaluation', `there is no option ${unknown}`);
     const encoded = charset === 'latin1' ? latin1(heap.strVal(text)) : heap.strVal(text);
     effects.write(textArgument(heap, path, 'second', 'Serialize'), encoded, { open: open.filter(isOpenOption) });
+    // Specifications compare this result with the string that TLC returns.
     return outcome(heap, 0, 'Finish writing to the file with success!', '');
   } catch (error) {
     if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-    return outcome(heap, 1, '', `Serialize error writing to the file: ${error.message}`);
+    return outcome(heap, 1, '', `Serialize cannot write the file: ${error.message}`);
   }
 }
 

@@ -43,7 +43,7 @@ export function json(heap: Heap, v: number, written: Written = PLAIN): string {
 }
 
 function refuse(heap: Heap, v: number): never {
-  throw new TlaError('evaluation', `Cannot convert value: unsupported value type\n${heap.toText(v)}`);
+  throw new TlaError('evaluation', `${heap.toText(v)} cannot be written as JSON here`);
 }
 
 /** JSON with the two separators of JavaScript escaped, as gson does it. */

@@ -11,8 +11,7 @@ const ATTEMPTS = 10_000;
 
 /** RandomElement(S). As in TLC, the parts of a function, record or tuple are drawn one by one. */
 export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
-  if (heap.sizeBound(set) === Infinity)
-    throw new TlaError('evaluation', `Applying RandomElement to the following value,\nwhich is not a finite set:\n${heap.toText(set)}`);
+  if (heap.sizeBound(set) === Infinity) throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
   const [first = set, ...others] = heap.kind(set) === K_SET ? [] : heap.parts(set);
   const draw = (sets: readonly Id[]): Id[] => sets.map((s) => randomElement(heap, chance, s));
   switch (heap.kind(set)) {
@@ -37,7 +36,7 @@ function functionOf(heap: Heap, domain: Id, values: readonly Id[]): Id {
 }
 
 function fromList(heap: Heap, chance: Chance, set: Id): Id {
-  if (heap.size(set) === 0) throw new TlaError('evaluation', 'RandomElement was applied to the empty set.');
+  if (heap.size(set) === 0) throw new TlaError('evaluation', 'RandomElement cannot choose from the empty set');
   return heap.elem(set, Math.floor(chance.double() * heap.size(set)));
 }
 
@@ -107,9 +106,8 @@ export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set
   if (heap.sizeBound(set) === Infinity) return wrongArgument(heap, 'third', 'RandomSetOfSubsets', 'finite set', set);
   const s = heap.norm(set);
   const size = heap.size(s);
-  if (times > 2 ** size)
-    return wrongArgument(heap, 'first', 'RandomSetOfSubsets', `nonnegative integer that is smaller than the subset's size of 2^${size}`, k);
-  if (mean > size) return wrongArgument(heap, 'second', 'RandomSetOfSubsets', 'nonnegative integer in range 0..Cardinality(S)', n);
+  if (times > 2 ** size) return wrongArgument(heap, 'first', 'RandomSetOfSubsets', `natural number of at most 2^${size}`, k);
+  if (mean > size) return wrongArgument(heap, 'second', 'RandomSetOfSubsets', `natural number of at most ${size}`, n);
   const subset = (): Id => {
     const chosen: Id[] = [];
     for (let i = 0; i < size; i++) if (chance.double() < mean / size) chosen.push(heap.elem(s, i));
@@ -119,5 +117,5 @@ export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set
 }
 
 function natural(heap: Heap, v: Id, which: string, name: string): number {
-  return heap.isInt(v) && heap.intVal(v) >= 0 ? heap.intVal(v) : wrongArgument(heap, which, name, 'nonnegative integer', v);
+  return heap.isInt(v) && heap.intVal(v) >= 0 ? heap.intVal(v) : wrongArgument(heap, which, name, 'natural number', v);
 }

@@ -60,10 +60,10 @@ function stored(run: Run, heap: Heap, key: number): number | undefined {
 
 function get(run: Run, heap: Heap, key: number): number {
   if (heap.isInt(key) ? heap.intVal(key) < 0 : heap.kind(key) !== K_STR)
-    throw new TlaError('evaluation', `The argument of TLCGet should be a nonnegative integer, but instead it is:\n${heap.toText(key)}`);
+    throw new TlaError('evaluation', `TLCGet needs a natural number as its argument, not ${heap.toText(key)}`);
   const found = stored(run, heap, key);
   if (found !== undefined) return found;
-  throw new TlaError('evaluation', `TLCGet(${heap.isInt(key) ? heap.intVal(key) : heap.strVal(key)}) was undefined.`);
+  throw new TlaError('evaluation', `TLCGet(${heap.isInt(key) ? heap.intVal(key) : heap.strVal(key)}) has no value`);
 }
 
 function getOrDefault(run: Run, heap: Heap, key: number, otherwise: number): number {
@@ -78,7 +78,7 @@ function set(run: Run, heap: Heap, key: number, v: number): void {
   else if (name.startsWith('-D')) run.registers.set(name, heap.str(heap.toText(v)));
   // As TLC where nobody can press a key.
   else if (name === 'pause') return;
-  else wrongArgument(heap, 'first', 'TLCSet', 'nonnegative integer', key);
+  else wrongArgument(heap, 'first', 'TLCSet', 'natural number', key);
 }
 
 const prepared = new WeakSet<Heap>();
@@ -238,7 +238,7 @@ function bodyIn(x: X): X {
 }
 
 /** The location of `[A]_v`, given the locations of A and v. */
-export function aroundStep(action: Loc, sub: Loc): Loc {
+function aroundStep(action: Loc, sub: Loc): Loc {
   const line = action.source.text.split('\n')[action.line - 1] ?? '';
   const col = line.lastIndexOf('[', action.col - 2) + 1;
   return { ...action, col: col === 0 ? action.col : col, endLine: sub.endLine, endCol: sub.endCol };

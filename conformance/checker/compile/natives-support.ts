@@ -59,7 +59,7 @@ export function passed(g: Gen, op: Arg, arity: number, ctx: Ctx, loc: Loc): stri
 export function method(name: string, result: Code['rep'] = 'id', lazy = false): Native {
   return (g, args, ctx, loc) => {
     const values = args.map((_, i) => g.part(value(args, i), ctx));
-    return { js: g.at(loc, `H.${name}(${values.join(', ')})`), rep: result, ...(lazy ? { lazy } : {}) };
+    return { js: g.at(loc, `H.${name}(${g.operands(ctx, values).join(', ')})`), rep: result, ...(lazy ? { lazy } : {}) };
   };
 }
 
@@ -162,7 +162,7 @@ export function entries(heap: Heap, f: number): (readonly [key: number, value: n
 /** Throws the error for an argument of the wrong type. `which` is empty if the operator has only one argument. */
 export function wrongArgument(heap: Heap, which: string, operatorName: string, expected: string, given: number): never {
   const argument = which === '' ? 'argument' : `${which} argument`;
-  throw new TlaError('evaluation', `The ${argument} of ${operatorName} should be a ${expected}, but instead it is:\n${heap.toText(given)}`);
+  throw new TlaError('evaluation', `${operatorName} needs a ${expected} as its ${argument}, not ${heap.toText(given)}`);
 }
 
 /** Emits a fold. `walk` emits the loop, and `step` returns the code that computes the next value of the accumulator. */

@@ -80,7 +80,7 @@ function chiSquare(heap: Heap, expected: number, actual: number, alpha: number):
   const wanted = counts(expected, 'first');
   const found = counts(actual, 'second');
   const level = heap.kind(alpha) === K_STR ? Number(heap.strVal(alpha)) : Number.NaN;
-  if (!(level > 0 && level <= 0.5)) return wrongArgument(heap, 'third', 'ChiSquare', 'StringValue representing a double in (0, .5]', alpha);
+  if (!(level > 0 && level <= 0.5)) return wrongArgument(heap, 'third', 'ChiSquare', 'string with a number above 0 and up to 0.5', alpha);
   if (wanted.length < 2 || wanted.length !== found.length || wanted.some((n) => n <= 0) || found.some((n) => n < 0))
     throw new TlaError('evaluation', 'ChiSquare needs two or more positive numbers, and as many counts');
   const sum = (of: readonly number[]): number => of.reduce((a, b) => a + b, 0);
@@ -186,7 +186,7 @@ export const VECTOR_CLOCKS: NativeTable = {
 
 // TLCExt.
 
-/** AssertError(err, exp): does the expression fail with these words? */
+/** AssertError(message, expression) is true if the expression cannot be evaluated. A different message only causes a warning. */
 const assertError: Native = (g, args, ctx, loc) => {
   const words = g.tmpJs(ctx, g.id(value(args, 0), ctx));
   const inner = g.loop(ctx);
@@ -197,22 +197,25 @@ const assertError: Native = (g, args, ctx, loc) => {
   out.parts.push(inner.block.out);
   out.line(`return ${js};\n};`);
   const result = g.name('t');
-  out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${words}, ${f})`)};`);
+  out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${g.ref('J', g.model.run)}, ${words}, ${f})`)};`);
   return bool(result);
 };
 
-function failsWith(heap: Heap, words: number, f: () => number): boolean {
+function failsWith(heap: Heap, run: Run, expected: number, evaluate: () => number): boolean {
   const { sp } = heap;
   try {
-    f();
+    evaluate();
     return false;
   } catch (error) {
     if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-    // What was being put together is left.
+    // Discard the value that was being built.
     heap.sp = sp;
-    if (heap.kind(words) === K_STR && heap.strVal(words) === error.message) return true;
-    const message = `AssertError: the expression fails, but TLC may say it in other words than these: ${error.message}`;
-    throw new TlaError('unsupported', message, undefined, 'AssertError');
+    if (heap.kind(expected) !== K_STR || heap.strVal(expected) !== error.message)
+      run.warn(
+        'AssertError',
+        `AssertError accepts any evaluation error, because the messages differ from TLC's. The first was: ${error.message}`,
+      );
+    return true;
   }
 }
 

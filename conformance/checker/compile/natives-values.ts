@@ -72,7 +72,7 @@ export const BITWISE: NativeTable = {
 function choose(n: number, k: number): number {
   if (n < 0 || k < 0) throw new TlaError('evaluation', 'The arguments of choose should be natural numbers');
   const out = binomial(n, k);
-  if (out > 2147483647) throw new TlaError('evaluation', `Overflow when computing ${n} choose ${k}`);
+  if (out > 2147483647) throw new TlaError('evaluation', `Overflow: ${n} choose ${k} is not a 32-bit integer`);
   return out;
 }
 

@@ -46,8 +46,8 @@ function additive(op: '+' | '-'): Native {
 
 function comparison(op: string): Native {
   return (g, args, ctx) => {
-    const a = g.int(value(args, 0), ctx);
-    return bool(`(${a} ${op} ${g.int(value(args, 1), ctx)})`);
+    const a = g.int(value(args, 0), ctx, op);
+    return bool(`(${a} ${op} ${g.int(value(args, 1), ctx, op)})`);
   };
 }
 

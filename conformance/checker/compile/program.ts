@@ -149,7 +149,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   g.link.globals.line(`function moves() { return ${moves.join(' || ') || 'false'}; }`);
   const temporal = options.temporal ? temporalCode(g, options.temporal === 'as TLC') : undefined;
   temporal?.atoms.forEach((a, i) => parts.set(`atom${i}`, a.js));
-  calledFrom(g, options.calls, guards, (at) => emitNext(g, at)).forEach((js, name) => parts.set(name, js));
+  calledFrom(g, options.calls, guards).forEach((js, name) => parts.set(name, js));
   if (model.view !== undefined) parts.set('view', valueFunction(g, model.view.x, 'T'));
   guards?.close(g);
   const { run, text } = link(g, returned(parts), options.onPrint ?? (() => {}));
@@ -269,16 +269,12 @@ export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text:
 }
 
 /** Writes the call of the function that hands a complete state over; there is one for each way in which variables were assigned. */
-function emitNext(g: Gen, ctx: Ctx): void {
+function emitNext(g: Gen, ctx: Ctx, action: Pick<ActionInstance, 'name' | 'loc'>): void {
   const { variables } = g.model.module;
   const missing = variables.filter((v) => !ctx.assigned.has(v.index));
   if (missing.length > 0) {
     ctx.block.out.line('X.passed?.(1);');
-    g.fail(
-      ctx,
-      `The successor state is not completely specified by the next-state action: no value for ${missing.map((v) => v.name).join(', ')}`,
-      g.model.next?.x.loc ?? nth(missing, 0).loc,
-    );
+    g.fail(ctx, `The action ${action.name} gives no next value to ${missing.map((v) => v.name).join(', ')}`, action.loc);
     return;
   }
   const key = `emit/${variables.map((v) => ctx.assigned.get(v.index)).join('')}`;
@@ -309,8 +305,7 @@ function initCode(g: Gen): void {
   if (init !== undefined) {
     const compiler = new ActionCompiler(g, true, (at) => {
       const missing = module.variables.filter((v) => !at.assigned.has(v.index));
-      if (missing.length > 0)
-        g.fail(at, `The initial state is not completely specified: no value for ${missing.map((v) => v.name).join(', ')}`, init.x.loc);
+      if (missing.length > 0) g.fail(at, `The initial predicate gives no value to ${missing.map((v) => v.name).join(', ')}`, init.x.loc);
       else
         at.block.out.line(
           `${listed(g, module.variables)} ${g.layout.sets.map((v) => `sort${v}();`).join(' ')} fullHash(); if (X.offer(HA, HB)) X.take(true);`,
@@ -372,7 +367,8 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
     ctx = g.bind(ctx, b.sym, { js, rep: 'id', lazy, instance: { js: number, values, positions: new Map(), head } });
   });
   const counters = guards?.action(inst.name, inst.root);
-  const emit = (at: Ctx): void => (counters === undefined ? emitNext(g, at) : counters.step(at.block.out, () => emitNext(g, at)));
+  const emit = (at: Ctx): void =>
+    counters === undefined ? emitNext(g, at, inst) : counters.step(at.block.out, () => emitNext(g, at, inst));
   new ActionCompiler(g, false, emit, { counters, steps: true }).compile(inst.x, ctx);
   g.link.globals.line(`function ${name}(${[number, ...params].join(', ')}) {`);
   g.link.globals.parts.push(ctx.block.out);
@@ -455,8 +451,9 @@ function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly par
 }
 
 /** Writes a function that generates the successors of the current state by an action. @returns its name */
-function actionCall(g: Gen, name: string, guards: GuardTable | undefined, emit: (ctx: Ctx) => void): string {
+function actionCall(g: Gen, name: string, guards: GuardTable | undefined): string {
   const op = definitionOf(g.model, g, name);
+  const emit = (at: Ctx): void => emitNext(g, at, { name, loc: bodyOf(op).loc });
   const { ctx, params } = within(g, op, g.root('S', false));
   const js = g.name('call');
   const counters = guards?.action(name, bodyOf(op));
@@ -481,15 +478,10 @@ function valueCall(g: Gen, name: string, mode: Mode): string {
 }
 
 /** Writes the functions. @returns their names in generated code, by those of the definitions. @throws TlaError `usage` where there is none */
-function calledFrom(
-  g: Gen,
-  calls: Calls | undefined,
-  guards: GuardTable | undefined,
-  emit: (ctx: Ctx) => void,
-): ReadonlyMap<string, string> {
+function calledFrom(g: Gen, calls: Calls | undefined, guards: GuardTable | undefined): ReadonlyMap<string, string> {
   const { actions, values, next } = calls ?? NONE;
   return new Map([
-    ...actions.map((name) => [name, actionCall(g, name, guards, emit)] as const),
+    ...actions.map((name) => [name, actionCall(g, name, guards)] as const),
     ...values.map((name) => [name, valueCall(g, name, 'S')] as const),
     ...next.map((name) => [name, valueCall(g, name, 'T')] as const),
   ]);

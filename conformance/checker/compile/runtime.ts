@@ -10,7 +10,7 @@ import { type Listing, listing } from './listing.ts';
 /** The functions that generated code sees, by the names that it uses. */
 interface Runtime extends Listing {
   readonly I: (n: number) => number;
-  readonly N: (id: number, loc: number) => number;
+  readonly N: (id: number, loc: number, operator?: string) => number;
   readonly B: (id: number, loc: number) => boolean;
   readonly OV: (n: number, loc: number) => number;
   readonly MUL: (a: number, b: number, loc: number) => number;
@@ -25,7 +25,7 @@ interface Runtime extends Listing {
   readonly LAZY: (f: () => number) => () => number;
   readonly FORCE: (p: number | (() => number)) => number;
   readonly RESULT: (results: Results, args: readonly unknown[]) => Result;
-  readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number, loc: number) => boolean;
+  readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number) => boolean;
   readonly KEEP: (table: { of: Int32Array }, at: number, id: number) => void;
   readonly among: (elements: Int32Array, id: number) => boolean;
   readonly inSeg: (elements: Int32Array, n: number, id: number) => boolean;
@@ -77,7 +77,7 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     FORCE: (p) => (typeof p === 'number' ? p : p()),
     RESULT: resultOf,
     UPDATED: (f, changes) => updated(heap, f, changes),
-    inConst: (cache, set, id, loc) => {
+    inConst: (cache, set, id) => {
       if ((id & 1) === 1) return heap.has(set, id);
       const i = id >> 1;
       if (i >= cache.bits.length) {
@@ -87,7 +87,6 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
       }
       const known = cache.bits[i] as number;
       if (known !== 0) return known === 1;
-      void loc;
       const answer = heap.has(set, id);
       cache.bits[i] = answer ? 1 : 2;
       return answer;
@@ -109,17 +108,16 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     },
     pos: (dom, id, loc) => {
       const i = heap.posIn(dom, id);
-      if (i < 0) fail(`Attempted to apply a function to argument ${heap.toText(id)}, which is not in its domain ${heap.toText(dom)}.`, loc);
+      if (i < 0) fail(`${heap.toText(id)} is not in the function's domain ${heap.toText(dom)}`, loc);
       return i;
     },
-    outside: (id, loc) => fail(`Attempted to apply a function to argument ${heap.toText(id)}, which is not in its domain.`, loc),
+    outside: (id, loc) => fail(`${heap.toText(id)} is not in the function's domain`, loc),
     mismatch: (variable) => {
       throw new LayoutMismatch(variable);
     },
     fail,
     unchanged: unchangedBy(heap, run, locs),
-    assertFailed: (message, loc) =>
-      fail(`The first argument of Assert evaluated to FALSE; the second argument was:\n${heap.toText(message)}`, loc),
+    assertFailed: (message, loc) => fail(`Assertion failed: ${heap.toText(message)}`, loc),
     print: (text) => {
       if (!run.isQuiet) onPrint(text);
     },
@@ -179,9 +177,11 @@ function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV
     n >= MIN && n <= MAX ? n : fail('Overflow: the result is not an integer of 32 bits', loc);
   return {
     I: (n) => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n)),
-    N: (id, loc) => {
+    N: (id, loc, operator) => {
       if ((id & 1) === 1) return id >> 1;
-      return heap.isInt(id) ? heap.intVal(id) : fail(`An integer is expected here, but the value is ${heap.toText(id)}`, loc);
+      if (heap.isInt(id)) return heap.intVal(id);
+      const expected = operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
+      return fail(`${expected}, but the value is ${heap.toText(id)}`, loc);
     },
     B: (id, loc) => {
       if (id === TRUE) return true;
@@ -192,14 +192,14 @@ function arithmetic(heap: Heap, fail: Fail): Pick<Runtime, 'I' | 'N' | 'B' | 'OV
       const n = a * b;
       return OV(n === 0 ? 0 : n, loc);
     },
-    DIV: (a, b, loc) => (b === 0 ? fail('The second argument of \\div is 0', loc) : OV(Math.floor(a / b) + 0, loc)),
+    DIV: (a, b, loc) => (b === 0 ? fail('Division by zero', loc) : OV(Math.floor(a / b) + 0, loc)),
     MOD: (a, b, loc) => {
-      if (b <= 0) fail(`The second argument of % should be a positive number, but it is ${b}`, loc);
+      if (b <= 0) fail(`% needs a positive number as its second argument, not ${b}`, loc);
       const r = a % b;
       return r < 0 ? r + b : r + 0;
     },
     POW: (a, b, loc) => {
-      if (b < 0) fail(`The exponent of ^ should be a natural number, but it is ${b}`, loc);
+      if (b < 0) fail(`^ needs a natural number as its second argument, not ${b}`, loc);
       if (a === 0 && b === 0) fail('0^0 is undefined', loc);
       if (a === 0 || a === 1) return a;
       if (a === -1) return b % 2 === 0 ? 1 : -1;

@@ -465,7 +465,7 @@ function genChoose(g: Gen, x: XOf<'choose'>, ctx: Ctx): Code {
   if (x.set === undefined)
     return g.fail(
       ctx,
-      'Attempted to evaluate an unbounded CHOOSE; make it bounded, or give the definition a model value in the configuration',
+      'A CHOOSE without a set cannot be evaluated; add one, or give the definition a model value in the configuration',
       x.loc,
     );
   const t = g.name('v');
@@ -479,8 +479,6 @@ function genChoose(g: Gen, x: XOf<'choose'>, ctx: Ctx): Code {
   const { out } = ctx.block;
   out.line(`let ${t} = -2;\n${label}: {`);
   out.parts.push(scope.block.out);
-  out.line(
-    `fail("Attempted to compute the value of an expression of the form CHOOSE x \\\\in S: P, but no element of S satisfied P", ${g.loc(x.loc)});\n}`,
-  );
+  out.line(`fail("CHOOSE found no element that satisfies its condition", ${g.loc(x.loc)});\n}`);
   return { js: t, rep: 'id' };
 }

@@ -4,7 +4,6 @@
  */
 
 import { evaluationError, TlaError } from '../common/errors.ts';
-import { Analysis } from '../compile/analysis.ts';
 import { createGen, evaluateConstant } from '../compile/evaluate.ts';
 import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
 import { compileProgram, type Program, type ProgramOptions, type Sink } from '../compile/program.ts';
@@ -156,63 +155,6 @@ export function constantValue(model: Model, name: string): number {
 /** The value of a constant expression; undefined where it fails. */
 export function evaluated(model: Model, x: X): number | undefined {
   return evaluateConstant(createGen(model, plainLayout(model.module)), x, undefined);
-}
-
-/** Repeats steps for their printed output and register writes. TLC does the same when it prints a trace or locates an error. */
-export class Repeated {
-  private readonly model: Model;
-  private readonly onPrint: (text: string) => void;
-  private readonly isSeen: boolean;
-  private program: Program | undefined;
-
-  constructor(model: Model, onPrint: (text: string) => void) {
-    this.model = model;
-    this.onPrint = onPrint;
-    const analysis = new Analysis(model);
-    this.isSeen = [model.init, model.next].some((part) => part !== undefined && analysis.shows(part.x));
-  }
-
-  /** Repeats all steps from a state, or the initial predicate if `now` is undefined. @returns the number of successors before any failure */
-  all(now: readonly number[] | undefined): number {
-    let found = 0;
-    this.within(now, (program) => {
-      program.setSink({ action: -1, steps: false, offer: () => ++found < 0, take: () => {} });
-      if (now === undefined) program.init();
-      else program.next();
-    });
-    return found;
-  }
-
-  /** Repeats the actions from `now`, up to the one that leads to `next`. */
-  step(now: readonly number[], next: readonly number[]): void {
-    if (!this.isSeen) return;
-    this.within(now, (program) => {
-      let isFound = false;
-      const take = (): void => {
-        isFound ||= program.readT().every((value, v) => value === next[v]);
-      };
-      program.setSink({ action: -1, steps: false, offer: () => !isFound, take });
-      for (let i = 0; i < program.instances.length && !isFound; i++) program.step(i);
-    });
-  }
-
-  /** Repeats a whole behaviour. */
-  follow(states: readonly (readonly number[])[]): void {
-    if (!this.isSeen || states.length === 0) return;
-    this.all(undefined);
-    states.slice(1).forEach((next, i) => this.step(states[i] ?? next, next));
-  }
-
-  private within(now: readonly number[] | undefined, work: (program: Program) => void): void {
-    const { model, onPrint } = this;
-    this.program ??= compileProgram(withoutProperties(model), plainLayout(model.module), { onPrint });
-    try {
-      if (now !== undefined) loadValues(this.program, now);
-      work(this.program);
-    } catch (error) {
-      if (evaluationError(error) === undefined) throw error;
-    }
-  }
 }
 
 /** Finds the action of a step. As in TLC, it is the first action that leads to the next state. */

@@ -183,12 +183,9 @@ export interface TranslationState {
   readonly isMissing: boolean;
   /** What has changed since the algorithm was translated. */
   readonly changed: 'the algorithm' | 'the translation' | 'the algorithm and its translation' | undefined;
-  /** Labels were added to the translated algorithm, or names were changed. */
-  readonly isLabelled: boolean;
-  readonly isRenamed: boolean;
 }
 
-const CURRENT: TranslationState = { isMissing: false, changed: undefined, isLabelled: false, isRenamed: false };
+const CURRENT: TranslationState = { isMissing: false, changed: undefined };
 
 /** Whether the translation in a file is up to date. Text before and after the module is ignored. */
 export function translationState(text: string): TranslationState {
@@ -204,14 +201,11 @@ export function translationState(text: string): TranslationState {
   if (begin < 0 || last < 0) return { ...CURRENT, isMissing: begin < 0 && last < 0 };
   const { pcal, tla } = checksumsIn(plain[begin] ?? '');
   const isNewTranslation = tla !== undefined && tla !== checksum(lines.slice(begin + 1, last).join(''));
-  const now = translatable(lines);
-  const isNewAlgorithm = pcal !== undefined && pcal !== now?.pcal;
+  const isNewAlgorithm = pcal !== undefined && pcal !== translatable(lines)?.pcal;
   const algorithm = isNewAlgorithm ? 'the algorithm' : undefined;
   return {
     isMissing: false,
     changed: isNewTranslation ? (isNewAlgorithm ? 'the algorithm and its translation' : 'the translation') : algorithm,
-    isLabelled: (now?.read.labels.length ?? 0) > 0,
-    isRenamed: (now?.report.length ?? 0) > 0,
   };
 }
 

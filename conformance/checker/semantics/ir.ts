@@ -45,8 +45,6 @@ export interface OpSym {
   readonly captures: boolean;
   /** Set for a definition of an instance as it appears in the instantiating module. */
   readonly outside?: true;
-  /** The INSTANCE statements through which the definition was imported, outermost first. */
-  readonly instances?: readonly Loc[];
   /** Set for a named assumption or theorem, which formulas can use but configurations cannot. */
   readonly isFact?: true;
   /** Set for an expression that an INSTANCE substitutes for a variable. */
@@ -162,6 +160,15 @@ export interface ResolvedModule {
   definitionIn(module: string, name: string): OpSym | undefined;
   /** Identifiers and strings in the order in which TLC first meets them, which is also how it sorts strings (see names.ts). */
   readonly names: readonly string[];
+  /** Declarations and definitions that are ignored because an earlier one has the same name. */
+  readonly duplicates?: readonly Duplicate[];
+}
+
+export interface Duplicate {
+  readonly name: string;
+  /** The location of the statement that introduces the name for the second time. */
+  readonly loc: Loc;
+  readonly statement: 'extends' | 'instance' | 'declaration';
 }
 
 /** Calls `f` on each direct subexpression (bodies of called operators are not entered; LET definitions and LAMBDAs are). */
@@ -391,7 +398,7 @@ export function levelOfOperator(op: OpSym): number {
 
 /** The error for a variable that is evaluated without a state. */
 export function withoutValue({ name, loc }: Pick<VarSym, 'name' | 'loc'>): TlaError {
-  return new TlaError('evaluation', `In evaluation, the identifier ${name} is either undefined or not an operator`, loc);
+  return new TlaError('evaluation', `The variable ${name} has no value here, because there is no current state`, loc);
 }
 
 /** The first variable in an expression or in the definitions that it calls, with its location. */

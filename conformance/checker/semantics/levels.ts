@@ -57,8 +57,10 @@ export function checkSubstitutions(
     const most = sym.k === 'var' ? 1 : isConstant ? 2 : 0;
     const level = entry.k === 'subst' ? levelOf(entry.value) : entry.k === 'substOp' && entry.op.k === 'op' ? levelOfOperator(entry.op) : 0;
     if (level <= most) continue;
-    const what = `The level of the expression or operator substituted for '${sym.name}' \nmust be at most ${most}`;
-    fail(`Level error in instantiating module '${module}':\n${what}`, loc);
+    fail(
+      `INSTANCE ${module}: the replacement for ${sym.name} must ${['be constant', 'not contain a prime', 'not be temporal'][most]}`,
+      loc,
+    );
   }
 }
 
@@ -83,7 +85,7 @@ function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
   const actions = args.filter((a) => levelOf(a) === 2);
   const [action] = actions;
   if (action === undefined) return;
-  if (op === 'UNCHANGED') fail('Level error in applying operator UNCHANGED: its argument already contains a prime', loc);
+  if (op === 'UNCHANGED') fail('The argument of UNCHANGED already contains a prime', loc);
   if (op === '[]' && action.k !== 'boxAction' && action.k !== 'let') fail('[] stands before an action that is not of the form [A]_v', loc);
   if (op === '<>' && action.k !== 'angleAction' && action.k !== 'let')
     fail('<> stands before an action that is not of the form <<A>>_v', loc);
@@ -96,7 +98,7 @@ function checkCall({ op, args, loc }: XOf<'call'>, known: Map<ParamSym, boolean>
   op.params.forEach((param, i) => {
     const arg = args[i];
     if (arg !== undefined && arg.k !== 'opArg' && levelOf(arg) > 1 && isPrimed(op, param, known))
-      fail(`Level error in applying operator ${op.name}: it takes the next value of argument ${i + 1}, which has a prime already`, loc);
+      fail(`${op.name} primes its argument ${i + 1}, which already contains a prime`, loc);
   });
 }
 

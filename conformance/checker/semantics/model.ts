@@ -14,7 +14,6 @@ import {
   type ResolvedModule,
   type VarSym,
   variableIn,
-  withoutValue,
   type X,
 } from './ir.ts';
 import { counted, Run, witnessed } from './run.ts';
@@ -87,7 +86,7 @@ function modelOf(module: ResolvedModule, config: Config, heap: Heap): Model {
     if (levelOf(inv.x) > 1)
       throw new TlaError(
         'config',
-        `The invariant ${inv.name} is not a state predicate (one with no primes or temporal operators)`,
+        `The invariant ${inv.name} is about more than one state, because it contains a prime or a temporal operator`,
         config.invariants[i]?.loc,
       );
   });
@@ -199,7 +198,7 @@ function bindConstants(module: ResolvedModule, config: Config, heap: Heap, model
   for (const [sym, by] of replaced) if (usesItself(by, replaced)) replaced.set(sym, { ...by, recursive: true });
   for (const c of module.constants) {
     if (!values.has(c) && !replaced.has(c))
-      throw new TlaError('config', `The constant ${c.name} is not assigned a value by the configuration file`, { ...configPlace(config) });
+      throw new TlaError('config', `The configuration gives no value to the constant ${c.name}`, { ...configPlace(config) });
   }
   return { values, replaced, replacedIn, replacedWithin, warnings };
 }
@@ -229,7 +228,7 @@ function usesItself(by: OpSym, replaced: ReadonlyMap<Callee, OpSym>): boolean {
 /** The name of a module that the specification has read. */
 function partOf(module: ResolvedModule, name: string, loc: Loc): string {
   if (module.has(name)) return name;
-  throw new TlaError('config', `The configuration names module ${name}, which is not part of the specification`, loc);
+  throw new TlaError('config', `The configuration names module ${name}, which the specification does not use`, loc);
 }
 
 /** `C = [Mod] v`: what stands for the definition C of Mod, and has the value. */
@@ -308,11 +307,10 @@ function giveValue(sym: ConstSym | OpSym, value: number, loc: Loc, { values, rep
   replacedWithin.set(`${sym.module}!${sym.name}`, within);
 }
 
+/** The error points at the variable that makes the replacement non-constant, if there is one. */
 function notConstant({ name, loc }: Replaced, by: string, body: X): TlaError {
-  const error = new TlaError('config', `The configuration replaces the constant ${name} by ${by}, which is not constant`, loc);
-  const variable = variableIn(body);
-  if (variable !== undefined) error.cause = withoutValue(variable);
-  return error;
+  const message = `The configuration replaces the constant ${name} by ${by}, which is not constant`;
+  return new TlaError('config', message, variableIn(body)?.loc ?? loc);
 }
 
 type Replaced = Pick<Config['replacements'][number], 'name' | 'module' | 'loc'>;

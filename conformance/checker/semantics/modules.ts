@@ -1,8 +1,8 @@
 /** Module resolution: EXTENDS, INSTANCE (with substitution, parameters, LOCAL), nested modules, the standard modules. */
-import { type Loc, type Source, TlaError, withinStack, withOthers } from '../common/errors.ts';
+import { formatLoc, type Loc, type Source, TlaError, withinStack, withOthers } from '../common/errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
-import { asDefinition, type ConstSym, type OpSym, type ParamSym, type ResolvedModule, type VarSym, type X } from './ir.ts';
+import { asDefinition, type ConstSym, type Duplicate, type OpSym, type ParamSym, type ResolvedModule, type VarSym, type X } from './ir.ts';
 import { checkLevels, checkSubstitutions } from './levels.ts';
 import { namesInOrder } from './names.ts';
 import { type ResolveContext, resolveDefinition, resolveExpr } from './resolve.ts';
@@ -106,6 +106,8 @@ class Loader {
   /** Texts that came from the engine's own library. */
   private readonly standard: Set<Source> = new Set();
   private readonly theorems: { readonly body: X }[] = [];
+  /** Keyed by name and location, because a module is resolved once for each of its instances. */
+  private readonly duplicates: Map<string, Duplicate> = new Map();
   private readonly mistakes: Mistakes | undefined;
   private rootSource: Source | undefined;
 
@@ -117,6 +119,10 @@ class Loader {
   private kept(f: () => void): void {
     if (this.mistakes === undefined) f();
     else this.mistakes.keeping(f, undefined);
+  }
+
+  private ignore(name: string, loc: Loc, statement: Duplicate['statement']): void {
+    if (!this.standard.has(loc.source)) this.duplicates.set(`${name} ${formatLoc(loc)}`, { name, loc, statement });
   }
 
   root(module: Module): ResolvedModule {
@@ -135,6 +141,7 @@ class Loader {
       definitions: resolved.definitions,
       allDefinitions: this.all,
       modules: this.used,
+      duplicates: [...this.duplicates.values()],
       has: (name) => this.scopes.has(name) || this.natives.has(name),
       definitionIn: (name, of) => {
         const entry = this.natives.get(name)?.get(of) ?? this.scopes.get(name)?.names.get(of);
@@ -241,7 +248,9 @@ class Loader {
   private extend(name: string, into: ModuleScope, ctx: Context, from: Module, loc: Loc): void {
     const native = NATIVE_MODULES.get(name);
     const isLent = this.standard.has(from.source) && LENT.get(from.name)?.includes(name) === true;
-    const add = (n: string, e: Entry): void => into.scope.import(n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends');
+    const add = (n: string, e: Entry): void => {
+      if (!into.scope.import(n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends')) this.ignore(n, loc, 'extends');
+    };
     if (native !== undefined) {
       for (const [n, e] of nativeEntries(name, native, this.natives)) add(n, e);
       return;
@@ -350,7 +359,7 @@ class Loader {
 
   /** A declared name: a symbol of the root context, or what an instance puts in its place. */
   private declare(scope: Scope, ctx: Context, sym: ConstSym | VarSym): void {
-    if (scope.declares(sym.name, sym)) return;
+    if (scope.declares(sym.name, sym)) return ctx.substitution === undefined ? this.ignore(sym.name, sym.loc, 'declaration') : undefined;
     if (ctx.substitution !== undefined) return scope.define(sym.name, replacedBy(ctx, ctx.substitution(sym), sym), sym.loc);
     // Modules that are extended together may declare the same variable: TLC knows it by its name.
     const known = sym.k === 'var' ? ctx.variablesByName.get(sym.name) : undefined;
@@ -368,8 +377,7 @@ class Loader {
     inner.bind(params);
     const all = [...ctx.instanceParams, ...params];
     const resolved = this.instance(unit.instance, module, { ...into, scope: inner }, ctx, all);
-    const loc = this.declaresNothing(unit.instance.module) ? undefined : unit.loc;
-    const entries = new Map([...resolved].map(([n, e]) => [n, seenFromOutside(e, loc)] as const));
+    const entries = new Map([...resolved].map(([n, e]) => [n, seenFromOutside(e)] as const));
     return { k: 'instance', prefix: ctx.instanceParams, params, entries, module: unit.instance.module, local: unit.local };
   }
 
@@ -377,9 +385,10 @@ class Loader {
     const entries = this.instance(unit.instance, module, into, ctx, ctx.instanceParams);
     for (const [name, inner] of entries) {
       // To instantiate a module that declares nothing is to extend it.
-      const e = inner.k === 'op' && !unit.local && this.declaresNothing(inner.op.module) ? inner : seenFromOutside(inner, unit.loc);
+      const e = inner.k === 'op' && !unit.local && this.declaresNothing(inner.op.module) ? inner : seenFromOutside(inner);
       if (e.k === 'op' && !into.definitions.includes(e.op) && e.op.native === undefined) into.definitions.push(e.op);
-      into.scope.import(name, unit.local && !e.local ? { ...e, local: true } : e, unit.loc, 'instance');
+      const isBound = into.scope.import(name, unit.local && !e.local ? { ...e, local: true } : e, unit.loc, 'instance');
+      if (!isBound) this.ignore(name, unit.loc, 'instance');
     }
   }
 
@@ -423,10 +432,8 @@ class Loader {
  * A definition of an instance, as the module that instantiates it has it: another one than that by which the definitions of the instance call
  * each other. `Op <- ...` in a configuration replaces the one or the other.
  */
-function seenFromOutside(e: Entry, instance: Loc | undefined): Entry {
-  if (e.k !== 'op') return e;
-  const instances = [...(instance === undefined ? [] : [instance]), ...(e.op.instances ?? [])];
-  return { ...e, op: { ...e.op, outside: true, ...(instances.length === 0 ? {} : { instances }) } };
+function seenFromOutside(e: Entry): Entry {
+  return e.k === 'op' ? { ...e, op: { ...e.op, outside: true } } : e;
 }
 
 /** What a declared name of an instance stands for; variables are noted, and stand for themselves where the module is read once more. */

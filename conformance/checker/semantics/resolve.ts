@@ -17,8 +17,8 @@ import {
   paramSym,
   passedOn,
   primitiveAsOperator,
-  Redefinition,
   recursivePlaceholder,
+  redefinition,
   Scope,
   unknown,
   withPrefix,
@@ -90,7 +90,7 @@ class Resolver {
     const inner = new Scope(scope);
     inner.bind(own);
     const same = inner.names.get(unit.name);
-    if (same !== undefined) scope.refuse(new Redefinition(unit.name, unit.nameLoc, same, { k: 'op', op, prefix: [], local: true }));
+    if (same !== undefined) scope.refuse(redefinition(unit.name, unit.nameLoc, same));
     if (unit.k === 'opDef') {
       target.body = this.expr(unit.body, inner);
     } else if (ctx.instanceParams.length > 0 && declared === undefined) {

@@ -125,28 +125,9 @@ export class LevelError extends TlaError {
   }
 }
 
-/** The error for a name that is already defined. */
-export class Redefinition extends TlaError {
-  readonly other: Loc | undefined;
-  /** The module that has the other definition, if that module has no source text. */
-  readonly module: string | undefined;
-  readonly symbol: string;
-  /** Whether both names are definitions, and whether they have the same arity. */
-  readonly isDefinition: boolean;
-  readonly isAlike: boolean;
-
-  constructor(name: string, loc: Loc, old: Entry | undefined, entry: Entry) {
-    const other = old && placeOf(old);
-    const where = other === undefined ? '' : ` (the other one: ${formatLoc(other)})`;
-    const message =
-      old === undefined ? `${name} is built in and cannot be defined` : `Multiple declarations or definitions for symbol ${name}${where}`;
-    super('parse', message, loc);
-    this.other = other;
-    this.module = old?.k === 'op' && other === undefined ? old.op.module : undefined;
-    this.symbol = name;
-    this.isDefinition = entry.k === 'op' && !entry.op.isFact;
-    this.isAlike = entry.k === 'op' && old?.k === 'op' && ownArity(old) === ownArity(entry);
-  }
+export function redefinition(name: string, loc: Loc, old: Entry): TlaError {
+  const first = placeOf(old);
+  return new TlaError('parse', `The name ${name} is already in use${first === undefined ? '' : ` at ${formatLoc(first)}`}`, loc);
 }
 
 /** Collects errors, so that all of them can be reported together. */
@@ -248,11 +229,10 @@ export class Scope {
 
   /** Binds a name. Binding it to the same thing again is allowed, because a module can be extended along two paths. Any other redefinition is an error. */
   define(name: string, entry: Entry, loc: Loc): void {
-    if (PRIMITIVES.has(name) && entry.k === 'op') return this.refuse(new Redefinition(name, loc, undefined, entry));
+    if (PRIMITIVES.has(name) && entry.k === 'op')
+      return this.refuse(new TlaError('parse', `${name} is built in and cannot be defined`, loc));
     const old = this.taken(name);
-    if (old !== undefined && !sameEntry(old, entry)) {
-      return this.refuse(new Redefinition(name, loc, old, entry));
-    }
+    if (old !== undefined && !sameEntry(old, entry)) return this.refuse(redefinition(name, loc, old));
     this.names.set(name, entry);
   }
 
@@ -262,14 +242,17 @@ export class Scope {
   }
 
   /**
-   * Binds a name that EXTENDS or INSTANCE imports. As in SANY, an existing definition wins. It is an error only if the kinds differ or,
-   * with INSTANCE, the arities.
+   * Binds a name that EXTENDS or INSTANCE imports. As in SANY, the first of two definitions wins. A clash is an error only if the names are of different
+   * kinds or, with INSTANCE, have different arities.
+   * @returns false if an earlier definition hides this one
    */
-  import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): void {
+  import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): boolean {
     const old = isLent(entry) ? this.lookup(name) : this.taken(name);
-    if (isLent(entry) && old !== undefined) return;
+    if (isLent(entry) && old !== undefined) return true;
     if (old === undefined || sameEntry(old, entry)) this.names.set(name, entry);
-    else if (!staysFor(old, entry, how)) this.define(name, entry, loc);
+    else if (staysFor(old, entry, how)) return entry.k !== 'op';
+    else this.define(name, entry, loc);
+    return true;
   }
 }
 

@@ -246,7 +246,7 @@ function readUsed(r: Reader): undefined {
 function readHidden(r: Reader): undefined {
   takes(r, 'ONLY');
   readFacts(r, ({ k, loc }) => {
-    const message = 'The only expression allowed as a fact in a HIDE is \nthe name of a theorem, assumption, or step';
+    const message = 'HIDE takes names only: of theorems, assumptions or steps';
     if (k !== 'id' && k !== 'path') throw new TlaError('parse', message, loc);
   });
 }

@@ -84,7 +84,7 @@ export class UnionCursor implements Cursor {
     let least = NONE;
     for (const { head } of sources) if (head !== NONE && (least === NONE || heap.cmp(head, least) < 0)) least = head;
     if (least === NONE) return NONE;
-    if (++this.count > this.limit) fail(`Attempted to go through too many elements of a union (>${this.limit}).`);
+    if (++this.count > this.limit) fail(`The union is too large to list: it has more than ${this.limit} elements`);
     for (const source of sources) if (source.head === least) source.head = source.cursor.next();
     return least;
   }

@@ -32,7 +32,7 @@ const DEFERRED = 10_000;
 
 /** Throws the error for a set with more elements than the limit. */
 export function tooMany(bound: number): never {
-  return fail(`Attempted to construct a set with too many elements (>${bound}).`);
+  return fail(`The set is too large to list: it has more than ${bound} elements`);
 }
 
 export abstract class HeapEnumerate extends HeapSizes {
@@ -214,7 +214,7 @@ export abstract class HeapEnumerate extends HeapSizes {
   private refuse(id: Id, bound: number): never {
     const { maxTested } = this.thresholds;
     if (!isSelection(this.kind(id)) || this.candidates(id) <= maxTested) return tooMany(bound);
-    return fail(`Attempted to construct a set by testing too many elements (>${maxTested}).`);
+    return fail(`The set is too large to filter: more than ${maxTested} elements would have to be tested`);
   }
 
   /** As `sizeBound`, but operands of unknown size are listed and counted where that is possible. */
@@ -300,9 +300,9 @@ export abstract class HeapEnumerate extends HeapSizes {
         return new FilterCursor(this.cursor(first), (x) => !this.has(this.part(s, 1), x));
       case L_FILTER:
         if (this.sizeBound(first) < Infinity) return new FilterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
-        return fail(`Attempted to enumerate { x \\in S : p(x) } when S:\n${this.toText(first)}\nis not enumerable`);
+        return fail(`Cannot filter ${this.toText(first)}, because it cannot be listed`);
       default:
-        return fail(`Attempted to enumerate the nonenumerable set:\n${this.toText(s)}`);
+        return fail(`Cannot list the elements of ${this.toText(s)}`);
     }
   }
 
@@ -318,14 +318,16 @@ export abstract class HeapEnumerate extends HeapSizes {
 
   private powerBase(s: Id): Id {
     if (this.sizeBound(s) < Infinity) return this.norm(s);
-    return fail(`Attempted to compute the value of an expression of form\nSUBSET S, but S is a non-enumerable value:\n${this.toText(s)}`);
+    return fail(`Cannot list the subsets of ${this.toText(s)}`);
+  }
+
+  private notListable(s: Id, part: Id): never {
+    return fail(`Cannot list the elements of ${this.toText(s)}, because ${this.toText(part)} cannot be listed`);
   }
 
   private functionCursor(s: Id): Cursor {
     const [from, to] = [this.part(s, 0), this.part(s, 1)];
-    const form = 'Attempted to enumerate a set of the form [D -> R],but the';
-    if (this.sizeBound(from) === Infinity) fail(`${form} domain D:\n${this.toText(from)}\ncannot be enumerated.`);
-    if (this.sizeBound(to) === Infinity) fail(`${form} range R:\n${this.toText(to)}\ncannot be enumerated.`);
+    for (const part of [from, to]) if (this.sizeBound(part) === Infinity) this.notListable(s, part);
     const keys = this.norm(from);
     const n = this.size(keys);
     const sets = new Array<Id>(n).fill(n === 0 ? NONE : this.norm(to));
@@ -338,9 +340,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     for (let i = 1; i < this.words(s); i++) {
       const set = this.part(s, i);
       if (this.sizeBound(set) === Infinity) {
-        fail(
-          `Attempted to enumerate a set of the form [l1 : v1, ..., ln : vn],\nbut can't enumerate the value of the \`${this.strVal(this.elem(shape, i - 1))}' field:\n${this.toText(set)}`,
-        );
+        this.notListable(s, set);
       }
       sets.push(this.norm(set));
     }
@@ -352,7 +352,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     for (let i = 0; i < this.words(s); i++) {
       const set = this.part(s, i);
       if (this.sizeBound(set) === Infinity) {
-        fail(`Attempted to enumerate a set of the form s1 \\X s2 ... \\X sn,\nbut can't enumerate s${i}:\n${this.toText(set)}`);
+        this.notListable(s, set);
       }
       sets.push(this.norm(set));
     }
@@ -363,7 +363,7 @@ export abstract class HeapEnumerate extends HeapSizes {
     const [a, b] = [this.part(s, 0), this.part(s, 1)];
     const [walked, tested] = this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
     if (this.sizeBound(walked) < Infinity) return new FilterCursor(this.cursor(walked), (x) => this.has(tested, x));
-    return fail(`Attempted to enumerate S \\cap T when neither S:\n${this.toText(a)}\nnor T:\n${this.toText(b)}\nis enumerable`);
+    return fail(`Cannot list the intersection of ${this.toText(a)} and ${this.toText(b)}, because neither can be listed`);
   }
 
   /**
@@ -381,11 +381,11 @@ export abstract class HeapEnumerate extends HeapSizes {
     const kind = this.kind(s);
     if (kind === K_SET) return this.words(s);
     if (kind < K_LAZY || this.sizeBound(s) === Infinity) {
-      return fail(`Attempted to compute cardinality of the value\n${this.toText(s)}`);
+      return fail(`Cardinality cannot count ${this.toText(s)}`);
     }
     if (kind === L_CUP || isSelection(kind)) return this.words(this.norm(s));
     const size = this.sizeFrom(s, (operand) => this.cardinality(operand));
-    return size <= MAX_INT ? size : fail(`Overflow when computing the number of elements in:\n${this.toText(s)}`);
+    return size <= MAX_INT ? size : fail(`${this.toText(s)} has too many elements to count in 32 bits`);
   }
 }
 

@@ -3,7 +3,7 @@
  */
 
 import type { Id } from './kinds.ts';
-import { BLOCK, HEADER_BITS, K_FN, K_LONG, K_REC, K_SEQ, K_STR, KIND_MASK, kindText, L_FUNCTION, NONE } from './kinds.ts';
+import { BLOCK, HEADER_BITS, K_FN, K_LONG, K_REC, K_SEQ, K_STR, KIND_MASK, L_FUNCTION, NONE } from './kinds.ts';
 import { HeapLazy } from './lazy.ts';
 import { fail } from './store.ts';
 
@@ -48,7 +48,7 @@ export abstract class HeapFunctions extends HeapLazy {
     const id = this.setFrom(base);
     if (this.size(id) !== names.length) {
       const twice = names.find((name, i) => names.indexOf(name) !== i) ?? '';
-      fail(`Field name ${twice} occurs multiple times in record.`);
+      fail(`The field ${twice} is given twice`);
     }
     return id;
   }
@@ -94,7 +94,7 @@ export abstract class HeapFunctions extends HeapLazy {
       if (kind === K_SEQ || kind === K_LONG) return this.interval(1, this.lengthOf(f));
       if (kind === K_FN || kind === K_REC || kind === L_FUNCTION) return this.part(f, 0);
     }
-    return fail(`Attempted to apply the operator DOMAIN to a non-function\n(${kindText(this.kind(f))})\n${this.toText(f)}`);
+    return fail(`DOMAIN needs a function, not ${this.toText(f)}`);
   }
 
   /** The number of elements of the domain. */
@@ -109,7 +109,7 @@ export abstract class HeapFunctions extends HeapLazy {
     if (this.isSeq(f)) {
       const i = x >> 1;
       if ((x & 1) !== 0 && i > 0 && i <= this.lengthOf(f)) return i - 1;
-      if (!this.isInt(x)) fail(`Attempted to access tuple at a non integral index: ${this.toText(x)}`);
+      if (!this.isInt(x)) fail(`The index of a sequence must be an integer, not ${this.toText(x)}`);
       return -1;
     }
     const keys = arena[o] as number;
@@ -119,7 +119,7 @@ export abstract class HeapFunctions extends HeapLazy {
       for (let i = 0; i < n; i++) if (arena[k + i] === x) return i + 1;
     }
     if (this.kindOf(f) === K_REC && this.kind(x) !== K_STR) {
-      fail(`Attempted to access record by a non-string argument: ${this.toText(x)}`);
+      fail(`The field of a record must be a string, not ${this.toText(x)}`);
     }
     const at = this.posIn(keys, x);
     return at < 0 ? -1 : at + 1;
@@ -162,7 +162,7 @@ export abstract class HeapFunctions extends HeapLazy {
   /** f[x], or `NONE` when `x` is not in the domain of `f`. Throws when `f` is not a function. */
   applyOr(f: Id, x: Id): Id {
     if (!this.isFn(f)) {
-      if (!this.isAsked(f)) return fail(`Attempted to apply EXCEPT construct to the value ${this.toText(f)}.`);
+      if (!this.isAsked(f)) return fail(`EXCEPT needs a function, not ${this.toText(f)}`);
       return this.has(this.part(f, 0), x) ? this.ask(f, x) : NONE;
     }
     const at = this.slotOf(f, x);
@@ -174,26 +174,17 @@ export abstract class HeapFunctions extends HeapLazy {
   }
 
   private notApplicable(f: Id): never {
-    return fail(`A non-function (${kindText(this.kind(f))}) was applied as a function.\n${this.toText(f)}`);
+    return fail(`${this.toText(f)} is not a function, so it cannot be applied`);
   }
 
   private notInDomain(f: Id, x: Id): never {
-    const text = this.toText(f);
-    switch (this.kind(f)) {
-      case K_SEQ:
-      case K_LONG:
-        return fail(`Attempted to access index ${this.toText(x)} of tuple\n${text}\nwhich is out of bounds.`);
-      case K_REC:
-        return fail(`Attempted to access nonexistent field '${this.strVal(x)}' of record\n${text}`);
-      default:
-        return fail(`Attempted to apply function:\n${text}\nto argument ${this.toText(x)}, which is not in the domain of the function.`);
-    }
+    return fail(`${this.toText(x)} is not in the domain of ${this.toText(f)}`);
   }
 
   /** [f EXCEPT ![x] = v]. As in TLC, `f` itself when `x` is not in its domain. Throws when `f` is not a function. */
   except(f: Id, x: Id, v: Id): Id {
     if (!this.isFn(f)) {
-      if (!this.isAsked(f)) return fail(`Attempted to apply EXCEPT construct to the value ${this.toText(f)}.`);
+      if (!this.isAsked(f)) return fail(`EXCEPT needs a function, not ${this.toText(f)}`);
       return this.defer(L_FUNCTION, this.part(f, 0), (y) => (this.eq(x, y) ? v : this.ask(f, y)));
     }
     const at = this.slotOf(f, x);
@@ -211,11 +202,11 @@ export abstract class HeapFunctions extends HeapLazy {
         const keys = this.offset(arena[o] as number);
         const n = this.words(r);
         for (let i = 1; i < n; i++) if (arena[keys + i - 1] === field) return arena[o + i] as number;
-        return fail(`Attempted to select nonexistent field ${this.toText(field)} from the record\n${this.toText(r)}`);
+        return fail(`The record ${this.toText(r)} has no field ${this.toText(field)}`);
       }
       if (kind === K_FN || kind === K_SEQ || kind === K_LONG) return this.apply(r, field);
     }
-    return fail(`Attempted to select field ${this.toText(field)} from a non-record value ${this.toText(r)}`);
+    return fail(`${this.toText(r)} is not a record, so it has no field ${this.toText(field)}`);
   }
 
   /** [r EXCEPT !.field = v]; `r` itself when it has no such field. */
@@ -226,8 +217,8 @@ export abstract class HeapFunctions extends HeapLazy {
   /** f @@ g. Throws when one of the two is not a function. */
   fnMerge(f: Id, g: Id): Id {
     if (this.isAsked(f) || this.isAsked(g)) return this.fnMerge(this.norm(f), this.norm(g));
-    if (!this.isFn(f)) fail(`The first argument of @@ should be a function, but instead it is:\n${this.toText(f)}`);
-    if (!this.isFn(g)) fail(`The second argument of @@ should be a function, but instead it is:\n${this.toText(g)}`);
+    if (!this.isFn(f)) fail(`@@ needs a function as its first argument, not ${this.toText(f)}`);
+    if (!this.isFn(g)) fail(`@@ needs a function as its second argument, not ${this.toText(g)}`);
     const df = this.domain(f);
     const dg = this.domain(g);
     if (df === dg) return f;
@@ -275,7 +266,7 @@ export abstract class HeapFunctions extends HeapLazy {
     if (kind === K_SEQ) return this.words(s);
     if (kind === K_LONG) return this.lengthOf(s);
     if (kind === K_STR) return this.strVal(s).length;
-    return fail(`The argument of Len should be a sequence, but instead it is:\n${this.toText(s)}`);
+    return fail(`Len needs a sequence as its argument, not ${this.toText(s)}`);
   }
 
   /** Element `i` of a sequence, from 1. Throws when `s` is not a sequence or has no such element. */
@@ -289,7 +280,7 @@ export abstract class HeapFunctions extends HeapLazy {
   /** Append(s, v). */
   append(s: Id, v: Id): Id {
     if (this.isSeq(s)) return this.extended(s, v);
-    return fail(`Evaluating an expression of the form Append(s, v) when s is not a sequence:\n${this.toText(s)}`);
+    return fail(`Append needs a sequence, not ${this.toText(s)}`);
   }
 
   /** s \o t, of sequences or of strings. */
@@ -299,20 +290,14 @@ export abstract class HeapFunctions extends HeapLazy {
       if (t === this.emptySeq) return s;
       return this.joined(s, t);
     }
-    if (this.kind(s) === K_STR) {
-      if (this.kind(t) === K_STR) return this.str(this.strVal(s) + this.strVal(t));
-      return fail(`Evaluating an expression of the form t \\o s when s is not a string:\n${this.toText(t)}`);
-    }
-    if (!this.isSeq(s)) {
-      return fail(`Evaluating an expression of the form s \\o t when s is not a sequence:\n${this.toText(s)}`);
-    }
-    return fail(`Evaluating an expression of the form t \\o s when s is not a sequence:\n${this.toText(t)}`);
+    if (this.kind(s) === K_STR && this.kind(t) === K_STR) return this.str(this.strVal(s) + this.strVal(t));
+    return fail(`\\o needs two sequences or two strings, not ${this.toText(s)} and ${this.toText(t)}`);
   }
 
   /** Head(s). */
   head(s: Id): Id {
-    if (!this.isSeq(s)) return fail(`The argument of Head should be a sequence, but instead it is:\n${this.toText(s)}`);
-    if (s === this.emptySeq) return fail('Attempted to apply Head to the empty sequence.');
+    if (!this.isSeq(s)) return fail(`Head needs a sequence as its argument, not ${this.toText(s)}`);
+    if (s === this.emptySeq) return fail('Head needs a sequence that is not empty');
     return this.itemOf(s, 0);
   }
 
@@ -320,10 +305,10 @@ export abstract class HeapFunctions extends HeapLazy {
   tail(s: Id): Id {
     if (this.kind(s) === K_STR) {
       const text = this.strVal(s);
-      return text === '' ? fail('Attempted to apply Tail to the empty sequence.') : this.str(text.slice(1));
+      return text === '' ? fail('Tail needs a sequence that is not empty') : this.str(text.slice(1));
     }
-    if (!this.isSeq(s)) return fail(`The argument of Tail should be a sequence, but instead it is:\n${this.toText(s)}`);
-    if (s === this.emptySeq) return fail('Attempted to apply Tail to the empty sequence.');
+    if (!this.isSeq(s)) return fail(`Tail needs a sequence as its argument, not ${this.toText(s)}`);
+    if (s === this.emptySeq) return fail('Tail needs a sequence that is not empty');
     return this.between(s, 1, this.lengthOf(s));
   }
 
@@ -331,20 +316,13 @@ export abstract class HeapFunctions extends HeapLazy {
   subSeq(s: Id, m: number, n: number): Id {
     const isString = this.kind(s) === K_STR;
     if (!isString && !this.isSeq(s)) {
-      return fail(`The first argument of SubSeq should be a sequence, but instead it is:\n${this.toText(s)}`);
+      return fail(`SubSeq needs a sequence as its first argument, not ${this.toText(s)}`);
     }
     if (m > n) return isString ? this.str('') : this.emptySeq;
     const length = this.len(s);
-    if (m < 1 || m > length) this.notInSubSeq('second', s, m);
-    if (n < 1 || n > length) this.notInSubSeq('third', s, n);
+    if (m < 1 || n > length) fail(`SubSeq: the index ${m < 1 || m > length ? m : n} is outside ${this.toText(s)}`);
     if (isString) return this.str(this.strVal(s).slice(m - 1, n));
     if (m === 1 && n === length) return s;
     return this.between(s, m - 1, n);
-  }
-
-  private notInSubSeq(which: string, s: Id, i: number): never {
-    return fail(
-      `The ${which} argument of SubSeq must be in the domain of its first argument:\n${this.toText(s)}\n, but instead it is\n${i}`,
-    );
   }
 }

@@ -62,36 +62,3 @@ export const BLOCK = 4;
 /** The first header word is `length << HEADER_BITS | kind`. */
 export const HEADER_BITS = 5;
 export const KIND_MASK = 31;
-
-/** The name of a kind of value, for error messages. */
-export function kindText(kind: number): string {
-  return KIND_TEXT[kind] ?? 'a value';
-}
-
-const KIND_TEXT: readonly string[] = [
-  'a Boolean value',
-  'an integer',
-  'a string',
-  'a model value',
-  'a set of the form {e1, ... ,eN}',
-  'a tuple',
-  'a function  of the form (d1 :> e1 @@ ... @@ dN :> eN)',
-  'a record',
-  'a tuple',
-  'a set of the form i..j',
-  'a set of the form SUBSET S',
-  'a set of the form [S -> T]',
-  'a set of the form [d1 : S1, ... , dN : SN]',
-  'a cartesian product',
-  'a special set constant',
-  'a special set constant',
-  'a special set constant',
-  'a special set constant',
-  'a special set constant',
-  'a set of the form S \\cup T',
-  'a set of the form S \\cap T',
-  'a set of the form S \\ T',
-  'a set of the form {x \\in S : p(x)}',
-  'a function of the form  [x \\in S |-> f(x)]',
-  'a set of the form kSubset(k, S)',
-];

@@ -6,12 +6,9 @@
 import { HeapEnumerate } from './enumerate.ts';
 import type { Id } from './kinds.ts';
 import {
-  K_BOOL,
   K_FN,
-  K_INT,
   K_LAZY,
   K_LONG,
-  K_MODEL,
   K_REC,
   K_SEQ,
   K_SET,
@@ -73,19 +70,17 @@ export abstract class HeapLazy extends HeapEnumerate {
       case L_DIFF:
         return this.has(this.part(set, 0), x) && !this.has(this.part(set, 1), x);
       default:
-        return this.memberOfNonSet(set, kind, x);
+        return fail(`The right side of \\in must be a set, not ${this.toText(set)}`);
     }
   }
 
-  /** `x` has the wrong kind for this set: false for untyped model values, else TLC's error. */
+  /** Handles an `x` of the wrong kind for the set. As in TLC, that is an error unless `x` is an untyped model value. */
   private notMember(set: Id, x: Id): boolean {
-    if (this.kind(x) === K_MODEL) return this.modelNotMember(set, x);
-    return fail(`Attempted to check if the value:\n${this.toText(x)}\nis an element of ${this.toText(set)}.`);
+    return this.isUntypedModel(x) ? false : this.wrongKind(this.toText(set), x);
   }
 
-  private modelNotMember(set: Id, x: Id): boolean {
-    if (this.isUntypedModel(x)) return false;
-    return fail(`Attempted to check if the typed model value ${this.toText(x)} is an element of\n${this.toText(set)}`);
+  private wrongKind(set: string, x: Id): never {
+    return fail(`Cannot test whether ${this.toText(x)} is in ${set}`);
   }
 
   /** x \in low..high. */
@@ -95,24 +90,17 @@ export abstract class HeapLazy extends HeapEnumerate {
       return n >= this.intVal(low) && n <= this.intVal(high);
     }
     if (this.isUntypedModel(x)) return false;
-    return fail(
-      `Attempted to check if the value:\n${this.toText(x)}\nis in the integer interval ${this.toText(low)}..${this.toText(high)}`,
-    );
+    return this.wrongKind(`${this.toText(low)}..${this.toText(high)}`, x);
   }
 
   private inPowerSet(set: Id, x: Id): boolean {
     if (this.isSet(x)) return this.subseteq(x, this.part(set, 0));
-    return fail(`Attempted to check if the non-enumerable value\n${this.toText(x)}\nis element of\n${this.toText(set)}`);
+    return this.wrongKind(this.toText(set), x);
   }
 
   private inFunctionSet(set: Id, x: Id): boolean {
     const kind = this.kind(x);
-    if (kind === K_MODEL) return this.modelNotMember(set, x);
-    if (kind < K_SEQ || kind > K_LONG) {
-      fail(
-        `Attempted to check if \n${this.toText(x)}\nwhich is not a TLC function value, is in the set of functions:\n${this.toText(set)}`,
-      );
-    }
+    if (kind < K_SEQ || kind > K_LONG) return this.notMember(set, x);
     const isSequence = kind === K_SEQ || kind === K_LONG;
     const keys = isSequence ? this.interval(1, this.lengthOf(x)) : this.part(x, 0);
     if (!this.eq(this.part(set, 0), keys)) return false;
@@ -125,12 +113,9 @@ export abstract class HeapLazy extends HeapEnumerate {
 
   private inRecordSet(set: Id, x: Id): boolean {
     const kind = this.kind(x);
-    if (kind === K_MODEL) return this.modelNotMember(set, x);
     const n = this.words(set);
     if (x === this.emptySeq) return n === 1;
-    if (kind !== K_REC) {
-      fail(`Attempted to check if non-record\n${this.toText(x)}\nis in the set of records:\n${this.toText(set)}`);
-    }
+    if (kind !== K_REC) return this.notMember(set, x);
     if (this.words(x) !== n) return false;
     const names = this.part(set, 0);
     const fields = this.part(x, 0);
@@ -143,11 +128,10 @@ export abstract class HeapLazy extends HeapEnumerate {
 
   private inProduct(set: Id, x: Id): boolean {
     const kind = this.kind(x);
-    if (kind === K_MODEL) return this.modelNotMember(set, x);
     const n = this.words(set);
     if (kind !== K_SEQ && kind !== K_LONG) {
       if (kind === K_FN && this.isInt(this.elem(this.part(x, 0), 0))) return false;
-      fail(`Attempted to check if non-tuple\n${this.toText(x)}\nis in the set of tuples:\n${this.toText(set)}`);
+      return this.notMember(set, x);
     }
     if (this.lengthOf(x) !== n) return false;
     for (let i = 0; i < n; i++) if (!this.has(this.part(set, i), this.itemOf(x, i))) return false;
@@ -163,19 +147,6 @@ export abstract class HeapLazy extends HeapEnumerate {
     const n = this.lengthOf(s);
     for (let i = 0; i < n; i++) if (!this.has(range, this.itemOf(s, i))) return false;
     return true;
-  }
-
-  private memberOfNonSet(set: Id, kind: number, x: Id): never {
-    const [ts, tx] = [this.toText(set), this.toText(x)];
-    if (kind === K_SEQ || kind === K_LONG) return fail('Attempted to check set membership in a tuple value.');
-    if (kind === K_REC) return fail(`Attempted to check if element:\n${tx}\nis in the record:\n${ts}`);
-    const names: Record<number, string> = {
-      [K_BOOL]: 'boolean',
-      [K_INT]: 'integer',
-      [K_STR]: 'string',
-      [K_MODEL]: 'model value',
-    };
-    return fail(`Attempted to check if the value:\n${tx}\nis an element of the ${names[kind] ?? 'function'} ${ts}`);
   }
 
   /** As in TLC what is listed is looked into first: `-1 \in [a : S] \cup {-1}` does not ask whether -1 is a record. */
@@ -197,7 +168,7 @@ export abstract class HeapLazy extends HeapEnumerate {
 
   protected unionLazy(a: Id, b: Id): Id {
     if (!this.isSet(a) || !this.isSet(b)) {
-      return fail(`Attempted to enumerate S \\cup T when S:\n${this.toText(a)}\nand T:\n${this.toText(b)}\nare not both enumerable`);
+      return fail(`\\cup needs two sets, not ${this.toText(a)} and ${this.toText(b)}`);
     }
     const [x, y] = [this.operand(a), this.operand(b)];
     if (this.isExplicit(x) && this.isExplicit(y)) return this.union(x, y);
@@ -208,7 +179,7 @@ export abstract class HeapLazy extends HeapEnumerate {
   protected interLazy(a: Id, b: Id): Id {
     if (this.isExplicit(a)) return this.filterBy(a, b, true);
     if (!this.isSet(a)) {
-      return fail(`Attempted to enumerate S \\cap T when neither S:\n${this.toText(a)}\nnor T:\n${this.toText(b)}\nis enumerable`);
+      return fail(`\\cap needs two sets, not ${this.toText(a)} and ${this.toText(b)}`);
     }
     if (this.isExplicit(b)) return this.filterBy(b, a, true);
     if (!this.isSet(b)) this.has(b, a);
@@ -218,7 +189,7 @@ export abstract class HeapLazy extends HeapEnumerate {
   }
 
   protected diffLazy(a: Id, b: Id): Id {
-    if (!this.isSet(a)) return fail(`Attempted to enumerate S \\ T when S:\n${this.toText(a)}\nis not enumerable.`);
+    if (!this.isSet(a)) return fail(`The left side of \\ must be a set, not ${this.toText(a)}`);
     const x = this.operand(a);
     return this.isExplicit(x) ? this.filterBy(x, b, false) : this.lazy2(L_DIFF, x, b);
   }
@@ -236,12 +207,12 @@ export abstract class HeapLazy extends HeapEnumerate {
   protected bigUnionLazy(s: Id): Id {
     if (this.kind(s) === L_SUBSET && this.isSet(this.part(s, 0))) return this.part(s, 0);
     const sets = this.norm(s);
-    if (!this.isExplicit(sets)) return fail(`Attempted to enumerate the nonenumerable set:\nUNION(${this.toText(s)})`);
+    if (!this.isExplicit(sets)) return fail(`Cannot list the elements of UNION ${this.toText(s)}`);
     if (sets !== s) return this.bigUnion(sets);
     let all = this.emptySet;
     for (let i = 0; i < this.words(sets); i++) {
       const part = this.elem(sets, i);
-      if (!this.isSet(part)) fail('Attempted to enumerate UNION(s), but some element of s is nonenumerable.');
+      if (!this.isSet(part)) fail(`UNION needs a set of sets, but one element is ${this.toText(part)}`);
       all = this.union(all, part);
     }
     return all;
@@ -260,7 +231,7 @@ export abstract class HeapLazy extends HeapEnumerate {
     if (kind === L_INTERVAL) return this.intervalIncluded(a, b);
     if (kind === L_SUBSET && this.kind(b) === L_SUBSET) return this.subseteq(this.part(a, 0), this.part(b, 0));
     if (kind !== K_SET && (kind < K_LAZY || (kind >= L_SEQ && kind <= L_ANY))) {
-      fail(`Attempted to evaluate an expression of form S \\subseteq T, but S was not enumerable.\n${this.toText(a)}`);
+      fail(`The left side of \\subseteq must be a set that can be listed, not ${this.toText(a)}`);
     }
     const cursor = this.cursor(a);
     for (let x = cursor.next(); x !== NONE; x = cursor.next()) if (!this.has(b, x)) return false;

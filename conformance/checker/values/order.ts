@@ -34,8 +34,6 @@ import {
 import { HeapScalars } from './scalars.ts';
 import { fail } from './store.ts';
 
-const SCALAR_NAMES: readonly string[] = ['boolean', 'integer', 'string'];
-
 /** Nat, Int, STRING, Any and Seq(S): TLC's user-defined sets, which compare only with one another. */
 function isSpecialSet(kind: number): boolean {
   return kind >= L_SEQ && kind <= L_ANY;
@@ -89,15 +87,15 @@ export abstract class HeapOrder extends HeapScalars {
     switch (ka) {
       case K_INT:
         if (kb === K_INT) return this.intVal(a) < this.intVal(b) ? -1 : 1;
-        return this.notComparable(a, ka, b);
+        return this.notComparable(a, b);
       case K_STR:
-        return kb === K_STR ? this.cmpNames(a, b) : this.notComparable(a, ka, b);
+        return kb === K_STR ? this.cmpNames(a, b) : this.notComparable(a, b);
       case K_BOOL:
-        return kb === K_BOOL ? a - b : this.notComparable(a, ka, b);
+        return kb === K_BOOL ? a - b : this.notComparable(a, b);
       case K_SET:
-        return kb === K_SET ? this.cmpParts(a, b) : this.notComparable(a, ka, b);
+        return kb === K_SET ? this.cmpParts(a, b) : this.notComparable(a, b);
       default:
-        return kb >= K_SEQ ? this.cmpFunctions(a, ka, b, kb) : this.notComparable(a, ka, b);
+        return kb >= K_SEQ ? this.cmpFunctions(a, ka, b, kb) : this.notComparable(a, b);
     }
   }
 
@@ -115,10 +113,9 @@ export abstract class HeapOrder extends HeapScalars {
     const tb = kb === K_MODEL ? this.modelType(b) : 0;
     if (ka === K_MODEL && kb === K_MODEL) {
       if (ta === tb || ta === 0 || tb === 0) return this.cmpNames(a, b);
-      fail(`Attempted to compare the differently-typed model values ${this.toText(a)} and ${this.toText(b)}`);
+      this.notComparable(a, b);
     }
-    if (ta !== 0) fail(`Attempted to compare the typed model value ${this.toText(a)} and non-model value\n${this.toText(b)}`);
-    if (tb !== 0) fail(`Attempted to compare the typed model value ${this.toText(b)} and the non-model value\n${this.toText(a)}`);
+    if (ta !== 0 || tb !== 0) this.notComparable(a, b);
     return ka === K_MODEL ? -1 : 1;
   }
 
@@ -135,7 +132,7 @@ export abstract class HeapOrder extends HeapScalars {
     if (ka === K_SEQ && kb === K_SEQ) return this.cmpParts(a, b);
     const n = ka === K_SEQ ? this.words(a) : this.words(a) - 1;
     const m = kb === K_SEQ ? this.words(b) : this.words(b) - 1;
-    if (ka === K_REC && kb !== K_REC && m > 0) this.notComparable(a, ka, b);
+    if (ka === K_REC && kb !== K_REC && m > 0) this.notComparable(a, b);
     if (n !== m) return n - m;
     if (ka === K_SEQ || kb === K_SEQ) return this.cmpSeqKeys(ka === K_SEQ ? b : a, ka === K_SEQ ? 1 : -1);
     const da = this.part(a, 0);
@@ -147,7 +144,7 @@ export abstract class HeapOrder extends HeapScalars {
   /** One of the two is a long sequence. */
   private cmpLong(a: Id, ka: number, b: Id, kb: number): number {
     const isSeq = (kind: number): boolean => kind === K_SEQ || kind === K_LONG;
-    if (ka === K_REC) this.notComparable(a, ka, b);
+    if (ka === K_REC) this.notComparable(a, b);
     const n = isSeq(ka) ? this.lengthOf(a) : this.words(a) - 1;
     const m = isSeq(kb) ? this.lengthOf(b) : this.words(b) - 1;
     if (n !== m) return n - m;
@@ -163,7 +160,7 @@ export abstract class HeapOrder extends HeapScalars {
     const n = this.words(domain);
     for (let i = 0; i < n; i++) {
       const key = this.arena[keys + i] as number;
-      if (!this.isInt(key)) fail(`Attempted to compare integer with non-integer:\n${this.toText(key)}.`);
+      if (!this.isInt(key)) this.notComparable(key, this.int(i + 1));
       const value = this.intVal(key);
       if (value !== i + 1) return i + 1 < value ? -sign : sign;
     }
@@ -172,10 +169,7 @@ export abstract class HeapOrder extends HeapScalars {
 
   private cmpLazy(a: Id, ka: number, b: Id, kb: number): number {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb);
-    if (isSpecialSet(kb)) {
-      return fail(`Attempted to compare the set ${this.toText(a)} with the value:\n${this.toText(b)}`);
-    }
-    if (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION) return this.notComparable(a, ka, b);
+    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notComparable(a, b);
     if (ka === L_SUBSET && kb === L_SUBSET && !(this.isEnumerable(a) && this.isEnumerable(b))) {
       return this.cmp(this.part(a, 0), this.part(b, 0));
     }
@@ -186,25 +180,11 @@ export abstract class HeapOrder extends HeapScalars {
     if (ka === kb && ka === L_SEQ) return this.cmp(this.part(a, 0), this.part(b, 0));
     if (ka === L_NAT && kb === L_INT) return -1;
     if (ka === L_INT && kb === L_NAT) return 1;
-    if (isSpecialSet(kb)) return fail(`Attempted to compare ${this.toText(a)} with the value\n${this.toText(b)}`);
-    return fail(`Attempted to compare overridden value ${this.toText(a)} with non-overridden value:\n${this.toText(b)}`);
+    return isSpecialSet(kb) ? fail(`Cannot compare the infinite sets ${this.toText(a)} and ${this.toText(b)}`) : this.notComparable(a, b);
   }
 
-  private notComparable(a: Id, ka: number, b: Id): never {
-    const ta = this.toText(a);
-    const tb = this.toText(b);
-    switch (ka) {
-      case K_BOOL:
-      case K_INT:
-      case K_STR:
-        return fail(`Attempted to compare ${SCALAR_NAMES[ka]} ${ta} with non-${SCALAR_NAMES[ka]}:\n${tb}`);
-      case K_SET:
-        return fail(`Attempted to compare the set ${ta} with the value:\n${tb}`);
-      case K_REC:
-        return fail(`Attempted to compare record:\n${ta}\nwith non-record\n${tb}`);
-      default:
-        return fail(`Attempted to compare the function ${ta} with the value:\n${tb}`);
-    }
+  private notComparable(a: Id, b: Id): never {
+    return fail(`Cannot compare ${this.toText(a)} with ${this.toText(b)}`);
   }
 
   // ---- equality ---------------------------------------------------------------------------------------------------------
@@ -237,7 +217,7 @@ export abstract class HeapOrder extends HeapScalars {
     if (ka >= K_LAZY || kb >= K_LAZY) return this.eqLazy(a, ka, b, kb);
     if (ka === K_SET && kb === K_SET) return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
     if (ka >= K_SEQ && kb >= K_SEQ) return this.eqFunctions(a, ka, b, kb);
-    return this.notEquatable(a, ka, b);
+    return this.notComparable(a, b);
   }
 
   /** Never equal, as the ids differ. */
@@ -246,13 +226,10 @@ export abstract class HeapOrder extends HeapScalars {
     const tb = kb === K_MODEL ? this.modelType(b) : 0;
     if (ka === K_MODEL && kb === K_MODEL) {
       if (ta === tb || ta === 0 || tb === 0) return false;
-      fail(`Attempted to check equality of the differently-typed model values ${this.toText(a)} and ${this.toText(b)}`);
+      this.notComparable(a, b);
     }
     if (ta === 0 && tb === 0) return false;
-    const [typed, other] = ta === 0 ? [b, a] : [a, b];
-    return fail(
-      `Attempted to check equality of the typed model value ${this.toText(typed)} and the non-model value\n${this.toText(other)}`,
-    );
+    return this.notComparable(a, b);
   }
 
   /** The words from `first` on, of two payloads of the same length. */
@@ -274,7 +251,7 @@ export abstract class HeapOrder extends HeapScalars {
     if (ka === K_SEQ && kb === K_SEQ) return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
     const n = ka === K_SEQ ? this.words(a) : this.words(a) - 1;
     const m = kb === K_SEQ ? this.words(b) : this.words(b) - 1;
-    if (ka === K_REC && kb !== K_REC && m > 0) this.notEquatable(a, ka, b);
+    if (ka === K_REC && kb !== K_REC && m > 0) this.notComparable(a, b);
     if (n !== m) return false;
     if (ka === K_SEQ || kb === K_SEQ) {
       this.cmpSeqKeys(ka === K_SEQ ? b : a, 1);
@@ -288,31 +265,13 @@ export abstract class HeapOrder extends HeapScalars {
 
   private eqLazy(a: Id, ka: number, b: Id, kb: number): boolean {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb) === 0;
-    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notEquatable(a, ka, b);
+    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notComparable(a, b);
     if (ka === kb && ka === L_SUBSET) return this.eqParts(a, b, 0);
     // Different operands give different sets, unless an empty one leaves no element, or only the empty function.
     const isLarge = (ka === L_PROD || ka === L_RECSET) && !(this.isEnumerable(a) && this.isEnumerable(b));
     if (ka === kb && (ka === L_FCNSET || isLarge) && Math.max(this.closeSize(a), this.closeSize(b)) > 1)
       return this.words(a) === this.words(b) && this.eqParts(a, b, 0);
     return this.eq(this.norm(a), this.norm(b));
-  }
-
-  private notEquatable(a: Id, ka: number, b: Id): never {
-    const ta = this.toText(a);
-    const tb = this.toText(b);
-    switch (ka) {
-      case K_BOOL:
-      case K_INT:
-      case K_STR:
-        return fail(`Attempted to check equality of ${SCALAR_NAMES[ka]} ${ta} with non-${SCALAR_NAMES[ka]}:\n${tb}`);
-      case K_REC:
-        return fail(`Attempted to check equality of record:\n${ta}\nwith non-record\n${tb}`);
-      case K_SEQ:
-      case K_FN:
-        return fail(`Attempted to check equality of the function ${ta} with the value:\n${tb}`);
-      default:
-        return fail(`Attempted to check equality of the set ${ta} with the value:\n${tb}`);
-    }
   }
 
   /** The operands of a lazy value, in the order in which its constructor takes them. */

@@ -3,7 +3,7 @@
  */
 
 import type { Id } from './kinds.ts';
-import { K_INT, K_MODEL, K_SEQ, K_SET, K_STR, kindText, L_ANY, L_INT, L_NAT, L_STRING } from './kinds.ts';
+import { K_INT, K_MODEL, K_SEQ, K_SET, K_STR, L_ANY, L_INT, L_NAT, L_STRING } from './kinds.ts';
 import { locked, NAMES_END, NAMES_LOCK, type SharedValues } from './shared.ts';
 import { fail } from './store.ts';
 import { THRESHOLDS, type Thresholds } from './thresholds.ts';
@@ -54,7 +54,7 @@ export abstract class HeapScalars extends HeapTrees {
   }
 
   private bigInt(n: number): Id {
-    if ((n | 0) !== n) fail(`Overflow when computing ${n}`);
+    if ((n | 0) !== n) fail(`Overflow: ${n} is not a 32-bit integer`);
     this.push(n);
     return this.intern(K_INT, this.sp - 1);
   }
@@ -70,7 +70,7 @@ export abstract class HeapScalars extends HeapTrees {
 
   private bigIntVal(id: Id): number {
     if (this.kindOf(id) === K_INT) return this.arena[this.offset(id)] as number;
-    return fail(`Expected an integer, but the value is ${kindText(this.kind(id))}:\n${this.toText(id)}`);
+    return fail(`An integer is expected here, but the value is ${this.toText(id)}`);
   }
 
   isBool(id: Id): boolean {
@@ -81,7 +81,7 @@ export abstract class HeapScalars extends HeapTrees {
   boolVal(id: Id): boolean {
     if (id === 2) return true;
     if (id === 0) return false;
-    return fail(`Expected a boolean, but the value is ${kindText(this.kind(id))}:\n${this.toText(id)}`);
+    return fail(`A boolean is expected here, but the value is ${this.toText(id)}`);
   }
 
   /**
@@ -182,7 +182,7 @@ export abstract class HeapScalars extends HeapTrees {
   /** The text of a string. Raises an error if the value is not a string. */
   strVal(id: Id): string {
     if ((id & 1) === 0 && this.kindOf(id) === K_STR) return this.nameOf(id);
-    return fail(`Expected a string, but the value is ${kindText(this.kind(id))}:\n${this.toText(id)}`);
+    return fail(`A string is expected here, but the value is ${this.toText(id)}`);
   }
 
   /** The model value of this name; it is typed when the name starts with a character and an underscore, as in `a_1`. */
@@ -197,7 +197,7 @@ export abstract class HeapScalars extends HeapTrees {
   /** The name of a model value. Raises an error if the value is not a model value. */
   modelName(id: Id): string {
     if ((id & 1) === 0 && this.kindOf(id) === K_MODEL) return this.nameOf(id);
-    return fail(`Expected a model value, but the value is ${kindText(this.kind(id))}:\n${this.toText(id)}`);
+    return fail(`A model value is expected here, but the value is ${this.toText(id)}`);
   }
 
   /** Payload: the index of the name, its rank, and for a typed model value its type (0: none). */

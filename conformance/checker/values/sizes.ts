@@ -1,20 +1,6 @@
 /** What the form of a lazy set says about its size. Nothing here enumerates a set. */
 import type { Id } from './kinds.ts';
-import {
-  K_LAZY,
-  K_MODEL,
-  K_SET,
-  L_CAP,
-  L_CUP,
-  L_DIFF,
-  L_FCNSET,
-  L_FILTER,
-  L_INTERVAL,
-  L_KSUBSET,
-  L_PROD,
-  L_RECSET,
-  L_SUBSET,
-} from './kinds.ts';
+import { K_LAZY, K_SET, L_CAP, L_CUP, L_DIFF, L_FCNSET, L_FILTER, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from './kinds.ts';
 import { HeapSets } from './sets.ts';
 import { fail } from './store.ts';
 
@@ -66,10 +52,7 @@ export abstract class HeapSizes extends HeapSets {
   isFiniteSet(s: Id): boolean {
     const kind = this.kind(s);
     if (kind >= K_SET && kind < K_LAZY) return true;
-    if (kind < K_SET) {
-      const name = kind === K_MODEL ? 'model value' : (['boolean', 'integer', 'string'][kind] ?? '');
-      return fail(`Attempted to check if the ${name} ${this.toText(s)} is a finite set.`);
-    }
+    if (kind < K_SET) return fail(`IsFiniteSet needs a set, not ${this.toText(s)}`);
     switch (kind) {
       case L_INTERVAL:
       case L_KSUBSET:
@@ -85,13 +68,13 @@ export abstract class HeapSizes extends HeapSets {
         return true;
       case L_CAP:
         if (this.isFiniteSet(this.part(s, 0)) || this.isFiniteSet(this.part(s, 1))) return true;
-        return fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
+        return fail(`Cannot decide whether ${this.toText(s)} is finite`);
       case L_DIFF:
         if (this.isFiniteSet(this.part(s, 0))) return true;
         if (this.isFiniteSet(this.part(s, 1))) return false;
-        return fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
+        return fail(`Cannot decide whether ${this.toText(s)} is finite`);
       case L_FILTER:
-        return this.isFiniteSet(this.part(s, 0)) || fail(`Attempted to check if the set ${this.toText(s)} is finite.`);
+        return this.isFiniteSet(this.part(s, 0)) || fail(`Cannot decide whether ${this.toText(s)} is finite`);
       default:
         return false;
     }

@@ -1,14 +1,15 @@
-/** `lockstep tlc`: our engine in TLC's place, for scripts and editors that start TLC. */
+/** `lockstep tlc`: runs the embedded engine behind TLC's command line, for scripts and editors that start TLC. */
 import { availableParallelism, release, totalmem } from 'node:os';
 import type { Command } from 'commander';
 import { anySeed } from '../../engines/random.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import { CODE, exitOf } from '../tlc/codes.ts';
 import { deepenAsTlc } from '../tlc/deepening.ts';
 import { prepareOutputs } from '../tlc/dump.ts';
-import { duration, exitOf, Messages, moment, Refused, SAYS } from '../tlc/messages.ts';
+import { duration, Messages, moment, Refused } from '../tlc/messages.ts';
 import { readTlcCommand, type TlcCommand, WrongCommandLine } from '../tlc/options.ts';
 import { readForTlc } from '../tlc/reading.ts';
-import { type Asked, searchAsTlc } from '../tlc/search.ts';
+import { type Asked, printer, searchAsTlc, tellWarnings } from '../tlc/search.ts';
 import { simulateAsTlc } from '../tlc/simulation.ts';
 
 export function registerTlc(program: Command, host: Host): void {
@@ -22,7 +23,7 @@ export function registerTlc(program: Command, host: Host): void {
     .action(async () => host.exit(await tlc(host)));
 }
 
-/** The version that is taken for TLC's. */
+/** The TLC version to report, because some tools check it. */
 const VERSION = '2.19';
 
 async function tlc(host: Host): Promise<number> {
@@ -36,7 +37,7 @@ async function tlc(host: Host): Promise<number> {
     if (!(error instanceof WrongCommandLine)) throw error;
     const messages = new Messages(out, { forPrograms: words.includes('-tool'), warns: true });
     tellVersion(messages);
-    messages.error(SAYS.wrongCommandLine, `Error: ${error.message}\nUsage: lockstep tlc [-option] inputfile`);
+    messages.error(CODE.wrongCommandLine, `${error.message}\nUsage: lockstep tlc [options] <spec>`);
     return EXIT.usage;
   }
   const messages = new Messages(out, command);
@@ -44,18 +45,18 @@ async function tlc(host: Host): Promise<number> {
   const last: (() => void)[] = [];
   const code = await run(host, command, messages, (work) => void last.push(work));
   const passed = performance.now() - began;
-  messages.say(SAYS.finished, `Finished in ${command.forPrograms ? `${Math.round(passed)}ms` : duration(passed)} at (${moment()})`);
+  messages.say(CODE.finished, `Finished in ${command.forPrograms ? `${Math.round(passed)}ms` : duration(passed)} at (${moment()})`);
   for (const work of last) work();
   return code;
 }
 
 function tellVersion(messages: Messages): void {
-  messages.say(SAYS.version, `TLC2 Version ${VERSION} as lockstep has it`);
+  messages.say(CODE.version, `TLC2 Version ${VERSION} as lockstep has it`);
 }
 
 async function run(host: Host, command: TlcCommand, messages: Messages, atEnd: Asked['atEnd']): Promise<number> {
   const workers = command.workers === 'auto' ? availableParallelism() : command.workers;
-  // TLC's seeds have 64 bits, ours fewer: the same one gives the same choices.
+  // TLC's seeds have 64 bits. The engine uses the lower 32.
   const seed = command.seed === undefined ? anySeed() : Number(BigInt.asUintN(32, command.seed + command.aril));
   const around = `${workers} worker${workers === 1 ? '' : 's'} on ${availableParallelism()} cores with ${Math.round(totalmem() / 2 ** 20)}MB heap and 0MB offheap memory [pid: ${process.pid}]`;
   const system = `${process.platform} ${release()} ${process.arch}, Node.js ${process.versions.node}, lockstep`;
@@ -63,18 +64,18 @@ async function run(host: Host, command: TlcCommand, messages: Messages, atEnd: A
   const { simulation, levels } = command;
   const order = levels === undefined ? 'breadth-first' : 'depth-first';
   const mode = simulation === undefined ? `${order} search Model-Checking with fp ${command.fingerprint} and` : 'Random Simulation with';
-  const search = levels === undefined ? SAYS.breadthFirst : SAYS.deepening;
-  messages.say(simulation === undefined ? search : SAYS.simulation, `Running ${mode} seed ${shown} with ${around} (${system}).`);
+  const search = levels === undefined ? CODE.mode : CODE.deepening;
+  messages.say(simulation === undefined ? search : CODE.simulation, `Running ${mode} seed ${shown} with ${around} (${system}).`);
   try {
-    for (const warning of command.ignored) messages.warn(SAYS.general, warning);
-    const { read, specification } = await readForTlc(host, command, messages);
+    for (const warning of command.ignored) messages.warn(CODE.general, warning);
+    const onPrint = printer(host, command, messages);
+    const read = await readForTlc(host, command, messages, onPrint);
     const deadline = performance.now() + 1000 * (command.seconds ?? Number.POSITIVE_INFINITY);
     const isLate = (): boolean => performance.now() > deadline;
-    const asked = { host, read, command, messages, seed, workers, specification, atEnd, isLate };
+    const asked = { host, read, command, messages, seed, workers, onPrint, atEnd, isLate };
     const exit =
       simulation !== undefined ? simulateAsTlc(asked, simulation) : levels === undefined ? searchAsTlc(asked) : deepenAsTlc(asked, levels);
-    const truncated = read.model.run.warnings.get('json');
-    if (truncated !== undefined) messages.warn(SAYS.general, `${truncated}.`);
+    tellWarnings(read.model, messages);
     return exit;
   } catch (error) {
     if (!(error instanceof Refused)) throw error;

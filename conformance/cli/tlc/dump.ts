@@ -1,4 +1,4 @@
-/** `-dump`: all states in a file, as text, or with the steps between them as a graph for GraphViz. */
+/** `-dump`: writes all states to a text file, or the whole state graph in GraphViz format. */
 import { closeSync, copyFileSync, mkdirSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { CheckOptions } from '../../checker/index.ts';
@@ -9,15 +9,15 @@ import { type Dump, type TlcCommand, WrongCommandLine } from './options.ts';
 
 type Step = NonNullable<NonNullable<CheckOptions['witness']>['step']>;
 
-/** Text is written in pieces of about this length. */
-const PIECE = 1 << 16;
+/** Output is buffered up to this many characters. */
+const BUFFER_SIZE = 1 << 16;
 
 const COLORS = 'paired12';
 
-/** At the start of a file name, this stands for the folder of `-metadir`. */
+/** At the start of a file name, this is replaced by the folder of `-metadir`. */
 const METADIR = /^\$\{metadir\}/;
 
-/** Creates the files of `-dump` and `-userFile` before the search, so that a wrong path does not waste one. @throws WrongCommandLine */
+/** Creates the files of `-dump` and `-userFile` before the search, so that a wrong path fails early. @throws WrongCommandLine */
 export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
   const { dump, userFile, spec, folder = join(dirname(spec), 'states') } = command;
   const create = (option: string, typed: string): string => {
@@ -37,14 +37,14 @@ export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
   };
 }
 
-/** Writes the states of a search as it comes to them. */
+/** Writes each state as soon as the search finds it. */
 export class StatesFile {
   private readonly behaviours: Behaviours;
   private readonly dump: Dump;
   private readonly path: string;
   private readonly file: number;
   private waiting = '';
-  /** The levels of the states, by their numbers. */
+  /** The level of each state, indexed by the state's number. */
   private readonly levels: number[] = [];
   private readonly colors: Map<string, number> = new Map();
   private readonly pairs: Set<string> = new Set();
@@ -63,8 +63,7 @@ export class StatesFile {
 
   readonly step: Step = (program, { from, to, action, isNew }) => {
     const { dot } = this.dump;
-    const names = program.model.module.variables.map(({ name }) => name);
-    const text = (): string => this.behaviours.text(names, program.readT());
+    const text = (): string => this.behaviours.text(program.readT());
     if (dot === undefined) {
       if (isNew) this.write(`State ${this.levels.push(0)}:\n${text()}\n`);
       return;
@@ -81,7 +80,6 @@ export class StatesFile {
     if (isNew) this.write(`${to} [label="${escaped(text())}",tooltip="${escaped(text())}"];\n`);
   };
 
-  /** To be called when the search is over. */
   close(): void {
     if (this.dump.dot !== undefined) this.write(this.end());
     this.flush();
@@ -97,14 +95,14 @@ export class StatesFile {
     return ` [label="${text}",color="${color}",fontcolor="${color}"]`;
   }
 
-  /** The first action has the second color. */
+  /** Actions are numbered from color 2, as in TLC. */
   private colorOf(name: string): number {
     const color = this.colors.get(name) ?? this.colors.size + 2;
     this.colors.set(name, color);
     return color;
   }
 
-  /** The states of a level stand side by side; below them stands which action has which color. */
+  /** The end of the graph, which puts the states of each level in one row and adds a legend of the colors. */
   private end(): string {
     const ranks: string[] = [];
     for (const [n, level] of this.levels.entries()) ranks[level - 1] = `${ranks[level - 1] ?? ''}${n};`;
@@ -116,7 +114,7 @@ export class StatesFile {
 
   private write(text: string): void {
     this.waiting += text;
-    if (this.waiting.length > PIECE) this.flush();
+    if (this.waiting.length > BUFFER_SIZE) this.flush();
   }
 
   private flush(): void {

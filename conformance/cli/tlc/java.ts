@@ -1,11 +1,11 @@
-/** Java's part of a command line that starts TLC, as in `-Dtlc2.TLC.stopAfter=60 -cp tla2tools.jar tlc2.TLC Spec.tla`. */
+/** Parses the Java arguments before TLC's own, as in `-Dtlc2.TLC.stopAfter=60 -cp tla2tools.jar tlc2.TLC Spec.tla`. */
 import { delimiter } from 'node:path';
 
-/** What Java's system properties ask of TLC. */
+/** The settings that come from Java's system properties. */
 export interface JavaSettings {
   /** All properties by name; a specification reads them with `TLCGet("-Dname")`. */
   readonly properties: ReadonlyMap<string, string>;
-  /** Folders with modules. */
+  /** Additional folders in which modules are searched. */
   readonly libraries: readonly string[];
   /** The search or simulation ends after this time. */
   readonly seconds: number | undefined;
@@ -25,20 +25,20 @@ export const OVERRIDES = 'tlc2.overrides.TLCOverrides';
 
 const HONOURED: ReadonlySet<string> = new Set([LIBRARY, STRICT, NO_SYMMETRY, OVERRIDES, 'tlc2.tool.impl.Tool.cdot']);
 
-/** The properties of TLC and its parser. All others belong to Java or to the specification. */
+/** Matches the properties of TLC and its parser. All other properties belong to Java or to the specification. */
 const OF_TLC = /^(tlc2\.|tla2sany\.|util\.|TLA-)/;
 
 /** Properties that only tune TLC's storage and caches, or its usage statistics. */
 const INTERNAL = /^(tlc2\.tool\.(fp|queue)\.|tlc2\.value\.impl\.|tlc2\.tool\.ModelChecker\.|tlc2\.TLC\.ide$|util\.)/;
 
-/** @returns TLC's own words, and the settings of the words before them and of Java's environment variables */
+/** @returns TLC's own arguments, and the settings from Java's arguments and environment variables */
 export function readJava(
   typed: readonly string[],
   environment: NodeJS.ProcessEnv,
 ): { readonly words: readonly string[]; readonly settings: JavaSettings } {
   const at = typed.findIndex((word, i) => word === 'tlc2.TLC' || (typed[i - 1] === '-jar' && word.endsWith('.jar')));
   const wordsOf = (variable: string): readonly string[] => environment[variable]?.split(/\s+/) ?? [];
-  // In Java's order: a later value replaces an earlier one.
+  // This is Java's order of precedence, in which a later value wins.
   const java = [...wordsOf('JAVA_TOOL_OPTIONS'), ...wordsOf('JDK_JAVA_OPTIONS'), ...typed.slice(0, at + 1), ...wordsOf('_JAVA_OPTIONS')];
   const properties = new Map(
     java.flatMap((word): readonly (readonly [string, string])[] => {

@@ -1,15 +1,14 @@
-/** `-simulate`: random behaviours, until one violates something or there are as many as were asked for. */
+/** `-simulate`: generates random behaviours until one violates a property or the requested number is reached. */
 
 import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/embedded/simulate.ts';
 import { writeWhole } from '../../engines/files.ts';
 import { Interrupted } from '../../engines/threads.ts';
-import { type Ending, type Telling, tellVerdict } from './answer.ts';
-import { type Messages, moment, SAYS } from './messages.ts';
+import { type Telling, tellVerdict } from './answer.ts';
+import { CODE } from './codes.ts';
+import { type Messages, moment } from './messages.ts';
 import type { Simulation } from './options.ts';
-import { type Asked, attempt, tellingOf } from './search.ts';
-
-const PERIOD = 60;
+import { type Asked, attempt, PROGRESS_PERIOD, tellingOf } from './search.ts';
 
 /** @returns the exit code */
 export function simulateAsTlc(asked: Asked, simulation: Simulation): number {
@@ -19,11 +18,11 @@ export function simulateAsTlc(asked: Asked, simulation: Simulation): number {
   let told = 0;
   const onProgress = (progress: Progress): void => {
     if (host.io.interrupted()) throw new Interrupted();
-    // One behaviour may have no end.
+    // The time limit is checked here too, because a single behaviour may never end.
     model.run.ended ||= asked.isLate();
-    if (progress.seconds - told < PERIOD) return;
+    if (progress.seconds - told < PROGRESS_PERIOD) return;
     told = progress.seconds;
-    messages.say(SAYS.progressSimulation, `Progress: ${progress.generated} states checked.`);
+    messages.say(CODE.progressSimulation, `Progress: ${progress.generated} states checked.`);
   };
   const result = attempt(
     () =>
@@ -35,7 +34,7 @@ export function simulateAsTlc(asked: Asked, simulation: Simulation): number {
         workers,
         seconds: command.seconds,
         onProgress,
-        onPrint: telling.onPrint,
+        onPrint: asked.onPrint,
         ...(command.deadlock ? {} : { checkDeadlock: false }),
       }),
     messages,
@@ -51,20 +50,20 @@ function tell(result: SimulateResult, telling: Telling, asked: Asked): number {
   const { initial, verdict } = result;
   const hasStates = verdict !== 'error' || result.trace !== undefined;
   if (verdict !== 'assumption' && hasStates) {
-    messages.say(SAYS.computed, `Computed ${initial} initial states...`);
+    messages.say(CODE.computed, `Computed ${initial} initial states...`);
     const isAtStart = verdict === 'safety' && result.trace?.states.length === 1;
-    if (!isAtStart) messages.say(SAYS.initial, `Finished computing initial states: ${initial} distinct state generated at ${moment()}.`);
+    if (!isAtStart) messages.say(CODE.initial, `Finished computing initial states: ${initial} distinct state generated at ${moment()}.`);
   }
-  // Of random behaviours nobody says that all is well with the model.
-  const ending: Ending = tellVerdict({ ...result, complete: false }, telling);
-  if (verdict === 'error' && !ending.hasSummary && hasStates) tellProgress(result, messages);
-  if (!ending.hasSummary) return ending.exit;
+  // A simulation cannot show that the model is correct, so it prints no success message.
+  const { exit, summary } = tellVerdict({ ...result, complete: false }, telling);
+  if (verdict === 'error' && summary === 'none' && hasStates) tellProgress(result, messages);
+  if (summary === 'none') return exit;
   if (verdict === 'ok') tellProgress(result, messages);
   if (messages.forPrograms) tellProgress(result, messages);
   const { seed = BigInt(asked.seed), aril } = asked.command;
-  messages.say(SAYS.statsSimulation, `The number of states generated: ${result.generated}\nSimulation using seed ${seed} and aril ${aril}`);
+  messages.say(CODE.statsSimulation, `The number of states generated: ${result.generated}\nSimulation using seed ${seed} and aril ${aril}`);
   if (verdict !== 'ok') tellProgress(result, messages);
-  return ending.exit;
+  return exit;
 }
 
 function tellProgress({ generated, simulation, lengths }: SimulateResult, messages: Messages): void {
@@ -74,13 +73,13 @@ function tellProgress({ generated, simulation, lengths }: SimulateResult, messag
   const text = messages.forPrograms
     ? `Progress(${runs}) at ${moment()}: ${generated} states generated, -1 distinct states found, -1 states left on queue.`
     : `Progress: ${generated} states checked, ${runs} traces generated (${shape})`;
-  messages.say(SAYS.progressSimulation, text);
+  messages.say(CODE.progressSimulation, text);
 }
 
-/** A behaviour as a module, one definition a state. */
+/** Writes a behaviour as a module with one definition for each state. */
 function writeBehaviour({ behaviours }: Telling, trace: Trace, cwd: string, file: string): void {
   const states = trace.states.map(
-    ({ values }, i) => `\\* ${behaviours.heading(trace, i)}\nSTATE_${i + 1} == \n${behaviours.text(trace.variables, values)}\n\n`,
+    ({ values }, i) => `\\* ${behaviours.heading(trace, i)}\nSTATE_${i + 1} == \n${behaviours.text(values)}\n\n`,
   );
   writeWhole(cwd, file, `---------------- MODULE ${file} -----------------\n${states.join('')}${'='.repeat(49)}\n`);
 }

@@ -66,7 +66,7 @@ describe('lockstep tlc writes a specification of a behaviour that violates somet
     folder.write({ taken: '' });
     folder.write({ 'Gate.cfg': 'CONSTANTS P = {p1}\nMost = 2\nSPECIFICATION Spec INVARIANT Low' });
     const { code, out } = await folder.run(['tlc', '-teSpecOutDir', 'taken', 'Gate.tla']);
-    expect([code, out]).toEqual([12, expect.stringContaining('Failed to generate trace exploration spec; error message: ')]);
+    expect([code, out]).toEqual([12, expect.stringContaining('The specification of the trace cannot be written: ')]);
   });
 });
 

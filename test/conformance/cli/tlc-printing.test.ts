@@ -1,4 +1,4 @@
-/** When and how often `lockstep tlc` prints what a specification prints. What is expected here is what TLC printed for the same specifications. */
+/** When and how often `lockstep tlc` prints what a specification prints. Up to the first error, the expected output is TLC's. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -7,21 +7,18 @@ VARIABLE x
 Init == x = 1 /\\ PrintT("init")
 Next == PrintT(x) /\\ x' = x + 1 /\\ Assert(x < 4, "too far")
 Last == PrintT(x) /\\ x < 3 /\\ x' = x + 1
-Below2 == x < 2
 Below3 == x < 3
 Fails == x # 3 \\/ Assert(FALSE, "not here")
 Steps == [][x' < 3]_x
 `;
 
 /** What was printed, and where the messages stand. */
-const COMPUTED = 'init, |';
 const PRINTED: readonly (readonly [string, string, string])[] = [
-  ['an error in a step', 'NEXT Next', `${COMPUTED}1,2,3,4,!,init,1,2,!,S1,S2,S3,3,S4,init,1,2,3,4,!`],
-  ['a deadlock', 'NEXT Last', `${COMPUTED}1,2,3,!,init,1,!,S1,S2,2,S3,init,1,2`],
-  ['an invariant', 'NEXT Next INVARIANT Below3', `${COMPUTED}1,2,!,init,!,S1,1,S2,2,S3,init,1,2`],
-  ['an invariant that the second state violates', 'NEXT Next INVARIANT Below2', `${COMPUTED}1,!,!,S1,1,S2,init,1`],
-  ['an invariant without a value', 'NEXT Next INVARIANT Fails', `${COMPUTED}1,2,!,init,!,S1,1,S2,2,S3,2`],
-  ['a property of steps', 'NEXT Next PROPERTY Steps', `${COMPUTED}1,2,!,init,!,S1,1,S2,2,S3,init,1,2`],
+  ['an error in a step', 'NEXT Next', 'init,|,1,2,3,4,!,!,S1,S2,S3,S4,!'],
+  ['a deadlock', 'NEXT Last', 'init,|,1,2,3,!,!,S1,S2,S3'],
+  ['an invariant', 'NEXT Next INVARIANT Below3', 'init,|,1,2,!,!,S1,S2,S3'],
+  ['an invariant without a value', 'NEXT Next INVARIANT Fails', 'init,|,1,2,!,!,S1,S2,S3'],
+  ['a property of steps', 'NEXT Next PROPERTY Steps', 'init,|,1,2,!,!,S1,S2,S3'],
 ];
 
 const CONSTANTS = `EXTENDS Naturals, TLC
@@ -83,11 +80,11 @@ function lines(out: string): readonly string[] {
   });
 }
 
-describe('lockstep tlc prints as often as TLC, which finds the states of a behaviour again to show them', () => {
+describe('lockstep tlc prints during the search as often as TLC, and not again for the trace', () => {
   it.each(PRINTED)('for %s', async (_, config, expected) => {
     folder.write({ 'Steps.cfg': `INIT Init ${config}` });
     const { out } = await folder.run(['tlc', 'Steps.tla']);
-    expect(lines(out)).toEqual(expected.replace(', |', ',|,').split(','));
+    expect(lines(out)).toEqual(expected.split(','));
   });
 
   it('for constants: once, before anything else, but for what stands for a declared one', async () => {

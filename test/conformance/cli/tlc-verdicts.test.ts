@@ -129,10 +129,10 @@ describe('an option', () => {
 
 describe('modules in a cycle', () => {
   it.each([
-    [{ A: 'EXTENDS A' }, 'A.tla --> A.tla'],
-    [{ A: 'EXTENDS B', B: 'EXTENDS C', C: 'EXTENDS B' }, 'B.tla --> C.tla --> B.tla'],
-    [{ A: 'INSTANCE B', B: 'Inner == INSTANCE A' }, 'A.tla --> B.tla --> A.tla'],
-    [{ A: 'EXTENDS Functions', Functions: 'EXTENDS SequencesExt' }, 'Functions.tla --> SequencesExt.tla --> '],
+    [{ A: 'EXTENDS A' }, 'A -> A'],
+    [{ A: 'EXTENDS B', B: 'EXTENDS C', C: 'EXTENDS B' }, 'B -> C -> B'],
+    [{ A: 'INSTANCE B', B: 'Inner == INSTANCE A' }, 'A -> B -> A'],
+    [{ A: 'EXTENDS Functions', Functions: 'EXTENDS SequencesExt' }, 'Functions -> SequencesExt -> '],
   ])('%j are refused', async (modules, cycle) => {
     for (const [name, body] of Object.entries(modules)) folder.write({ [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n` });
     folder.write({ 'A.cfg': '' });

@@ -1,4 +1,4 @@
-/** What `lockstep tlc` says before and after a violation, word for word as TLC said it of the same model. */
+/** The warnings, verdicts and state lines of `lockstep tlc`. The verdicts, counts and labels are those that TLC printed for the same models. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -20,26 +20,18 @@ Many ==
 ====
 `;
 
-const SAID = `Linting of module Words
-line 5, col 23 to line 5, col 23 of module Words
+const SAID = `*** Warnings: 1
 
-The field name "x" in the record constructor is identical to the existing definition or declaration
-named x, located at line 3, col 11 to line 3, col 11 of module Words.
-The field in the record will not take the value of the x definition or declaration.
-In TLA+, field names in records are strings, regardless of any similarly named declarations or definitions.
-Therefore, DOMAIN [x |-> ...] = {"x"} holds true.
+line 5, col 22 to line 5, col 30 of module Words
 
+The field x is the string "x". It is unrelated to the x that the module defines or declares.
 
 
 Starting... (TIME)
 "once"  TRUE
-Warning: The invariant Const is a constant-level formula (i.e., it contains no variables, primes, or temporal operators) and evaluates to TRUE. To assert constant-level formulas in your spec, use ASSUME ConstInv. If you optionally want to give the assumption a name, write ASSUME YourAssumption == ConstInv instead. See https://explain.tlapl.us/assumptions-and-invariants for additional details.
-Warning: The subscript of the next-state relation specified by the specification
-does not seem to contain the state variable y
-Warning: Implied-temporal checking is a tautology.
-The temporal formula Live at line 8, col 1 to line 8, col 18 of module Words equals
-the fairness constraints of the behavior specification Spec at line 9, col 1 to line 9, col 34 of module Words.
-Therefore, checking whether Spec => Live using TLC will never result in a violation of Live.
+Warning: The invariant Const uses no variable, so it is evaluated only once. Consider an ASSUME instead.
+Warning: The variable y is missing from the v in [][Next]_v.
+Warning: The property Live cannot fail, because the specification assumes it as its fairness condition.
 Implied-temporal checking--satisfiability problem has 1 branches.
 Computing initial states...
 Finished computing initial states: 1 distinct state generated at TIME.
@@ -64,7 +56,7 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-it('warns and judges in the words of TLC', async () => {
+it('prints warnings, the verdict and the trace in order', async () => {
   folder.write({
     'Words.tla': MODULE,
     'Words.cfg': `SPECIFICATION Spec
@@ -74,8 +66,8 @@ POSTCONDITION Many
 `,
   });
   const { out } = await folder.run(['tlc', 'Words.tla']);
-  const told = out.slice(out.indexOf('Linting of module Words'), out.indexOf('Finished in'));
-  const plain = told.replace(/^\(Use the -nowarning.*\n/m, '').replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, 'TIME');
+  const told = out.slice(out.indexOf('*** Warnings'), out.indexOf('Finished in'));
+  const plain = told.replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, 'TIME');
   expect(plain).toBe(SAID);
 });
 
@@ -88,9 +80,9 @@ it('takes postconditions, and the numbers of messages, from the command line', a
     expect.stringContaining('\n2\nError: Postcondition Never at line 4, col 10 to line 4, col 14'),
   ]);
   const quiet = await folder.run(['tlc', '-suppressMessages', '2149,4802', 'Words.tla']);
-  expect([quiet.code, quiet.out]).toEqual([12, expect.not.stringMatching(/constant-level|The field name/)]);
+  expect([quiet.code, quiet.out]).toEqual([12, expect.not.stringMatching(/uses no variable|The field x/)]);
   const strict = await folder.run(['tlc', '-messagesAsErrors', '2149', 'Words.tla']);
-  expect([strict.code, strict.out]).toEqual([255, expect.stringContaining('Error: The invariant Const is a constant-level formula')]);
+  expect([strict.code, strict.out]).toEqual([255, expect.stringContaining('Error: The invariant Const uses no variable')]);
 });
 
 it('shows the initial state that violates an invariant by way of the alias, in the order of its fields', async () => {
@@ -162,12 +154,15 @@ it('names a step by the parts of a tuple', async () => {
   expect(out).toContain('\n7 states generated, 5 distinct states found, 2 states left on queue.\n');
 });
 
-it('shows a set as an interval for as long as it is the one that was assigned', async () => {
-  const next = "Next == y < 2 /\\ y' = y + 1 /\\ s' = IF y = 1 THEN s \\ {1} ELSE s\n";
-  folder.write({ 'Iv.tla': `---- MODULE Iv ----\nEXTENDS Naturals\nVARIABLES y, s\nInit == y = 0 /\\ s = 0..3\n${next}====\n` });
+it('prints a variable as an interval if it is only assigned intervals', async () => {
+  const next = "Next == y < 1 /\\ y' = y + 1 /\\ s' = 1..4 /\\ t' = t \\ {1}\n";
+  folder.write({
+    'Iv.tla': `---- MODULE Iv ----\nEXTENDS Naturals\nVARIABLES y, s, t\nInit == y = 0 /\\ s = 0..3 /\\ t = s\n${next}====\n`,
+  });
   folder.write({ 'Iv.cfg': 'INIT Init NEXT Next' });
   const { out } = await folder.run(['tlc', 'Iv.tla']);
-  expect(out.match(/ s = .*/g)).toEqual([' s = 0..3', ' s = 0..3', ' s = {0, 2, 3}']);
+  expect(out.match(/ s = .*/g)).toEqual([' s = 0..3', ' s = 1..4']);
+  expect(out.match(/ t = .*/g)).toEqual([' t = {0, 1, 2, 3}', ' t = {0, 2, 3}']);
 });
 
 it('takes a search for completed that the specification ends', async () => {
@@ -177,18 +172,7 @@ it('takes a search for completed that the specification ends', async () => {
   expect([code, out]).toEqual([0, expect.stringContaining('\nModel checking completed. No error has been found.\n')]);
 });
 
-it('names the module that is missing, and who wants it', async () => {
-  folder.write({
-    'Top.tla': '---- MODULE Top ----\nEXTENDS Middle, TLC\n====\n',
-    'Middle.tla': '---- MODULE Middle ----\nEXTENDS Nowhere\n====\n',
-  });
-  folder.write({ 'Top.cfg': '' });
-  const { code, out } = await folder.run(['tlc', 'Top.tla']);
-  const wrong = 'In module Middle\n\nCannot find source file for module Nowhere imported in module Middle.\n';
-  expect([code, out]).toEqual([150, expect.stringContaining(`in file Top\n\n${wrong}*** Errors: 1\n\n${wrong}\n\n\nStarting...`)]);
-});
-
-it('finds a module again that two others use', async () => {
+it('lists each file that it reads once', async () => {
   folder.write({
     'Uses.tla': '---- MODULE Uses ----\nEXTENDS Over\nVARIABLE x\nInit == x = One\nNext == UNCHANGED x\n====\n',
     'Over.tla': '---- MODULE Over ----\nEXTENDS Under\nINSTANCE Shared\n====\n',
@@ -198,6 +182,6 @@ it('finds a module again that two others use', async () => {
   });
   const { code, out } = await folder.run(['tlc', 'Uses.tla']);
   const read = [...out.matchAll(/^Parsing file .*\/(\w+)\.tla/gm)].map(([, name]) => name);
-  expect([code, read.slice(0, 5)]).toEqual([0, ['Uses', 'Over', '_TLCTrace', 'Under', 'Shared']]);
+  expect([code, read]).toEqual([0, ['Uses', 'Over', 'Under', 'Shared']]);
   expect(out).not.toContain('Cannot find');
 });

@@ -88,7 +88,7 @@ describe('files as people save them', () => {
 test('of several configurations the one with the name of the specification is the first; one that does not fit is named', async () => {
   folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'FairLock_a.cfg': CONFIG, 'FairLock_b.cfg': 'INIT Init\nNEXT Next\n' });
   const { out } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
-  expect(out).toContain('FairLock_b.cfg was left out: The constant Client is not assigned a value');
+  expect(out).toContain('FairLock_b.cfg was left out: The configuration gives no value to the constant Client');
   expect(folder.read('p/binding.ts')).toContain(
     `    { name: 'default', config: 'FairLock.cfg', size: 'default' },\n    { name: 'a', config: 'FairLock_a.cfg', size: 'large' },\n  ]`,
   );

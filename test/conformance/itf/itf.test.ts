@@ -171,7 +171,7 @@ describe('traces', () => {
     [states('{"x":{"#set":1}}'), 'f:2:25: "#set" needs an array'],
     [states('{"x":{"#map":[[1]]}}'), 'f:2:26: "#map" needs an array of pairs [key, value]'],
     [states('{"x":{"#map":[[1,2],[1,3]]}}'), 'f:2:33: the key 1 occurs twice in this "#map"'],
-    [states('{"x":{"#set":[1,"a"]}}'), 'f:2:17: state 1, variable x: Attempted to compare string "a" with non-string:\n1'],
+    [states('{"x":{"#set":[1,"a"]}}'), 'f:2:17: state 1, variable x: Cannot compare "a" with 1'],
     [states('{"#meta":1,"x":1}'), 'f:2:21: "#meta" of state 1 must be an object'],
     [states('{"#meta":{"action":{}},"x":1}'), 'f:2:31: "name" is missing'],
     ['{"vars":["x"],"states":[{"x":1}],"loop":1}', 'f:1:41: "loop" must be the index of a state, 0 to 0'],

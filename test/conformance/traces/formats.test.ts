@@ -274,7 +274,7 @@ describe('what is wrong is said with its place', () => {
     [`${header}State 3: <Up line 1>\n/\\ x = 1\n/\\ y = 1\n`, 'f:5:1: this is state 3, where state 2 is expected'],
     [`${header}State 2: <Up line 1>\n/\\ x = {1,\n`, 'f:7:1: the text ends where a value is expected; it may be truncated'],
     [`${header}State 2: <Up line 1>\n/\\ x = c\n/\\ y = 1\n`, 'f:6:8: c is not a model value of this model'],
-    [`${header}State 2: <Up line 1>\n/\\ x = {1, "a"}\n/\\ y = 1\n`, /^f:6:8: Attempted to/],
+    [`${header}State 2: <Up line 1>\n/\\ x = {1, "a"}\n/\\ y = 1\n`, /^f:6:8: Cannot compare/],
     [`${header}State 2: <Up line 1>\n/\\ x = 99999999999\n/\\ y = 1\n`, /^f:6:8: the integer 99999999999 does not fit/],
     [`${header}Back to state 3: <Up>\n`, 'f:5:1: the trace goes back to state 3, which it does not have'],
     ['@!@!@STARTMSG 2217:4 @!@!@\n1: <Initial predicate>\nx = 1\n', /^f:4:1: the text ends where "@!@!@ENDMSG" is expected/],

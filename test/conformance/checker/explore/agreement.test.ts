@@ -120,7 +120,7 @@ describe('what is no TLA+ for its levels', () => {
     ['Bad == x = 1 ~> A', /not actions/],
     ['Bad == A /\\ []<>(x = 1)', /joins an action and a temporal formula/],
     ["Bad == \\A i \\in {x'} : [](x = i)", /has a prime/],
-    ["Bad == Next(x' + 1) = 2", /has a prime already/],
+    ["Bad == Next(x' + 1) = 2", /already contains a prime/],
     ['Bad == [a |-> 1, b |-> 2, a |-> 3]', /given twice/],
     ['Bad == {r \\in [a : {1}, a : {2}] : TRUE}', /given twice/],
   ])('%s', (definition, message) => {
@@ -205,7 +205,7 @@ ${other('Up', "Rise == x < 3 /\\ x' = x + 1")}${other('Along', "Follow == y' = x
 
   it('another kind of declaration is an error', () => {
     expect(() => check('CONSTANT x\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x', 'INIT Init\nNEXT Next\n')).toThrow(
-      /^Multiple declarations or definitions for symbol x/,
+      /^The name x is already in use/,
     );
   });
 

@@ -421,14 +421,14 @@ describe('what a module takes, and what it does not, as SANY has it', () => {
   };
 
   it.each([
-    ['a variable for a constant', `${INNER}VARIABLE x\nI == INSTANCE Inner WITH K <- x, v <- x`, /substituted for 'K' \nmust be at most 0/],
+    ['a variable for a constant', `${INNER}VARIABLE x\nI == INSTANCE Inner WITH K <- x, v <- x`, /replacement for K must be constant/],
     [
       'a next value for a variable',
       `${INNER.replace('Op == v + K', '')}VARIABLE x\nI == INSTANCE Inner WITH K <- 1, v <- x'`,
-      /'v' \nmust be at most 1/,
+      /replacement for v must not contain a prime/,
     ],
     ['an operator of operators for an argument', 'D(Op(_)) == Op(42)\nFoo == D(D)', /An operator of 1 argument is expected/],
-    ['an expression in HIDE', 'THEOREM T == TRUE\nHIDE T, TRUE', /fact in a HIDE/],
+    ['an expression in HIDE', 'THEOREM T == TRUE\nHIDE T, TRUE', /HIDE takes names only/],
     ['modules that need each other', '---- MODULE A ----\nB == INSTANCE A\n====\nI == INSTANCE A', /Cannot find module A|Circular/],
   ])('refuses %s', (_, body, message) => {
     expect(read(body)).toThrow(message);

@@ -1,6 +1,6 @@
 /**
  * What goes wrong while a specification is checked, in every place where an expression is evaluated, compared with what TLC said:
- * `errors.json` holds small specifications with TLC's exit code and message. TLC's codes for an evaluation that fails depend on how the
+ * `errors.json` holds small specifications with TLC's exit code. TLC's codes for an evaluation that fails depend on how the
  * error was raised: 75, 76 (an invariant, later than in an initial state), 14 (Assert), 255 (operators of the standard modules, and others).
  * Here all of them are errors of evaluation, 75.
  */
@@ -16,7 +16,6 @@ interface Case {
   readonly config: string;
   /** Of TLC. */
   readonly exit: number;
-  readonly message: readonly string[];
 }
 
 const cases: readonly Case[] = JSON.parse(readFileSync(fileURLToPath(new URL('errors.json', import.meta.url)), 'utf8'));
@@ -67,7 +66,7 @@ describe("TLC's errors", () => {
 describe('a specification', () => {
   it.each(['[](x < 2)', '[](x \\in Nat)', '[]ENABLED Next'])('with the conjunct %s is refused, as TLC does', (conjunct) => {
     const spec = `EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..3\nSpec == Init /\\ [][Next]_x /\\ ${conjunct}\n`;
-    const outcome = ours({ name: '', spec, config: 'SPECIFICATION Spec\n', exit: 150, message: [] });
+    const outcome = ours({ name: '', spec, config: 'SPECIFICATION Spec\n', exit: 150 });
     expect(outcome).toMatchObject({ exit: 150, placed: true, message: expect.stringMatching(/cannot be a conjunct .* CONSTRAINT/) });
   });
 });

@@ -64,17 +64,17 @@ it('function sets over different domains are equal if both are empty', () => {
 });
 
 it.each([
-  ['Grid', 'with too many elements (>1000)'],
-  [String.raw`<<1, [a |-> Grid]>>`, 'with too many elements (>1000)'],
-  [String.raw`{p \in Grid : p[1] > 1}`, 'with too many elements (>1000)'],
-  [String.raw`{s \in Huge : s = {}}`, 'by testing too many elements (>32768)'],
-  ['SeqOf({0, 1}, 50)', 'with too many elements (>1000)'],
-  [String.raw`[s \in Huge |-> 0] @@ <<>>`, 'with too many elements (>4096)'],
-  ['SetToSeq(Grid)', 'with too many elements (>1000)'],
-  ['Max([a |-> 1..20000000].a)', 'with too many elements (>16777216)'],
-  ['Permutations(1..15)', 'with too many elements (>4096)'],
-  ['RandomSetOfSubsets(2, 2, Grid)', 'with too many elements (>1000)'],
-  ['Last(<<>>)', 'out of bounds'],
+  ['Grid', 'it has more than 1000 elements'],
+  [String.raw`<<1, [a |-> Grid]>>`, 'it has more than 1000 elements'],
+  [String.raw`{p \in Grid : p[1] > 1}`, 'it has more than 1000 elements'],
+  [String.raw`{s \in Huge : s = {}}`, 'more than 32768 elements would have to be tested'],
+  ['SeqOf({0, 1}, 50)', 'it has more than 1000 elements'],
+  [String.raw`[s \in Huge |-> 0] @@ <<>>`, 'it has more than 4096 elements'],
+  ['SetToSeq(Grid)', 'it has more than 1000 elements'],
+  ['Max([a |-> 1..20000000].a)', 'it has more than 16777216 elements'],
+  ['Permutations(1..15)', 'it has more than 4096 elements'],
+  ['RandomSetOfSubsets(2, 2, Grid)', 'it has more than 1000 elements'],
+  ['Last(<<>>)', 'is not in the domain'],
 ])('%s is refused at its place', (expression, message) => {
   const { error } = withValue(expression, 'TRUE');
   expect(error?.message).toContain(message);
@@ -96,7 +96,7 @@ Next == Len(x) < 6 /\ x' = <<1, ${item}>> \o x`,
 
   it('is given up, with its place, if none of the first fits', () => {
     const { error } = refine(2);
-    expect(error?.message).toContain('too many elements of a union');
+    expect(error?.message).toContain('The union is too large');
     expect(error?.loc).toMatchObject({ source: { path: 'M.tla' }, line: LINE });
   });
 });

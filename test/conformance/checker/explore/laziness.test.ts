@@ -38,10 +38,10 @@ describe('values that cannot be listed', () => {
   });
 
   it.each([
-    ["y' = Nat", 'the value of a variable contains Nat'],
-    ["y' = [a |-> Nat, b |-> 1]", 'the value of a variable contains Nat'],
-    ["y' = {<<Int, 1>>}", 'the value of a variable contains Int'],
-    ["y' = SUBSET SUBSET (1..40)", 'Overflow when computing the number of elements'],
+    ["y' = Nat", 'A state cannot contain Nat'],
+    ["y' = [a |-> Nat, b |-> 1]", 'A state cannot contain Nat'],
+    ["y' = {<<Int, 1>>}", 'A state cannot contain Int'],
+    ["y' = SUBSET SUBSET (1..40)", 'has too many elements to count'],
   ])('are no values of variables: %s, where the state counts', (action, message) => {
     const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
     const r = check(states);
@@ -70,7 +70,7 @@ Inv == Sum[x][6 - x] = 6 /\ Both[1, 2][3] = 24 + 8 * x`,
   });
 });
 
-it('a state that is not completely specified counts', () => {
+it('a successor that lacks a variable is counted', () => {
   const r = check("VARIABLES x, y\nInit == x = 0 /\\ y \\in 0..1\nNext == \\/ x = 0 /\\ x' = 1\n        \\/ x' = 2 /\\ y' = 2");
   expect(r).toMatchObject({ verdict: 'error', generated: 3, distinct: 2 });
 });
@@ -106,5 +106,5 @@ MyNext == Next /\\ x < 9`;
 it('a temporal formula in an action fails where it is evaluated', () => {
   const spec = (first: string): string => `VARIABLE x\nInit == x = 0 /\\ ${first}\nNext == [][x' = x]_x`;
   expect(check(spec('FALSE'))).toMatchObject({ verdict: 'ok', generated: 0 });
-  expect(check(spec('TRUE')).message).toContain('TLC encountered a temporal formula ([]A)');
+  expect(check(spec('TRUE')).message).toContain('A temporal formula ([]A)');
 });

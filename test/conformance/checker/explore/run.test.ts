@@ -157,7 +157,7 @@ describe('POSTCONDITION', () => {
   it('that has no value counts as false, and says why', () => {
     const { result } = check(SEARCH, `${SEARCH_CFG}POSTCONDITIONS Post PostUndefined\n`);
     expect(result).toMatchObject({ verdict: 'assumption', property: 'PostUndefined' });
-    expect(result.message).toContain('TLCGet(7) was undefined.');
+    expect(result.message).toContain('TLCGet(7) has no value');
   });
 
   it('that is false, or refused, does not hide a violation', () => {
@@ -291,11 +291,11 @@ Next == x < 2 /\\ x' = x + 1 /\\ PrintT(RandomSubset(2, 1..64))
 
   it.each([
     ['RandomElement({})', /empty set/],
-    ['RandomElement(Nat)', /not a finite set/],
-    ['RandomSubset(0-1, {1})', /first argument of RandomSubset should be a nonnegative integer/],
-    ['RandomSubset(1, Nat)', /second argument of RandomSubset should be a finite set/],
-    ['RandomSetOfSubsets(9, 1, {1, 2})', /first argument of RandomSetOfSubsets/],
-    ['RandomSetOfSubsets(1, 3, {1, 2})', /range 0..Cardinality/],
+    ['RandomElement(Nat)', /needs a finite set/],
+    ['RandomSubset(0-1, {1})', /RandomSubset needs a natural number as its first argument/],
+    ['RandomSubset(1, Nat)', /RandomSubset needs a finite set as its second argument/],
+    ['RandomSetOfSubsets(9, 1, {1, 2})', /RandomSetOfSubsets needs .* as its first argument/],
+    ['RandomSetOfSubsets(1, 3, {1, 2})', /at most 2 as its second argument/],
   ])('%s is an error', (expression, message) => {
     const body = `EXTENDS TLC, Naturals, Randomization\nASSUME ${expression} = 1\n`;
     const { result } = check(body, '');
@@ -361,10 +361,10 @@ describe('what lies outside of the specification', () => {
     ['JsonDeserialize("one.json") = [a |-> <<1, 0 - 2, TRUE>>] @@ ("0" :> [b |-> "text"])', 'ok'],
     ['ndJsonDeserialize("lines.ndjson") = <<[n |-> 1], [n |-> 2]>>', 'ok'],
     ['IOEnv.HOME = "/here" /\\ "PATH" \\notin DOMAIN IOEnv', 'ok'],
-    ['JsonDeserialize("bad.json") = 1', 'unsupported JSON value null'],
+    ['JsonDeserialize("bad.json") = 1', 'The JSON value null has no counterpart'],
     ['JsonDeserialize("broken.json") = 1', 'This is no JSON'],
     ['JsonDeserialize("none.json") = 1', 'none.json cannot be read'],
-    ['JsonDeserialize(1) = 1', 'should be a string'],
+    ['JsonDeserialize(1) = 1', 'needs a string'],
   ])('%s', (formula, expected) => {
     const { verdict, message = '' } = judge(formula);
     expect(verdict === 'ok' ? verdict : `${verdict}: ${message}`).toContain(expected);

@@ -51,7 +51,7 @@ describe('what stands for a variable of an instance', () => {
     const inner = 'Ok == \\A n \\in v : n \\in v';
     expect(checkModel(model(inner, outer, 'INVARIANT Guarded'))).toMatchObject({ verdict: 'ok', distinct: 4 });
     const failed = checkModel(model(inner, outer, 'INVARIANT Used'));
-    expect(failed).toMatchObject({ verdict: 'error', distinct: 3, message: 'The second argument of \\div is 0' });
+    expect(failed).toMatchObject({ verdict: 'error', distinct: 3, message: 'Division by zero' });
   });
 
   it('may name a parameter of the instance', () => {

@@ -1,6 +1,6 @@
 /**
  * What expressions evaluate to, compared with the answers that TLC gave. `answers/` holds, for the language and for each module,
- * expressions with what TLC printed for them (PrintT), or with the error that it reported; `parse` marks what its parser refused.
+ * expressions with what TLC printed for them (PrintT), or with `error` if it failed. `parse` marks the errors of its parser.
  * Where we answer otherwise on purpose, or not yet, the expression stands in deviations.ts with our own answer.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { DEVIATIONS } from './deviations.ts';
 interface Answer {
   readonly expression: string;
   readonly value?: string;
-  readonly error?: string;
+  readonly error?: true;
   readonly parse?: true;
 }
 
@@ -62,7 +62,7 @@ describe('the comparison', () => {
     expect(comparable('{1, 2}')).toBe(comparable('1..2'));
     expect(comparable('"a b"')).not.toBe(comparable('"ab"'));
     expect(comparable('<<1, 2>>')).not.toBe(comparable('<<2, 1>>'));
-    expect(theirs({ expression: '1', error: 'x' })).not.toBe(theirs({ expression: '1', value: '1' }));
+    expect(theirs({ expression: '1', error: true })).not.toBe(theirs({ expression: '1', value: '1' }));
   });
 
   it('has what it needs', () => {

@@ -44,7 +44,7 @@ describe('canonical forms', () => {
     expect(h.recShape(h.emptySeq)).toBe(-1);
     expect(h.domain(record)).toBe(setOf(h, h.str('a'), h.str('b')));
     expect(h.recFrom(h.shape([]), h.begin())).toBe(h.emptySeq);
-    expect(() => h.shape(['a', 'b', 'a'])).toThrow('Field name a occurs multiple times in record.');
+    expect(() => h.shape(['a', 'b', 'a'])).toThrow('The field a is given twice');
   });
 
   test('integers: the whole 32-bit range, and nothing beyond', () => {

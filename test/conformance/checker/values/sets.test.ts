@@ -220,9 +220,9 @@ describe('lazy sets', () => {
   test('a set that is too large is refused, also when it stands inside another', () => {
     const h = new Heap();
     const large = h.subsetOf(h.interval(1, 23));
-    expect(() => h.norm(large)).toThrow(`Attempted to construct a set with too many elements (>${2 ** 22}).`);
+    expect(() => h.norm(large)).toThrow(`The set is too large to list: it has more than ${2 ** 22} elements`);
     expect(h.isSettled(setOf(h, large))).toBe(false);
-    expect(() => h.cardinality(h.subsetOf(h.interval(1, 31)))).toThrow('Overflow when computing the number of elements in');
-    expect(() => h.cardinality(h.fcnSet(h.interval(1, 8), h.interval(1, 16)))).toThrow('Overflow');
+    expect(() => h.cardinality(h.subsetOf(h.interval(1, 31)))).toThrow('has too many elements to count');
+    expect(() => h.cardinality(h.fcnSet(h.interval(1, 8), h.interval(1, 16)))).toThrow('has too many elements to count');
   });
 });

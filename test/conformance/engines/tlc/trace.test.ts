@@ -17,7 +17,7 @@ describe('a state', () => {
   it('is nothing else', () => {
     const read = (text: string) => (): unknown => readState(new Heap(), text, 'state 3');
     expect(read('/\\ a = 1\n/\\ b = 2 c')).toThrow(/^state 3:2:10: unexpected "c" where the end is expected$/);
-    expect(read('/\\ a = {1, "x"}')).toThrow(/^state 3:1:8: Attempted to/);
+    expect(read('/\\ a = {1, "x"}')).toThrow(/^state 3:1:8: Cannot compare/);
   });
 });
 

@@ -1,0 +1,103 @@
+/** Labels the actions of instantiated modules as TLC does: with the name of the imported operator and the location of the INSTANCE statement. */
+import { type Loc, orUndefined } from '../common/errors.ts';
+import type { ActionInstance } from '../compile/split.ts';
+import { forEachChild, levelOf, type OpSym, type X } from '../semantics/ir.ts';
+import type { Model } from '../semantics/model.ts';
+import type { Unit } from '../syntax/ast.ts';
+import { parseModule } from '../syntax/parser.ts';
+
+/** The label of an action that is not a definition. */
+export const UNNAMED_ACTION = 'Action';
+
+export class InstanceActions {
+  private readonly model: Model;
+  private readonly units: readonly Unit[];
+  private readonly names: readonly string[];
+
+  constructor(model: Model) {
+    this.model = model;
+    const source = model.module.variables[0]?.loc.source;
+    const root = source && orUndefined(() => parseModule(source));
+    this.units = root?.name === model.module.name ? root.units : [];
+    this.names = root?.extends.map(({ name }) => name) ?? [];
+  }
+
+  /** Returns undefined if the action does not come from an instance. */
+  labelOf(action: ActionInstance): { readonly name: string; readonly loc: Loc } | undefined {
+    const next = this.model.next?.x;
+    if (next === undefined || this.units.length === 0) return undefined;
+    const whole = this.ofSpecification(next);
+    if (whole !== undefined) return { name: UNNAMED_ACTION, loc: whole.loc };
+    const found = this.find(next, action, new Set());
+    if (found === undefined) return undefined;
+    const { op, loc, prefix } = found;
+    const values = op.params.flatMap((param) => action.bindings.filter(({ sym }) => sym === param));
+    const args = values.map(({ value }) => this.model.heap.toText(value));
+    return { name: `${prefix}${op.name}${args.length === 0 ? '' : `(${args.join(',')})`}`, loc };
+  }
+
+  /** The INSTANCE statement that the whole specification comes from, as in `Spec == Inner!Spec`. */
+  private ofSpecification(next: X): Unit | undefined {
+    const { module, vars } = this.model;
+    if (vars === undefined || next.k !== 'call' || next.op.k !== 'op' || next.loc.source === this.units[0]?.loc.source) return undefined;
+    const { name, loc, module: from } = next.op;
+    if (this.names.includes(from)) return undefined;
+    const text = this.units[0]?.loc.source.text ?? '';
+    // If the module is instantiated several times, take the instance that the text uses.
+    return this.units.find((unit) => {
+      if (unit.k === 'instance') return module.lookup(name)?.loc === loc;
+      if (unit.k !== 'moduleDef' || module.lookup(`${unit.name}!${name}`)?.loc !== loc) return false;
+      return new RegExp(`\\b${unit.name}(\\(.*\\))?!`).test(text);
+    });
+  }
+
+  /** Finds the outermost call that goes through an instance and contains the action. */
+  private find(x: X, action: ActionInstance, seen: Set<X>): Found | undefined {
+    if (seen.has(x)) return undefined;
+    seen.add(x);
+    const body = x.k === 'call' && x.op.k === 'op' ? x.op.body : undefined;
+    const from = x.k === 'call' && x.op.k === 'op' ? this.unitOf(x.op) : undefined;
+    if (from !== undefined && x.k === 'call' && x.op.k === 'op') {
+      // TLC expands a call only if its arguments are constant. Otherwise it prints the location of the call.
+      const isWhole = x.args.some((arg) => arg.k !== 'opArg' && levelOf(arg) > 0);
+      return containsAction(x, action, new Set()) ? { ...from, op: x.op, loc: isWhole ? x.loc : from.unit.loc } : undefined;
+    }
+    const found: Found[] = [];
+    const look = (part: X): void => {
+      const one = found.length === 0 ? this.find(part, action, seen) : undefined;
+      if (one !== undefined) found.push(one);
+    };
+    if (body !== undefined) look(body);
+    forEachChild(x, look);
+    return found[0];
+  }
+
+  private unitOf(op: OpSym): Pick<Found, 'unit' | 'prefix'> | undefined {
+    const { module } = this.model;
+    for (const unit of this.units) {
+      if (unit.k === 'moduleDef' && module.lookup(`${unit.name}!${op.name}`) === op) return { unit, prefix: `${unit.name}!` };
+      const isFrom = unit.k === 'instance' && unit.instance.module === op.module && !this.names.includes(op.module);
+      if (isFrom && module.lookup(op.name) === op) return { unit, prefix: '' };
+    }
+    return undefined;
+  }
+}
+
+interface Found {
+  readonly loc: Loc;
+  readonly unit: Unit;
+  /** `Instance!`, or empty for an instance without a name. */
+  readonly prefix: string;
+  readonly op: OpSym;
+}
+
+function containsAction(x: X, action: ActionInstance, seen: Set<X>): boolean {
+  if (x === action.x || x === action.root) return true;
+  if (seen.has(x)) return false;
+  seen.add(x);
+  let found = x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && containsAction(x.op.body, action, seen);
+  forEachChild(x, (part) => {
+    found ||= containsAction(part, action, seen);
+  });
+  return found;
+}
