@@ -1,9 +1,11 @@
 /** All bindings of this package: one for each protocol, or part of it, in the order in which they are checked. */
 import { type AnyBinding, anyBinding } from '../lockstep/binding.ts';
 import { clientBinding } from './client/binding.ts';
-import { multiPaxosBinding, snapshotsBinding } from './multi-paxos/binding.ts';
-import { membersBinding, membersStepBinding } from './multi-paxos/members.ts';
-import { multiPaxosStepBinding, snapshotsStepBinding } from './multi-paxos/step.ts';
+import { multiPaxosBinding } from './multi-paxos/binding.ts';
+import { membersBinding } from './multi-paxos/members.ts';
+import { membersStepBinding } from './multi-paxos/members-step.ts';
+import { snapshotsBinding, snapshotsStepBinding } from './multi-paxos/snapshots.ts';
+import { multiPaxosStepBinding } from './multi-paxos/step.ts';
 import { paxosBinding } from './paxos/binding.ts';
 import { pullRaftArbitersBinding } from './pull-raft/arbiters.ts';
 import { pullRaftBinding } from './pull-raft/binding.ts';

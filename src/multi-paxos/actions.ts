@@ -1,27 +1,25 @@
-import { append, compare, insert, none, type Outcome, update } from '../core/index.ts';
+import { append, castDraft, compare, insert, none, type Outcome, produce, spliced, update } from '../core/index.ts';
 import {
   Base,
+  Behind,
   Electorates,
   Highest,
-  heartbeat,
-  heartbeatReply,
   IsPrepareQuorum,
   IsQuorum,
+  LastAgain,
   LastSlot,
   MAX_GAP,
-  msg1a,
-  msg1b,
-  msg2a,
-  msg2b,
   NextBallot,
+  NoOp,
   Owner,
+  Proposed,
   Put,
-  readResponse,
   StepDown,
+  VoteAt,
   VoteOf,
   VotersAt,
 } from './log.ts';
-import { Behind, LastAgain, ProposeAgain, Proposed, requests, toOthers } from './proposals.ts';
+import { heartbeat, heartbeatReply, msg1a, msg1b, msg2a, msg2b, requests, toOthers } from './messages.ts';
 import type {
   Ballot,
   Entry,
@@ -43,25 +41,25 @@ import type {
 } from './types.ts';
 
 /**
- * The actions of spec/multi-paxos/MultiPaxos.tla, in its order and with its names: one function for each. A guard is an early
- * `return undefined`, one for each conjunct, in the order of the conjuncts. Where an action of the specification says that there is a
- * message, the function takes the message: that it is in flight, of its type and to this replica, is the affair of whoever delivers it.
- * The sections are those of Leslie Lamport, "Paxos Made Simple" (2001).
+ * The actions of spec/multi-paxos/MultiPaxos.tla, with the same names and in the same order. Each guard is one early `return undefined`, in
+ * the order of the conjuncts. An action that handles a message takes it as a parameter, and the caller checks that the message is in
+ * flight and addressed to this replica. Section numbers refer to Leslie Lamport, "Paxos Made Simple" (2001).
  */
 
-/** What an action does with a replica. */
-type Acted = Outcome<MultiPaxosState, MultiPaxosMessage>;
+export { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
 
-/** MultiPaxos!See: the replica sees ballot b. If that is a new one, its own is of no use any more. */
+type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
+
+/** MultiPaxos!See: a replica that sees a higher ballot adopts it and steps down. */
 function See(s: MultiPaxosState, b: Ballot): MultiPaxosState {
   return b > s.maxBal ? { ...s, maxBal: b, ...StepDown } : s;
 }
 
 /**
- * MultiPaxos!Phase1a, section 3 and section 2.2, phase 1(a). The replica has heard of no leader for a while: it starts the next ballot of
- * its own, for all slots that it does not know to be decided. As an acceptor it promises at once.
+ * MultiPaxos!Phase1a, section 3 and section 2.2, phase 1(a). After an election timeout, the replica starts its next ballot, for all slots
+ * after its last committed one. It counts its own promise at once.
  */
-export function Phase1a(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Acted {
+export function Phase1a(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase === 'lead') return undefined;
   const b = NextBallot(c, i, s.maxBal);
   if (b === undefined) return undefined;
@@ -70,11 +68,11 @@ export function Phase1a(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Act
 }
 
 /**
- * MultiPaxos!Phase1b, section 3 and section 2.2, phase 1(b). The replica promises to accept nothing below the ballot, in whatever slot, if
- * that is higher than all it has seen; and it reports what it has accepted in the slots that it is asked about.
- * MultiPaxosSnapshots!Phase1bSinceBase: it does not promise where it has forgotten some of those, for it would report nothing of them.
+ * MultiPaxos!Phase1b, section 3 and section 2.2, phase 1(b). If the ballot is the highest that it has seen, the replica promises to accept
+ * no lower ballot in any slot, and reports its votes in the requested slots.
+ * MultiPaxosSnapshots!Phase1bSinceBase: it refuses if its snapshot has replaced a requested slot, because it could not report that vote.
  */
-export function Phase1b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: Msg1a): Acted {
+export function Phase1b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: Msg1a): Result {
   if (m.bal <= s.maxBal) return undefined;
   if (m.first <= Base(s)) return undefined;
   const to = Owner(c, m.bal);
@@ -84,13 +82,13 @@ export function Phase1b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: M
 }
 
 /**
- * MultiPaxos!ReceivePromise, section 2.2. A promise counts only for the ballot that is being prepared, since promises of different ballots
- * together promise nothing.
+ * MultiPaxos!ReceivePromise, section 2.2. A promise counts only for the ballot that is being prepared, because promises for different
+ * ballots do not form a quorum.
  */
-export function ReceivePromise(s: MultiPaxosState, m: Msg1b): Acted {
+export function ReceivePromise(s: MultiPaxosState, m: Msg1b): Result {
   if (m.bal !== s.maxBal) return undefined;
   if (s.phase !== 'prepare') return undefined;
-  // Nobody was asked about slots further on than what is known of the log: whoever speaks of those does not answer the request.
+  // A real answer starts within the known log. Any other promise would be merged into the wrong slots.
   const first = m.first - Base(s);
   if (first < 1 || first > s.best.length + 1) return undefined;
   const best = Highest(s.best, first, m.votes);
@@ -98,23 +96,44 @@ export function ReceivePromise(s: MultiPaxosState, m: Msg1b): Acted {
 }
 
 /**
- * MultiPaxos!BecomeLeader, section 3 and section 2.2, phase 2(a). A quorum has promised: the replica leads, for as long as it sees no
- * higher ballot. It proposes again, all at once, what was reported; what follows is free for commands.
- * MultiPaxosMembers!BecomeLeaderOfVoters: a quorum of those who vote in each of the slots that it may propose in.
+ * MultiPaxos!Proposal, section 2.2 and section 3: the value reported with the highest ballot, because it may have been chosen. If no value
+ * was reported, a no-op fills the gap so that later slots can be committed.
  */
-export function BecomeLeader(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Acted {
+function Proposal(s: MultiPaxosState, slot: Slot): Entry {
+  return VoteAt(s.best, slot - Base(s)).val ?? NoOp;
+}
+
+/** MultiPaxos!ProposeAgain: the leader proposes the reported values at its own ballot, from its first unproposed slot up to `last`. */
+export function ProposeAgain(c: MultiPaxosConfig, i: string, s: MultiPaxosState, last: Slot): Result {
+  const first = Proposed(s) + 1;
+  const again = Array.from({ length: last + 1 - first }, (_, n) => ({ bal: s.maxBal, val: Proposal(s, first + n) }));
+  const isAll = last >= Base(s) + s.best.length;
+  const rest = isAll || last >= LastSlot(s) ? none<Vote>() : s.votes.slice(last - Base(s));
+  const votes = again.length === 0 ? s.votes : spliced(s.votes, first - Base(s) - 1, [...again, ...rest]);
+  const acks = again.length === 0 ? s.acks : [...s.acks, ...again.map(() => [i])];
+  const best = isAll ? none<Vote>() : s.best;
+  const state: MultiPaxosState = { ...s, votes, phase: 'lead', promised: none(), best, acks };
+  return { state, send: toOthers(c, i, (j) => requests(j, state, first, last)).flat() };
+}
+
+/**
+ * MultiPaxos!BecomeLeader, section 3 and section 2.2, phase 2(a). With promises from a quorum, the replica leads until it sees a higher
+ * ballot. It proposes all reported values again, and the slots after them are free for new commands.
+ * MultiPaxosMembers!BecomeLeaderOfVoters: it needs a quorum of every voter set of the slots in which it may propose.
+ */
+export function BecomeLeader(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase !== 'prepare') return undefined;
   if (!Electorates(c, s).every((voters) => IsPrepareQuorum(c, s.promised, voters))) return undefined;
   return ProposeAgain(c, i, s, LastAgain(c, s));
 }
 
 /**
- * MultiPaxos!Propose, section 3 and section 2.2, phase 2(a). The leader proposes a client's command in the next slot, and does not wait
- * for the slots before.
- * MultiPaxosMembers!ProposeToVoters: unless it does not know yet who votes in that slot.
- * @param members where the command says who takes part
+ * MultiPaxos!Propose, section 3 and section 2.2, phase 2(a). The leader proposes a client's command in the next slot, without waiting for
+ * earlier slots.
+ * MultiPaxosMembers!ProposeToVoters: it must know the voters of that slot, and any new voter must be caught up.
+ * @param members the new members, if the command is a membership change
  */
-export function Propose(c: MultiPaxosConfig, i: string, s: MultiPaxosState, v: Value, members?: Members): Acted {
+export function Propose(c: MultiPaxosConfig, i: string, s: MultiPaxosState, v: Value, members?: Members): Result {
   if (s.phase !== 'lead') return undefined;
   if (s.best.length > 0) return undefined;
   if (c.alpha !== undefined && LastSlot(s) >= s.commit + c.alpha) return undefined;
@@ -127,18 +146,18 @@ export function Propose(c: MultiPaxosConfig, i: string, s: MultiPaxosState, v: V
   return { state: { ...s, votes, acks: [...s.acks, [i]] }, send: toOthers(c, i, (j) => msg2a(j, s.maxBal, slot, val)) };
 }
 
-/** MultiPaxos!Resend, section 2.2. Messages get lost: the leader repeats what it has proposed and does not know to be decided. */
-export function Resend(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Acted {
+/** MultiPaxos!Resend, section 2.2. The leader resends its uncommitted proposals, because messages can be lost. */
+export function Resend(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase !== 'lead') return undefined;
   if (s.commit >= Proposed(s)) return undefined;
   return { state: s, send: toOthers(c, i, (j) => requests(j, s, s.commit + 1, Proposed(s))).flat() };
 }
 
 /**
- * MultiPaxos!Phase2b, section 2.2, phase 2(b). The replica accepts unless it has promised not to. To accept at a ballot is also to have
- * seen it. In a slot that it has forgotten only what was decided can be proposed, and it need not remember that again.
+ * MultiPaxos!Phase2b, section 2.2, phase 2(b). The replica accepts a proposal unless it has promised a higher ballot, and raises `maxBal`
+ * to the proposal's ballot. It stores no vote for a slot in its snapshot, because only the decided value can be proposed there.
  */
-export function Phase2b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: Msg2a): Acted {
+export function Phase2b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: Msg2a): Result {
   if (m.bal < s.maxBal) return undefined;
   const to = Owner(c, m.bal);
   if (to === undefined) return undefined;
@@ -148,37 +167,38 @@ export function Phase2b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: M
 }
 
 /**
- * MultiPaxos!ReceiveAccepted, section 2.3. The leader hears that another accepted. That counts only at its own ballot: acceptances at
- * different ballots are no majority.
+ * MultiPaxos!ReceiveAccepted, section 2.3. The leader counts an acceptance only at its own ballot, because acceptances at different ballots
+ * do not form a quorum.
  */
-export function ReceiveAccepted(s: MultiPaxosState, m: Msg2b): Acted {
+export function ReceiveAccepted(s: MultiPaxosState, m: Msg2b): Result {
   if (m.bal !== s.maxBal) return undefined;
   if (s.phase !== 'lead') return undefined;
   const known = s.acks[m.slot - s.commit - 1];
   if (known === undefined) return undefined;
-  const accepted = insert(known, m.from);
-  const acks = accepted === known ? s.acks : s.acks.with(m.slot - s.commit - 1, accepted);
-  return { state: update(s, { acks }), send: none() };
+  const state = produce(s, (next) => {
+    next.acks[m.slot - s.commit - 1] = castDraft(insert(known, m.from));
+  });
+  return { state, send: none() };
 }
 
-/** Without the sets that are empty: a leader that nobody has answered has none. */
-function withAnswers({ current: _, heard: __, ...reading }: Reading, current: readonly string[], heard: readonly string[]): Reading {
+/** Sets `current` and `heard`, and omits a field whose set is empty. */
+function withCaughtUp({ current: _, heard: __, ...reading }: Reading, current: readonly string[], heard: readonly string[]): Reading {
   return { ...reading, ...(current.length > 0 && { current }), ...(heard.length > 0 && { heard }) };
 }
 
-/** The last of MultiPaxos!Decided: the slot up to which all that the leader proposed was accepted by a majority. */
+/** The maximum of MultiPaxos!Decided: the slot up to which a quorum has accepted every proposal. */
 function Decided(c: MultiPaxosConfig, s: MultiPaxosState): Slot {
   const open = s.acks.findIndex((accepted, n) => !IsQuorum(c, accepted, VotersAt(c, s, s.commit + n + 1)));
   return s.commit + (open < 0 ? s.acks.length : open);
 }
 
 /**
- * MultiPaxos!Commit, section 2.3 and section 3. The leader has found out what was decided, in order: a command takes effect after those
- * before it.
- * MultiPaxosMembers!CommitByVoters: whoever has said nothing since the last time may be away, or behind. If others vote in the next slots than before, its ballot ends, as the new ones have not promised. With
- * its last heartbeat it tells everybody what was decided, as nobody learns that from votes of another ballot.
+ * MultiPaxos!Commit, section 2.3 and section 3. The leader commits decided slots in order.
+ * MultiPaxosMembers!CommitByVoters: a replica that has not replied since the previous commit no longer counts as caught up. If the voters
+ * of the next slots change, the leader steps down, because the new voters have not promised. It sends a last heartbeat first, because
+ * replicas learn a decision only from a heartbeat at the ballot of their vote.
  */
-export function Commit(c: MultiPaxosConfig, s: MultiPaxosState): Acted {
+export function Commit(c: MultiPaxosConfig, s: MultiPaxosState): Result {
   if (s.phase !== 'lead') return undefined;
   const n = Decided(c, s);
   if (n === s.commit) return undefined;
@@ -188,19 +208,19 @@ export function Commit(c: MultiPaxosConfig, s: MultiPaxosState): Acted {
       send: toOthers(c, Owner(c, s.maxBal) ?? '', (j) => heartbeat(j, s.maxBal, n, s.reading.round)),
     };
   const left = s.acks.slice(n - s.commit);
-  const reading = s.reading.current === undefined ? s.reading : withAnswers(s.reading, s.reading.heard ?? none(), none());
+  const reading = s.reading.current === undefined ? s.reading : withCaughtUp(s.reading, s.reading.heard ?? none(), none());
   return { state: { ...s, commit: n, acks: left.length === 0 ? none() : left, reading }, send: none() };
 }
 
-/** MultiPaxos!Heartbeat, section 2.3 and section 3. The leader tells everybody that it leads, and up to where it knows what was decided. */
-export function Heartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Acted {
+/** MultiPaxos!Heartbeat, section 2.3 and section 3. The leader announces its ballot and its last committed slot. */
+export function Heartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase !== 'lead') return undefined;
   return { state: s, send: toOthers(c, i, (j) => heartbeat(j, s.maxBal, s.commit, s.reading.round)) };
 }
 
 /**
- * MultiPaxos!Learned: how far the replica knows what was decided once the leader of b says that it is up to n: as far as it has accepted at
- * b, without a gap. The value that it accepted at a lower ballot need not be the one that was decided.
+ * MultiPaxos!Learned: how far the replica can commit when the leader of ballot b has committed up to slot n. It stops at the first slot
+ * without a vote at b, because a value accepted at a lower ballot may differ from the decided one.
  */
 function Learned(s: MultiPaxosState, b: Ballot, n: Slot): Slot {
   let k = s.commit;
@@ -208,8 +228,8 @@ function Learned(s: MultiPaxosState, b: Ballot, n: Slot): Slot {
   return k;
 }
 
-/** MultiPaxos!HandleHeartbeat, section 2.3. The replica learns from the leader, and says what it misses. */
-export function HandleHeartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: HeartbeatMsg): Acted {
+/** MultiPaxos!HandleHeartbeat, section 2.3. The replica commits as far as it can, and reports the first slot that it is missing. */
+export function HandleHeartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: HeartbeatMsg): Result {
   if (m.bal < s.maxBal) return undefined;
   const to = Owner(c, m.bal);
   if (to === undefined) return undefined;
@@ -218,71 +238,35 @@ export function HandleHeartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosSta
   return { state: update(See(s, m.bal), { commit }), send: [heartbeatReply(to, i, m.bal, m.round, missing)] };
 }
 
-/** What a leader knows once j has said whether it misses something. */
-function withAnswer(reading: Reading, j: string, isCurrent: boolean): Reading {
+/** Records whether replica j is caught up. */
+function withReply(reading: Reading, j: string, isCurrent: boolean): Reading {
   const { current = none(), heard = none() } = reading;
   if (isCurrent) return update(reading, { current: insert(current, j), heard: insert(heard, j) });
   if (!current.includes(j)) return reading;
   const others = (names: readonly string[]): readonly string[] => names.filter((name) => name !== j);
-  return withAnswers(reading, others(current), others(heard));
+  return withCaughtUp(reading, others(current), others(heard));
 }
 
 /**
- * MultiPaxos!HandleHeartbeatReply, section 2.3. The reply confirms that the leader leads. And if its sender misses something, the leader
- * proposes it to that one once more, at its own ballot: what was decided is the only value that is safe there.
- * MultiPaxosMembers!HearReply: the leader remembers who misses nothing.
+ * MultiPaxos!HandleHeartbeatReply, section 2.3. The reply confirms the leader for the current round of reads. If the sender is missing
+ * committed slots, the leader proposes their decided values to it again, at the leader's own ballot.
+ * MultiPaxosMembers!HearReply: the leader also records whether the sender is caught up.
  */
-export function HandleHeartbeatReply(c: MultiPaxosConfig, s: MultiPaxosState, m: HeartbeatReply): Acted {
+export function HandleHeartbeatReply(c: MultiPaxosConfig, s: MultiPaxosState, m: HeartbeatReply): Result {
   if (m.bal !== s.maxBal) return undefined;
   if (s.phase !== 'lead') return undefined;
   const last = m.missing === 0 ? -1 : Math.min(s.commit, m.missing + (c.maxEntries ?? s.commit) - 1);
   const confirms = s.reading.batch.length > 0 && m.round === s.reading.round;
-  const confirmed = confirms ? update(s.reading, { acks: insert(s.reading.acks, m.from) }) : s.reading;
-  const reading = c.alpha === undefined ? confirmed : withAnswer(confirmed, m.from, m.missing === 0);
-  return { state: update(s, { reading }), send: requests(m.from, s, m.missing, last) };
+  const reading = c.alpha === undefined ? s.reading : withReply(s.reading, m.from, m.missing === 0);
+  const state = produce(update(s, { reading }), (next) => {
+    if (confirms) next.reading.acks = castDraft(insert(reading.acks, m.from));
+  });
+  return { state, send: requests(m.from, s, m.missing, last) };
 }
 
 /**
- * MultiPaxos!ClientRead, section 3. All that was decided before the leader led is among what it proposed again, so the answer has to cover
- * all that it has proposed so far. That no client asks twice under one name is the affair of the clients, and of the history.
- * MultiPaxosMembers!ReadOfVoters: it must have proposed again all that was reported.
- */
-export function ClientRead(s: MultiPaxosState, r: string): Acted {
-  if (s.phase !== 'lead') return undefined;
-  if (s.best.length > 0) return undefined;
-  const queue = insert(s.reading.queue, { read: r, index: LastSlot(s) });
-  return { state: { ...s, reading: { ...s.reading, queue } }, send: none() };
-}
-
-/**
- * MultiPaxos!StartReadRound, section 3. All the reads that wait become one batch, which one round of heartbeats confirms: only a reply to a
- * heartbeat that was sent after the reads had come can prove that the replica still led then.
- */
-export function StartReadRound(i: string, s: MultiPaxosState): Acted {
-  const { queue, batch, round } = s.reading;
-  if (queue.length === 0) return undefined;
-  if (batch.length > 0) return undefined;
-  return { state: { ...s, reading: { ...s.reading, queue: none(), batch: queue, round: round + 1, acks: [i] } }, send: none() };
-}
-
-/**
- * MultiPaxos!AnswerReads, section 3. A majority has seen no higher ballot since, and the leader knows what was decided in all the slots that
- * count: the batch is answered.
- * MultiPaxosMembers!AnswerReadsOfVoters: another leader needs promises of those who vote in one of the next slots, so a majority of those of each has to say
- * that there is none.
- */
-export function AnswerReads(c: MultiPaxosConfig, s: MultiPaxosState): Acted {
-  const { batch, acks } = s.reading;
-  if (batch.length === 0) return undefined;
-  if (!Electorates(c, s).every((voters) => IsQuorum(c, acks, voters))) return undefined;
-  if (!batch.every((q) => q.index <= s.commit)) return undefined;
-  const send = batch.map((q) => readResponse(q.read, s.commit));
-  return { state: { ...s, reading: { ...s.reading, batch: none(), acks: none() } }, send };
-}
-
-/**
- * MultiPaxos!Restart, section 2.5. The replica comes back with what is durable. As maxBal is also the highest ballot that it started, it
- * never uses one twice.
+ * MultiPaxos!Restart, section 2.5. The replica restarts from its durable state. It never reuses a ballot, because `maxBal` is at least the
+ * highest ballot that it started.
  */
 export function Restart(d: MultiPaxosDurable): MultiPaxosState {
   return { ...d, ...StepDown };

@@ -1,3 +1,4 @@
+import { match, P } from 'ts-pattern';
 import {
   changedPlaces,
   compare,
@@ -25,14 +26,14 @@ import type {
   Slot,
 } from './types.ts';
 
-/** The history variables of MultiPaxos.tla: what its properties speak of, and no replica knows. */
+/** The history variables of MultiPaxos.tla. Properties refer to them, but replicas cannot read them. */
 
-/** MultiPaxos!Init, the history: nobody has voted, nothing was committed, no read asked for. */
+/** MultiPaxos!Init for the history variables. */
 export function initHistory(c: MultiPaxosModelConfig): MultiPaxosHistory {
   return { cast: none(), committed: none(), asked: mapOf(c.reads, () => -1) };
 }
 
-/** The votes that replica i cast in a step: those that stand there now and did not before. */
+/** Adds the votes that are new in `after` to `cast`. */
 function withVotes(cast: readonly Cast[], i: string, before: MultiPaxosState, after: MultiPaxosState): readonly Cast[] {
   let result = cast;
   for (const n of changedPlaces(before.votes, after.votes)) {
@@ -43,8 +44,11 @@ function withVotes(cast: readonly Cast[], i: string, before: MultiPaxosState, af
   return result;
 }
 
-/** MultiPaxos!CommittedBy: what is committed when a replica says that it is up to slot n: what differs is replaced, so that it is seen. */
-export function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Entry[]): readonly Entry[] {
+/**
+ * MultiPaxos!CommittedBy: the committed log after a leader commits up to slot n. A conflicting entry is overwritten, so that the properties
+ * detect it.
+ */
+function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Entry[]): readonly Entry[] {
   let result = committed;
   for (let k = s.commit + 1; k <= n; k++) {
     const { val } = VoteOf(s, k);
@@ -53,9 +57,28 @@ export function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Ent
   return result;
 }
 
+/** The actions that leave the history unchanged. */
+const UNRECORDED = P.union(
+  'Phase1a',
+  'Phase1b',
+  'ReceivePromise',
+  'Resend',
+  'ReceiveAccepted',
+  'Heartbeat',
+  'HandleHeartbeat',
+  'HandleHeartbeatReply',
+  'StartReadRound',
+  'AnswerReads',
+  'TakeSnapshot',
+  'SendSnapshot',
+  'InstallSnapshot',
+  'HandOver',
+  'Retire',
+);
+
 /**
- * What one action of replica i, from `before` to `after`, adds to the history; `undefined` where no client asks for it: a read is asked for
- * once, under its name.
+ * The history after replica i took one action from `before` to `after`. Returns `undefined` for a repeated read, because clients use each
+ * ID once.
  */
 export function remember(
   h: MultiPaxosHistory,
@@ -64,31 +87,25 @@ export function remember(
   before: MultiPaxosState,
   after: MultiPaxosState,
 ): MultiPaxosHistory | undefined {
-  switch (input.type) {
-    case 'BecomeLeader':
-    case 'Propose':
-      return update(h, { cast: withVotes(h.cast, i, before, after) });
-    case 'Phase2b': {
-      const { slot, bal, val } = input.m;
-      // A vote in a slot that the replica has forgotten stands nowhere.
-      const cast = slot <= Base(before) ? insert(h.cast, { acc: i, slot, bal, val }) : withVotes(h.cast, i, before, after);
-      return update(h, { cast });
-    }
-    case 'Commit':
-      return update(h, { committed: CommittedBy(before, after.commit, h.committed) });
-    case 'ClientRead':
-      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
-    default:
-      return h;
-  }
+  const voted = (): MultiPaxosHistory => update(h, { cast: withVotes(h.cast, i, before, after) });
+  return match(input)
+    .with({ type: 'Phase2b' }, ({ m: { slot, bal, val } }) =>
+      // The replica does not store a vote for a slot in its snapshot, so that vote is taken from the message.
+      slot <= Base(before) ? update(h, { cast: insert(h.cast, { acc: i, slot, bal, val }) }) : voted(),
+    )
+    .with({ type: 'BecomeLeader' }, { type: 'GoOnProposing' }, { type: 'Propose' }, voted)
+    .with({ type: 'Commit' }, () => update(h, { committed: CommittedBy(before, after.commit, h.committed) }))
+    .with({ type: 'ClientRead' }, ({ r }) => (h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined))
+    .with({ type: UNRECORDED }, () => h)
+    .exhaustive();
 }
 
-/** The history variables as an observer of the whole system. */
+/** Tracks the history variables of a system whose steps are actions. */
 export function multiPaxosObserver(c: MultiPaxosModelConfig): Observer<MultiPaxosSystem, MultiPaxosAction, MultiPaxosHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
-/** The same for events: what each of the actions that an event leads to adds. */
+/** Tracks the history variables of a system whose steps are events. */
 export function multiPaxosStepObserver(c: MultiPaxosModelConfig): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory> {
   return observerOfEvents(
     () => initHistory(c),

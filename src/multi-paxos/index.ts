@@ -2,7 +2,7 @@
 export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { initHistory, multiPaxosObserver, multiPaxosStepObserver } from './history.ts';
-export { Chosen, type Invariant, invariants, type StepProperty, stepProperties } from './invariants.ts';
+export { Chosen, type Invariant, invariants, type StepProperty, snapshotInvariants, stepProperties } from './invariants.ts';
 export {
   Base,
   Electorates,
@@ -21,10 +21,32 @@ export {
   VoteOf,
   VotersAt,
 } from './log.ts';
-export * as members from './members.ts';
-export { delivery, isBetweenReplicas, multiPaxos, sender } from './next.ts';
+export { GoOnProposing, HandOver, type MembershipRequest, membersAfter, Retire } from './members.ts';
+export { delivered, delivery, isBetweenReplicas, sender } from './messages.ts';
+export {
+  multiPaxos,
+  multiPaxosMembers,
+  multiPaxosMembersStep,
+  multiPaxosSnapshots,
+  multiPaxosSnapshotsStep,
+  multiPaxosStep,
+} from './next.ts';
 export { protocol } from './protocol.ts';
-export * as snapshots from './snapshots.ts';
-export { type MultiPaxosEvent, type MultiPaxosStepAction, multiPaxosStep, plan, step, type Taken } from './step.ts';
+export { InstallSnapshot, SendSnapshot, TakeSnapshot } from './snapshots.ts';
+export {
+  isFromRemovedReplica,
+  type MultiPaxosEvent,
+  type MultiPaxosStepAction,
+  mayRunForElection,
+  plan,
+  step,
+  type Taken,
+} from './step.ts';
 export type * from './types.ts';
-export type { Delivery, MultiPaxosAction, MultiPaxosInput } from './types.ts';
+
+// Names from earlier releases.
+
+/** @deprecated Use `protocol`, `step`, `multiPaxosMembers` and `multiPaxosMembersStep`. */
+export * as members from './aliases-members.ts';
+/** @deprecated Use `protocol`, `step`, `multiPaxosSnapshots` and `multiPaxosSnapshotsStep`. */
+export * as snapshots from './aliases-snapshots.ts';

@@ -1,3 +1,4 @@
+import { match } from 'ts-pattern';
 import { at, compare, items } from '../core/index.ts';
 import { Base, IsQuorum, LastSlot, Owner, VoteAt, VoteOf } from './log.ts';
 import type {
@@ -9,17 +10,17 @@ import type {
   MultiPaxosState,
   ObservedMultiPaxos,
   Slot,
+  Snapshot,
+  Value,
   Vote,
 } from './types.ts';
 
 /**
- * The invariants and action properties of spec/multi-paxos/MultiPaxos.tla, with its names: what the code can check of itself, in tests and
- * in running systems. The refinements are between specifications and are checked there.
+ * The invariants and action properties of spec/multi-paxos/MultiPaxos.tla, with the same names, for use in tests and running systems.
+ * Refinement properties relate two specifications, so only the model checker checks them.
  */
 
-// MultiPaxos!TypeOK: the values that each variable may have in a model.
-
-/** What the sets of the specification have for members. */
+/** Membership tests for the sets that `TypeOK` uses. */
 interface Sets {
   readonly isReplica: (x: string) => boolean;
   readonly isBallot: (x: number) => boolean;
@@ -45,24 +46,18 @@ function isVote(v: Sets, x: Vote): boolean {
   return v.isBallot(x.bal) && (x.val === undefined || v.isEntry(x.val));
 }
 
-/** The parts of a message that messages of its type have for themselves. */
+/** Checks the fields that are specific to the type of the message. */
 function isBody(v: Sets, m: MultiPaxosMessage): boolean {
-  switch (m.type) {
-    case '1a':
-      return v.isSlot(m.first - 1);
-    case '1b':
-      return v.isReplica(m.from) && v.isSlot(m.first - 1) && m.votes.every((x) => isVote(v, x));
-    case '2a':
-      return v.isSlot(m.slot) && v.isEntry(m.val);
-    case '2b':
-      return v.isReplica(m.from) && v.isSlot(m.slot);
-    case 'Heartbeat':
-      return v.isSlot(m.commit) && v.isRound(m.round);
-    case 'HeartbeatReply':
-      return v.isReplica(m.from) && v.isRound(m.round) && v.isSlot(m.missing);
-    case 'ReadResponse':
-      return v.isRead(m.read) && v.isSlot(m.index);
-  }
+  return match(m)
+    .with({ type: '1a' }, ({ first }) => v.isSlot(first - 1))
+    .with({ type: '1b' }, ({ from, first, votes }) => v.isReplica(from) && v.isSlot(first - 1) && votes.every((x) => isVote(v, x)))
+    .with({ type: '2a' }, ({ slot, val }) => v.isSlot(slot) && v.isEntry(val))
+    .with({ type: '2b' }, { type: 'Snapshot' }, ({ from, slot }) => v.isReplica(from) && v.isSlot(slot))
+    .with({ type: 'Heartbeat' }, ({ commit, round }) => v.isSlot(commit) && v.isRound(round))
+    .with({ type: 'HeartbeatReply' }, ({ from, round, missing }) => v.isReplica(from) && v.isRound(round) && v.isSlot(missing))
+    .with({ type: 'HandOver' }, ({ from }) => v.isReplica(from))
+    .with({ type: 'ReadResponse' }, ({ read, index }) => v.isRead(read) && v.isSlot(index))
+    .exhaustive();
 }
 
 function isState(v: Sets, s: MultiPaxosState): boolean {
@@ -81,7 +76,7 @@ function isState(v: Sets, s: MultiPaxosState): boolean {
   ].every((holds) => holds);
 }
 
-/** Every variable holds what its comment says. */
+/** Every variable has a value of its declared type, within the bounds of the model. */
 export function TypeOK(c: MultiPaxosModelConfig, s: ObservedMultiPaxos): boolean {
   const v = setsOf(c);
   const { cast, committed, asked } = s.history;
@@ -90,7 +85,9 @@ export function TypeOK(c: MultiPaxosModelConfig, s: ObservedMultiPaxos): boolean
       const state = s.processes[i];
       return state !== undefined && isState(v, state);
     }) &&
-    s.network.every((m) => (m.type === 'ReadResponse' || v.isReplica(m.to)) && v.isBallot(m.bal) && isBody(v, m)) &&
+    s.network.every(
+      (m) => (m.type === 'ReadResponse' || v.isReplica(m.to)) && (m.type === 'Snapshot' || v.isBallot(m.bal)) && isBody(v, m),
+    ) &&
     cast.every((x) => v.isReplica(x.acc) && v.isSlot(x.slot) && v.isBallot(x.bal) && v.isEntry(x.val)) &&
     committed.every(v.isEntry) &&
     c.reads.every((r) => asked[r] === -1 || v.isSlot(asked[r] ?? -1))
@@ -102,7 +99,7 @@ export type Invariant = (c: MultiPaxosModelConfig, s: ObservedMultiPaxos) => boo
 /** A property of a step, from `s` to `t`. */
 export type StepProperty = (c: MultiPaxosModelConfig, s: ObservedMultiPaxos, t: ObservedMultiPaxos) => boolean;
 
-/** The slots after `base` up to the last. */
+/** The slots after `base`, up to and including `last`. */
 function slots(last: Slot, base: Slot = 0): readonly Slot[] {
   return Array.from({ length: Math.max(0, last - base) }, (_, n) => base + n + 1);
 }
@@ -115,7 +112,7 @@ function is2a(m: MultiPaxosMessage): m is Msg2a {
   return m.type === '2a';
 }
 
-/** Section 2.2: what a majority accepted in the slot, at one ballot. */
+/** Section 2.2: the entries that a quorum accepted in the slot at a single ballot. */
 export function Chosen(c: MultiPaxosModelConfig, s: ObservedMultiPaxos, slot: Slot): readonly Entry[] {
   const here = s.history.cast.filter((x) => x.slot === slot);
   const same = (x: Cast, y: Cast): boolean => x.bal === y.bal && compare(x.val, y.val) === 0;
@@ -131,19 +128,19 @@ export function Chosen(c: MultiPaxosModelConfig, s: ObservedMultiPaxos, slot: Sl
 /** Section 2.1: two values are never both chosen in a slot. */
 export const Agreement: Invariant = (c, s) => slots(c.bounds.maxSlot).every((slot) => Chosen(c, s, slot).length <= 1);
 
-/** Section 2.1: only what a client asked for is chosen, or nothing at all. */
+/** Section 2.1: only a client's command or a no-op is chosen. */
 export const Nontriviality: Invariant = (c, s) => {
   const isAsked = (val: Entry): boolean => val.type === 'noop' || c.replicas.some((i) => c.bounds.input[i]?.includes(val.value));
   return slots(c.bounds.maxSlot).every((slot) => Chosen(c, s, slot).every(isAsked));
 };
 
-/** At one ballot only one value is proposed in a slot. */
+/** At most one value is proposed for each ballot and slot. */
 export const OneValuePerBallot: Invariant = (_, s) => {
   const requests = s.network.filter(is2a);
   return requests.every((m) => requests.every((n) => m.bal !== n.bal || m.slot !== n.slot || compare(m.val, n.val) === 0));
 };
 
-/** What is accepted was proposed at that ballot, by another or by the replica itself. */
+/** A replica votes only for a value that was proposed at that ballot. */
 export const AcceptedWasProposed: Invariant = (c, s) =>
   s.history.cast.every(({ acc, slot, bal, val }) => {
     const isThis = (m: MultiPaxosMessage): boolean =>
@@ -151,10 +148,10 @@ export const AcceptedWasProposed: Invariant = (c, s) =>
     return acc === Owner(c, bal) || s.network.some(isThis);
   });
 
-/** A replica has seen every ballot in which it accepted. */
+/** No vote has a ballot above its replica's `maxBal`. */
 export const VotedBelowSeen: Invariant = (c, s) => eachReplica(c, s, ({ votes, maxBal }) => items(votes).every(({ bal }) => bal <= maxBal));
 
-/** A replica's votes are those that it cast, and in each slot the highest of them: what a promise reports is the truth. */
+/** A replica stores the highest vote that it cast in each slot, so its promises report the truth. */
 export const LastVoteRemembered: Invariant = (c, s) => {
   const { cast } = s.history;
   const isRemembered = ({ acc, slot, bal }: Cast): boolean => {
@@ -170,7 +167,7 @@ export const LastVoteRemembered: Invariant = (c, s) => {
   );
 };
 
-/** A promise is kept in all slots that it is about, also in those of which nothing was known. */
+/** A replica keeps its promise in every slot that the promise covers, including slots beyond the end of its log. */
 export const PromisesKept: Invariant = (_, s) =>
   s.network.every((m) => {
     if (m.type !== '1b') return true;
@@ -178,13 +175,13 @@ export const PromisesKept: Invariant = (_, s) =>
     return mine.every(({ slot, bal }) => bal <= VoteAt(m.votes, slot - m.first + 1).bal || bal >= m.bal);
   });
 
-/** Section 2.1: what a replica takes for decided was chosen. */
+/** Section 2.1: every entry that a replica has committed was chosen. */
 export const LearnedIsChosen: Invariant = (c, s) =>
   eachReplica(c, s, (state) =>
     slots(state.commit, Base(state)).every((slot) => Chosen(c, s, slot).some((val) => compare(val, VoteOf(state, slot).val) === 0)),
   );
 
-/** The decided parts of the logs are the same, as far as they go. */
+/** Two replicas have the same entry in every slot that both have committed. */
 export const LogsAgree: Invariant = (c, s) =>
   eachReplica(c, s, (a) =>
     eachReplica(c, s, (b) =>
@@ -194,7 +191,7 @@ export const LogsAgree: Invariant = (c, s) =>
     ),
   );
 
-/** What is committed stays on the disks of a majority. */
+/** Every committed entry stays on the disks of a quorum. */
 export const CommittedIsDurable: Invariant = (c, s) =>
   s.history.committed.every((val, n) => {
     const holds = (state: MultiPaxosState): boolean => n < Base(state) || compare(VoteOf(state, n + 1).val, val) === 0;
@@ -204,13 +201,13 @@ export const CommittedIsDurable: Invariant = (c, s) =>
     );
   });
 
-/** A read is answered from a log that is not older than what was committed when it was asked for, and that is committed. */
+/** A read sees every entry that was committed before it was requested, and no uncommitted entry. */
 export const ReadsAreLinearizable: Invariant = (_, s) => {
   const { asked, committed } = s.history;
   return s.network.every((m) => m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length));
 };
 
-/** What belongs to one phase is empty in the others: nothing old is taken for new. */
+/** A candidate's or leader's variables are empty in the other phases, so stale data is never counted. */
 export const PhaseHasItsOwn: Invariant = (c, s) =>
   eachReplica(c, s, ({ phase, promised, best, acks, reading }) => {
     const { queue, batch, round, acks: confirmed } = reading;
@@ -219,11 +216,11 @@ export const PhaseHasItsOwn: Invariant = (c, s) =>
     return (phase === 'prepare' || isPrepared) && (phase === 'lead' || isLed);
   });
 
-/** Whom a replica counts has answered it: has promised for its ballot, has accepted in the slot, has replied in the round of reads. */
+/** Every promise, acceptance and read confirmation that a replica counts was really given for its current ballot. */
 export const CountedHaveAnswered: Invariant = (c, s) =>
   eachReplica(c, s, ({ maxBal, commit, promised, acks, reading }, i) => {
     const hasSent = (j: string, isAnswer: (m: MultiPaxosMessage) => boolean): boolean =>
-      j === i || s.network.some((m) => 'from' in m && m.from === j && m.bal === maxBal && isAnswer(m));
+      j === i || s.network.some((m) => 'from' in m && m.from === j && 'bal' in m && m.bal === maxBal && isAnswer(m));
     const hasAccepted = (acc: string, slot: Slot): boolean =>
       s.history.cast.some((x) => x.acc === acc && x.slot === slot && x.bal === maxBal);
     return (
@@ -233,20 +230,20 @@ export const CountedHaveAnswered: Invariant = (c, s) =>
     );
   });
 
-/** Nobody answers itself: it would count itself twice, or believe what it has said. */
+/** No replica sends a reply to itself. */
 export const NobodyAnswersItself: Invariant = (_, s) => s.network.every((m) => !('from' in m) || m.from !== m.to);
 
-/** The highest ballot seen never falls, not even in a crash. */
+/** `maxBal` never decreases, even across a crash. */
 export const MonotonicMaxBal: StepProperty = (c, s, t) => c.replicas.every((i) => at(t.processes, i).maxBal >= at(s.processes, i).maxBal);
 
-/** What a replica knows to be decided it never forgets, not even in a crash. */
+/** `commit` never decreases, even across a crash. */
 export const MonotonicCommit: StepProperty = (c, s, t) => c.replicas.every((i) => at(t.processes, i).commit >= at(s.processes, i).commit);
 
-/** A leader does not outbid itself. */
+/** A leader does not start a new ballot while it leads. */
 export const LeaderKeepsBallot: StepProperty = (c, s, t) =>
   c.replicas.every((i) => at(s.processes, i).phase !== 'lead' || at(t.processes, i).phase !== 'prepare');
 
-/** Only a leader proposes: who has forgotten that it led may not go on with that ballot. */
+/** Only a leader sends proposals, so a restarted replica does not continue with its old ballot. */
 export const OnlyLeadersPropose: StepProperty = (c, s, t) => {
   const known = new Set(s.network.filter(is2a).map((m) => JSON.stringify(m)));
   return t.network.filter(is2a).every((m) => {
@@ -255,7 +252,7 @@ export const OnlyLeadersPropose: StepProperty = (c, s, t) => {
   });
 };
 
-/** A read that a leader has taken waits until it is answered, as long as that one leads. */
+/** A leader keeps each pending read until it answers the read or steps down. */
 export const NoReadIsLost: StepProperty = (c, s, t) => {
   const waiting = ({ reading }: MultiPaxosState): readonly string[] => [...reading.queue, ...reading.batch].map(({ read }) => read);
   const isAnswered = (read: string): boolean => t.network.some((m) => m.type === 'ReadResponse' && m.read === read);
@@ -284,11 +281,24 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   NobodyAnswersItself,
 };
 
-/** The properties of steps by name, in the order of the specification. */
+/** The action properties by name, in the order of the specification. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = {
   MonotonicMaxBal,
   MonotonicCommit,
   LeaderKeepsBallot,
   OnlyLeadersPropose,
   NoReadIsLost,
+};
+
+/** The invariants that MultiPaxosSnapshots.tla adds. */
+export const snapshotInvariants: Readonly<Record<string, (s: ObservedMultiPaxos) => boolean>> = {
+  /** Every snapshot contains exactly the commands that were committed up to its slot. */
+  SnapshotsAreTrue: ({ processes, network, history: { committed } }) => {
+    const executed = (n: Slot): readonly Value[] => committed.slice(0, n).flatMap((x) => (x.type === 'value' ? [x.value] : []));
+    const isTrue = ({ slot, machine }: Snapshot): boolean => slot <= committed.length && compare(machine, executed(slot)) === 0;
+    return (
+      Object.values(processes).every(({ snapshot }) => snapshot === undefined || isTrue(snapshot)) &&
+      network.every((m) => m.type !== 'Snapshot' || isTrue(m))
+    );
+  },
 };

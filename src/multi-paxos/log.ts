@@ -1,136 +1,127 @@
 import { sortedSet } from '../core/collections.ts';
 import { compare, countIn, finder, insert, type List, none, replaced, spliced } from '../core/index.ts';
-import type {
-  Msg2b as Accepted,
-  Ballot,
-  Entry,
-  HeartbeatMsg,
-  HeartbeatReply as HeartbeatReplyMsg,
-  Members,
-  MultiPaxosConfig,
-  MultiPaxosDurable,
-  MultiPaxosState,
-  Msg1a as Prepare,
-  Msg1b as Promised,
-  ReadResponse as Read,
-  Reading,
-  Msg2a as Request,
-  Slot,
-  Vote,
-} from './types.ts';
+import type { Ballot, Entry, Members, MultiPaxosConfig, MultiPaxosDurable, MultiPaxosState, Reading, Slot, Vote } from './types.ts';
 
-/** Ballots, majorities, logs of votes, phases and messages: the definitions of MultiPaxos.tla that its actions and its properties share. */
+/** The specification's operators on ballots, quorums and logs of votes, which the actions and the invariants share. */
 
-/** MultiPaxos!NoVote: nothing was accepted. */
+/** MultiPaxos!NoVote: the vote in a slot in which nothing was accepted. */
 export const NoVote: Vote = { bal: 0 };
 
-/** `NoOp` of the specification. */
+/** MultiPaxos!NoOp: the entry that fills a gap. */
 export const NoOp: Entry = { type: 'noop' };
 
 /**
- * From here on each ballot belongs to a name, and before to a place in `order`. So a replica that joins later has ballots of its own, and everybody knows whose they are
- * without being told.
+ * Lower ballots are assigned by position in `order`, and ballots from this one on by a hash of the replica's name. So a replica that joins
+ * later has its own ballots, and every replica can compute their owner.
  */
-const FIRST_NAMED: Ballot = 2 ** 30;
+const FIRST_BY_NAME: Ballot = 2 ** 30;
 
-/** So many ballots make a round of those that belong to names. */
-const NAMES = 2 ** 8;
+/** The number of ballots in one round, from `FIRST_BY_NAME` on. */
+const ROUND_SIZE = 2 ** 8;
 
-/** The place of a replica in such a round. Those in `order` have the first ones; a change that gives two others the same is refused. */
+/**
+ * A replica's position in a round of ballots: its index in `order`, or else a hash of its name. A leader refuses to add a replica whose
+ * position is taken.
+ */
 export function PlaceOf({ order }: Pick<MultiPaxosConfig, 'order'>, name: string): number {
   const place = order.indexOf(name);
   if (place >= 0) return place;
   let sum = 0;
-  for (let n = 0; n < name.length; n++) sum = (31 * sum + name.charCodeAt(n)) % (NAMES - order.length);
+  for (let n = 0; n < name.length; n++) sum = (31 * sum + name.charCodeAt(n)) % (ROUND_SIZE - order.length);
   return order.length + sum;
 }
 
-/** MultiPaxos!Owner, section 2.5: the only replica that may use this ballot; `undefined` of what is no ballot. */
+/** MultiPaxos!Owner, section 2.5: the only replica that may use this ballot, or `undefined` if no known replica owns it. */
 export function Owner(c: MultiPaxosConfig, b: Ballot): string | undefined {
-  if (b >= FIRST_NAMED) return c.replicas.find((name) => PlaceOf(c, name) === b % NAMES);
+  if (b >= FIRST_BY_NAME) return c.replicas.find((name) => PlaceOf(c, name) === b % ROUND_SIZE);
   return c.order[(b - 1) % c.order.length];
 }
 
-/** The first ballot after `maxBal` that is at this place of a round. */
+/** The first ballot after `maxBal` at the given position of a round. */
 function nextOf(place: number, maxBal: Ballot, round: number): Ballot {
   return maxBal + 1 + ((((place - maxBal) % round) + round) % round);
 }
 
-/** The least of MultiPaxos!OwnBallots: the next ballot of replica i above `maxBal`, if it may lead and the bounds have one. */
+/** The minimum of MultiPaxos!OwnBallots: replica i's next ballot above `maxBal`, or `undefined` if it has none within the bounds. */
 export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ballot | undefined {
   const place = c.order.indexOf(i);
-  const b = place < 0 ? FIRST_NAMED : nextOf(place, maxBal, c.order.length);
-  if (b < FIRST_NAMED) return b > (c.bounds?.maxBallot ?? b) ? undefined : b;
-  return c.alpha === undefined || c.bounds !== undefined ? undefined : nextOf(PlaceOf(c, i) - 1, Math.max(maxBal, FIRST_NAMED - 1), NAMES);
+  const b = place < 0 ? FIRST_BY_NAME : nextOf(place, maxBal, c.order.length);
+  if (b < FIRST_BY_NAME) return b > (c.bounds?.maxBallot ?? b) ? undefined : b;
+  return c.alpha === undefined || c.bounds !== undefined
+    ? undefined
+    : nextOf(PlaceOf(c, i) - 1, Math.max(maxBal, FIRST_BY_NAME - 1), ROUND_SIZE);
 }
 
-/** MultiPaxos!AcceptSize: a majority, unless the configuration says something else. */
+/** MultiPaxos!AcceptSize: a majority, unless the configuration sets another size. */
 function AcceptSize(c: MultiPaxosConfig, voters: readonly string[]): number {
   return c.acceptSize ?? Math.floor(voters.length / 2) + 1;
 }
 
-/** MultiPaxos!IsQuorum: so many choose, and confirm that there is no other leader. MultiPaxosMembers!IsMajority, of those who vote. */
+/** MultiPaxos!IsQuorum and MultiPaxosMembers!IsMajority: whether `S` contains enough voters to choose a value or to confirm a leader. */
 export function IsQuorum(c: MultiPaxosConfig, S: readonly string[], voters: readonly string[] = c.replicas): boolean {
   return countIn(S, voters) >= AcceptSize(c, voters);
 }
 
-/** MultiPaxos!IsPrepareQuorum: so many promise. Where the number of voters changes, and that of those who choose does not, this one does. */
+/**
+ * MultiPaxos!IsPrepareQuorum: whether `S` contains enough voters to elect a leader. If `acceptSize` is fixed and the membership can change,
+ * the size follows the number of voters, so that the two kinds of quorum always intersect.
+ */
 export function IsPrepareQuorum(c: MultiPaxosConfig, S: readonly string[], voters: readonly string[] = c.replicas): boolean {
   const least = c.alpha !== undefined && c.acceptSize !== undefined ? voters.length + 1 - c.acceptSize : c.prepareSize;
   return countIn(S, voters) >= (least ?? AcceptSize(c, voters));
 }
 
-/** MultiPaxos!VoteAt: the vote in slot s of a log of votes, which may end before. */
+/** MultiPaxos!VoteAt: the vote in slot s of a log, or `NoVote` if the log is shorter. */
 export function VoteAt(log: List<Vote>, s: Slot): Vote {
   return (s > 0 ? log.at(s - 1) : undefined) ?? NoVote;
 }
 
-/** MultiPaxos!Base: the last slot that the replica has forgotten. Its log of votes begins after it. */
+/** MultiPaxos!Base: the last slot in the replica's snapshot. Its log of votes starts after that slot. */
 export function Base(s: Pick<MultiPaxosDurable, 'snapshot'>): Slot {
   return s.snapshot?.slot ?? 0;
 }
 
-/** `Len(votes[i])`: the last slot that the replica knows of. */
+/** `Len(votes[i])`: the last slot in the replica's log. */
 export function LastSlot(s: Pick<MultiPaxosDurable, 'snapshot' | 'votes'>): Slot {
   return Base(s) + s.votes.length;
 }
 
-/** `VoteAt(votes[i], slot)`: what the replica has accepted there, unless it has forgotten that. */
+/** `VoteAt(votes[i], slot)`: the replica's vote in a slot, or `NoVote` if a snapshot has replaced the slot. */
 export function VoteOf(s: Pick<MultiPaxosDurable, 'snapshot' | 'votes'>, slot: Slot): Vote {
   return VoteAt(s.votes, slot - Base(s));
 }
 
-// Who votes, where members change: the definitions of MultiPaxosMembers.tla.
+// The operators of MultiPaxosMembers.tla that find the voters of a slot.
 
-/** Where the commands that say who takes part stand in a log, from 0. */
+/** The indexes of the membership changes in a log, from 0. */
 const changePlaces = finder((vote: Vote) => vote.val?.members !== undefined);
 
-/** The slots after `from` up to `to` in which the log says who takes part. */
+/** The slots after `from`, up to and including `to`, that contain a membership change. */
 export function ChangeSlots(s: Pick<MultiPaxosDurable, 'snapshot' | 'votes'>, from: Slot, to: Slot): readonly Slot[] {
   const places = changePlaces(s.votes);
   if (places.length === 0) return places;
   return places.map((n) => Base(s) + n + 1).filter((slot) => slot > from && slot <= to);
 }
 
-/** What the last change up to slot n, or of all that the replica knows to be decided, says of who takes part; `undefined` if there was none. */
+/** The members after the last change up to slot n, or `undefined` if there was no change. */
 export function LastChange(s: MultiPaxosDurable, n: Slot = s.commit): Members | undefined {
   const last = ChangeSlots(s, 0, n).at(-1);
   return last === undefined ? s.snapshot?.members : VoteOf(s, last).val?.members;
 }
 
-/** MultiPaxosMembers!Newest: who takes part after the last change up to slot n, or after all that the replica knows to be decided. */
+/** MultiPaxosMembers!Newest: the members after the last change up to slot n, or the initial members if there was no change. */
 export function Newest(c: MultiPaxosConfig, s: MultiPaxosDurable, n: Slot = s.commit): Members {
   return LastChange(s, n) ?? { voters: sortedSet(c.voters ?? c.replicas), learners: none() };
 }
 
-/** MultiPaxosMembers!VotersAt: who votes in a slot. It is known once all slots up to `alpha` before it are decided. */
+/** MultiPaxosMembers!VotersAt: the voters of a slot. They are known once the log is committed up to `slot - alpha`. */
 export function VotersAt(c: MultiPaxosConfig, s: MultiPaxosDurable, slot: Slot): readonly string[] {
   return c.alpha === undefined ? c.replicas : Newest(c, s, Math.max(slot - c.alpha, Base(s))).voters;
 }
 
 /**
- * MultiPaxosMembers!Electorates: who votes in the slots in which the replica may propose something once it knows what was decided up to slot n. More than one set of
- * voters while a change is still to come into force.
+ * MultiPaxosMembers!Electorates: the voter sets of the `alpha` slots after slot n. There is more than one set while a change has not taken
+ * effect yet.
  */
 export function Electorates(c: MultiPaxosConfig, s: MultiPaxosDurable, n: Slot = s.commit): readonly (readonly string[])[] {
   if (c.alpha === undefined) return [c.replicas];
@@ -141,15 +132,15 @@ export function Electorates(c: MultiPaxosConfig, s: MultiPaxosDurable, n: Slot =
   );
 }
 
-/** MultiPaxosMembers!IsSettled: is everything in force that is decided about voters? */
+/** MultiPaxosMembers!IsSettled: whether every committed change of voters has taken effect. */
 export function IsSettled(c: MultiPaxosConfig, s: MultiPaxosDurable): boolean {
   return Electorates(c, s).length === 1;
 }
 
-/** MultiPaxos!NoReading: on every replica that does not lead, and on a leader without reads. */
+/** MultiPaxos!NoReading. */
 const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
-/** MultiPaxos!StepDown: who is no proposer any more has nothing of one. */
+/** MultiPaxos!StepDown: the proposer's variables, reset for a replica that is neither a candidate nor a leader. */
 export const StepDown: Pick<MultiPaxosState, 'phase' | 'promised' | 'best' | 'acks' | 'reading'> = {
   phase: 'idle',
   promised: none(),
@@ -159,12 +150,12 @@ export const StepDown: Pick<MultiPaxosState, 'phase' | 'promised' | 'best' | 'ac
 };
 
 /**
- * So far after the end of a log a vote may stand: a gap takes room, and a request from far ahead is as good as lost until the slots before it
- * have come. The specification has no such bound.
+ * The largest gap that a replica leaves in its log, because gaps use memory. It ignores a request that is further ahead, as if the request
+ * were lost. The specification has no such limit.
  */
 export const MAX_GAP = 1_000_000;
 
-/** MultiPaxos!Put: a log of votes with another one in slot s; slots that it skips are gaps. The log itself where nothing changes. */
+/** MultiPaxos!Put: the log with a new vote in slot s, and gaps in any skipped slots. Returns the same log if nothing changes. */
 export function Put(log: List<Vote>, s: Slot, vote: Vote): List<Vote> {
   const known = VoteAt(log, s);
   if (known.bal === vote.bal && compare(known.val, vote.val) === 0) return log;
@@ -172,12 +163,14 @@ export function Put(log: List<Vote>, s: Slot, vote: Vote): List<Vote> {
   return spliced(log, log.length, [...Array.from({ length: s - log.length - 1 }, () => NoVote), vote]);
 }
 
-/** MultiPaxos!Higher, section 2.2: of two votes in a slot, the one of the higher ballot. */
+/** MultiPaxos!Higher, section 2.2: the vote with the higher ballot. */
 export function Higher(x: Vote, y: Vote): Vote {
   return y.bal > x.bal ? y : x;
 }
 
-/** By slots, the higher of the votes in a log and of those that were reported from slot `first` on. The log itself where nothing changes. */
+/**
+ * Merges the votes reported from slot `first` on into a log, keeping the higher vote in each slot. Returns the same log if nothing changes.
+ */
 export function Highest(log: List<Vote>, first: Slot, reported: readonly Vote[]): List<Vote> {
   if (reported.every((vote, n) => vote.bal <= VoteAt(log, first + n).bal)) return log;
   const length = Math.max(log.length + 1 - first, reported.length);
@@ -185,39 +178,26 @@ export function Highest(log: List<Vote>, first: Slot, reported: readonly Vote[])
   return spliced(log, first - 1, higher);
 }
 
-// The messages. Each is made in one place, so that its fields are in one order.
-
-/** MultiPaxos!Msg1a. */
-export function msg1a(to: string, bal: Ballot, first: Slot): Prepare {
-  return { type: '1a', to, bal, first };
+/** MultiPaxos!Proposed: the last slot in which the leader has made a proposal at its ballot. */
+export function Proposed(s: MultiPaxosState): Slot {
+  return s.commit + s.acks.length;
 }
 
-/** MultiPaxos!Msg1b, to the owner of the ballot. */
-export function msg1b(to: string, from: string, bal: Ballot, first: Slot, votes: readonly Vote[]): Promised {
-  return { type: '1b', to, from, bal, first, votes };
+/**
+ * MultiPaxosMembers!LastAgain: the last slot that a new leader fills right away. It fills all slots with a reported vote, and all slots
+ * before a pending change of voters takes effect, but no slot whose voters are still unknown.
+ */
+export function LastAgain(c: MultiPaxosConfig, s: MultiPaxosState): Slot {
+  const reported = Base(s) + s.best.length;
+  if (c.alpha === undefined) return reported;
+  const { voters } = Newest(c, s);
+  const window = Array.from({ length: c.alpha }, (_, n) => s.commit + 1 + n);
+  const before = window.findLast((slot) => slot <= (c.bounds?.maxSlot ?? slot) && compare(VotersAt(c, s, slot), voters) !== 0);
+  return Math.min(s.commit + c.alpha, Math.max(reported, before ?? 0));
 }
 
-/** MultiPaxos!Msg2a. */
-export function msg2a(to: string, bal: Ballot, slot: Slot, val: Entry): Request {
-  return { type: '2a', to, bal, slot, val };
-}
-
-/** MultiPaxos!Msg2b, to the owner of the ballot. */
-export function msg2b(to: string, from: string, bal: Ballot, slot: Slot): Accepted {
-  return { type: '2b', to, from, bal, slot };
-}
-
-/** MultiPaxos!HeartbeatMsg. */
-export function heartbeat(to: string, bal: Ballot, commit: Slot, round: number): HeartbeatMsg {
-  return { type: 'Heartbeat', to, bal, commit, round };
-}
-
-/** MultiPaxos!HeartbeatReply, to the owner of the ballot. */
-export function heartbeatReply(to: string, from: string, bal: Ballot, round: number, missing: Slot): HeartbeatReplyMsg {
-  return { type: 'HeartbeatReply', to, from, bal, round, missing };
-}
-
-/** MultiPaxos!ReadResponse. */
-export function readResponse(read: string, index: Slot): Read {
-  return { type: 'ReadResponse', bal: 0, read, index };
+/** Finds a new voter that has not told leader i that it is caught up. */
+export function Behind(c: MultiPaxosConfig, i: string, s: MultiPaxosState, { voters }: Members): string | undefined {
+  const known = [i, ...Newest(c, s).voters, ...(s.reading.current ?? [])];
+  return voters.find((j) => !known.includes(j));
 }

@@ -1,87 +1,105 @@
-import { type Assembly, moveOf, none } from '../core/index.ts';
-import { Owner } from './log.ts';
+import { type Assembly, moveOf, none, received, unlessRefused } from '../core/index.ts';
+import { delivered, delivery, isBetweenReplicas } from './messages.ts';
 import { protocol } from './protocol.ts';
+import { type MultiPaxosEvent, type MultiPaxosStepAction, step } from './step.ts';
 import type {
-  Delivery,
   MultiPaxosAction,
-  MultiPaxosConfig,
   MultiPaxosDurable,
   MultiPaxosInput,
   MultiPaxosMessage,
   MultiPaxosModelConfig,
   MultiPaxosState,
-  ReplicaMessage,
 } from './types.ts';
 
 /**
- * MultiPaxos!Next: the domains of its quantifiers, and what each action is made of. The domains are constants, as in the specification, but
- * for the messages, which are taken from the network; whether an action is enabled is said by its guards alone.
+ * The domains of Next in each of the three specifications, first for single actions and then for the events of running replicas. All
+ * assemblies run the same code. They differ only in which actions or events a model checker tries.
  */
 
-/** Every instance of every action that does not need a message, in the order of Next. */
-export function actions(c: MultiPaxosModelConfig): readonly MultiPaxosAction[] {
-  const { replicas, values, reads, bounds } = c;
-  const alone = <T extends MultiPaxosAction>(make: (i: string) => T): readonly T[] => replicas.map(make);
-  return [
-    ...alone((i) => ({ type: 'Phase1a', i })),
-    ...alone((i) => ({ type: 'BecomeLeader', i })),
-    ...replicas.flatMap((i) => values.map((v) => ({ type: 'Propose', i, v }) as const)),
-    ...alone((i) => ({ type: 'Resend', i })),
-    ...alone((i) => ({ type: 'Commit', i })),
-    ...alone((i) => ({ type: 'Heartbeat', i })),
-    ...replicas.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
-    ...alone((i) => ({ type: 'StartReadRound', i })),
-    ...alone((i) => ({ type: 'AnswerReads', i })),
-    ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
-  ];
+type Config = MultiPaxosModelConfig;
+type OfActions = Assembly<Config, MultiPaxosState, MultiPaxosInput, MultiPaxosMessage, MultiPaxosDurable, MultiPaxosAction>;
+type OfEvents = Assembly<Config, MultiPaxosState, MultiPaxosEvent, MultiPaxosMessage, MultiPaxosDurable, MultiPaxosStepAction>;
+
+/** For each replica, one action of each type. */
+function forReplicas<T extends string>(c: Config, ...types: readonly T[]): readonly { readonly type: T; readonly i: string }[] {
+  return c.replicas.flatMap((i) => types.map((type) => ({ type, i })));
 }
 
-/** The input that a message is: which action handles it. */
-export function delivery(m: ReplicaMessage): Delivery {
-  switch (m.type) {
-    case '1a':
-      return { type: 'Phase1b', m };
-    case '1b':
-      return { type: 'ReceivePromise', m };
-    case '2a':
-      return { type: 'Phase2b', m };
-    case '2b':
-      return { type: 'ReceiveAccepted', m };
-    case 'Heartbeat':
-      return { type: 'HandleHeartbeat', m };
-    case 'HeartbeatReply':
-      return { type: 'HandleHeartbeatReply', m };
-  }
-}
-
-/** Who sent a message: a request is from the owner of its ballot. */
-export function sender(c: MultiPaxosConfig, m: ReplicaMessage): string | undefined {
-  return 'from' in m ? m.from : Owner(c, m.bal);
-}
-
-/** Is this a message from a replica to a replica? The others are in no domain of Next. */
-export function isBetweenReplicas(c: MultiPaxosConfig, m: MultiPaxosMessage): m is ReplicaMessage {
-  return m.type !== 'ReadResponse' && c.replicas.includes(m.to) && c.replicas.includes(sender(c, m) ?? '');
-}
-
-/** What a message in flight gives rise to: that its receiver handles it. */
-export function deliveries(c: MultiPaxosModelConfig, m: MultiPaxosMessage): readonly MultiPaxosAction[] {
-  return isBetweenReplicas(c, m) ? [{ ...delivery(m), i: m.to }] : none();
-}
-
-/** MultiPaxos with its Next, ready to be lifted to a whole system. Its network is a set, as `msgs` is. */
-export const multiPaxos: Assembly<
-  MultiPaxosModelConfig,
-  MultiPaxosState,
-  MultiPaxosInput,
-  MultiPaxosMessage,
-  MultiPaxosDurable,
-  MultiPaxosAction
-> = {
+/** MultiPaxos!Next. The network is a set, like `msgs`. */
+export const multiPaxos: OfActions = {
   protocol,
   network: 'set',
   processes: (c) => c.replicas,
-  actions,
-  deliveries,
+  actions: (c) => [
+    ...forReplicas(c, 'Phase1a'),
+    ...forReplicas(c, 'BecomeLeader'),
+    ...forReplicas(c, 'Propose').flatMap((a) => c.values.map((v) => ({ ...a, v }))),
+    ...forReplicas(c, 'Resend'),
+    ...forReplicas(c, 'Commit'),
+    ...forReplicas(c, 'Heartbeat'),
+    ...forReplicas(c, 'ClientRead').flatMap((a) => c.reads.map((r) => ({ ...a, r }))),
+    ...forReplicas(c, 'StartReadRound'),
+    ...forReplicas(c, 'AnswerReads'),
+    ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+  ],
+  deliveries: (c, m) => (isBetweenReplicas(c, m) ? [{ ...delivery(m), i: m.to }] : none()),
   move: moveOf,
+};
+
+/** MultiPaxosSnapshots!SnapshotsNext. */
+export const multiPaxosSnapshots: OfActions = {
+  ...multiPaxos,
+  actions: (c) => [...multiPaxos.actions(c), ...forReplicas(c, 'TakeSnapshot')],
+  deliveries: (c, m) => (m.to === undefined ? none() : delivered(c, m).map((input) => ({ ...input, i: m.to }))),
+};
+
+/** Adds the new members to a proposal if its command is one of the model's membership changes. */
+function withMembers(c: Config, a: MultiPaxosAction): MultiPaxosAction {
+  if (a.type !== 'Propose') return a;
+  const voters = c.bounds.changes?.[a.v];
+  return voters === undefined ? a : { ...a, members: { voters, learners: none() } };
+}
+
+/** MultiPaxosMembers!MembersNext. */
+export const multiPaxosMembers: OfActions = {
+  ...multiPaxosSnapshots,
+  actions: (c) => [
+    ...multiPaxosSnapshots.actions(c).map((a) => withMembers(c, a)),
+    ...forReplicas(c, 'GoOnProposing', 'Retire'),
+    ...forReplicas(c, 'HandOver').flatMap((a) => c.replicas.map((j) => ({ ...a, j }))),
+  ],
+};
+
+/** Running replicas, with the events that MultiPaxos.tla covers. */
+export const multiPaxosStep: OfEvents = {
+  protocol: { ...protocol, step: (c, i, s, event) => unlessRefused(step(c, i, s, event)) },
+  network: 'set',
+  processes: (c) => c.replicas,
+  actions: (c) => [
+    ...forReplicas(c, 'ElectionTimeout', 'HeartbeatTimeout'),
+    ...forReplicas(c, 'ClientRequest').flatMap((a) => c.values.map((v) => ({ ...a, v }))),
+    ...forReplicas(c, 'ClientRead').flatMap((a) => c.reads.map((r) => ({ ...a, r }))),
+    ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+  ],
+  deliveries: received,
+  move: moveOf,
+};
+
+/** Running replicas that also take snapshots. */
+export const multiPaxosSnapshotsStep: OfEvents = {
+  ...multiPaxosStep,
+  actions: (c) => [...multiPaxosStep.actions(c), ...forReplicas(c, 'TakeSnapshot')],
+};
+
+const CHANGES = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer'] as const;
+
+/** Running replicas that also take snapshots and change their membership. */
+export const multiPaxosMembersStep: OfEvents = {
+  ...multiPaxosStep,
+  actions: (c) => [
+    // Membership changes come from operators, so clients submit only the other commands.
+    ...multiPaxosSnapshotsStep.actions({ ...c, values: c.values.filter((v) => c.bounds.changes?.[v] === undefined) }),
+    ...c.replicas.flatMap((i) => c.replicas.flatMap((j) => CHANGES.map((type) => ({ type, i, j })))),
+    ...forReplicas(c, 'ChangeVoters').flatMap((a) => Object.values(c.bounds.changes ?? {}).map((voters) => ({ ...a, voters }))),
+  ],
 };

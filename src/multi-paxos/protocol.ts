@@ -1,56 +1,47 @@
-import { none, type Outcome, type Protocol, unreachable } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import { none, type Outcome, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
+import { GoOnProposing, HandOver, Retire } from './members.ts';
+import { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
+import { InstallSnapshot, SendSnapshot, TakeSnapshot } from './snapshots.ts';
 import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Vote } from './types.ts';
 
-/** MultiPaxos as a protocol: one kind of process, and one input for each action of the specification. */
-
-/** MultiPaxos!Init, for one replica: it has seen no ballot, and accepted nothing. */
+/** MultiPaxos!Init for one replica, which has seen no ballot and accepted nothing. */
 export function init(): MultiPaxosState {
   return actions.Restart({ maxBal: 0, votes: none(), commit: 0 });
 }
 
-/** One step of one replica. That whoever a message is from is a replica is the affair of Next, as in the specification. */
+/** Applies one action to replica i. The caller must check that a message comes from a replica, as Next does in the specification. */
 export function step(
   c: MultiPaxosConfig,
   i: string,
   s: MultiPaxosState,
   input: MultiPaxosInput,
 ): Outcome<MultiPaxosState, MultiPaxosMessage> {
-  switch (input.type) {
-    case 'Phase1a':
-      return actions.Phase1a(c, i, s);
-    case 'Phase1b':
-      return actions.Phase1b(c, i, s, input.m);
-    case 'ReceivePromise':
-      return actions.ReceivePromise(s, input.m);
-    case 'BecomeLeader':
-      return actions.BecomeLeader(c, i, s);
-    case 'Propose':
-      return actions.Propose(c, i, s, input.v, input.members);
-    case 'Resend':
-      return actions.Resend(c, i, s);
-    case 'Phase2b':
-      return actions.Phase2b(c, i, s, input.m);
-    case 'ReceiveAccepted':
-      return actions.ReceiveAccepted(s, input.m);
-    case 'Commit':
-      return actions.Commit(c, s);
-    case 'Heartbeat':
-      return actions.Heartbeat(c, i, s);
-    case 'HandleHeartbeat':
-      return actions.HandleHeartbeat(c, i, s, input.m);
-    case 'HandleHeartbeatReply':
-      return actions.HandleHeartbeatReply(c, s, input.m);
-    case 'ClientRead':
-      return actions.ClientRead(s, input.r);
-    case 'StartReadRound':
-      return actions.StartReadRound(i, s);
-    case 'AnswerReads':
-      return actions.AnswerReads(c, s);
-    default:
-      return unreachable(input);
-  }
+  return match(input)
+    .with({ type: 'Phase1a' }, () => actions.Phase1a(c, i, s))
+    .with({ type: 'Phase1b' }, ({ m }) => actions.Phase1b(c, i, s, m))
+    .with({ type: 'ReceivePromise' }, ({ m }) => actions.ReceivePromise(s, m))
+    .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
+    .with({ type: 'Propose' }, ({ v, members }) => actions.Propose(c, i, s, v, members))
+    .with({ type: 'Resend' }, () => actions.Resend(c, i, s))
+    .with({ type: 'Phase2b' }, ({ m }) => actions.Phase2b(c, i, s, m))
+    .with({ type: 'ReceiveAccepted' }, ({ m }) => actions.ReceiveAccepted(s, m))
+    .with({ type: 'Commit' }, () => actions.Commit(c, s))
+    .with({ type: 'Heartbeat' }, () => actions.Heartbeat(c, i, s))
+    .with({ type: 'HandleHeartbeat' }, ({ m }) => actions.HandleHeartbeat(c, i, s, m))
+    .with({ type: 'HandleHeartbeatReply' }, ({ m }) => actions.HandleHeartbeatReply(c, s, m))
+    .with({ type: 'ClientRead' }, ({ r }) => ClientRead(s, r))
+    .with({ type: 'StartReadRound' }, () => StartReadRound(i, s))
+    .with({ type: 'AnswerReads' }, () => AnswerReads(c, s))
+    .with({ type: 'TakeSnapshot' }, ({ machine }) => TakeSnapshot(c, i, s, machine))
+    .with({ type: 'SendSnapshot' }, ({ m }) => SendSnapshot(c, i, s, m))
+    .with({ type: 'InstallSnapshot' }, ({ m }) => InstallSnapshot(s, m))
+    .with({ type: 'GoOnProposing' }, () => GoOnProposing(c, i, s))
+    .with({ type: 'HandOver' }, ({ j }) => HandOver(c, i, s, j))
+    .with({ type: 'Retire' }, () => Retire(c, i, s))
+    .exhaustive();
 }
 
 /**
@@ -69,12 +60,12 @@ export function durable(s: MultiPaxosState): MultiPaxosDurable {
   return { ...d, votes: arrayOf(d.votes) };
 }
 
-/** The replica after a crash, from what was on disk. */
+/** The state of a replica that restarts from its durable state. */
 export function restart(_: MultiPaxosConfig, __: string, d: MultiPaxosDurable): MultiPaxosState {
   return actions.Restart(d);
 }
 
-/** The four functions together, as a driver or a system wants them. */
+/** MultiPaxos as a `Protocol`, for drivers and model checkers. */
 export const protocol: Protocol<MultiPaxosConfig, MultiPaxosState, MultiPaxosInput, MultiPaxosMessage, MultiPaxosDurable> = {
   init,
   step,

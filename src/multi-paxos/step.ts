@@ -1,139 +1,191 @@
+import { match } from 'ts-pattern';
 import {
-  type Assembly,
   andThen,
   type Course as CourseOf,
+  compare,
   inTurn,
-  moveOf,
   none,
-  type Protocol,
-  received,
+  type Outcome,
   type Taken as TakenBy,
-  take as takeIfEnabled,
-  unlessRefused,
+  take as takeAction,
 } from '../core/index.ts';
-import { IsQuorum } from './log.ts';
-import { delivery, isBetweenReplicas } from './next.ts';
+import { BecomeLeader, Commit, Heartbeat } from './actions.ts';
+import { Electorates, IsQuorum, Newest, Owner } from './log.ts';
+import { type MembershipRequest, membersAfter, Retire } from './members.ts';
+import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
-import type {
-  Members,
-  MultiPaxosConfig,
-  MultiPaxosDurable,
-  MultiPaxosInput,
-  MultiPaxosMessage,
-  MultiPaxosModelConfig,
-  MultiPaxosState,
-  Value,
-} from './types.ts';
+import { AnswerReads } from './reads.ts';
+import type { Members, MultiPaxosConfig, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Value } from './types.ts';
 
 /**
- * What a running replica does at once: an event from outside, and then all that follows from it without another one. It is a sequence of
- * the actions of MultiPaxos.tla and nothing else, so that whatever holds of those holds of it.
+ * A running replica handles one event at a time, and takes all actions that follow from it. It changes its state only through actions of
+ * the specification, so the specification's safety properties also hold for running replicas.
  */
 
-/** What happens to a running replica. */
+/** An event at a running replica: a message, a timeout, or a request from a client or an operator. */
 export type MultiPaxosEvent =
   | { readonly type: 'Receive'; readonly m: MultiPaxosMessage }
   | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout' }
   | { readonly type: 'ClientRequest'; readonly v: Value; readonly members?: Members }
-  | { readonly type: 'ClientRead'; readonly r: string };
+  | { readonly type: 'ClientRead'; readonly r: string }
+  | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
+  | MembershipRequest;
 
-/** The state after an event, the messages to send, and the actions that were taken, in order: none if the event was refused. */
+/** An event at replica `i`, or a crash and restart of that replica. */
+export type MultiPaxosStepAction = ({ readonly i: string } & MultiPaxosEvent) | { readonly type: 'Restart'; readonly i: string };
+
+/** The state after an event, the messages to send, and the actions that were taken, in order. A refused event takes no actions. */
 export type Taken = TakenBy<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
 
-/** One replica in the course of an event. */
-type Course = CourseOf<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
+type Actions = CourseOf<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
+
+const nothing: Actions = (run) => run;
 
 /** Takes an action if it is enabled. */
-function take(c: MultiPaxosConfig, i: string, input: MultiPaxosInput): Course {
-  return takeIfEnabled((state, taken: MultiPaxosInput) => protocol.step(c, i, state, taken), input);
+function take(c: MultiPaxosConfig, i: string, input: MultiPaxosInput): Actions {
+  return takeAction((s) => protocol.step(c, i, s, input), input);
 }
 
-/** What follows from any change, as far as it follows at once. Who begins to lead says so, and so does who has something to tell. */
-function settle(c: MultiPaxosConfig, i: string): Course {
-  const tell = take(c, i, { type: 'Heartbeat' });
-  return inTurn(
-    andThen(take(c, i, { type: 'BecomeLeader' }), tell),
-    andThen(take(c, i, { type: 'Commit' }), tell),
-    take(c, i, { type: 'AnswerReads' }),
-  );
+/** Like `take`, but saves the cost of dispatch. `action` must be the function that `protocol.step` calls for this input. */
+function takeDirectly(input: MultiPaxosInput, action: (s: MultiPaxosState) => Outcome<MultiPaxosState, MultiPaxosMessage>): Actions {
+  return takeAction(action, input);
 }
 
-/** A message comes in. One that nobody wants is dropped. */
-function receive(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Course {
-  if (!isBetweenReplicas(c, m) || m.to !== i) return (run) => run;
-  return andThen(take(c, i, delivery(m)), settle(c, i));
+/** Takes the actions that another action may have enabled, and announces a new leader or a new commit with a heartbeat. */
+function advance(c: MultiPaxosConfig, i: string): Actions {
+  const lead = takeDirectly({ type: 'BecomeLeader' }, (s) => BecomeLeader(c, i, s));
+  const commit = takeDirectly({ type: 'Commit' }, (s) => Commit(c, s));
+  const announce = takeDirectly({ type: 'Heartbeat' }, (s) => Heartbeat(c, i, s));
+  const answer = takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, s));
+  return inTurn(andThen(lead, announce), andThen(commit, announce), answer);
 }
 
-/** A read comes in. A replica that is a majority by itself need not ask anybody whether it still leads. */
-function read(c: MultiPaxosConfig, i: string, r: string): Course {
-  const alone: Course = (run) => (IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' })(run) : run);
-  return andThen(take(c, i, { type: 'ClientRead', r }), inTurn(alone, settle(c, i)));
+function takeAndAdvance(c: MultiPaxosConfig, i: string, input: MultiPaxosInput): Actions {
+  return andThen(take(c, i, input), advance(c, i));
 }
 
-/** What an event leads to. */
-function course(c: MultiPaxosConfig, i: string, event: MultiPaxosEvent): Course {
-  switch (event.type) {
-    case 'Receive':
-      return receive(c, i, event.m);
-    case 'ElectionTimeout':
-      return andThen(take(c, i, { type: 'Phase1a' }), settle(c, i));
-    case 'HeartbeatTimeout':
-      return inTurn(
-        take(c, i, { type: 'StartReadRound' }),
-        take(c, i, { type: 'Resend' }),
-        take(c, i, { type: 'Heartbeat' }),
-        settle(c, i),
-      );
-    case 'ClientRequest':
-      return andThen(take(c, i, { ...event, type: 'Propose' }), settle(c, i));
-    case 'ClientRead':
-      return read(c, i, event.r);
+/** Starts a ballot if the replica's state at that point meets the condition. */
+function startBallotIf(c: MultiPaxosConfig, i: string, condition: (s: MultiPaxosState) => boolean): Actions {
+  return (run) => (condition(run.state) ? takeAndAdvance(c, i, { type: 'Phase1a' })(run) : run);
+}
+
+/** Whether replica j votes in any of the next slots, according to state `s`. */
+function isVoter(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean {
+  return Electorates(c, s).some((voters) => voters.includes(j));
+}
+
+/**
+ * Whether replica i may run for election. A learner or a replica that has not joined yet may not, unless it is already collecting promises.
+ * A removed replica may, because it can be the only one that knows the new members.
+ */
+export function mayRunForElection(c: MultiPaxosConfig, i: string, s: MultiPaxosState): boolean {
+  const { learners } = Newest(c, s);
+  return isVoter(c, s, i) || s.phase === 'prepare' || (s.commit > 0 && !learners.includes(i));
+}
+
+/**
+ * Whether a message is a prepare request from a removed replica, which the receiver ignores. The request is not ignored if its sender has
+ * committed more than the receiver, or if the sender owns the highest ballot, because a removed leader leads until another replica takes over.
+ */
+export function isFromRemovedReplica(c: MultiPaxosConfig, s: MultiPaxosState, m: MultiPaxosMessage): boolean {
+  if (m.type !== '1a' || m.first > s.commit + 1) return false;
+  const { voters, learners } = Newest(c, s);
+  const from = sender(c, m) ?? '';
+  return ![...Electorates(c, s).flat(), ...voters, ...learners, Owner(c, s.maxBal)].includes(from);
+}
+
+/**
+ * A non-voter may have promised a ballot that only it and a removed replica know about. It then has to reject the leader and every
+ * candidate, so it starts a higher ballot to make them aware of it.
+ */
+function revealBallot(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Actions {
+  if (m.type !== 'Heartbeat' && m.type !== '1a') return nothing;
+  return startBallotIf(c, i, (s) => m.bal < s.maxBal && s.phase === 'idle' && !isVoter(c, s, i));
+}
+
+/** Passes a message to the actions that handle it. `before` is the state in which the message arrived. */
+function handle(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
+  if (!isBetweenReplicas(c, m)) return nothing;
+  if (m.type === 'Snapshot') {
+    // A candidate retries at once, because its request was refused only for slots that the snapshot covers.
+    const retry = startBallotIf(c, i, () => before.phase === 'prepare');
+    return andThen(take(c, i, delivery(m)), retry);
   }
+  const handled = takeAndAdvance(c, i, delivery(m));
+  return asksForSlots(m) ? inTurn(take(c, i, { type: 'SendSnapshot', m }), handled) : handled;
 }
 
-/** What a replica does when something happens to it. Deterministic, total, and without any effect but its result. */
+function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
+  if (isFromRemovedReplica(c, before, m) || m.to !== i) return nothing;
+  // A handover counts only if its sender still owns the highest ballot.
+  if (m.type === 'HandOver')
+    return startBallotIf(c, i, (s) => Owner(c, m.bal) === m.from && m.bal === s.maxBal && mayRunForElection(c, i, s));
+  // A leader that a non-voter has outbid starts its next ballot at once.
+  const regainLead = startBallotIf(c, i, (s) => m.type === '1a' && before.phase === 'lead' && !isVoter(c, s, sender(c, m) ?? ''));
+  return inTurn(revealBallot(c, i, m), andThen(handle(c, i, before, m), regainLead));
+}
+
+/** Queues a read. A leader that is a quorum by itself starts the round at once, because it needs no replies. */
+function read(c: MultiPaxosConfig, i: string, r: string): Actions {
+  const confirm = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : nothing;
+  return andThen(take(c, i, { type: 'ClientRead', r }), inTurn(confirm, advance(c, i)));
+}
+
+/** Proposes a membership change, unless the leader refuses it. Its command is empty, except in a model that has a name for the change. */
+function changeMembers(c: MultiPaxosConfig, i: string, s: MultiPaxosState, change: MembershipRequest): Actions {
+  const members = membersAfter(c, i, s, change);
+  if (typeof members === 'string') return nothing;
+  const named = Object.entries(c.bounds?.changes ?? {}).find(([, voters]) => compare(voters, members.voters) === 0);
+  return takeAndAdvance(c, i, { type: 'Propose', v: named?.[0] ?? '', members });
+}
+
+function actionsForEvent(c: MultiPaxosConfig, i: string, s: MultiPaxosState, event: MultiPaxosEvent): Actions {
+  return match(event)
+    .with({ type: 'Receive' }, ({ m }) => receive(c, i, s, m))
+    .with({ type: 'ElectionTimeout' }, () => startBallotIf(c, i, () => mayRunForElection(c, i, s)))
+    .with({ type: 'HeartbeatTimeout' }, () =>
+      inTurn(take(c, i, { type: 'StartReadRound' }), take(c, i, { type: 'Resend' }), take(c, i, { type: 'Heartbeat' }), advance(c, i)),
+    )
+    .with({ type: 'ClientRequest' }, (request) => takeAndAdvance(c, i, { ...request, type: 'Propose' }))
+    .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
+    .with({ type: 'TakeSnapshot' }, (input) => take(c, i, input))
+    .with({ type: 'TransferLeadership' }, ({ j }) => take(c, i, { type: 'HandOver', j }))
+    .with({ type: 'AddLearner' }, { type: 'AddServer' }, { type: 'RemoveServer' }, { type: 'ChangeVoters' }, (change) =>
+      changeMembers(c, i, s, change),
+    )
+    .exhaustive();
+}
+
+/** Proposes more of the reported votes again, and commits them at once if the leader is a quorum by itself. */
+function continueRecovery(c: MultiPaxosConfig, i: string): Actions {
+  return andThen(take(c, i, { type: 'GoOnProposing' }), andThen(take(c, i, { type: 'Commit' }), take(c, i, { type: 'Heartbeat' })));
+}
+
+/** A leader that has lost its vote hands over to a voter that is caught up, and steps down. */
+function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
+  if (Retire(c, i, s) === undefined) return nothing;
+  const j = Newest(c, s).voters.find((name) => s.reading.current?.includes(name));
+  return j === undefined ? nothing : inTurn(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
+}
+
+/** Takes the actions that a membership change needs next, until none is enabled. */
+function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
+  const { state, taken } = run;
+  const asLeader = (): Actions => (state.best.length > 0 ? continueRecovery(c, i) : retire(c, i, state));
+  // Committing a change of voters ends the leader's ballot, so it starts the next one at once.
+  const next = state.phase === 'lead' ? asLeader() : startBallotIf(c, i, () => taken.at(-1)?.type === 'Commit');
+  const after = next(run);
+  return after === run ? run : advanceMembership(c, i, after);
+}
+
+/** Handles one event at replica i. The function is pure, and is defined for every state and event. */
 export function step(c: MultiPaxosConfig, i: string, state: MultiPaxosState, event: MultiPaxosEvent): Taken {
-  return course(c, i, event)({ state, send: none(), taken: none() });
+  const start: Taken = { state, send: none(), taken: none() };
+  const run = actionsForEvent(c, i, state, event)(start);
+  return run === start ? run : advanceMembership(c, i, run);
 }
 
 /** The actions of the specification that an event leads to, in order. */
 export function plan(c: MultiPaxosConfig, i: string, state: MultiPaxosState, event: MultiPaxosEvent): readonly MultiPaxosInput[] {
   return step(c, i, state, event).taken;
 }
-
-/** An event of the whole system: which replica it happens to. */
-export type MultiPaxosStepAction = ({ readonly i: string } & MultiPaxosEvent) | { readonly type: 'Restart'; readonly i: string };
-
-const stepProtocol: Protocol<MultiPaxosConfig, MultiPaxosState, MultiPaxosEvent, MultiPaxosMessage, MultiPaxosDurable> = {
-  ...protocol,
-  step: (c, i, s, event) => unlessRefused(step(c, i, s, event)),
-};
-
-/** Every event that needs no message. */
-function events(c: MultiPaxosModelConfig): readonly MultiPaxosStepAction[] {
-  const { replicas, values, reads, bounds } = c;
-  const kinds = ['ElectionTimeout', 'HeartbeatTimeout'] as const;
-  return [
-    ...replicas.flatMap((i) => kinds.map((type) => ({ type, i }))),
-    ...replicas.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
-    ...replicas.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
-    ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
-  ];
-}
-
-/** Running replicas as a whole system: the same network, and events for actions. */
-export const multiPaxosStep: Assembly<
-  MultiPaxosModelConfig,
-  MultiPaxosState,
-  MultiPaxosEvent,
-  MultiPaxosMessage,
-  MultiPaxosDurable,
-  MultiPaxosStepAction
-> = {
-  protocol: stepProtocol,
-  network: 'set',
-  processes: (c) => c.replicas,
-  actions: events,
-  deliveries: received,
-  move: moveOf,
-};

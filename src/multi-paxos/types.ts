@@ -1,160 +1,162 @@
 import type { List, Observed, System } from '../core/index.ts';
 
 /**
- * The data of MultiPaxos: what spec/multi-paxos/MultiPaxos.tla declares, with its names. How the state of the code corresponds to the
- * variables of the specification, where `s` is an `ObservedMultiPaxos`:
+ * The data types of MultiPaxos, named as in spec/multi-paxos/MultiPaxos.tla. The table maps each variable of the specification to the code,
+ * where `s` is an `ObservedMultiPaxos`. Sets are sorted arrays without duplicates.
  *
- * | MultiPaxos.tla | code                         | where they differ in form                               |
- * |----------------|------------------------------|---------------------------------------------------------|
- * | `maxBal[i]`    | `s.processes[i].maxBal`      |                                                         |
- * | `votes[i]`     | `s.processes[i].votes`       | `None` is `undefined`; a no-op has a type of its own    |
- * | `commit[i]`    | `s.processes[i].commit`      |                                                         |
- * | `phase[i]`     | `s.processes[i].phase`       |                                                         |
- * | `promised[i]`  | `s.processes[i].promised`    | a set: here sorted, none twice                          |
- * | `best[i]`      | `s.processes[i].best`        | as `votes[i]`                                           |
- * | `acks[i]`      | `s.processes[i].acks`        | sets: here sorted, none twice                           |
- * | `reading[i]`   | `s.processes[i].reading`     | sets: here sorted, none twice                           |
- * | `msgs`         | `s.network`                  | a set of messages: here sorted, none twice              |
- * | `cast`         | `s.history.cast`             | a set: here sorted, none twice                          |
- * | `committed`    | `s.history.committed`        |                                                         |
- * | `asked`        | `s.history.asked`            |                                                         |
+ * | MultiPaxos.tla | code                      | difference in form                                 |
+ * |----------------|---------------------------|----------------------------------------------------|
+ * | `maxBal[i]`    | `s.processes[i].maxBal`   |                                                    |
+ * | `votes[i]`     | `s.processes[i].votes`    | `None` is `undefined`, and a no-op has its own type |
+ * | `commit[i]`    | `s.processes[i].commit`   |                                                    |
+ * | `phase[i]`     | `s.processes[i].phase`    |                                                    |
+ * | `promised[i]`  | `s.processes[i].promised` |                                                    |
+ * | `best[i]`      | `s.processes[i].best`     | as for `votes[i]`                                  |
+ * | `acks[i]`      | `s.processes[i].acks`     |                                                    |
+ * | `reading[i]`   | `s.processes[i].reading`  |                                                    |
+ * | `msgs`         | `s.network`               |                                                    |
+ * | `cast`         | `s.history.cast`          |                                                    |
+ * | `committed`    | `s.history.committed`     |                                                    |
+ * | `asked`        | `s.history.asked`         |                                                    |
  *
- * Slots count from 1, as in the specification: `votes[0]` is the vote in slot 1. Ballots count from 1 too, and 0 is none.
+ * Slots count from 1, as in the specification, so `votes[0]` is the vote in slot 1. Ballots also count from 1, and 0 means no ballot.
  *
- * Where replicas take snapshots (spec/multi-paxos/MultiPaxosSnapshots.tla) a state also has `snapshot`, and `votes` and `best` begin after its slot: the
- * slots that a replica has forgotten take no room. `copies` are the messages of type `Snapshot` in `s.network`.
+ * With snapshots (MultiPaxosSnapshots.tla), a state also contains `snapshot`, and `votes` and `best` start after the snapshot's slot.
+ * The variable `copies` corresponds to the `Snapshot` messages in `s.network`.
  *
- * Where members change (spec/multi-paxos/MultiPaxosMembers.tla) `current[i]` and `heard[i]` are in `s.processes[i].reading`, and a command in
- * `Change` has `members`.
+ * With membership changes (MultiPaxosMembers.tla), `current[i]` and `heard[i]` are stored in `s.processes[i].reading`, and each command in
+ * `Change` has a `members` field.
  */
 
-/** The number of a ballot: a round, and the place of a replica in it. */
+/** A ballot number. It encodes a round and the replica that owns the ballot. */
 export type Ballot = number;
 
 /** A position in the log, from 1. */
 export type Slot = number;
 
-/** A command of a client. */
+/** A client's command. */
 export type Value = string;
 
-/** Who takes part: those who vote, and those who only learn what was decided. Both are sorted. */
+/** The members of a cluster. Learners receive the log but do not vote. Both lists are sorted. */
 export interface Members {
   readonly voters: readonly string[];
   readonly learners: readonly string[];
 }
 
-/** What can stand in a slot: a command, or `NoOp`, which fills a gap. */
+/** The content of a slot: a command, or a no-op that fills a gap. */
 export type Entry =
   | {
       readonly type: 'value';
       readonly value: Value;
-      /** The command says who takes part; no state machine executes it. */
+      /** Present if the command is a membership change. The state machine does not execute such a command. */
       readonly members?: Members;
     }
   | { readonly type: 'noop'; readonly members?: undefined };
 
-/** What stands for the slots that a replica has forgotten: the last of them, and the state machine there. */
+/** The state machine after `slot`. It replaces all slots up to and including that one. */
 export interface Snapshot {
   readonly slot: Slot;
   readonly machine: readonly Value[];
-  /** Who takes part from then on; absent where that has never changed. */
+  /** The members as of `slot`. Absent if the membership has never changed. */
   readonly members?: Members;
 }
 
-/** What a replica has accepted in a slot: `Vote(bal, val)`, or `NoVote`. */
+/** The entry that a replica accepted in a slot, with its ballot: `Vote(bal, val)` or `NoVote`. */
 export interface Vote {
   readonly bal: Ballot;
   readonly val?: Entry;
 }
 
-/** A read that waits for its answer, and the slot up to which that must know the log. */
+/** A pending read. It can be answered once slot `index` is committed. */
 export interface WaitingRead {
   readonly read: string;
   readonly index: Slot;
 }
 
-/** `reading[i]`: the reads that wait on a leader. */
+/** `reading[i]`: a leader's pending reads, and the heartbeat replies that it has received. */
 export interface Reading {
-  /** Those that came since the last round began. */
+  /** The reads that arrived after the current round started. */
   readonly queue: readonly WaitingRead[];
-  /** Those that this round confirms. */
+  /** The reads that the current round confirms. */
   readonly batch: readonly WaitingRead[];
   readonly round: number;
-  /** Who has confirmed that it has seen no higher ballot. */
+  /** The replicas that confirmed in this round that they have seen no higher ballot. */
   readonly acks: readonly string[];
-  /** Where members change: who has said that it misses nothing, and who of them since the leader has found out what was decided last. Absent: nobody. */
+  /** The replicas that have recently reported that they are caught up. Absent if there are none, or if `alpha` is not set. */
   readonly current?: readonly string[];
+  /** The replicas in `current` that have reported since the leader's last commit. Absent if there are none. */
   readonly heard?: readonly string[];
 }
 
-/** The bounds of a model. In reality there are none. */
+/** The bounds of a model. A real cluster has none. */
 export interface MultiPaxosBounds {
   readonly maxBallot: Ballot;
-  /** `Input`: the commands that clients bring to each replica. */
+  /** `Input`: the commands that clients submit to each replica. */
   readonly input: Readonly<Record<string, readonly Value[]>>;
-  /** The last slot that a client's command may get. */
+  /** The last slot in which a client's command may be proposed. */
   readonly maxSlot: Slot;
   readonly crashable: readonly string[];
-  /** `Compacting`: the replicas that may take snapshots; default: all, where there are snapshots. */
+  /** `Compacting`: the replicas that may take snapshots. Default: all. */
   readonly compacting?: readonly string[];
-  /** `Change`: the commands that say who votes, and whom they name. */
+  /** `Change`: the commands that change the membership, each with its new voters. */
   readonly changes?: Readonly<Record<Value, readonly string[]>>;
-  /** `Successor`: the replicas to which the lead may be handed over. */
+  /** `Successor`: the replicas to which leadership may be transferred. Default: all. */
   readonly successors?: readonly string[];
 }
 
 /** The constants that the protocol itself uses. */
 export interface MultiPaxosConfig {
-  /** `Replica`: all that take part. */
+  /** `Replica`: all known replicas. */
   readonly replicas: readonly string[];
-  /** `Order`: the first of those that may lead, in the order in which ballots are theirs. It must be the same everywhere, and never change. */
+  /** `Order`: the initial replicas that may lead. They own the ballots in turn, so the list must be the same everywhere and never change. */
   readonly order: readonly string[];
-  /** `MaxEntries`: how many slots a leader proposes again at once, for one that missed them; without it, all that there are. */
+  /** `MaxEntries`: the most slots that a leader resends at once to a replica that is behind. Default: no limit. */
   readonly maxEntries?: number;
-  /** `AcceptSize`: how many replicas have to accept a value before it is chosen; default: a majority. */
+  /** `AcceptSize`: how many replicas must accept a value before it is chosen. Default: a majority. */
   readonly acceptSize?: number;
-  /** `PrepareSize`: how many have to promise before one leads; default: as many. Together they must be more than there are replicas. */
+  /** `PrepareSize`: how many promises a leader needs. Default: `acceptSize`. The two sizes must add up to more than the number of replicas. */
   readonly prepareSize?: number;
-  /** `Alpha`: what a slot decides about members governs the slots from so many later on. Absent: members never change. */
+  /** `Alpha`: a membership change in slot s takes effect in slot s + alpha. Without it, the membership is fixed. */
   readonly alpha?: number;
-  /** `FirstVoters`: who votes at first, where members change. */
+  /** `FirstVoters`: the initial voters, if the membership can change. */
   readonly voters?: readonly string[];
   readonly bounds?: MultiPaxosBounds;
 }
 
-/** All the constants: also what clients ask for. */
+/** All constants of a model, including the clients' requests. */
 export interface MultiPaxosModelConfig extends MultiPaxosConfig {
   readonly bounds: MultiPaxosBounds;
   readonly values: readonly Value[];
-  /** `Read`: the names of the reads. */
+  /** `Read`: the IDs of the reads. */
   readonly reads: readonly string[];
 }
 
 /**
- * What a replica must find again after a crash, or it would break a promise, lose a choice, use a ballot twice, or have to be told all that was
- * ever decided.
+ * The state that survives a crash. Without `maxBal` and `votes`, a replica could break a promise, reuse a ballot or lose a chosen value.
+ * Without `commit`, it would have to learn the whole log again.
  */
 export interface MultiPaxosDurable {
   readonly maxBal: Ballot;
   readonly votes: List<Vote>;
   readonly commit: Slot;
-  /** Absent: the replica has forgotten nothing. */
+  /** Absent until the replica takes or installs a snapshot. */
   readonly snapshot?: Snapshot;
 }
 
 export type Phase = 'idle' | 'prepare' | 'lead';
 
-/** One replica: proposer, acceptor and learner. */
+/** The state of one replica, which acts as proposer, acceptor and learner. */
 export interface MultiPaxosState extends MultiPaxosDurable {
   readonly phase: Phase;
   readonly promised: readonly string[];
+  /** For each slot, the highest vote that the promises reported. */
   readonly best: List<Vote>;
-  /** For the slots after `commit`, one after another. */
+  /** For each proposed slot after `commit`, the replicas that accepted the proposal. */
   readonly acks: readonly (readonly string[])[];
   readonly reading: Reading;
 }
 
-/** "prepare request", section 2.2, for all slots from `first` on (section 3). */
+/** A "prepare request" (section 2.2) for all slots from `first` on (section 3). */
 export interface Msg1a {
   readonly type: '1a';
   readonly to: string;
@@ -162,7 +164,7 @@ export interface Msg1a {
   readonly first: Slot;
 }
 
-/** A promise, with the votes in the slots from `first` on. */
+/** A promise, with the sender's votes in the slots from `first` on. */
 export interface Msg1b {
   readonly type: '1b';
   readonly to: string;
@@ -172,7 +174,7 @@ export interface Msg1b {
   readonly votes: readonly Vote[];
 }
 
-/** "accept request", section 2.2, for one slot. */
+/** An "accept request" (section 2.2) for one slot. */
 export interface Msg2a {
   readonly type: '2a';
   readonly to: string;
@@ -181,7 +183,7 @@ export interface Msg2a {
   readonly val: Entry;
 }
 
-/** The news for the leader that a replica has accepted, section 2.3. */
+/** Tells the leader that the sender has accepted its proposal (section 2.3). */
 export interface Msg2b {
   readonly type: '2b';
   readonly to: string;
@@ -190,7 +192,7 @@ export interface Msg2b {
   readonly slot: Slot;
 }
 
-/** The leader is alive, knows what was decided up to slot `commit`, and is confirming this round of reads. */
+/** A leader's heartbeat, with its last committed slot and its current round of reads. */
 export interface HeartbeatMsg {
   readonly type: 'Heartbeat';
   readonly to: string;
@@ -199,7 +201,7 @@ export interface HeartbeatMsg {
   readonly round: number;
 }
 
-/** The sender has seen no higher ballot; `missing` is the first slot that it cannot tell the decision of, or 0. */
+/** Confirms that the sender has seen no higher ballot. `missing` is the first committed slot that the sender lacks, or 0 if it is caught up. */
 export interface HeartbeatReply {
   readonly type: 'HeartbeatReply';
   readonly to: string;
@@ -209,7 +211,22 @@ export interface HeartbeatReply {
   readonly missing: Slot;
 }
 
-/** What a client gets for a read: the log up to this slot. */
+/** A snapshot sent to another replica: an element of `copies` in MultiPaxosSnapshots.tla. */
+export interface SnapshotMessage extends Snapshot {
+  readonly type: 'Snapshot';
+  readonly to: string;
+  readonly from: string;
+}
+
+/** MultiPaxosMembers!HandOverMsg: a leader asks another replica to start a ballot. */
+export interface HandOverMessage {
+  readonly type: 'HandOver';
+  readonly to: string;
+  readonly from: string;
+  readonly bal: Ballot;
+}
+
+/** The answer to a client's read, which sees the log up to slot `index`. */
 export interface ReadResponse {
   readonly type: 'ReadResponse';
   readonly to?: undefined;
@@ -218,13 +235,13 @@ export interface ReadResponse {
   readonly index: Slot;
 }
 
-/** What replicas send each other. */
-export type ReplicaMessage = Msg1a | Msg1b | Msg2a | Msg2b | HeartbeatMsg | HeartbeatReply;
+/** A message from one replica to another. */
+export type ReplicaMessage = Msg1a | Msg1b | Msg2a | Msg2b | HeartbeatMsg | HeartbeatReply | SnapshotMessage | HandOverMessage;
 
-/** `Messages` of the specification. */
+/** Any message that a replica sends, to another replica or to a client. */
 export type MultiPaxosMessage = ReplicaMessage | ReadResponse;
 
-/** History: a vote that was cast. */
+/** A vote in the history. */
 export interface Cast {
   readonly acc: string;
   readonly slot: Slot;
@@ -232,39 +249,48 @@ export interface Cast {
   readonly val: Entry;
 }
 
-/** The history variables: what the properties speak of, and no replica knows. */
+/** The history variables. Properties refer to them, but replicas cannot read them. */
 export interface MultiPaxosHistory {
   readonly cast: readonly Cast[];
   readonly committed: readonly Entry[];
-  /** How much was committed when each read was asked for, or -1 before that. */
+  /** For each read, the number of committed slots when it was requested, or -1 if it has not been requested yet. */
   readonly asked: Readonly<Record<string, number>>;
 }
 
 export type MultiPaxosSystem = System<MultiPaxosState, MultiPaxosMessage>;
 
-/** A whole system with its history: a state of the specification. */
+/** A whole system with its history. This corresponds to one state of the specification. */
 export type ObservedMultiPaxos = Observed<MultiPaxosSystem, MultiPaxosHistory>;
 
-// What can happen: to one replica, as its inputs, and to the whole system, as the actions of the specification.
-
-/** What one replica can be asked to do. The type says which action of the specification that is, the rest are its parameters. */
+/** An input for one replica. `type` names an action of the specification, and the other fields are the action's parameters. */
 export type MultiPaxosInput =
   | { readonly type: 'Phase1a' | 'BecomeLeader' | 'Resend' | 'Commit' | 'Heartbeat' | 'StartReadRound' | 'AnswerReads' }
   | { readonly type: 'Propose'; readonly v: Value; readonly members?: Members }
   | { readonly type: 'ClientRead'; readonly r: string }
-  | Delivery;
+  | Delivery
+  | SnapshotInput
+  | MembersInput;
 
-/** An input that is a message, for the action that handles it. */
+/** The inputs that MultiPaxosSnapshots.tla adds. */
+export type SnapshotInput =
+  /** A server passes `machine`, a shorter list of commands that has the same effect as all executed commands. */
+  | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
+  | { readonly type: 'SendSnapshot'; readonly m: Msg1a | HeartbeatReply }
+  | { readonly type: 'InstallSnapshot'; readonly m: SnapshotMessage };
+
+/** The inputs that MultiPaxosMembers.tla adds. */
+export type MembersInput = { readonly type: 'GoOnProposing' | 'Retire' } | { readonly type: 'HandOver'; readonly j: string };
+
+/** An input that delivers a message to the action that handles it. */
 export type Delivery =
   | { readonly type: 'Phase1b'; readonly m: Msg1a }
   | { readonly type: 'ReceivePromise'; readonly m: Msg1b }
   | { readonly type: 'Phase2b'; readonly m: Msg2a }
   | { readonly type: 'ReceiveAccepted'; readonly m: Msg2b }
   | { readonly type: 'HandleHeartbeat'; readonly m: HeartbeatMsg }
-  | { readonly type: 'HandleHeartbeatReply'; readonly m: HeartbeatReply };
+  | { readonly type: 'HandleHeartbeatReply'; readonly m: HeartbeatReply }
+  | Extract<SnapshotInput, { readonly type: 'InstallSnapshot' }>
+  | { readonly type: 'Phase1a'; readonly m: HandOverMessage };
 
-/**
- * An action of the whole system: the names of the specification, for the action and for its parameters. Where the specification says that
- * there is a message, the action carries it, and its parameters are what they are in the message.
- */
+/** An action of the whole system: an input for replica `i`, or a crash and restart of that replica. */
 export type MultiPaxosAction = ({ readonly i: string } & MultiPaxosInput) | { readonly type: 'Restart'; readonly i: string };

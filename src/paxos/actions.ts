@@ -1,19 +1,14 @@
-import { insert, none, type Outcome } from '../core/index.ts';
+import { castDraft, insert, none, type Outcome, produce } from '../core/index.ts';
+import { AcceptedBy, HasPrepareQuorum, HasQuorum } from './log.ts';
+import { msg1a, msg1b, msg2a, msg2b } from './messages.ts';
 import {
-  AcceptedBy,
   type AcceptorDurable,
   type AcceptorState,
   type Ballot,
-  HasPrepareQuorum,
-  HasQuorum,
   type LearnerState,
   type Msg1a,
   type Msg1b,
   type Msg2a,
-  msg1a,
-  msg1b,
-  msg2a,
-  msg2b,
   NO_BALLOT,
   type PaxosConfig,
   type PaxosMessage,
@@ -23,33 +18,40 @@ import {
 } from './types.ts';
 
 /**
- * The actions of spec/paxos/Paxos.tla, in its order and with its names: one function for each. A guard is an early
- * `return undefined`, one for each conjunct, in the order of the conjuncts. Where the first conjunct of an action says that a
- * message is in flight, the function takes the message: that it is there is the affair of whoever delivers it.
- * The sections are those of Leslie Lamport, "Paxos Made Simple" (2001).
+ * The actions of spec/paxos/Paxos.tla, with the same names and in the same order. Each guard is one early `return undefined`, and each
+ * `EXCEPT` is one assignment in `produce`. An action that handles a message takes it as a parameter, and the caller checks that the message
+ * is in flight. Section numbers refer to Leslie Lamport, "Paxos Made Simple" (2001).
  */
 
-type Proposed = Outcome<ProposerState, PaxosMessage>;
-type Voted = Outcome<AcceptorState, PaxosMessage>;
-type Learned = Outcome<LearnerState, PaxosMessage>;
+type ProposerResult = Outcome<ProposerState, PaxosMessage>;
+type AcceptorResult = Outcome<AcceptorState, PaxosMessage>;
+type LearnerResult = Outcome<LearnerState, PaxosMessage>;
 
 /**
- * Paxos!Phase1a, section 2.2, phase 1(a). The proposer starts a ballot of its own, above all that it started before, even before
- * a crash; promises for a lower ballot are of no use in this one.
+ * Paxos!Phase1a, section 2.2, phase 1(a). The proposer starts one of its own ballots, higher than any that it started before. It discards
+ * its promises, because they were for a lower ballot.
  */
-export function Phase1a(c: PaxosConfig, p: string, s: ProposerState, b: Ballot): Proposed {
+export function Phase1a(c: PaxosConfig, p: string, s: ProposerState, b: Ballot): ProposerResult {
   if (c.owner[b] !== p) return undefined;
   if (b <= s.bal) return undefined;
-  return { state: { ...s, bal: b, phase: 'prepare', promises: none() }, send: [msg1a(b)] };
+  const state = produce(s, (next) => {
+    next.bal = b;
+    next.phase = 'prepare';
+    next.promises = [];
+  });
+  return { state, send: [msg1a(b)] };
 }
 
 /**
- * Paxos!Phase1b, section 2.2, phase 1(b). The acceptor promises to accept nothing below the ballot, if that is higher than all it
- * has seen, and reports the highest ballot in which it accepted, with the value.
+ * Paxos!Phase1b, section 2.2, phase 1(b). If the ballot is the highest that it has seen, the acceptor promises to accept no lower one, and
+ * reports its latest vote.
  */
-export function Phase1b(a: string, s: AcceptorState, m: Msg1a): Voted {
+export function Phase1b(a: string, s: AcceptorState, m: Msg1a): AcceptorResult {
   if (m.bal <= s.maxBal) return undefined;
-  return { state: { ...s, maxBal: m.bal }, send: [msg1b(a, m.bal, s.maxVBal, s.maxVal)] };
+  const state = produce(s, (next) => {
+    next.maxBal = m.bal;
+  });
+  return { state, send: [msg1b(a, m.bal, s.maxVBal, s.maxVal)] };
 }
 
 /** Paxos!Promised: the acceptors whose promises the proposer holds. */
@@ -58,25 +60,27 @@ function Promised(s: ProposerState): readonly string[] {
 }
 
 /**
- * Paxos!ReceivePromise, section 2.2, between the phases. A promise counts only for the ballot that is being prepared now, since
- * promises of different ballots together promise nothing; and when a quorum has promised, more are not needed.
+ * Paxos!ReceivePromise, section 2.2, between the phases. A promise counts only for the ballot that is being prepared, because promises for
+ * different ballots do not form a quorum. Once a quorum has promised, further promises are ignored.
  */
-export function ReceivePromise(c: PaxosConfig, s: ProposerState, m: Msg1b): Proposed {
+export function ReceivePromise(c: PaxosConfig, s: ProposerState, m: Msg1b): ProposerResult {
   if (s.phase !== 'prepare') return undefined;
   if (m.bal !== s.bal) return undefined;
   if (HasPrepareQuorum(c, Promised(s))) return undefined;
-  const promises = insert(s.promises, m);
-  return { state: promises === s.promises ? s : { ...s, promises }, send: none() };
+  const state = produce(s, (next) => {
+    next.promises = castDraft(insert(s.promises, m));
+  });
+  return { state, send: none() };
 }
 
-/** Paxos!HighestVotes: the promises that report a vote at the highest ballot of all that the proposer holds. */
+/** Paxos!HighestVotes: the promises that report a vote at the highest reported ballot. */
 function HighestVotes(s: ProposerState): readonly Msg1b[] {
   return s.promises.filter((m) => m.maxVBal !== NO_BALLOT && s.promises.every((n) => n.maxVBal <= m.maxVBal));
 }
 
 /**
- * Paxos!Proposable, section 2.2: the rule that makes Paxos safe. If any acceptor of the quorum accepted something, the value
- * accepted at the highest ballot must be proposed, because it may have been chosen; only if none did is the proposer free.
+ * Paxos!Proposable, section 2.2: the rule that makes Paxos safe. If any promise reports a vote, the proposer must propose the value with
+ * the highest ballot, because it may have been chosen. Otherwise it may propose any of its inputs.
  */
 function Proposable(c: PaxosConfig, p: string, s: ProposerState): readonly (Value | undefined)[] {
   const votes = HighestVotes(s);
@@ -84,48 +88,60 @@ function Proposable(c: PaxosConfig, p: string, s: ProposerState): readonly (Valu
 }
 
 /**
- * Paxos!Phase2a, section 2.2, phase 2(a). With promises from a quorum the proposer asks the acceptors to accept a value. It
- * leaves the phase at once, because a second value must never be proposed at the same ballot.
+ * Paxos!Phase2a, section 2.2, phase 2(a). With promises from a quorum, the proposer asks the acceptors to accept a value. It then discards
+ * the promises, because it must never propose a second value at the same ballot.
  */
-export function Phase2a(c: PaxosConfig, p: string, s: ProposerState, v: Value): Proposed {
+export function Phase2a(c: PaxosConfig, p: string, s: ProposerState, v: Value): ProposerResult {
   if (s.phase !== 'prepare') return undefined;
   if (!HasPrepareQuorum(c, Promised(s))) return undefined;
   if (!Proposable(c, p, s).includes(v)) return undefined;
-  return { state: { ...s, phase: 'idle', promises: none() }, send: [msg2a(s.bal, v)] };
+  const state = produce(s, (next) => {
+    next.phase = 'idle';
+    next.promises = [];
+  });
+  return { state, send: [msg2a(s.bal, v)] };
 }
 
 /**
- * Paxos!Phase2b, section 2.2, phase 2(b). The acceptor accepts unless it has promised not to. Both numbers move: to accept at a
- * ballot is also to have seen it, so that nothing lower is accepted afterwards.
+ * Paxos!Phase2b, section 2.2, phase 2(b). The acceptor accepts unless it has promised a higher ballot. It also raises `maxBal`, so that it
+ * accepts no lower ballot afterwards.
  */
-export function Phase2b(a: string, s: AcceptorState, m: Msg2a): Voted {
+export function Phase2b(a: string, s: AcceptorState, m: Msg2a): AcceptorResult {
   if (m.bal < s.maxBal) return undefined;
-  return { state: { role: 'acceptor', maxBal: m.bal, maxVBal: m.bal, maxVal: m.val }, send: [msg2b(a, m.bal, m.val)] };
+  const state = produce(s, (next) => {
+    next.maxBal = m.bal;
+    next.maxVBal = m.bal;
+    next.maxVal = m.val;
+  });
+  return { state, send: [msg2b(a, m.bal, m.val)] };
 }
 
 /**
- * Paxos!Learn, section 2.3. The learner has heard from a quorum that accepted one value at one ballot. `heard` is everything that
- * has reached it; what is in it of other ballots, values and kinds does not count.
+ * Paxos!Learn, section 2.3. The learner learns v once a quorum has accepted it at ballot b. `heard` contains all messages that have reached
+ * the learner, and only acceptances of v at b count.
  */
-export function Learn(c: PaxosConfig, s: LearnerState, heard: readonly PaxosMessage[], b: Ballot, v: Value): Learned {
+export function Learn(c: PaxosConfig, s: LearnerState, heard: readonly PaxosMessage[], b: Ballot, v: Value): LearnerResult {
   if (!HasQuorum(c, AcceptedBy(heard, b, v))) return undefined;
-  return { state: s.learned === v ? s : { ...s, learned: v }, send: none() };
+  const state = produce(s, (next) => {
+    next.learned = v;
+  });
+  return { state, send: none() };
 }
 
 /**
- * Paxos!RestartProposer, section 2.5: it remembers in stable storage the highest number it has used. Its promises are gone, and
- * with them the ballot, as it has also forgotten whether it had proposed a value in it.
+ * Paxos!RestartProposer, section 2.5. The proposer remembers only its highest ballot. It abandons that ballot, because it no longer knows
+ * whether it has already proposed a value in it.
  */
 export function RestartProposer(d: ProposerDurable): ProposerState {
   return { role: 'proposer', bal: d.bal, phase: 'idle', promises: none() };
 }
 
-/** Paxos!RestartAcceptor, section 2.5: stable storage keeps all that the acceptor must remember, so it comes back as it was. */
+/** Paxos!RestartAcceptor, section 2.5. The acceptor's whole state is durable, so a restart changes nothing. */
 export function RestartAcceptor(d: AcceptorDurable): AcceptorState {
   return d;
 }
 
-/** Paxos!RestartLearner, section 2.3: it has forgotten what it learned, which is harmless: the acceptors still know. */
+/** Paxos!RestartLearner, section 2.3. The learner forgets the value, and can learn it from the acceptors again. */
 export function RestartLearner(): LearnerState {
   return { role: 'learner', learned: undefined };
 }

@@ -19,7 +19,7 @@ const { either, index, is, maybe, name, object, omittable, tagged, text, where }
 const ballotOrNone: Reader<Ballot> = (x) => (x === NO_BALLOT ? NO_BALLOT : index(x));
 const lastVote = { maxVBal: ballotOrNone, maxVal: maybe(text) };
 
-/** An acceptor has a value exactly if it has voted. Without this check, a lost `maxVal` would look like one that JSON omitted. */
+/** An acceptor has a value if and only if it has voted. Without this check, a lost `maxVal` would look like one that JSON omitted. */
 function isWholeVote(vote: Pick<AcceptorDurable, 'maxVBal' | 'maxVal'>): boolean {
   return (vote.maxVBal === NO_BALLOT) === (vote.maxVal === undefined);
 }

@@ -2,26 +2,20 @@
 export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { chosen, type Invariant, invariants, type StepProperty, stepProperties } from './invariants.ts';
+export { AcceptedBy, HasPrepareQuorum, HasQuorum, majorities } from './log.ts';
+export { msg1a, msg1b, msg2a, msg2b } from './messages.ts';
 export { paxos } from './next.ts';
 export { protocol } from './protocol.ts';
 export {
-  AcceptedBy,
   type AcceptorDurable,
   type AcceptorState,
   type Ballot,
-  HasPrepareQuorum,
-  HasQuorum,
   type LearnerDurable,
   type LearnerState,
   type Msg1a,
   type Msg1b,
   type Msg2a,
   type Msg2b,
-  majorities,
-  msg1a,
-  msg1b,
-  msg2a,
-  msg2b,
   NO_BALLOT,
   type PaxosAction,
   type PaxosConfig,

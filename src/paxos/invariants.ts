@@ -1,9 +1,9 @@
+import { match } from 'ts-pattern';
 import { at, compare } from '../core/index.ts';
+import { AcceptedBy, HasQuorum } from './log.ts';
 import {
-  AcceptedBy,
   type AcceptorState,
   type Ballot,
-  HasQuorum,
   type LearnerState,
   type Msg1b,
   type Msg2a,
@@ -18,8 +18,8 @@ import {
 } from './types.ts';
 
 /**
- * The invariants and action properties of spec/paxos/Paxos.tla, with its names: what the code can check of itself, in tests and in
- * running systems. The two refinements are between specifications and are checked there.
+ * The invariants and action properties of spec/paxos/Paxos.tla, with the same names, for use in tests and running systems. Refinement
+ * properties relate two specifications, so only the model checker checks them.
  */
 
 export type Invariant = (c: PaxosModelConfig, s: PaxosSystem) => boolean;
@@ -34,7 +34,7 @@ const is1b = (m: PaxosMessage): m is Msg1b => m.type === '1b';
 const is2a = (m: PaxosMessage): m is Msg2a => m.type === '2a';
 const is2b = (m: PaxosMessage): m is Msg2b => m.type === '2b';
 
-/** The state of the process if it has the role that its name says; a process of another role has no such state. */
+/** The state of a process, or `undefined` if the process has another role. */
 function stateOf<R extends PaxosState>(s: PaxosSystem, name: string, hasRole: (state: PaxosState) => state is R): R | undefined {
   const state = at(s.processes, name);
   return hasRole(state) ? state : undefined;
@@ -44,15 +44,18 @@ function accepted(s: PaxosSystem, a: string, b: Ballot, v: Value | undefined): b
   return s.network.some((m) => is2b(m) && m.acc === a && m.bal === b && m.val === v);
 }
 
-/** The processes have their roles and know no ballot or value that the model does not have; promises are messages that were sent. */
+/** Every process has its configured role, uses only the model's ballots and values, and holds only promises that were sent. */
 export const TypeOK: Invariant = (c, s) => {
   const isBallot = (b: Ballot): boolean => b === NO_BALLOT || c.ballots.includes(b);
   const isValue = (v: Value | undefined): boolean => v === undefined || c.values.includes(v);
   const isMessage = (m: PaxosMessage): boolean => {
     if (!c.ballots.includes(m.bal)) return false;
-    if (is1b(m)) return c.acceptors.includes(m.acc) && isBallot(m.maxVBal) && isValue(m.maxVal);
-    if (is2b(m)) return c.acceptors.includes(m.acc) && c.values.includes(m.val);
-    return !is2a(m) || c.values.includes(m.val);
+    return match(m)
+      .with({ type: '1a' }, () => true)
+      .with({ type: '1b' }, ({ acc, maxVBal, maxVal }) => c.acceptors.includes(acc) && isBallot(maxVBal) && isValue(maxVal))
+      .with({ type: '2a' }, ({ val }) => c.values.includes(val))
+      .with({ type: '2b' }, ({ acc, val }) => c.acceptors.includes(acc) && c.values.includes(val))
+      .exhaustive();
   };
   const proposers = c.proposers.every((p) => {
     const state = stateOf(s, p, isProposer);
@@ -69,7 +72,7 @@ export const TypeOK: Invariant = (c, s) => {
   return proposers && acceptors && learners && s.network.every(isMessage);
 };
 
-/** Section 2.2: the values that a quorum accepted, all at one ballot. */
+/** Section 2.2: the values that a quorum accepted at a single ballot. */
 export function chosen(c: PaxosModelConfig, s: PaxosSystem): readonly Value[] {
   return c.values.filter((v) => c.ballots.some((b) => HasQuorum(c, AcceptedBy(s.network, b, v))));
 }
@@ -77,32 +80,32 @@ export function chosen(c: PaxosModelConfig, s: PaxosSystem): readonly Value[] {
 /** Section 2.1: two values are never both chosen. */
 export const Agreement: Invariant = (c, s) => chosen(c, s).length <= 1;
 
-/** Section 2.1: only what a client asked for is chosen. */
+/** Section 2.1: only a value that a client submitted is chosen. */
 export const Nontriviality: Invariant = (c, s) => chosen(c, s).every((v) => c.proposers.some((p) => c.input[p]?.includes(v)));
 
-/** Section 2.1: a learner never believes that something was chosen that was not. */
+/** Section 2.1: a learner learns only a value that was chosen. */
 export const LearnedIsChosen: Invariant = (c, s) =>
   c.learners.every((l) => {
     const learned = stateOf(s, l, isLearner)?.learned;
     return learned === undefined || chosen(c, s).includes(learned);
   });
 
-/** At one ballot only one value is proposed. */
+/** At most one value is proposed at each ballot. */
 export const OneValuePerBallot: Invariant = (_, s) =>
   s.network.filter(is2a).every((m) => s.network.filter(is2a).every((n) => m.bal !== n.bal || m.val === n.val));
 
-/** Acceptors do not make values up. */
+/** An acceptor accepts only a value that was proposed at that ballot. */
 export const AcceptedWasProposed: Invariant = (_, s) =>
   s.network.filter(is2b).every((m) => s.network.some((n) => is2a(n) && n.bal === m.bal && n.val === m.val));
 
-/** Of an acceptor's two numbers, the one it accepted at is never above the one it has seen. */
+/** An acceptor never has a vote above the highest ballot that it has seen. */
 export const VotedBelowSeen: Invariant = (c, s) =>
   c.acceptors.every((a) => {
     const state = stateOf(s, a, isAcceptor);
     return state !== undefined && state.maxVBal <= state.maxBal;
   });
 
-/** The second number, with its value, is the acceptor's highest vote: what a promise reports is the truth. */
+/** An acceptor stores its highest vote, so its promises report the truth. */
 export const LastVoteRemembered: Invariant = (c, s) =>
   c.acceptors.every((a) => {
     const state = stateOf(s, a, isAcceptor);
@@ -111,22 +114,22 @@ export const LastVoteRemembered: Invariant = (c, s) =>
     return sent && s.network.every((m) => !is2b(m) || m.acc !== a || m.bal <= state.maxVBal);
   });
 
-/** No vote lies between the vote that a promise reported and the ballot it was given for. */
+/** An acceptor has no vote between the vote that it reported in a promise and that promise's ballot. */
 export const PromisesKept: Invariant = (_, s) =>
   s.network.filter(is1b).every((m) => s.network.every((n) => !is2b(n) || n.acc !== m.acc || n.bal <= m.maxVBal || n.bal >= m.bal));
 
-/** Nobody promises for a ballot that was not started. */
+/** Every promise answers a prepare request. */
 export const PromisedWasPrepared: Invariant = (_, s) =>
   s.network.filter(is1b).every((m) => s.network.some((n) => n.type === '1a' && n.bal === m.bal));
 
-/** Promises of different ballots together promise nothing. */
+/** A proposer holds promises only for the ballot that it is preparing. */
 export const PromisesAreForBallot: Invariant = (c, s) =>
   c.proposers.every((p) => {
     const state = stateOf(s, p, isProposer);
     return state?.promises.every((m) => state.phase === 'prepare' && m.bal === state.bal);
   });
 
-/** A second value that is proposed in a ballot could be another one. */
+/** A proposer prepares only its own ballots, and only those in which no value has been proposed yet. */
 export const PreparedIsUnused: Invariant = (c, s) =>
   c.proposers.every((p) => {
     const state = stateOf(s, p, isProposer);
@@ -134,19 +137,19 @@ export const PreparedIsUnused: Invariant = (c, s) =>
     return state.phase !== 'prepare' || (c.owner[state.bal] === p && !s.network.some((m) => m.type === '2a' && m.bal === state.bal));
   });
 
-/** The ballot of a proposer never falls, not even in a crash. */
+/** A proposer's ballot never decreases, even across a crash. */
 export const MonotonicBal: StepProperty = (c, s, t) =>
   c.proposers.every((p) => (stateOf(t, p, isProposer)?.bal ?? NO_BALLOT) >= (stateOf(s, p, isProposer)?.bal ?? NO_BALLOT));
 
-/** The highest ballot seen never falls, not even in a crash. */
+/** `maxBal` never decreases, even across a crash. */
 export const MonotonicMaxBal: StepProperty = (c, s, t) =>
   c.acceptors.every((a) => (stateOf(t, a, isAcceptor)?.maxBal ?? NO_BALLOT) >= (stateOf(s, a, isAcceptor)?.maxBal ?? NO_BALLOT));
 
-/** The highest ballot accepted never falls, not even in a crash. */
+/** `maxVBal` never decreases, even across a crash. */
 export const MonotonicMaxVBal: StepProperty = (c, s, t) =>
   c.acceptors.every((a) => (stateOf(t, a, isAcceptor)?.maxVBal ?? NO_BALLOT) >= (stateOf(s, a, isAcceptor)?.maxVBal ?? NO_BALLOT));
 
-/** A learner may forget, but it never learns a second value in place of the first. */
+/** A learner may forget its value, but never replaces it with a different one. */
 export const LearnedStable: StepProperty = (c, s, t) =>
   c.learners.every((l) => {
     const before = stateOf(s, l, isLearner)?.learned;
@@ -170,5 +173,5 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   PreparedIsUnused,
 };
 
-/** The properties of steps by name, in the order of the specification. */
+/** The action properties by name, in the order of the specification. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = { MonotonicBal, MonotonicMaxBal, MonotonicMaxVBal, LearnedStable };

@@ -1,11 +1,9 @@
-import { type Assembly, type Move, unreachable } from '../core/index.ts';
+import { match } from 'ts-pattern';
+import type { Assembly, Move } from '../core/index.ts';
 import { protocol } from './protocol.ts';
 import type { PaxosAction, PaxosDurable, PaxosInput, PaxosMessage, PaxosModelConfig, PaxosState } from './types.ts';
 
-/**
- * Paxos!Next: the domains of its quantifiers, and what each action is made of. The domains are constants, as in the
- * specification; whether an action is enabled is said by its guards alone.
- */
+/** The domains of Paxos!Next. As in the specification, they are constant, and only an action's guards decide whether it is enabled. */
 
 /** Every instance of every action, in the order of Next. */
 export function actions(c: PaxosModelConfig): readonly PaxosAction[] {
@@ -23,45 +21,30 @@ export function actions(c: PaxosModelConfig): readonly PaxosAction[] {
   ];
 }
 
-/** Whose step an action is, and what that process receives: the messages are found by what the parameters say of them. */
-export function move(_: PaxosModelConfig, action: PaxosAction): Move<PaxosInput, PaxosMessage> {
-  switch (action.type) {
-    case 'Phase1a':
-      return { kind: 'act', at: action.p, input: { type: 'Phase1a', b: action.b } };
-    case 'Phase1b': {
-      const { a, b } = action;
-      return { kind: 'receive', at: a, input: (m) => (m.type === '1a' && m.bal === b ? { type: 'Phase1b', m } : undefined) };
-    }
-    case 'ReceivePromise': {
-      const { p, a, b } = action;
-      const input = (m: PaxosMessage): PaxosInput | undefined =>
-        m.type === '1b' && m.acc === a && m.bal === b ? { type: 'ReceivePromise', m } : undefined;
-      return { kind: 'receive', at: p, input };
-    }
-    case 'Phase2a':
-      return { kind: 'act', at: action.p, input: { type: 'Phase2a', v: action.v } };
-    case 'Phase2b': {
-      const { a, b, v } = action;
-      const input = (m: PaxosMessage): PaxosInput | undefined =>
-        m.type === '2a' && m.bal === b && m.val === v ? { type: 'Phase2b', m } : undefined;
-      return { kind: 'receive', at: a, input };
-    }
-    case 'Learn': {
-      const { l, b, v } = action;
-      return { kind: 'gather', at: l, input: (heard) => ({ type: 'Learn', heard, b, v }) };
-    }
-    case 'RestartProposer':
-      return { kind: 'restart', at: action.p };
-    case 'RestartAcceptor':
-      return { kind: 'restart', at: action.a };
-    case 'RestartLearner':
-      return { kind: 'restart', at: action.l };
-    default:
-      return unreachable(action);
-  }
+function receive(at: string, input: (m: PaxosMessage) => PaxosInput | undefined): Move<PaxosInput, PaxosMessage> {
+  return { kind: 'receive', at, input };
 }
 
-/** Paxos with its Next, ready to be lifted to a whole system. Its network is a set, as `msgs` is. */
+/** Maps an action to the process that takes it and to its input. The action's parameters select the message that it receives. */
+export function move(_: PaxosModelConfig, action: PaxosAction): Move<PaxosInput, PaxosMessage> {
+  return match<PaxosAction, Move<PaxosInput, PaxosMessage>>(action)
+    .with({ type: 'Phase1a' }, ({ type, p, b }) => ({ kind: 'act', at: p, input: { type, b } }))
+    .with({ type: 'Phase1b' }, ({ type, a, b }) => receive(a, (m) => (m.type === '1a' && m.bal === b ? { type, m } : undefined)))
+    .with({ type: 'ReceivePromise' }, ({ type, p, a, b }) =>
+      receive(p, (m) => (m.type === '1b' && m.acc === a && m.bal === b ? { type, m } : undefined)),
+    )
+    .with({ type: 'Phase2a' }, ({ type, p, v }) => ({ kind: 'act', at: p, input: { type, v } }))
+    .with({ type: 'Phase2b' }, ({ type, a, b, v }) =>
+      receive(a, (m) => (m.type === '2a' && m.bal === b && m.val === v ? { type, m } : undefined)),
+    )
+    .with({ type: 'Learn' }, ({ type, l, b, v }) => ({ kind: 'gather', at: l, input: (heard) => ({ type, heard, b, v }) }))
+    .with({ type: 'RestartProposer' }, ({ p }) => ({ kind: 'restart', at: p }))
+    .with({ type: 'RestartAcceptor' }, ({ a }) => ({ kind: 'restart', at: a }))
+    .with({ type: 'RestartLearner' }, ({ l }) => ({ kind: 'restart', at: l }))
+    .exhaustive();
+}
+
+/** Paxos with the domains of Next, from which a whole system can be built. The network is a set, like `msgs`. */
 export const paxos: Assembly<PaxosModelConfig, PaxosState, PaxosInput, PaxosMessage, PaxosDurable, PaxosAction> = {
   protocol,
   network: 'set',

@@ -1,38 +1,37 @@
 import type { System } from '../core/index.ts';
 
 /**
- * The data of Paxos: what spec/paxos/Paxos.tla declares, with its names. How the state of the code corresponds to the
- * variables of the specification, where `s` is a `PaxosSystem`:
+ * The data types of Paxos, named as in spec/paxos/Paxos.tla. The table maps each variable of the specification to the code, where `s` is a
+ * `PaxosSystem`.
  *
- * | Paxos.tla     | code                                | where they differ in form                          |
- * |---------------|-------------------------------------|----------------------------------------------------|
- * | `bal[p]`      | `s.processes[p].bal`                |                                                    |
- * | `phase[p]`    | `s.processes[p].phase`              |                                                    |
- * | `promises[p]` | `s.processes[p].promises`           | a set of messages: here sorted, none twice         |
- * | `maxBal[a]`   | `s.processes[a].maxBal`             |                                                    |
- * | `maxVBal[a]`  | `s.processes[a].maxVBal`            |                                                    |
- * | `maxVal[a]`   | `s.processes[a].maxVal`             | `None` is `undefined`                              |
- * | `learned[l]`  | `s.processes[l].learned`            | `None` is `undefined`                              |
- * | `msgs`        | `s.network`                         | a set of messages: here sorted, none twice         |
+ * | Paxos.tla     | code                      | difference in form                         |
+ * |---------------|---------------------------|--------------------------------------------|
+ * | `bal[p]`      | `s.processes[p].bal`      |                                            |
+ * | `phase[p]`    | `s.processes[p].phase`    |                                            |
+ * | `promises[p]` | `s.processes[p].promises` | a set is a sorted array without duplicates |
+ * | `maxBal[a]`   | `s.processes[a].maxBal`   |                                            |
+ * | `maxVBal[a]`  | `s.processes[a].maxVBal`  |                                            |
+ * | `maxVal[a]`   | `s.processes[a].maxVal`   | `None` is `undefined`                      |
+ * | `learned[l]`  | `s.processes[l].learned`  | `None` is `undefined`                      |
+ * | `msgs`        | `s.network`               | a set is a sorted array without duplicates |
  *
- * A message is the record of the same fields; in a promise `maxVal` is `None` or `undefined` as in its sender. Constants of the
- * specification are in the configuration; names of processes and values are strings, ballots are numbers, and -1 is no ballot.
+ * Messages have the same fields as in the specification, and its constants are in the configuration. Process names and values are strings.
  */
 
-/** The number of a proposal; `NO_BALLOT` is below all of them. */
+/** A proposal number. `NO_BALLOT` is lower than every ballot. */
 export type Ballot = number;
 
-/** What can be chosen. */
+/** A value that can be chosen. */
 export type Value = string;
 
-/** The -1 of the specification: no ballot yet. */
+/** The -1 of the specification, which means that there is no ballot yet. */
 export const NO_BALLOT: Ballot = -1;
 
 /** The constants that the protocol itself uses. */
 export interface PaxosConfig {
-  /** `Quorum`: the sets of acceptors that suffice to choose. Each must intersect each of those that suffice to promise. */
+  /** `Quorum`: the sets of acceptors that can choose a value. Each one must intersect every prepare quorum. */
   readonly quorums: readonly (readonly string[])[];
-  /** `PrepareQuorum`: the sets of acceptors that suffice to promise; default: those that suffice to choose. */
+  /** `PrepareQuorum`: the sets of acceptors whose promises allow a proposal. Default: `quorums`. */
   readonly prepareQuorums?: readonly (readonly string[])[];
   /** `Owner`: the only proposer that may use a ballot. */
   readonly owner: Readonly<Record<Ballot, string>>;
@@ -40,7 +39,7 @@ export interface PaxosConfig {
   readonly input: Readonly<Record<string, readonly Value[]>>;
 }
 
-/** All the constants: also who takes part, and the bounds of a model. */
+/** All constants of a model, including its processes and bounds. */
 export interface PaxosModelConfig extends PaxosConfig {
   readonly proposers: readonly string[];
   readonly acceptors: readonly string[];
@@ -49,7 +48,7 @@ export interface PaxosModelConfig extends PaxosConfig {
   readonly ballots: readonly Ballot[];
 }
 
-/** "prepare request", section 2.2, phase 1(a). */
+/** A "prepare request": section 2.2, phase 1(a). */
 export interface Msg1a {
   readonly type: '1a';
   readonly bal: Ballot;
@@ -64,14 +63,14 @@ export interface Msg1b {
   readonly maxVal: Value | undefined;
 }
 
-/** "accept request", section 2.2, phase 2(a). */
+/** An "accept request": section 2.2, phase 2(a). */
 export interface Msg2a {
   readonly type: '2a';
   readonly bal: Ballot;
   readonly val: Value;
 }
 
-/** The news that an acceptor has accepted, section 2.3. */
+/** Tells the learners that an acceptor has accepted a proposal (section 2.3). */
 export interface Msg2b {
   readonly type: '2b';
   readonly acc: string;
@@ -82,33 +81,13 @@ export interface Msg2b {
 /** `Message` of the specification. */
 export type PaxosMessage = Msg1a | Msg1b | Msg2a | Msg2b;
 
-/** `Msg1a(b)`. */
-export function msg1a(b: Ballot): Msg1a {
-  return { type: '1a', bal: b };
-}
-
-/** `Msg1b(a, b, vb, v)`. */
-export function msg1b(a: string, b: Ballot, vb: Ballot, v: Value | undefined): Msg1b {
-  return { type: '1b', acc: a, bal: b, maxVBal: vb, maxVal: v };
-}
-
-/** `Msg2a(b, v)`. */
-export function msg2a(b: Ballot, v: Value): Msg2a {
-  return { type: '2a', bal: b, val: v };
-}
-
-/** `Msg2b(a, b, v)`. */
-export function msg2b(a: string, b: Ballot, v: Value): Msg2b {
-  return { type: '2b', acc: a, bal: b, val: v };
-}
-
-/** What a proposer must find again after a crash, or it would use a number twice. */
+/** A proposer stores its highest ballot, so that it does not reuse the ballot after a crash. */
 export interface ProposerDurable {
   readonly role: 'proposer';
   readonly bal: Ballot;
 }
 
-/** What an acceptor must find again after a crash, or it would break a promise or lose a choice: everything. */
+/** An acceptor stores its whole state. Otherwise a crash could make it break a promise or lose a chosen value. */
 export interface AcceptorDurable {
   readonly role: 'acceptor';
   readonly maxBal: Ballot;
@@ -116,7 +95,7 @@ export interface AcceptorDurable {
   readonly maxVal: Value | undefined;
 }
 
-/** A learner needs nothing after a crash: what was chosen can be learned again. */
+/** A learner stores nothing, because it can learn the chosen value again. */
 export interface LearnerDurable {
   readonly role: 'learner';
 }
@@ -126,7 +105,7 @@ export interface ProposerState extends ProposerDurable {
   readonly promises: readonly Msg1b[];
 }
 
-/** An acceptor has nothing that it could lose in a crash. */
+/** All of an acceptor's state is durable. */
 export type AcceptorState = AcceptorDurable;
 
 export interface LearnerState extends LearnerDurable {
@@ -139,7 +118,7 @@ export type PaxosState = ProposerState | AcceptorState | LearnerState;
 
 export type PaxosSystem = System<PaxosState, PaxosMessage>;
 
-/** What one process can be asked to do: to act of itself, or to receive. The type says which action that is. */
+/** An input for one process. `type` names an action of the specification. */
 export type PaxosInput =
   | { readonly type: 'Phase1a'; readonly b: Ballot }
   | { readonly type: 'Phase1b'; readonly m: Msg1a }
@@ -148,7 +127,7 @@ export type PaxosInput =
   | { readonly type: 'Phase2b'; readonly m: Msg2a }
   | { readonly type: 'Learn'; readonly heard: readonly PaxosMessage[]; readonly b: Ballot; readonly v: Value };
 
-/** An action of the whole system: the names of the specification, for the action and for its parameters. */
+/** An action of the whole system, with the name and the parameters that it has in the specification. */
 export type PaxosAction =
   | { readonly type: 'Phase1a'; readonly p: string; readonly b: Ballot }
   | { readonly type: 'Phase1b'; readonly a: string; readonly b: Ballot }
@@ -159,32 +138,3 @@ export type PaxosAction =
   | { readonly type: 'RestartProposer'; readonly p: string }
   | { readonly type: 'RestartAcceptor'; readonly a: string }
   | { readonly type: 'RestartLearner'; readonly l: string };
-
-/** What counts as enough acceptors: the definitions of Paxos.tla that its actions and its invariants share. */
-
-/** Paxos!HasQuorum. A set of acceptors decides when a quorum stands in it, however many more there are. */
-export function HasQuorum(c: PaxosConfig, S: readonly string[]): boolean {
-  return c.quorums.some((Q) => Q.every((a) => S.includes(a)));
-}
-
-/** Paxos!HasPrepareQuorum. And so with promises. */
-export function HasPrepareQuorum(c: PaxosConfig, S: readonly string[]): boolean {
-  return (c.prepareQuorums ?? c.quorums).some((Q) => Q.every((a) => S.includes(a)));
-}
-
-/**
- * Paxos!AcceptedBy: the acceptors that say they accepted v at b. The ballot is asked for as well as the value: (1, v) from one
- * acceptor and (3, v) from another are two halves of nothing.
- */
-export function AcceptedBy(heard: readonly PaxosMessage[], b: Ballot, v: Value): readonly string[] {
-  const result: string[] = [];
-  for (const m of heard) if (m.type === '2b' && m.bal === b && m.val === v) result.push(m.acc);
-  return result;
-}
-
-/** All the majorities of the acceptors: the quorums that the paper speaks of. */
-export function majorities(acceptors: readonly string[]): readonly (readonly string[])[] {
-  let subsets: readonly (readonly string[])[] = [[]];
-  for (const a of acceptors) subsets = subsets.concat(subsets.map((S) => [...S, a]));
-  return subsets.filter((Q) => 2 * Q.length > acceptors.length);
-}

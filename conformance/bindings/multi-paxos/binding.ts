@@ -1,22 +1,20 @@
-import { at, items, type List, type Model, none, type Observed, type System } from '../../../src/core/index.ts';
-import * as code from '../../../src/multi-paxos/index.ts';
-import {
-  type Cast,
-  type Entry,
-  type MultiPaxosAction,
-  type MultiPaxosHistory,
-  type MultiPaxosMessage,
-  type MultiPaxosModelConfig,
-  type MultiPaxosState,
-  type members,
-  multiPaxos,
-  multiPaxosObserver,
-  type ObservedMultiPaxos,
-  type Reading,
-  type snapshots,
-  type Vote,
-  type WaitingRead,
+/** Binds spec/multi-paxos/MultiPaxos.tla to src/multi-paxos, variable by variable and action by action. */
+import { type Assembly, assert, at, items, type List, none, type Tagged } from '../../../src/core/index.ts';
+import type {
+  Cast,
+  Entry,
+  MembersInput,
+  MultiPaxosAction,
+  MultiPaxosConfig,
+  MultiPaxosHistory,
+  MultiPaxosMessage,
+  MultiPaxosModelConfig,
+  MultiPaxosState,
+  ObservedMultiPaxos,
+  SnapshotInput,
+  Vote,
 } from '../../../src/multi-paxos/index.ts';
+import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import {
   type Abstraction,
@@ -29,24 +27,40 @@ import {
 } from '../../lockstep/binding.ts';
 import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { kept } from '../../system/remember.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
+import { readActions, readVariables } from './reads.ts';
 
-/**
- * MultiPaxos: spec/multi-paxos/MultiPaxos.tla and src/multi-paxos, variable by variable and action by action; and the same with snapshots,
- * MultiPaxosSnapshots.tla.
- */
+/** Functions that replace those in src/multi-paxos/index.ts. The mutation runner passes a mutated copy of that module. */
+export type Overrides = Partial<typeof code>;
 
-type MultiPaxosHelper = Helper<MultiPaxosState, MultiPaxosMessage>;
+/** An action of MultiPaxos.tla. */
+type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput>;
 
-/** @param own the module with the functions, which may be a mutant */
+/** Narrows an assembly's action type for a specification that lacks some actions, and fails if the assembly offers one of them. */
+export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K extends A['type']>(
+  assembly: Assembly<C, S, I, M, D, A>,
+  types: readonly K[],
+): Assembly<C, S, I, M, D, Exclude<A, { readonly type: K }>> {
+  const isAllowed = (a: A): a is Exclude<A, { readonly type: K }> => !types.some((type) => type === a.type);
+  const checked = (all: readonly A[]): readonly Exclude<A, { readonly type: K }>[] => {
+    assert(all.every(isAllowed), `the specification has none of ${types.join(', ')}`);
+    return all;
+  };
+  return {
+    ...assembly,
+    actions: (c) => checked(assembly.actions(c)),
+    deliveries: (c, m) => checked(assembly.deliveries?.(c, m) ?? none()),
+  };
+}
+
+/** The operators of the specification that the code also has as functions. A report uses them to locate a difference. */
 export function multiPaxosHelpers(
   t: Tla,
   c: MultiPaxosModelConfig,
-  v: Values & { readonly message: (m: MultiPaxosMessage) => TlaValue },
-  own: typeof import('../../../src/multi-paxos/index.ts'),
-): Readonly<Record<string, MultiPaxosHelper>> {
+  own: typeof code,
+): Readonly<Record<string, Helper<MultiPaxosState, MultiPaxosMessage>>> {
+  const v = encoders(t);
   const { ofSets } = asked<MultiPaxosState, MultiPaxosMessage>(t, v.message);
   return {
     Owner: () => Array.from({ length: c.bounds.maxBallot }, (_, n) => ({ of: [t.int(n + 1)], is: t.model(own.Owner(c, n + 1) ?? 'None') })),
@@ -70,10 +84,10 @@ export function multiPaxosHelpers(
   };
 }
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
-type Table = Refinement<ObservedMultiPaxos, MultiPaxosAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
+/** The table is total, so it does not compile if it lacks a variable or an action of the specification. */
+type Table = Refinement<ObservedMultiPaxos, CoreAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the configuration of the code from the constants of the specification. */
 export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
   return {
     replicas: asNames(constant('Replica')),
@@ -92,49 +106,32 @@ export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosM
   };
 }
 
-/** What the values of the code are in the specification. What is shared by identity is built once. */
-interface Values {
-  readonly names: (x: readonly string[]) => TlaValue;
+/** Converts values of the code to values of the specification. Each object is converted once. */
+interface Encoders {
   readonly entry: (x: Entry | undefined) => TlaValue;
-  readonly entries: (x: readonly Entry[]) => TlaValue;
   readonly vote: (x: Vote) => TlaValue;
   readonly votes: (x: List<Vote>) => TlaValue;
-  readonly acks: (x: readonly (readonly string[])[]) => TlaValue;
-  readonly reading: (x: Reading) => TlaValue;
+  readonly message: (m: MultiPaxosMessage) => TlaValue;
 }
 
-function values(t: Tla): Values {
-  const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
+export function encoders(t: Tla): Encoders {
   const entry = (x: Entry | undefined): TlaValue => {
     if (x === undefined) return t.model('None');
     return t.model(x.type === 'noop' ? 'NoOp' : x.value);
   };
   const vote = t.cached((x: Vote) => t.record({ bal: t.int(x.bal), val: entry(x.val) }));
-  const reads = t.cached((x: readonly WaitingRead[]) => t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index) }))));
-  return {
-    names,
-    entry,
-    entries: t.cached((x: readonly Entry[]) => t.seq(x.map(entry))),
-    vote,
-    votes: t.cached((x: List<Vote>) => t.seq(items(x).map(vote))),
-    acks: t.cached((x: readonly (readonly string[])[]) => t.seq(x.map(names))),
-    reading: t.cached((x: Reading) =>
-      t.record({ queue: reads(x.queue), batch: reads(x.batch), round: t.int(x.round), acks: names(x.acks) }),
-    ),
-  };
-}
-
-/** A message as the record of the specification. */
-function message(t: Tla, v: Values): (m: MultiPaxosMessage | members.HandOverMessage) => TlaValue {
-  return t.cached((m: MultiPaxosMessage | members.HandOverMessage) => {
+  const votes = t.cached((x: List<Vote>) => t.seq(items(x).map(vote)));
+  const message = t.cached((m: MultiPaxosMessage) => {
+    if (m.type === 'Snapshot')
+      return t.record({ to: t.model(m.to), from: t.model(m.from), slot: t.int(m.slot), machine: t.seq(m.machine.map(t.model)) });
     const head = { type: t.str(m.type), to: t.model(m.to ?? 'Client'), bal: t.int(m.bal) };
     switch (m.type) {
       case '1a':
         return t.record({ ...head, first: t.int(m.first) });
       case '1b':
-        return t.record({ ...head, from: t.model(m.from), first: t.int(m.first), votes: v.votes(m.votes) });
+        return t.record({ ...head, from: t.model(m.from), first: t.int(m.first), votes: votes(m.votes) });
       case '2a':
-        return t.record({ ...head, slot: t.int(m.slot), val: v.entry(m.val) });
+        return t.record({ ...head, slot: t.int(m.slot), val: entry(m.val) });
       case '2b':
         return t.record({ ...head, from: t.model(m.from), slot: t.int(m.slot) });
       case 'Heartbeat':
@@ -147,21 +144,26 @@ function message(t: Tla, v: Values): (m: MultiPaxosMessage | members.HandOverMes
         return t.record({ ...head, read: t.model(m.read), index: t.int(m.index) });
     }
   });
+  return { entry, vote, votes, message };
 }
 
-/** The parameters of an action after the replica: those of a message are what it says. */
-function parameters(t: Tla, a: MultiPaxosAction): readonly TlaValue[] {
+/** The parameters of an action after the replica. An action that handles a message takes them from the message. */
+function parameters(t: Tla, c: MultiPaxosConfig, a: MultiPaxosAction): readonly TlaValue[] {
   switch (a.type) {
     case 'Propose':
       return [t.model(a.v)];
     case 'ClientRead':
       return [t.model(a.r)];
+    case 'HandOver':
+      return [t.model(a.j)];
     case 'Phase1b':
     case 'HandleHeartbeat':
       return [t.int(a.m.bal)];
     case 'ReceivePromise':
     case 'HandleHeartbeatReply':
-      return [t.model(a.m.from)];
+    case 'SendSnapshot':
+    case 'InstallSnapshot':
+      return [t.model(code.sender(c, a.m) ?? 'None')];
     case 'Phase2b':
       return [t.int(a.m.bal), t.int(a.m.slot)];
     case 'ReceiveAccepted':
@@ -171,14 +173,17 @@ function parameters(t: Tla, a: MultiPaxosAction): readonly TlaValue[] {
   }
 }
 
-/** The step of the specification that an action is. */
-export function multiPaxosSpecStep(t: Tla, a: MultiPaxosAction): SpecStep {
-  return { name: a.type, parameters: [t.model(a.i), ...parameters(t, a)] };
+/** Maps an action of the code to a step of the specification. */
+export type ToSpecStep = (a: MultiPaxosAction) => SpecStep;
+
+/** The step has the action's own name, as in MultiPaxos.tla. */
+export function multiPaxosSpecStep(t: Tla, c: MultiPaxosConfig): ToSpecStep {
+  return (a) => ({ name: a.type, parameters: [t.model(a.i), ...parameters(t, c, a)] });
 }
 
 /** The table of actions, in the order of the specification. */
-function steps(t: Tla): Table['actions'] {
-  const step = (a: MultiPaxosAction): readonly SpecStep[] => [multiPaxosSpecStep(t, a)];
+function actions(specStep: ToSpecStep): Table['actions'] {
+  const step = (a: MultiPaxosAction): readonly SpecStep[] => [specStep(a)];
   return {
     Phase1a: step,
     Phase1b: step,
@@ -192,66 +197,45 @@ function steps(t: Tla): Table['actions'] {
     Heartbeat: step,
     HandleHeartbeat: step,
     HandleHeartbeatReply: step,
-    ClientRead: step,
-    StartReadRound: step,
-    AnswerReads: step,
+    ...readActions(step),
     Restart: step,
   };
 }
 
-/** A whole system, but for its messages. */
-interface Shared {
-  readonly processes: Readonly<Record<string, MultiPaxosState>>;
-  readonly history: MultiPaxosHistory;
+/** A variable that maps each replica to a value computed from its state. */
+export function perReplica(t: Tla, c: MultiPaxosConfig, value: (p: MultiPaxosState) => TlaValue): Abstraction<ObservedMultiPaxos> {
+  return ofPart(processesOf<ObservedMultiPaxos['processes']>, (all) => t.fn(c.replicas, (i) => value(at(all, i))));
 }
 
-/** All variables but `msgs`. */
-function sharedVariables(
-  t: Tla,
-  v: Values,
-  { replicas, reads }: MultiPaxosModelConfig,
-): { readonly [K in Exclude<Variable, 'msgs'>]: Abstraction<Shared> } {
-  /** The function over the replicas that the specification has for one of their fields. */
-  const field = <X>(of: (p: MultiPaxosState) => X, value: (x: X) => TlaValue): Abstraction<Shared> =>
-    ofPart(processesOf<Shared['processes']>, (all) => t.fn(replicas, (i) => value(of(at(all, i)))));
-  /** A log of votes, in which the specification has the slots that were forgotten, too. */
-  const whole = (log: List<Vote>, base: number): TlaValue =>
+/** Computes each variable of MultiPaxos.tla from a state of the code. */
+export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Table['variables'] {
+  const v = encoders(t);
+  const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
+  const acks = t.cached((x: readonly (readonly string[])[]) => t.seq(x.map(names)));
+  /** The specification keeps an empty vote for each slot that a snapshot has replaced. */
+  const padded = (log: List<Vote>, base: number): TlaValue =>
     base === 0 ? v.votes(log) : v.votes([...Array.from({ length: base }, () => code.NoVote), ...items(log)]);
   const cast = t.cached((x: Cast) => t.record({ acc: t.model(x.acc), slot: t.int(x.slot), bal: t.int(x.bal), val: v.entry(x.val) }));
   const votesCast = t.cached((x: readonly Cast[]) => t.set(x.map(cast)));
-  const asked = t.cached((x: Readonly<Record<string, number>>) => t.fn(reads, (r) => t.int(x[r] ?? -1)));
+  const entries = t.cached((x: readonly Entry[]) => t.seq(x.map(v.entry)));
+  const { reading, asked } = readVariables(t, c.reads, names);
   return {
-    maxBal: field((p) => p.maxBal, t.int),
-    votes: field(
-      (p) => p,
-      (p) => whole(p.votes, code.Base(p)),
-    ),
-    commit: field((p) => p.commit, t.int),
-    phase: field((p) => p.phase, t.str),
-    promised: field((p) => p.promised, v.names),
-    best: field(
-      (p) => p,
-      (p) => whole(p.best, p.phase === 'prepare' || p.best.length > 0 ? code.Base(p) : 0),
-    ),
-    acks: field((p) => p.acks, v.acks),
-    reading: field((p) => p.reading, v.reading),
+    maxBal: perReplica(t, c, (p) => t.int(p.maxBal)),
+    votes: perReplica(t, c, (p) => padded(p.votes, code.Base(p))),
+    commit: perReplica(t, c, (p) => t.int(p.commit)),
+    phase: perReplica(t, c, (p) => t.str(p.phase)),
+    promised: perReplica(t, c, (p) => names(p.promised)),
+    best: perReplica(t, c, (p) => padded(p.best, p.phase === 'prepare' || p.best.length > 0 ? code.Base(p) : 0)),
+    acks: perReplica(t, c, (p) => acks(p.acks)),
+    reading: perReplica(t, c, (p) => reading(p.reading)),
     cast: ofPart(historyOf<MultiPaxosHistory>, (h) => votesCast(h.cast)),
-    committed: ofPart(historyOf<MultiPaxosHistory>, (h) => v.entries(h.committed)),
+    committed: ofPart(historyOf<MultiPaxosHistory>, (h) => entries(h.committed)),
     asked: ofPart(historyOf<MultiPaxosHistory>, (h) => asked(h.asked)),
+    // Snapshots in flight are in a separate variable, `copies`.
+    msgs: ofPart(networkOf, (network) => t.set(network.filter((m) => m.type !== 'Snapshot').map(v.message))),
   };
 }
 
-/** The variables of the specification, as functions of a state of the code. */
-export function multiPaxosVariables(
-  t: Tla,
-  config: MultiPaxosModelConfig,
-): Refinement<ObservedMultiPaxos, MultiPaxosAction, Variable>['variables'] {
-  const v = values(t);
-  const msg = message(t, v);
-  return { ...sharedVariables(t, v, config), msgs: ofPart(networkOf, (network) => t.set(network.map(msg))) };
-}
-
-/** The models in spec/multi-paxos. */
 export const multiPaxosModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxos_small.cfg', size: 'small' },
   { name: 'rounds', config: 'models/MCMultiPaxos_rounds.cfg', size: 'default' },
@@ -269,130 +253,38 @@ export const multiPaxosModels: readonly BoundModel[] = [
   { name: 'walks', config: 'models/MCMultiPaxos_walks.cfg', size: 'walks' },
 ];
 
-/** The definitions of the specification that the code has, too; `own` is the module with their functions. */
-export function multiPaxosDefinitions(t: Tla, config: MultiPaxosModelConfig, own: typeof code): ReturnType<typeof multiPaxosHelpers> {
-  const v = values(t);
-  return multiPaxosHelpers(t, config, { ...v, message: message(t, v) }, own);
+/** The file that contains an action of the code. */
+export function fileOf(action: string): string {
+  if (/Read/.test(action)) return 'src/multi-paxos/reads.ts';
+  if (/Snapshot/.test(action)) return 'src/multi-paxos/snapshots.ts';
+  return /GoOnProposing|HandOver|Retire/.test(action) ? 'src/multi-paxos/members.ts' : 'src/multi-paxos/actions.ts';
 }
 
-/** A binding of MultiPaxos; `assembly` is the code to check, which the mutation runner replaces by a mutant, and `own` the module that it is of. */
+/** The binding of MultiPaxos. The mutation runner passes a mutated `assembly`, and the module that contains it. */
 export function multiPaxosBinding(
-  assembly: typeof multiPaxos = multiPaxos,
-  own: typeof code = code,
-): Binding<ObservedMultiPaxos, MultiPaxosAction, Variable> {
+  assembly: typeof code.multiPaxos = code.multiPaxos,
+  overrides: Overrides = {},
+): Binding<ObservedMultiPaxos, CoreAction, Variable> {
+  const core = excluding(assembly, ['TakeSnapshot', 'SendSnapshot', 'InstallSnapshot', 'GoOnProposing', 'HandOver', 'Retire']);
   return {
     protocol: 'multi-paxos',
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     models: multiPaxosModels,
-    code: (constant): Model<ObservedMultiPaxos, MultiPaxosAction> => {
+    code: (constant) => {
       const config = multiPaxosConfig(constant);
-      return observed(rememberingModel(assembly, config), multiPaxosObserver(config));
+      return observed<MultiPaxosState, MultiPaxosMessage, CoreAction, MultiPaxosHistory>(
+        rememberingModel(core, config),
+        code.multiPaxosObserver(config),
+      );
     },
     refinement: (t, constant): Table => {
       const config = multiPaxosConfig(constant);
-      return { variables: multiPaxosVariables(t, config), actions: steps(t), helpers: multiPaxosDefinitions(t, config, own) };
-    },
-    source: (name) => ({ file: 'src/multi-paxos/actions.ts', name }),
-  };
-}
-
-// With snapshots.
-
-export type SnapshotVariable = Variable | 'snapshot' | 'copies';
-type ObservedSnapshots = snapshots.ObservedSnapshots;
-export type ObservedMembers = Observed<System<MultiPaxosState, members.Message>, MultiPaxosHistory>;
-
-/** The constants of MultiPaxosSnapshots.tla. */
-export function snapshotsConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
-  const config = multiPaxosConfig(constant);
-  return { ...config, bounds: { ...config.bounds, compacting: asNames(constant('Compacting')) } };
-}
-
-/** The variables of MultiPaxosSnapshots.tla, also where members change. */
-export function snapshotsVariables(
-  t: Tla,
-  config: MultiPaxosModelConfig,
-): Refinement<ObservedMembers, snapshots.Action, SnapshotVariable>['variables'] {
-  const v = values(t);
-  const msg = message(t, v);
-  const machine = t.cached((x: readonly string[]) => t.seq(x.map(t.model)));
-  const snapshot = (p: MultiPaxosState): TlaValue =>
-    t.record({ slot: t.int(code.Base(p)), machine: machine(p.snapshot?.machine ?? none()) });
-  const copy = t.cached((m: snapshots.SnapshotMessage) =>
-    t.record({ to: t.model(m.to), from: t.model(m.from), slot: t.int(m.slot), machine: machine(m.machine) }),
-  );
-  return {
-    ...sharedVariables(t, v, config),
-    msgs: ofPart(networkOf, (network) => t.set(network.flatMap((m) => (m.type === 'Snapshot' ? [] : [msg(m)])))),
-    snapshot: ofPart(processesOf, (all) => t.fn(config.replicas, (i) => snapshot(at(all, i)))),
-    copies: ofPart(networkOf, (network) => t.set(network.flatMap((m) => (m.type === 'Snapshot' ? [copy(m)] : [])))),
-  };
-}
-
-/** The step of MultiPaxosSnapshots.tla that an action is. It has one name for all that have nothing to do with snapshots. */
-export function snapshotsSpecStep(t: Tla, config: MultiPaxosModelConfig, a: snapshots.Action): SpecStep {
-  switch (a.type) {
-    case 'Phase1b':
-      return { ...multiPaxosSpecStep(t, a), name: 'Phase1bSinceBase' };
-    case 'TakeSnapshot':
-      return { name: a.type, parameters: [t.model(a.i)] };
-    case 'SendSnapshot':
-      return { name: a.type, parameters: [t.model(a.i), t.model(code.sender(config, a.m) ?? 'None')] };
-    case 'InstallSnapshot':
-      return { name: a.type, parameters: [t.model(a.i), t.model(a.m.from)] };
-    default:
-      return { name: 'Otherwise', parameters: [] };
-  }
-}
-
-export const snapshotsModels: readonly BoundModel[] = [
-  { name: 'small', config: 'models/MCMultiPaxosSnapshots_small.cfg', size: 'small' },
-  { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
-  { name: 'asks', config: 'models/MCMultiPaxosSnapshots_asks.cfg', size: 'default' },
-  { name: 'misses', config: 'models/MCMultiPaxosSnapshots_misses.cfg', size: 'default' },
-  { name: 'reads', config: 'models/MCMultiPaxosSnapshots_reads.cfg', size: 'default' },
-  { name: 'slots', config: 'models/MCMultiPaxosSnapshots_slots.cfg', size: 'default' },
-];
-
-/** An action, by the name that the specification has for it. */
-interface Named {
-  readonly type: 'Phase1bSinceBase' | 'TakeSnapshot' | 'SendSnapshot' | 'InstallSnapshot' | 'Otherwise';
-  readonly action: snapshots.Action;
-}
-
-function nameOf({ type }: snapshots.Action): Named['type'] {
-  if (type === 'Phase1b') return 'Phase1bSinceBase';
-  return type === 'TakeSnapshot' || type === 'SendSnapshot' || type === 'InstallSnapshot' ? type : 'Otherwise';
-}
-
-/** A binding of MultiPaxos with snapshots; `own` is the module with the code to check, which the mutation runner replaces by a mutant. */
-export function snapshotsBinding(own: typeof code = code): Binding<ObservedSnapshots, Named, SnapshotVariable> {
-  return {
-    protocol: 'multi-paxos',
-    part: 'snapshots',
-    spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
-    models: snapshotsModels,
-    code: (constant): Model<ObservedSnapshots, Named> => {
-      const config = snapshotsConfig(constant);
-      const system = observed(rememberingModel(own.snapshots.multiPaxos, config), code.snapshots.multiPaxosObserver(config));
-      const named = kept((action: snapshots.Action): Named => ({ type: nameOf(action), action }));
       return {
-        init: () => system.init(),
-        actions: (s) => [...system.actions(s)].map(named),
-        next: (s, { action }) => system.next(s, action),
+        variables: multiPaxosVariables(t, config),
+        actions: actions(multiPaxosSpecStep(t, config)),
+        helpers: multiPaxosHelpers(t, config, { ...code, ...overrides }),
       };
     },
-    refinement: (t, constant) => {
-      const config = snapshotsConfig(constant);
-      const step = ({ action }: Named): readonly SpecStep[] => [snapshotsSpecStep(t, config, action)];
-      return {
-        variables: snapshotsVariables(t, config),
-        actions: { Phase1bSinceBase: step, TakeSnapshot: step, SendSnapshot: step, InstallSnapshot: step, Otherwise: step },
-      };
-    },
-    source: (type) => {
-      const name = type === 'Phase1bSinceBase' ? 'Phase1b' : type;
-      return { file: `src/multi-paxos/${/Snapshot$/.test(name) ? 'snapshots' : 'actions'}.ts`, name };
-    },
+    source: (name) => ({ file: fileOf(name), name }),
   };
 }

@@ -1,4 +1,4 @@
-/** Bugs that implementations of changes of members could have, as changes to src/multi-paxos. */
+/** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
 import {
   type AnySubject,
   anySubject,
@@ -9,11 +9,12 @@ import {
   type Mutant,
   type Story,
 } from '../../mutation/catalogue.ts';
-import { membersBinding, membersModels, membersStepBinding } from './members.ts';
+import type { Overrides } from './binding.ts';
+import { membersBinding, membersModels } from './members.ts';
+import { membersStepBinding } from './members-step.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
 const LOG = 'src/multi-paxos/log.ts';
-const PROPOSALS = 'src/multi-paxos/proposals.ts';
 
 /** A model of MultiPaxosMembers.tla with the same mistake. */
 function story(name: string): Story {
@@ -50,7 +51,7 @@ const mutants: readonly Mutant[] = [
     title: 'a new leader proposes again all that was reported',
     why: 'It does not know who votes in the later slots, so nobody there may have promised.',
     breaks: 'VotersAgree',
-    file: PROPOSALS,
+    file: LOG,
     in: 'LastAgain',
     find: 'Math.min(s.commit + c.alpha, Math.max(reported, before ?? 0))',
     replace: 'Math.max(reported, before ?? 0)',
@@ -110,8 +111,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'VotersHaveLearned',
     file: ACTIONS,
     in: 'HandleHeartbeatReply',
-    find: 'withAnswer(confirmed, m.from, m.missing === 0)',
-    replace: 'withAnswer(confirmed, m.from, m.missing >= 0)',
+    find: 'm.from, m.missing === 0',
+    replace: 'm.from, m.missing >= 0',
     model: 'leaders',
     story: story('AnyReply'),
   },
@@ -120,7 +121,7 @@ const mutants: readonly Mutant[] = [
     title: 'the old voters confirm a read',
     why: 'Those who vote now may have another leader, and may have committed more.',
     breaks: 'ReadsAreLinearizable',
-    file: ACTIONS,
+    file: 'src/multi-paxos/reads.ts',
     in: 'AnswerReads',
     guard: 'IsQuorum(c, acks, voters)',
     condition: '!IsQuorum(c, acks, c.voters)',
@@ -142,23 +143,19 @@ const mutants: readonly Mutant[] = [
 ];
 
 async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/multi-paxos/index.ts')>();
+  const mutated = await load<Overrides>();
   return anySubject({
     mutant: membersBinding(mutated),
     original: membersBinding(),
     limits: { states: 10_000, walks: 0, steps: 0 },
-    // What these mistakes break the stories tell: the properties of MultiPaxos.tla have one set of voters.
+    // The code's invariants assume fixed voters, so the bug models in `story` show which property each mutant violates.
     properties: () => ({ states: {}, steps: {} }),
   });
 }
 
 const members: Bound = { protocol: 'multi-paxos/members', spec: membersBinding().spec, models: membersModels, subject };
 
-/** The same as it runs. */
-const step = boundByModels('multi-paxos/members/step', membersStepBinding);
+export const membersBounds: readonly Bound[] = [members, boundByModels('multi-paxos/members/step', membersStepBinding)];
 
-/** The code of MultiPaxos where members change. */
-export const membersBounds: readonly Bound[] = [members, step];
-
-/** The mutants W1 to W10 of MultiPaxos with changes of members, of which W10 is the control. */
+/** The mutants W1 to W10 of MultiPaxos with membership changes. W10 is the control. */
 export const multiPaxosMembersMutants: Catalogue = { ...members, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };

@@ -1,38 +1,38 @@
-/** Bugs that implementations of MultiPaxos had, or could have, as changes to src/multi-paxos. */
+/** Plausible bugs in an implementation of MultiPaxos, as edits to src/multi-paxos. */
 import { mapValues } from '../../../src/core/index.ts';
-import { snapshots as code, invariants, type ObservedMultiPaxos, stepProperties } from '../../../src/multi-paxos/index.ts';
+import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
 import {
   type AnySubject,
   anySubject,
-  type Bound,
   boundByModels,
   type Catalogue,
   type LoadModule,
   type Mutant,
   type Story,
 } from '../../mutation/catalogue.ts';
-import { multiPaxosBinding, multiPaxosConfig, multiPaxosModels, snapshotsBinding, snapshotsConfig, snapshotsModels } from './binding.ts';
+import { multiPaxosBinding, multiPaxosConfig, multiPaxosModels, type Overrides } from './binding.ts';
 import { membersBounds } from './mutants-members.ts';
-import { multiPaxosStepBinding, snapshotsStepBinding } from './step.ts';
+import { snapshotsBounds } from './mutants-snapshots.ts';
+import { multiPaxosStepBinding } from './step.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
-const PROPOSALS = 'src/multi-paxos/proposals.ts';
+const READS = 'src/multi-paxos/reads.ts';
 const LOG = 'src/multi-paxos/log.ts';
 const PROTOCOL = 'src/multi-paxos/protocol.ts';
 
-/** A model in which the specification, with the same mistake put in, violates the property. */
+/** A model of the specification that contains the same bug, and shows which property it violates. */
 function bugStory(name: string): Story {
   return { spec: 'spec/multi-paxos/MCMultiPaxosBug.tla', config: `spec/multi-paxos/bugs/MultiPaxos_${name}_bug.cfg` };
 }
 
-/** The bugs of Paxos, where they can be made here, with their numbers: X1 is M1. */
+/** The mutants of single-decree Paxos, adapted to MultiPaxos. M1 corresponds to X1, and so on. */
 const paxos: readonly Mutant[] = [
   {
     id: 'M1',
     title: 'propose a no-op despite promises',
     why: 'The new leader fills all undecided slots with no-ops, even those in which a promise reports a vote (X1).',
     breaks: 'Agreement',
-    file: PROPOSALS,
+    file: ACTIONS,
     in: 'Proposal',
     find: 'VoteAt(s.best, slot - Base(s)).val ?? NoOp',
     replace: 'slot > 0 ? NoOp : (VoteAt(s.best, slot - Base(s)).val ?? NoOp)',
@@ -163,7 +163,7 @@ const paxos: readonly Mutant[] = [
   },
 ];
 
-/** The bugs that a log has and one decision has not. */
+/** Bugs that need more than one slot. */
 const log: readonly Mutant[] = [
   {
     id: 'M13',
@@ -247,14 +247,13 @@ const log: readonly Mutant[] = [
   },
 ];
 
-/** Reads. */
 const reads: readonly Mutant[] = [
   {
     id: 'M20',
     title: 'a read at what the leader knows to be committed',
     why: 'A new leader does not know yet what its predecessor committed, so its answer to a read may lack that.',
     breaks: 'ReadsAreLinearizable',
-    file: ACTIONS,
+    file: READS,
     in: 'ClientRead',
     find: 'LastSlot(s)',
     replace: 's.commit',
@@ -265,7 +264,7 @@ const reads: readonly Mutant[] = [
     title: 'a read without confirming leadership',
     why: 'The leader answers from its own state, although another one may have taken over and committed more (C4).',
     breaks: 'ReadsAreLinearizable',
-    file: ACTIONS,
+    file: READS,
     in: 'AnswerReads',
     guard: 'IsQuorum(c, acks, voters)',
     condition: 'acks.length === 0',
@@ -284,9 +283,9 @@ const reads: readonly Mutant[] = [
   },
 ];
 
-/** What is loaded is a copy of src/multi-paxos/index.ts but for a change, bound as that is. */
+/** Binds a mutated copy of src/multi-paxos/index.ts. */
 async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/multi-paxos/index.ts')>();
+  const mutated = await load<Overrides>();
   return anySubject({
     mutant: multiPaxosBinding(mutated.multiPaxos),
     original: multiPaxosBinding(),
@@ -301,132 +300,8 @@ async function subject(load: LoadModule): Promise<AnySubject> {
   });
 }
 
-/** The code of a running server. Its steps are several of the specification, and what goes wrong in them is nothing that a property names. */
-const step = boundByModels('multi-paxos/step', (own?: typeof import('../../../src/multi-paxos/index.ts')) =>
-  multiPaxosStepBinding(own?.multiPaxosStep, own),
-);
-
-const SNAPSHOTS = 'src/multi-paxos/snapshots.ts';
-
-/** A model of MultiPaxosSnapshots.tla with the same mistake. */
-function snapshotStory(name: string): Story {
-  return { spec: 'spec/multi-paxos/MCMultiPaxosSnapshotsBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosSnapshots_${name}_bug.cfg` };
-}
-
-/** Snapshots. */
-const ofSnapshots: readonly Mutant[] = [
-  {
-    id: 'N1',
-    title: 'a promise about slots that were forgotten',
-    why: 'The replica reports only the votes that it still has. To the new leader, the other slots look empty.',
-    breaks: 'Agreement',
-    file: ACTIONS,
-    in: 'Phase1b',
-    guard: 'm.first <= Base(s)',
-    also: [{ file: ACTIONS, in: 'Phase1b', find: 'm.first - Base(s) - 1', replace: 'Math.max(0, m.first - Base(s) - 1)' }],
-    model: 'asks',
-    story: snapshotStory('Agreement'),
-  },
-  {
-    id: 'N2',
-    title: 'a snapshot of all that was accepted',
-    why: 'The replica treats its votes as decisions, and forgets them.',
-    breaks: 'Agreement',
-    file: SNAPSHOTS,
-    in: 'TakeSnapshot',
-    find: 'Forget(s, s.commit)',
-    replace: 'none()',
-    model: 'slots',
-    story: snapshotStory('ForgetsAll'),
-  },
-  {
-    id: 'N3',
-    title: 'the machine begins anew with each snapshot',
-    why: 'The second snapshot has only the commands since the first.',
-    breaks: 'SnapshotsAreTrue',
-    file: SNAPSHOTS,
-    in: 'MachineAt',
-    find: 'machine = [...(s.snapshot?.machine ?? [])]',
-    replace: 'machine: Value[] = []',
-    model: 'slots',
-    story: snapshotStory('SnapshotsAreTrue'),
-  },
-  {
-    id: 'N4',
-    title: 'an old snapshot is installed',
-    why: 'It arrives when its receiver knows more, and removes that.',
-    breaks: 'MonotonicCommit',
-    file: SNAPSHOTS,
-    in: 'InstallSnapshot',
-    guard: 'slot <= s.commit',
-    model: 'slots',
-    story: snapshotStory('InstallOld'),
-  },
-  {
-    id: 'N5',
-    title: 'a forgotten slot is remembered again',
-    why: 'The replica is asked again to accept an old decision, and puts it at the start of its log.',
-    breaks: '',
-    file: ACTIONS,
-    in: 'Phase2b',
-    find: 'm.slot <= Base(s) ? s.votes :',
-    replace: '',
-    model: 'asks',
-  },
-  {
-    id: 'N6',
-    title: 'the snapshot is not durable',
-    why: 'After a crash, the replica has neither the forgotten slots nor the snapshot that replaces them.',
-    breaks: 'CommittedIsDurable',
-    file: PROTOCOL,
-    in: 'sharedDurable',
-    find: ', ...(s.snapshot && { snapshot: s.snapshot })',
-    replace: '',
-    model: 'crash',
-  },
-  {
-    id: 'N7',
-    title: 'the order of the guards',
-    why: 'A control: a leader needs no snapshot, in either order.',
-    breaks: '',
-    file: SNAPSHOTS,
-    in: 'InstallSnapshot',
-    find: "if (s.phase === 'lead') return undefined; if (slot <= s.commit) return undefined;",
-    replace: "if (slot <= s.commit) return undefined;\n  if (s.phase === 'lead') return undefined;",
-    model: 'small',
-    control: true,
-  },
-];
-
-/** The code of a replica that takes snapshots. */
-const snapshots: Bound = {
-  protocol: 'multi-paxos/snapshots',
-  spec: snapshotsBinding().spec,
-  models: snapshotsModels,
-  async subject(load) {
-    const mutated = await load<typeof import('../../../src/multi-paxos/index.ts')>();
-    return anySubject({
-      mutant: snapshotsBinding(mutated),
-      original: snapshotsBinding(),
-      limits: { states: 10_000, walks: 0, steps: 0 },
-      properties: (constant) => {
-        const c = snapshotsConfig(constant);
-        // Of snapshots the properties of MultiPaxos.tla know nothing.
-        const without = (s: code.ObservedSnapshots): ObservedMultiPaxos => ({
-          ...s,
-          network: s.network.flatMap((m) => (m.type === 'Snapshot' ? [] : [m])),
-        });
-        return {
-          states: { ...mapValues(invariants, (holds) => (s: code.ObservedSnapshots) => holds(c, without(s))), ...code.invariants },
-          steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, without(s), without(t))),
-        };
-      },
-    });
-  },
-};
-
-/** The same as it runs. */
-const snapshotsStep = boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding);
+/** Running replicas are judged by their models alone, because no property describes a skipped step. */
+const step = boundByModels('multi-paxos/step', (own?: Overrides) => multiPaxosStepBinding(own?.multiPaxosStep, own));
 
 /** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */
 export const multiPaxosMutants: Catalogue = {
@@ -436,13 +311,5 @@ export const multiPaxosMutants: Catalogue = {
   models: multiPaxosModels,
   mutants: [...paxos, ...log, ...reads],
   subject,
-  others: [step, snapshots, snapshotsStep, ...membersBounds],
-};
-
-/** The mutants N1 to N7 of MultiPaxos with snapshots, of which N7 is the control. */
-export const multiPaxosSnapshotsMutants: Catalogue = {
-  ...snapshots,
-  entry: 'src/multi-paxos/index.ts',
-  mutants: ofSnapshots,
-  beside: 'multi-paxos',
+  others: [step, ...snapshotsBounds, ...membersBounds],
 };

@@ -1,75 +1,80 @@
 /**
- * MultiPaxos as it runs: spec/multi-paxos/MultiPaxos.tla and src/multi-paxos/step.ts. Each event is several actions of the specification,
- * one after another; which ones, the code says itself.
+ * Binds running replicas (src/multi-paxos/step.ts) to MultiPaxos.tla. Each event corresponds to a sequence of the specification's actions,
+ * which the code reports through `plan`.
  */
-import { at, type Model, mapOf } from '../../../src/core/index.ts';
-import * as code from '../../../src/multi-paxos/index.ts';
-import {
-  delivery,
-  isBetweenReplicas,
-  type MultiPaxosAction,
-  type MultiPaxosEvent,
-  type MultiPaxosMessage,
-  type MultiPaxosState,
-  type MultiPaxosStepAction,
-  multiPaxosStep,
-  type ObservedMultiPaxos,
-  type snapshots,
+import { at, mapOf } from '../../../src/core/index.ts';
+import type {
+  MultiPaxosEvent,
+  MultiPaxosHistory,
+  MultiPaxosMessage,
+  MultiPaxosModelConfig,
+  MultiPaxosState,
+  MultiPaxosStepAction,
+  ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
+import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../lockstep/binding.ts';
-import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import {
+  excluding,
   multiPaxosConfig,
-  multiPaxosDefinitions,
+  multiPaxosHelpers,
   multiPaxosSpecStep,
   multiPaxosVariables,
-  type SnapshotVariable,
-  snapshotsConfig,
-  snapshotsSpecStep,
-  snapshotsVariables,
+  type Overrides,
+  type ToSpecStep,
 } from './binding.ts';
 import type { Variable } from './generated.ts';
 
-/** Whoever begins to lead, or commits, sends a heartbeat; so these models allow for more of them. */
+/** These models allow more heartbeats than the others, because a running replica sends one whenever it becomes the leader or commits. */
 const models: readonly BoundModel[] = [
   { name: 'pair', config: 'models/MCMultiPaxos_step.cfg', size: 'default' },
   { name: 'slots', config: 'models/MCMultiPaxos_step_slots.cfg', size: 'large' },
 ];
 
-type Table = Refinement<ObservedMultiPaxos, MultiPaxosStepAction, Variable>;
-type Owed = OwedStep<ObservedMultiPaxos>;
+/** The events that only MultiPaxosMembers.tla covers. */
+export const MEMBERSHIP_EVENTS = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters'] as const;
 
-function steps(t: Tla, config: ReturnType<typeof multiPaxosConfig>, own: typeof code): Table['actions'] {
-  const planned = (a: { readonly i: string } & MultiPaxosEvent, from: ObservedMultiPaxos): readonly SpecStep[] =>
-    own.plan(config, a.i, at(from.processes, a.i), a).map((input) => multiPaxosSpecStep(t, { ...input, i: a.i }));
+/** An event that MultiPaxos.tla covers. */
+type CoreEvent = Exclude<MultiPaxosStepAction, { readonly type: 'TakeSnapshot' | (typeof MEMBERSHIP_EVENTS)[number] }>;
+type Table = Refinement<ObservedMultiPaxos, CoreEvent, Variable>;
+type Planned = (a: { readonly i: string } & MultiPaxosEvent, from: ObservedMultiPaxos) => readonly SpecStep[];
+
+/** Maps an event to the steps of the specification that the code says it takes. */
+export function plannedSteps(config: MultiPaxosModelConfig, own: typeof code, specStep: ToSpecStep): Planned {
+  return (a, from) => own.plan(config, a.i, at(from.processes, a.i), a).map((input) => specStep({ ...input, i: a.i }));
+}
+
+/** The rows of the action table that all three specifications share. */
+export function coreEvents(planned: Planned, specStep: ToSpecStep): Table['actions'] {
   return {
     Receive: planned,
     ElectionTimeout: planned,
     HeartbeatTimeout: planned,
     ClientRequest: planned,
     ClientRead: planned,
-    Restart: (a) => [multiPaxosSpecStep(t, a)],
+    Restart: (a) => [specStep(a)],
   };
 }
 
 /**
- * What a replica owes at an event. The specification says what it may do, and never that it has to. A running one does what the event asks for, and
- * then all that nothing else would make it do: a leader that knows more than it has told the others tells them.
+ * The steps that a replica must take for an event, although the specification only allows them. The replica must take the action that the
+ * event asks for, and then every action that no later event would trigger.
  */
-function debts(t: Tla, config: ReturnType<typeof multiPaxosConfig>): NonNullable<Table['owed']> {
-  const specStep = (a: MultiPaxosAction): SpecStep => multiPaxosSpecStep(t, a);
-  const settled = mapOf(config.replicas, (i) =>
+function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<Table['owed']> {
+  const followUps = mapOf(config.replicas, (i) =>
     (['BecomeLeader', 'Commit', 'Heartbeat', 'AnswerReads'] as const).map((type) => specStep({ type, i })),
   );
-  const asked = (a: MultiPaxosStepAction, to: ObservedMultiPaxos): readonly Owed[] => {
+  const asked = (a: CoreEvent, to: ObservedMultiPaxos): readonly OwedStep<ObservedMultiPaxos>[] => {
     const { i } = a;
     switch (a.type) {
       case 'Receive':
-        // Of all messages only this one has come.
-        return isBetweenReplicas(config, a.m) ? [{ ...once(specStep({ ...delivery(a.m), i })), in: { ...to, network: [a.m] } }] : [];
+        // The replica has received only this message, so the others are removed from the network.
+        return code.isBetweenReplicas(config, a.m)
+          ? [{ ...once(specStep({ ...code.delivery(a.m), i })), in: { ...to, network: [a.m] } }]
+          : [];
       case 'ElectionTimeout':
         return [once(specStep({ type: 'Phase1a', i }))];
       case 'HeartbeatTimeout':
@@ -80,103 +85,49 @@ function debts(t: Tla, config: ReturnType<typeof multiPaxosConfig>): NonNullable
         return [once(specStep(a))];
     }
   };
-  return (a, to) => [...asked(a, to), ...at(settled, a.i)];
+  return (a, to) => [...asked(a, to), ...at(followUps, a.i)];
 }
 
-/** A request so far after the end of the log that the gap would take all memory. */
+/** A request that is more than `MAX_GAP` slots beyond the end of the log. */
 function farAhead(to: string, { maxBal, votes }: MultiPaxosState): MultiPaxosMessage {
   return { type: '2a', to, bal: maxBal + 1, slot: votes.length + 1_000_001, val: { type: 'noop' } };
 }
 
-/** A binding of MultiPaxos's events; `assembly` is the code to check, and `own` the module that it is of, which says what it does: a mutant replaces both. */
+/** The binding of running replicas. The mutation runner passes a mutated `assembly`, and the module that contains it. */
 export function multiPaxosStepBinding(
-  assembly: typeof multiPaxosStep = multiPaxosStep,
-  own: typeof code = code,
-): Binding<ObservedMultiPaxos, MultiPaxosStepAction, Variable> {
+  assembly: typeof code.multiPaxosStep = code.multiPaxosStep,
+  overrides: Overrides = {},
+): Binding<ObservedMultiPaxos, CoreEvent, Variable> {
+  const own = { ...code, ...overrides };
+  const core = excluding(assembly, ['TakeSnapshot', ...MEMBERSHIP_EVENTS]);
   return {
     protocol: 'multi-paxos',
     part: 'step',
     relation: 'refines',
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     models,
-    code: (constant): Model<ObservedMultiPaxos, MultiPaxosStepAction> => {
+    code: (constant) => {
       const config = multiPaxosConfig(constant);
-      return observed(rememberingModel(assembly, config), own.multiPaxosStepObserver(config));
+      return observed<MultiPaxosState, MultiPaxosMessage, CoreEvent, MultiPaxosHistory>(
+        rememberingModel(core, config),
+        own.multiPaxosStepObserver(config),
+      );
     },
     refinement: (t, constant): Table => {
       const config = multiPaxosConfig(constant);
+      const specStep = multiPaxosSpecStep(t, config);
       return {
         variables: multiPaxosVariables(t, config),
-        actions: steps(t, config, own),
-        owed: debts(t, config),
+        actions: coreEvents(plannedSteps(config, own, specStep), specStep),
+        owed: owedSteps(config, specStep),
         strangers: strangersOf(
           config.replicas,
           (to, from, { maxBal }): MultiPaxosMessage => ({ type: '1b', to, from, bal: maxBal, first: 1, votes: [] }),
           farAhead,
         ),
-        helpers: multiPaxosDefinitions(t, config, own),
+        helpers: multiPaxosHelpers(t, config, own),
       };
     },
     source: () => ({ file: 'src/multi-paxos/step.ts', name: 'step' }),
-  };
-}
-
-type ObservedSnapshots = snapshots.ObservedSnapshots;
-
-/** The events of replicas with snapshots: spec/multi-paxos/MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts. */
-export function snapshotsStepBinding(own: typeof code = code): Binding<ObservedSnapshots, snapshots.StepAction, SnapshotVariable> {
-  return {
-    protocol: 'multi-paxos',
-    part: 'snapshots/step',
-    relation: 'refines',
-    spec: 'spec/multi-paxos/MCMultiPaxosSnapshots.tla',
-    models: [
-      { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
-      { name: 'again', config: 'models/MCMultiPaxosSnapshots_step.cfg', size: 'default' },
-    ],
-    code: (constant): Model<ObservedSnapshots, snapshots.StepAction> => {
-      const config = snapshotsConfig(constant);
-      return observed(rememberingModel(own.snapshots.multiPaxosStep, config), own.snapshots.multiPaxosStepObserver(config));
-    },
-    refinement: (t, constant) => {
-      const config = snapshotsConfig(constant);
-      const specStep = (a: snapshots.Action): SpecStep => snapshotsSpecStep(t, config, a);
-      const planned = (a: { readonly i: string } & snapshots.Event, from: ObservedSnapshots): readonly SpecStep[] =>
-        own.snapshots.plan(config, a.i, at(from.processes, a.i), a).map((input) => specStep({ ...input, i: a.i }));
-      return {
-        variables: snapshotsVariables(t, config),
-        actions: {
-          Receive: planned,
-          ElectionTimeout: planned,
-          HeartbeatTimeout: planned,
-          ClientRequest: planned,
-          ClientRead: planned,
-          TakeSnapshot: planned,
-          Restart: (a) => [specStep(a)],
-        },
-        // Whoever is asked promises, or sends its snapshot; and whoever gets one that is of use installs it.
-        owed: (a, to) => {
-          if (a.type === 'TakeSnapshot') return [once(specStep({ type: a.type, i: a.i }))];
-          if (a.type !== 'Receive') return [];
-          const steps = code.snapshots.delivered(config, a.m).map((input) => specStep({ ...input, i: a.i }));
-          const due = steps.filter(({ name }) => name !== 'Otherwise');
-          return due.map((step) => ({ ...once(step), in: { ...to, network: [a.m] } }));
-        },
-        strangers: strangersOf(
-          config.replicas,
-          (to, from, { commit }): snapshots.Message => ({ type: 'Snapshot', to, from, slot: commit + 1, machine: [] }),
-        ),
-        properties: {
-          /** A snapshot is a reason to ask for promises again for whoever was collecting some, and for nobody else. */
-          AsksAgain: (a, to, from) => {
-            if (a.type !== 'Receive' || a.m.type !== 'Snapshot') return true;
-            const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
-            const mayAsk = code.actions.Phase1a(config, a.i, before) !== undefined;
-            return after.maxBal > before.maxBal === (before.phase === 'prepare' && a.m.slot > before.commit && mayAsk);
-          },
-        },
-      };
-    },
-    source: () => ({ file: 'src/multi-paxos/snapshots.ts', name: 'step' }),
   };
 }

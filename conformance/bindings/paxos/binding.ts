@@ -1,4 +1,4 @@
-/** Paxos: spec/paxos/Paxos.tla and src/paxos, variable by variable and action by action. */
+/** Binds spec/paxos/Paxos.tla to src/paxos, variable by variable and action by action. */
 import type { Model } from '../../../src/core/index.ts';
 import {
   type AcceptorState,
@@ -16,10 +16,10 @@ import { rememberingModel } from '../../system/model.ts';
 import { processesOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+/** The table is total, so it does not compile if it lacks a variable or an action of the specification. */
 type Table = Refinement<PaxosSystem, PaxosAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the configuration of the code from the constants of the specification. */
 export function paxosConfig(constant: (name: string) => Plain): PaxosModelConfig {
   return {
     proposers: asNames(constant('Proposer')),
@@ -34,7 +34,7 @@ export function paxosConfig(constant: (name: string) => Plain): PaxosModelConfig
   };
 }
 
-/** A message as the record of the specification. */
+/** Converts a message to a record of the specification. */
 function message(t: Tla): (m: PaxosMessage) => TlaValue {
   const value = (v: string | undefined): TlaValue => t.model(v ?? 'None');
   return t.cached((m) => {
@@ -56,7 +56,7 @@ function message(t: Tla): (m: PaxosMessage) => TlaValue {
 type Processes = PaxosSystem['processes'];
 
 function wrongRole(name: string, role: string): never {
-  throw new Error(`${name} is no ${role}`);
+  throw new Error(`${name} does not have the role ${role}`);
 }
 
 function proposer(all: Processes, name: string): ProposerState {
@@ -78,7 +78,7 @@ function refinement(t: Tla, config: PaxosModelConfig): Table {
   const msg = message(t);
   const set = t.cached((ms: readonly PaxosMessage[]) => t.set(ms.map(msg)));
   const value = (v: string | undefined): TlaValue => t.model(v ?? 'None');
-  /** The function over the processes of a role that the specification has for one of their fields. */
+  /** A variable that maps each process of one role to a field of its state. */
   const field = <P>(
     who: readonly string[],
     process: (all: Processes, name: string) => P,
@@ -110,7 +110,7 @@ function refinement(t: Tla, config: PaxosModelConfig): Table {
   };
 }
 
-/** A binding of Paxos; `assembly` is the code to check, which the mutation runner replaces by a mutant. */
+/** The binding of Paxos. The mutation runner passes a mutated `assembly`. */
 export function paxosBinding(assembly: typeof paxos = paxos): Binding<PaxosSystem, PaxosAction, Variable> {
   return {
     protocol: 'paxos',

@@ -6,7 +6,7 @@ export const paxosKnown: Readonly<Record<string, KnownMutants>> = {
   paxos: {
     equivalent: [
       {
-        id: 'AcceptedBy-no-operand-g1vlo',
+        id: 'AcceptedBy-no-operand-lindv',
         reason: 'Of the other messages only a 2a has a value, and that names no acceptor: it adds nobody to a quorum.',
       },
       {

@@ -1,4 +1,4 @@
-/** Bugs that implementations of Paxos had, or could have, as changes to src/paxos. */
+/** Plausible bugs in an implementation of Paxos, as edits to src/paxos. */
 import { mapValues } from '../../../src/core/index.ts';
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
 import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant } from '../../mutation/catalogue.ts';
@@ -6,7 +6,7 @@ import { paxosBinding, paxosConfig } from './binding.ts';
 
 const ACTIONS = 'src/paxos/actions.ts';
 const PROTOCOL = 'src/paxos/protocol.ts';
-const QUORUM = 'src/paxos/types.ts';
+const QUORUM = 'src/paxos/log.ts';
 
 const mutants: readonly Mutant[] = [
   {
@@ -56,8 +56,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'Agreement',
     file: PROTOCOL,
     in: 'durable',
-    find: 'return s;',
-    replace: 'return { ...s, maxBal: s.maxVBal };',
+    find: '(acceptor) => acceptor',
+    replace: '(acceptor) => ({ ...acceptor, maxBal: acceptor.maxVBal })',
   },
   {
     id: 'X6',
@@ -66,8 +66,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'OneValuePerBallot',
     file: PROTOCOL,
     in: 'durable',
-    find: 's.bal',
-    replace: 'NO_BALLOT',
+    find: '=> ({ role, bal })',
+    replace: '=> ({ role, bal: NO_BALLOT })',
   },
   {
     id: 'X7',
@@ -76,8 +76,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'Agreement',
     file: ACTIONS,
     in: 'Phase2b',
-    find: 'maxBal: m.bal',
-    replace: 'maxBal: s.maxBal',
+    find: 'next.maxBal = m.bal;',
+    replace: '',
   },
   {
     id: 'X8',
@@ -115,8 +115,8 @@ const mutants: readonly Mutant[] = [
     breaks: 'Agreement',
     file: ACTIONS,
     in: 'Phase1a',
-    find: 'none()',
-    replace: 's.promises',
+    find: 'next.promises = [];',
+    replace: '',
   },
   {
     id: 'X12',
@@ -125,14 +125,14 @@ const mutants: readonly Mutant[] = [
     breaks: 'nothing',
     file: ACTIONS,
     in: 'Learn',
-    find: 's.learned === v ? s : { ...s, learned: v }',
-    replace: '{ ...RestartLearner(), learned: v }',
+    find: 'produce(s,',
+    replace: 'produce(RestartLearner(),',
     model: 'small',
     control: true,
   },
 ];
 
-/** What is loaded is a copy of src/paxos/index.ts but for one change, bound as that is. */
+/** Binds a mutated copy of src/paxos/index.ts. */
 async function subject(load: LoadModule): Promise<AnySubject> {
   const mutated = await load<typeof import('../../../src/paxos/index.ts')>();
   return anySubject({

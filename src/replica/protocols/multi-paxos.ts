@@ -2,66 +2,73 @@ import { asRecord } from '../../core/assert.ts';
 import { compare, none, notCaughtUp, type Taken, whyNoSuccessor } from '../../core/index.ts';
 import {
   Base,
+  decode,
   decodeDurable,
   Electorates,
+  step as handleEvent,
   LastSlot,
+  type MembershipRequest,
   type MultiPaxosConfig,
   type MultiPaxosDurable,
+  type MultiPaxosEvent,
+  type MultiPaxosInput,
+  type MultiPaxosMessage,
   type MultiPaxosState,
-  members,
+  membersAfter,
   Newest,
   Owner,
+  protocol,
   VoteOf,
   VotersAt,
 } from '../../multi-paxos/index.ts';
-import { whyNotNow } from '../../multi-paxos/proposals.ts';
+import { whyNotNow } from '../../multi-paxos/members.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
 import type { NewVoters, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
 
-/** MultiPaxos as the shell runs it: src/multi-paxos/members.ts. */
+/** Adapts src/multi-paxos to the replica loop. */
 
-/** So many slots a leader proposes again at once to a replica that missed them; each has a batch of commands. */
+/** The most slots that a leader resends at once to a replica that is behind. Each slot contains a batch of commands. */
 const MAX_ENTRIES = 16;
 
 /**
- * What a slot decides about members governs the slots from so many later on; so a leader has at most so many open. All servers of a cluster must have the same number
- * here, for ever.
+ * A membership change takes effect this many slots later, which also limits the number of uncommitted slots. The value must be the same on
+ * all servers of a cluster, and must never change.
  */
 export const ALPHA = 32;
 
 const ROLES: Readonly<Record<MultiPaxosState['phase'], Role>> = { idle: 'follower', prepare: 'candidate', lead: 'leader' };
 
-/** Whoever last began a ballot leads, or is about to; but who is idle itself knows that it does not. */
+/** The owner of the highest ballot is assumed to be the leader, unless the owner is this replica and it does not lead. */
 function leaderOf(c: MultiPaxosConfig, self: string, s: MultiPaxosState): string | undefined {
   if (s.phase === 'lead') return self;
   const owner = Owner(c, s.maxBal);
   return owner === self ? undefined : owner;
 }
 
-/** Whoever hears from a leader, or promises something, waits anew; and whoever begins a ballot. */
-function restartsTimer(_: MultiPaxosState, __: MultiPaxosState, taken: readonly members.Input[]): boolean {
-  const reasons: readonly members.Input['type'][] = ['Phase1a', 'Phase1b', 'Phase2b', 'HandleHeartbeat'];
+/** The election timer restarts when the replica starts a ballot, makes a promise, or hears from a leader. */
+function restartsTimer(_: MultiPaxosState, __: MultiPaxosState, taken: readonly MultiPaxosInput[]): boolean {
+  const reasons: readonly MultiPaxosInput['type'][] = ['Phase1a', 'Phase1b', 'Phase2b', 'HandleHeartbeat'];
   return taken.some((input) => reasons.includes(input.type));
 }
 
 /**
- * A leader proposes while it writes its own vote. What it says is that nobody else proposes in its ballot, nor it itself another value; and after a crash it does
- * neither, as long as the ballot is on its disk: the next one that it begins is a higher one.
+ * A leader may send a proposal before its own vote is on disk, if its ballot is already there. After a crash it starts a higher ballot, so
+ * it cannot propose a different value at the old one.
  */
-function leavesEarly(m: members.Message, written: MultiPaxosState | undefined, s: MultiPaxosState): boolean {
+function maySendBeforeWrite(m: MultiPaxosMessage, written: MultiPaxosState | undefined, s: MultiPaxosState): boolean {
   return m.type === '2a' && written?.maxBal === s.maxBal;
 }
 
-/** Does a replica have to tell j anything? All members, and those who vote until a change is in force. */
+/** Whether j needs proposals and heartbeats, because it is a learner or votes in one of the next slots. */
 function isListener(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean {
   return Newest(c, s).learners.includes(j) || Electorates(c, s).some((voters) => voters.includes(j));
 }
 
-function eventOf(event: ReplicaEvent<members.Message> | NewVoters): members.Event | undefined {
+function eventOf(event: ReplicaEvent<MultiPaxosMessage> | NewVoters): MultiPaxosEvent | undefined {
   switch (event.type) {
     case 'TakeSnapshot':
       return { type: event.type, ...(event.machine && { machine: event.machine }) };
-    // To hand over takes one message. There is nothing to abort.
+    // A handover is a single message, so there is nothing to abort.
     case 'AbortTransfer':
       return undefined;
     default:
@@ -70,29 +77,29 @@ function eventOf(event: ReplicaEvent<members.Message> | NewVoters): members.Even
 }
 
 /**
- * What a leader says to everybody goes to the members alone: a message may always be lost. Whoever wants to lead tells everybody, so that one who led, and was removed,
- * hears of it.
+ * Handles an event, and drops proposals and heartbeats to non-members, which is safe because any message may be lost. Prepare requests
+ * still go to every known server, so that a removed leader learns about the new ballot.
  */
 function step(
   c: MultiPaxosConfig,
   self: string,
   s: MultiPaxosState,
-  event: ReplicaEvent<members.Message> | NewVoters,
-): Taken<MultiPaxosState, members.Message, members.Input> {
-  const what = eventOf(event);
-  if (what === undefined) return { state: s, send: none(), taken: none() };
-  const result = members.step(c, self, s, what);
+  event: ReplicaEvent<MultiPaxosMessage> | NewVoters,
+): Taken<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput> {
+  const translated = eventOf(event);
+  if (translated === undefined) return { state: s, send: none(), taken: none() };
+  const result = handleEvent(c, self, s, translated);
   const { state, send } = result;
   if (send.length === 0 || Newest(c, state).voters.length === c.replicas.length) return result;
-  // Whoever has lost its vote hears of that.
-  const isHeard = (m: members.Message): boolean =>
+  // The state before the step counts too, so that a replica is told when it has lost its vote.
+  const isWanted = (m: MultiPaxosMessage): boolean =>
     (m.type !== '2a' && m.type !== 'Heartbeat') || isListener(c, state, m.to) || isListener(c, s, m.to);
-  return send.every(isHeard) ? result : { ...result, send: send.filter(isHeard) };
+  return send.every(isWanted) ? result : { ...result, send: send.filter(isWanted) };
 }
 
-function whyRefused(c: MultiPaxosConfig, self: string, s: MultiPaxosState, change: members.Change): string {
+function whyRefused(c: MultiPaxosConfig, self: string, s: MultiPaxosState, change: MembershipRequest): string {
   if (change.type === 'TransferLeadership') return whyNoSuccessor(self, Newest(c, s).voters, change.j) ?? notCaughtUp(change.j);
-  const wanted = members.changed(c, self, s, change);
+  const wanted = membersAfter(c, self, s, change);
   return typeof wanted === 'string' ? wanted : 'too much is under way';
 }
 
@@ -101,19 +108,19 @@ function roleOf(c: MultiPaxosConfig, self: string, s: MultiPaxosState): Role {
   return s.phase === 'idle' && !votes ? 'learner' : ROLES[s.phase];
 }
 
-/** Those who vote while a change is on its way: until it is decided, and until it is in force. */
+/** The old voters, while a change of voters has not taken effect yet. */
 function outgoing(c: MultiPaxosConfig, s: MultiPaxosState): Pick<View, 'outgoing'> {
   const voters = VotersAt(c, s, s.commit + 1);
   return compare(voters, Newest(c, s, LastSlot(s)).voters) === 0 ? {} : { outgoing: voters };
 }
 
-/** A snapshot takes long to send, and says all that an older one does. */
-function replaceable(m: members.Message): Weight | undefined {
+/** A newer snapshot or heartbeat makes an older one in the send queue unnecessary. */
+function replaceable(m: MultiPaxosMessage): Weight | undefined {
   if (m.type === 'Snapshot') return 'snapshot';
   return m.type === 'Heartbeat' ? 'light' : undefined;
 }
 
-export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, members.Message, members.Input, MultiPaxosDurable> = {
+export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosMessage, MultiPaxosInput, MultiPaxosDurable> = {
   name: 'multi-paxos',
   config: (voters, _, servers, __, acceptQuorum) => ({
     replicas: servers,
@@ -123,23 +130,23 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, members.Mes
     maxEntries: MAX_ENTRIES,
     ...(acceptQuorum !== undefined && { acceptSize: acceptQuorum, prepareSize: voters.length + 1 - acceptQuorum }),
   }),
-  init: members.protocol.init,
-  restart: members.protocol.restart,
+  init: protocol.init,
+  restart: protocol.restart,
   durable: sharedDurable,
-  act: members.protocol.step,
+  act: protocol.step,
   step,
   newVoters: { step, whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) },
   whyRefused: (self, s, event, c) => ('j' in event ? whyRefused(c, self, s, event) : 'it makes no sense'),
   whyUnsettled: (c, _, s) => whyNotNow(c, s),
-  decode: members.decode,
+  decode: decode,
   receiver: (m) => m.to,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
-  leavesEarly,
-  // What was decided up to where is written with the next vote, or with a snapshot: MultiPaxosOnDisk.tla says why that is safe.
+  leavesEarly: maySendBeforeWrite,
+  // `commit` is written only with the next vote, ballot or snapshot. MultiPaxosOnDisk.tla shows that this is safe.
   maySkip: (written, s) => written.votes === s.votes && written.maxBal === s.maxBal && written.snapshot === s.snapshot,
   replaceable,
   mostOpen: ALPHA,
-  // What was decided in that slot the leader knows: it proposes it again to one that asked.
+  // A leader proposes a committed slot again only to a replica that reported it as missing.
   missed: (m, s) => (m.type === '2a' && m.slot <= s.commit ? m.slot : undefined),
   isQuestion: (m) => m.type === 'HeartbeatReply' && m.missing > 0,
   view: (c, self, s) => ({

@@ -1,13 +1,17 @@
-/** What a trace log shows of MultiPaxos: the names of spec/multi-paxos/MultiPaxos.tla, and of TraceMultiPaxos.tla where a variable is long. */
+/** Formats MultiPaxos for trace logs, with the names of MultiPaxos.tla and the abbreviations of TraceMultiPaxos.tla. */
 import { items, type Taken } from '../../core/index.ts';
 import {
   Base,
+  delivered,
   type Entry,
+  isFromRemovedReplica,
   LastSlot,
   type Members,
   type MultiPaxosConfig,
+  type MultiPaxosInput,
+  type MultiPaxosMessage,
   type MultiPaxosState,
-  members,
+  mayRunForElection,
   PlaceOf,
   sender,
   type Vote,
@@ -15,12 +19,12 @@ import {
 import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
-/** Who takes part, as a value of the specification: each voter between commas, and each learner between semicolons. */
+/** Encodes members as one string, with commas around each voter and semicolons around each learner. */
 function shortMembers({ voters, learners }: Members): string {
   return `,${voters.map((name) => `${name},`).join('')}${learners.map((name) => `;${name};`).join('')}`;
 }
 
-/** A command, or the no-op, as a value of the specification. */
+/** Encodes a command or a no-op as a value of the specification. */
 function shortEntry(e: Entry): string {
   if (e.type === 'noop') return 'NoOp';
   return e.members === undefined ? commandId(e.value) : shortMembers(e.members);
@@ -30,8 +34,8 @@ function shortVote(vote: Vote): unknown {
   return { bal: vote.bal, val: vote.val === undefined ? 'Nil' : shortEntry(vote.val) };
 }
 
-/** Without the data of a snapshot, which its slot stands for. */
-function message(m: members.Message): Readonly<Record<string, unknown>> {
+/** A snapshot's data is omitted, because its slot identifies it. */
+function message(m: MultiPaxosMessage): Readonly<Record<string, unknown>> {
   if (m.type === 'Snapshot') {
     const { machine: _, members, ...rest } = m;
     return members === undefined ? rest : { ...rest, members: shortMembers(members) };
@@ -40,7 +44,7 @@ function message(m: members.Message): Readonly<Record<string, unknown>> {
   return m.type === '2a' ? { ...m, val: shortEntry(m.val) } : { ...m };
 }
 
-function parameters(c: MultiPaxosConfig, input: members.Input): Readonly<Record<string, unknown>> {
+function parameters(c: MultiPaxosConfig, input: MultiPaxosInput): Readonly<Record<string, unknown>> {
   switch (input.type) {
     case 'Propose':
       return { v: input.members === undefined ? commandId(input.v) : shortMembers(input.members) };
@@ -66,18 +70,18 @@ function parameters(c: MultiPaxosConfig, input: members.Input): Readonly<Record<
   }
 }
 
-/** A message is handled, a timer has its effect, a request is taken; and a leader knows by each heartbeat what is committed. */
+/** The actions that an event requires, if they are enabled. Trace validation reports a replica that skips one. */
 function due(
   c: MultiPaxosConfig,
   i: string,
-  event: ReplicaEvent<members.Message>,
-  { state }: Taken<MultiPaxosState, members.Message, members.Input>,
-): readonly members.Input[] {
+  event: ReplicaEvent<MultiPaxosMessage>,
+  { state }: Taken<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>,
+): readonly MultiPaxosInput[] {
   switch (event.type) {
     case 'Receive':
-      return event.m.to === i && !members.IsFromOutside(c, state, event.m) ? members.delivered(c, event.m) : [];
+      return event.m.to === i && !isFromRemovedReplica(c, state, event.m) ? delivered(c, event.m) : [];
     case 'ElectionTimeout':
-      return members.MayStand(c, i, state) ? [{ type: 'Phase1a' }] : [];
+      return mayRunForElection(c, i, state) ? [{ type: 'Phase1a' }] : [];
     case 'HeartbeatTimeout':
       return state.phase === 'lead' ? [{ type: 'Commit' }] : [];
     case 'ClientRequest':
@@ -111,8 +115,7 @@ function seen(s: MultiPaxosState): Readonly<Record<string, unknown>> {
   };
 }
 
-/** MultiPaxos as a trace log shows it. */
-export const tracedMultiPaxos: Traced<MultiPaxosConfig, MultiPaxosState, members.Message, members.Input> = {
+export const tracedMultiPaxos: Traced<MultiPaxosConfig, MultiPaxosState, MultiPaxosMessage, MultiPaxosInput> = {
   protocol: 'multi-paxos',
   constants: (c) => ({
     Replica: c.replicas,

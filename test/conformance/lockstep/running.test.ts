@@ -77,9 +77,15 @@ const running: Readonly<Record<string, Running>> = {
       return anyBinding(multiPaxosStepBinding(own.multiPaxosStep, own));
     },
     bugs: [
-      ['commits', 'settle', "take(c, i, { type: 'Commit' })", 'Commit(r1)', 'MCMultiPaxos_step'],
-      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(r1)', 'MCMultiPaxos_step'],
-      ['replies', 'receive', 'take(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
+      ['commits', 'advance', 'andThen(commit, announce)', 'Commit(r1)', 'MCMultiPaxos_step'],
+      [
+        'answers a read',
+        'advance',
+        "takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, s))",
+        'AnswerReads(r1)',
+        'MCMultiPaxos_step',
+      ],
+      ['replies', 'handle', 'takeAndAdvance(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
     ],
   },
 };

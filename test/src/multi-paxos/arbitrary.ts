@@ -88,5 +88,7 @@ export const isMessage: Test = messageOf({
   '2b': { to: isName, from: isName, bal: isNumber, slot: isNumber },
   Heartbeat: { to: isName, bal: isNumber, commit: isNumber, round: isNumber },
   HeartbeatReply: { to: isName, from: isName, bal: isNumber, round: isNumber, missing: isNumber },
+  Snapshot: { to: isName, from: isName, slot: isNumber, machine: list(isText) },
+  HandOver: { to: isName, from: isName, bal: isNumber },
   ReadResponse: { bal: is(0), read: isText, index: isNumber },
 });

@@ -3,40 +3,43 @@ import { describe, expect, it } from 'vitest';
 import {
   actions,
   decodeDurable,
+  type MembershipRequest,
   type MultiPaxosConfig,
   type MultiPaxosState,
-  members,
+  membersAfter,
   Owner,
   PlaceOf,
+  protocol,
+  step,
 } from '../../../src/multi-paxos/index.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const FIRST = NAMES.slice(0, 3);
 const config: MultiPaxosConfig = { replicas: NAMES, order: FIRST, voters: FIRST, alpha: 4 };
-const start = members.protocol.init(config, 'n1');
+const start = protocol.init(config, 'n1');
 
 /** A leader of which all others but the absent ones have said that they miss nothing. */
 function leader(c: MultiPaxosConfig = config, absent: readonly string[] = []): MultiPaxosState {
-  const prepared = members.step(c, 'n1', start, { type: 'ElectionTimeout' }).state;
+  const prepared = step(c, 'n1', start, { type: 'ElectionTimeout' }).state;
   const { maxBal: bal } = prepared;
   const promised = FIRST.slice(1).reduce(
-    (s, from) => members.step(c, 'n1', s, { type: 'Receive', m: { type: '1b', to: 'n1', from, bal, first: 1, votes: [] } }).state,
+    (s, from) => step(c, 'n1', s, { type: 'Receive', m: { type: '1b', to: 'n1', from, bal, first: 1, votes: [] } }).state,
     prepared,
   );
   return NAMES.slice(1)
     .filter((name) => !absent.includes(name))
     .reduce((s, from) => {
       const m = { type: 'HeartbeatReply', to: 'n1', from, bal, round: 0, missing: 0 } as const;
-      return members.step(c, 'n1', s, { type: 'Receive', m }).state;
+      return step(c, 'n1', s, { type: 'Receive', m }).state;
     }, promised);
 }
 
 /** The same after a change that all who are there have accepted. */
-function changedBy(s: MultiPaxosState, change: members.Change): MultiPaxosState {
-  const asked = members.step(config, 'n1', s, change).state;
+function changedBy(s: MultiPaxosState, change: MembershipRequest): MultiPaxosState {
+  const asked = step(config, 'n1', s, change).state;
   return FIRST.slice(1).reduce((state, from) => {
     const m = { type: '2b', to: 'n1', from, bal: s.maxBal, slot: s.commit + 1 } as const;
-    return members.step(config, 'n1', state, { type: 'Receive', m }).state;
+    return step(config, 'n1', state, { type: 'Receive', m }).state;
   }, asked);
 }
 
@@ -59,7 +62,7 @@ describe('ballots', () => {
     const place = PlaceOf(config, 'n4');
     const double = Array.from({ length: 1000 }, (_, n) => `m${n}`).find((name) => PlaceOf(config, name) === place) ?? '';
     const c = { ...config, replicas: [double, ...NAMES] };
-    expect(members.changed(c, 'n1', leader(), { type: 'AddLearner', j: double })).toBe(
+    expect(membersAfter(c, 'n1', leader(), { type: 'AddLearner', j: double })).toBe(
       `${double} would have the same ballots as n4: give it another name`,
     );
   });
@@ -68,31 +71,31 @@ describe('ballots', () => {
 describe('a leader', () => {
   it('gives a vote to learners that miss nothing', () => {
     const learning = changedBy(leader(config, ['n4']), { type: 'AddLearner', j: 'n4' });
-    expect(members.changed(config, 'n1', learning, { type: 'AddServer', j: 'n4' })).toBe('n4 has not caught up');
+    expect(membersAfter(config, 'n1', learning, { type: 'AddServer', j: 'n4' })).toBe('n4 has not caught up');
     const m = { type: 'HeartbeatReply', to: 'n1', from: 'n4', bal: learning.maxBal, round: 0, missing: 0 } as const;
-    const told = members.step(config, 'n1', learning, { type: 'Receive', m }).state;
-    expect(members.changed(config, 'n1', told, { type: 'AddServer', j: 'n4' })).toEqual({ voters: NAMES.slice(0, 4), learners: [] });
+    const told = step(config, 'n1', learning, { type: 'Receive', m }).state;
+    expect(membersAfter(config, 'n1', told, { type: 'AddServer', j: 'n4' })).toEqual({ voters: NAMES.slice(0, 4), learners: [] });
   });
 
   it('begins its next ballot when others vote', () => {
     const s = leader();
     const next = changedBy(s, { type: 'RemoveServer', j: 'n3' });
     expect([next.phase, next.commit, next.maxBal]).toEqual(['prepare', 1, s.maxBal + 3]);
-    expect(members.changed(config, 'n1', { ...next, phase: 'lead', best: [] }, { type: 'AddLearner', j: 'n4' })).toBe(
+    expect(membersAfter(config, 'n1', { ...next, phase: 'lead', best: [] }, { type: 'AddLearner', j: 'n4' })).toBe(
       'the previous change is not in force yet',
     );
   });
 
   it('keeps as many voters as have to accept a command', () => {
     const c = { ...config, acceptSize: 3 };
-    expect(members.changed(c, 'n1', leader(), { type: 'RemoveServer', j: 'n3' })).toBe('3 members have to accept a command');
+    expect(membersAfter(c, 'n1', leader(), { type: 'RemoveServer', j: 'n3' })).toBe('3 members have to accept a command');
   });
 });
 
 describe('a server', () => {
   it('wants to lead only where it votes, or did', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
-    const stands = (i: string, s: MultiPaxosState): boolean => members.step(config, i, s, { type: 'ElectionTimeout' }).taken.length > 0;
+    const stands = (i: string, s: MultiPaxosState): boolean => step(config, i, s, { type: 'ElectionTimeout' }).taken.length > 0;
     expect([stands('n2', start), stands('n4', start), stands('n4', learning), stands('n5', learning)]).toEqual([true, false, false, true]);
   });
 
@@ -100,7 +103,7 @@ describe('a server', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
     const bal = actions.Phase1a(config, 'n5', learning)?.state.maxBal ?? 0;
     const promises = (first: number): boolean =>
-      members.step(config, 'n1', learning, { type: 'Receive', m: { type: '1a', to: 'n1', bal, first } }).taken.length > 0;
+      step(config, 'n1', learning, { type: 'Receive', m: { type: '1a', to: 'n1', bal, first } }).taken.length > 0;
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
@@ -108,7 +111,7 @@ describe('a server', () => {
     const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle', maxBal: 100 } as const;
     const told = (i: string, from: string): number | undefined => {
       const bal = Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
-      const { state } = members.step(config, i, learning, { type: 'Receive', m: { type: '1a', to: i, bal, first: learning.commit + 1 } });
+      const { state } = step(config, i, learning, { type: 'Receive', m: { type: '1a', to: i, bal, first: learning.commit + 1 } });
       return state.maxBal > 100 ? state.maxBal : undefined;
     };
     expect(told('n4', 'n2')).toBeGreaterThan(100);

@@ -13,7 +13,7 @@ import {
   protocol,
   stepProperties,
 } from '../../../src/multi-paxos/index.ts';
-import { delivery, isBetweenReplicas } from '../../../src/multi-paxos/next.ts';
+import { delivery, isBetweenReplicas } from '../../../src/multi-paxos/messages.ts';
 import { observed, systemModel } from '../../../src/system/index.ts';
 import { Stage, startOf } from '../stage.ts';
 

@@ -6,14 +6,18 @@ import { config, model, start } from './models.ts';
 
 const { next, parameters, position } = specification('multi-paxos/MultiPaxos');
 const code = read('src/multi-paxos/actions.ts');
+const reads = read('src/multi-paxos/reads.ts');
 /** The actions that take a message. */
 const handlers = ['Phase1b', 'ReceivePromise', 'Phase2b', 'ReceiveAccepted', 'HandleHeartbeat', 'HandleHeartbeatReply'];
 
 describe('MultiPaxos.tla and src/multi-paxos', () => {
   it('have the same actions in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
-    expect(exported(code)).toEqual(next);
-    expect(Object.keys(actions).sort()).toEqual([...next].sort());
+    const ofReads = exported(reads);
+    expect(ofReads).toEqual(next.filter((name) => ofReads.includes(name)));
+    // ProposeAgain is not an action of Next. It is exported because members.ts uses it too.
+    expect(exported(code).filter((name) => name !== 'ProposeAgain')).toEqual(next.filter((name) => !ofReads.includes(name)));
+    expect(Object.keys(actions).sort()).toEqual([...next, 'ProposeAgain'].sort());
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
@@ -37,6 +41,6 @@ describe('MultiPaxos.tla and src/multi-paxos', () => {
   });
 
   it('each action names its operator and the section of the paper', () => {
-    for (const name of next) expect(code).toMatch(new RegExp(`MultiPaxos!${name}, section \\d`));
+    for (const name of next) expect(code + reads).toMatch(new RegExp(`MultiPaxos!${name}, section \\d`));
   });
 });

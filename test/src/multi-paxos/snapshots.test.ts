@@ -1,6 +1,17 @@
 /** Replicas that forget what was decided, and give others their snapshots. */
 import { describe, expect, it } from 'vitest';
-import { decodeDurable, type MultiPaxosState, snapshots } from '../../../src/multi-paxos/index.ts';
+import {
+  decode,
+  decodeDurable,
+  type MultiPaxosEvent,
+  type MultiPaxosState,
+  multiPaxosSnapshotsStep,
+  multiPaxosStepObserver,
+  type ObservedMultiPaxos,
+  protocol,
+  snapshotInvariants,
+  step,
+} from '../../../src/multi-paxos/index.ts';
 import { observed, systemModel } from '../../../src/system/index.ts';
 import { exported, read, specification } from '../specification.ts';
 import { type Weights, walkUntil } from '../walk.ts';
@@ -12,12 +23,12 @@ class Replicas {
   readonly away: Set<string> = new Set();
 
   at(i: string): MultiPaxosState {
-    return this.states.get(i) ?? snapshots.protocol.init(cluster, i);
+    return this.states.get(i) ?? protocol.init(cluster, i);
   }
 
-  happen(i: string, event: snapshots.Event): void {
+  happen(i: string, event: MultiPaxosEvent): void {
     if (this.away.has(i)) return;
-    const { state, send } = snapshots.step(cluster, i, this.at(i), event);
+    const { state, send } = step(cluster, i, this.at(i), event);
     this.states.set(i, state);
     for (const m of send) if (m.to !== undefined) this.happen(m.to, { type: 'Receive', m });
   }
@@ -67,12 +78,11 @@ describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
 
   it('keep their properties along random walks', () => {
     const c = config();
-    const model = observed(systemModel(snapshots.multiPaxosStep, c), snapshots.multiPaxosStepObserver(c));
-    const without = (s: snapshots.ObservedSnapshots) => ({ ...s, network: s.network.flatMap((m) => (m.type === 'Snapshot' ? [] : [m])) });
+    const model = observed(systemModel(multiPaxosSnapshotsStep, c), multiPaxosStepObserver(c));
     const weights: Weights = { ElectionTimeout: 1, Restart: 1, TakeSnapshot: 3, HeartbeatTimeout: 10, Receive: 200 };
-    const wrong = (s: snapshots.ObservedSnapshots, t: snapshots.ObservedSnapshots): readonly string[] => [
-      ...violated(c, without(s), without(t)),
-      ...Object.entries(snapshots.invariants).flatMap(([name, holds]) => (holds(t) ? [] : [name])),
+    const wrong = (s: ObservedMultiPaxos, t: ObservedMultiPaxos): readonly string[] => [
+      ...violated(c, s, t),
+      ...Object.entries(snapshotInvariants).flatMap(([name, holds]) => (holds(t) ? [] : [name])),
     ];
     const types = ['TakeSnapshot', 'Receive', 'Restart'];
     const fired = walkUntil({ model, weights, violated: wrong, numRuns: 12, steps: 150 }, types, 3);
@@ -83,13 +93,13 @@ describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
 describe('what comes from outside', () => {
   it('is a snapshot, exactly, or nothing', () => {
     const m = { type: 'Snapshot', to: 'r1', from: 'r2', slot: 1, machine: ['x'] };
-    expect(snapshots.decode(m)).toEqual(m);
+    expect(decode(m)).toEqual(m);
     for (const wrong of [
       { ...m, slot: 0 },
       { ...m, machine: [1] },
       { ...m, more: 1 },
     ])
-      expect(snapshots.decode(wrong)).toBeUndefined();
+      expect(decode(wrong)).toBeUndefined();
   });
 
   it('is a replica with a snapshot, or one without, as older versions wrote it', () => {

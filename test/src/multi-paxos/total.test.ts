@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare } from '../../../src/core/index.ts';
 import { decode, type MultiPaxosMessage, type MultiPaxosState, protocol, step } from '../../../src/multi-paxos/index.ts';
-import { delivery } from '../../../src/multi-paxos/next.ts';
+import { delivery } from '../../../src/multi-paxos/messages.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting, anyMessage, anyState, isMessage, isState } from './arbitrary.ts';
 import { cluster } from './models.ts';
@@ -21,7 +21,7 @@ function wrong(before: MultiPaxosState, after: MultiPaxosState, send: readonly M
     'ballots do not go back': after.maxBal >= before.maxBal,
     'commit does not go back': after.commit >= before.commit,
     'a log does not get shorter': after.votes.length >= before.votes.length,
-    'who sends has seen the ballot': send.every((m) => m.bal <= after.maxBal),
+    'who sends has seen the ballot': send.every((m) => m.type === 'Snapshot' || m.bal <= after.maxBal),
   };
   return Object.entries(holds).flatMap(([name, held]) => (held ? [] : [name]));
 }

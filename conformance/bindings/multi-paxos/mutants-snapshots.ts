@@ -1,0 +1,125 @@
+/** Plausible bugs in an implementation of snapshots, as edits to src/multi-paxos. */
+import { mapValues } from '../../../src/core/index.ts';
+import { invariants, type ObservedMultiPaxos, snapshotInvariants, stepProperties } from '../../../src/multi-paxos/index.ts';
+import { anySubject, type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import type { Overrides } from './binding.ts';
+import { snapshotsBinding, snapshotsConfig, snapshotsModels, snapshotsStepBinding } from './snapshots.ts';
+
+const ACTIONS = 'src/multi-paxos/actions.ts';
+const PROTOCOL = 'src/multi-paxos/protocol.ts';
+const SNAPSHOTS = 'src/multi-paxos/snapshots.ts';
+
+/** A model of MultiPaxosSnapshots.tla with the same mistake. */
+function story(name: string): Story {
+  return { spec: 'spec/multi-paxos/MCMultiPaxosSnapshotsBug.tla', config: `spec/multi-paxos/bugs/MultiPaxosSnapshots_${name}_bug.cfg` };
+}
+
+const mutants: readonly Mutant[] = [
+  {
+    id: 'N1',
+    title: 'a promise about slots that were forgotten',
+    why: 'The replica reports only the votes that it still has. To the new leader, the other slots look empty.',
+    breaks: 'Agreement',
+    file: ACTIONS,
+    in: 'Phase1b',
+    guard: 'm.first <= Base(s)',
+    also: [{ file: ACTIONS, in: 'Phase1b', find: 'm.first - Base(s) - 1', replace: 'Math.max(0, m.first - Base(s) - 1)' }],
+    model: 'asks',
+    story: story('Agreement'),
+  },
+  {
+    id: 'N2',
+    title: 'a snapshot of all that was accepted',
+    why: 'The replica treats its votes as decisions, and forgets them.',
+    breaks: 'Agreement',
+    file: SNAPSHOTS,
+    in: 'TakeSnapshot',
+    find: 'Forget(s, s.commit)',
+    replace: 'none()',
+    model: 'slots',
+    story: story('ForgetsAll'),
+  },
+  {
+    id: 'N3',
+    title: 'the machine begins anew with each snapshot',
+    why: 'The second snapshot has only the commands since the first.',
+    breaks: 'SnapshotsAreTrue',
+    file: SNAPSHOTS,
+    in: 'MachineAt',
+    find: 'machine = [...(s.snapshot?.machine ?? [])]',
+    replace: 'machine: Value[] = []',
+    model: 'slots',
+    story: story('SnapshotsAreTrue'),
+  },
+  {
+    id: 'N4',
+    title: 'an old snapshot is installed',
+    why: 'It arrives when its receiver knows more, and removes that.',
+    breaks: 'MonotonicCommit',
+    file: SNAPSHOTS,
+    in: 'InstallSnapshot',
+    guard: 'slot <= s.commit',
+    model: 'slots',
+    story: story('InstallOld'),
+  },
+  {
+    id: 'N5',
+    title: 'a forgotten slot is remembered again',
+    why: 'The replica is asked again to accept an old decision, and puts it at the start of its log.',
+    breaks: '',
+    file: ACTIONS,
+    in: 'Phase2b',
+    find: 'm.slot <= Base(s) ? s.votes :',
+    replace: '',
+    model: 'asks',
+  },
+  {
+    id: 'N6',
+    title: 'the snapshot is not durable',
+    why: 'After a crash, the replica has neither the forgotten slots nor the snapshot that replaces them.',
+    breaks: 'CommittedIsDurable',
+    file: PROTOCOL,
+    in: 'sharedDurable',
+    find: ', ...(s.snapshot && { snapshot: s.snapshot })',
+    replace: '',
+    model: 'crash',
+  },
+  {
+    id: 'N7',
+    title: 'the order of the guards',
+    why: 'A control: a leader needs no snapshot, in either order.',
+    breaks: '',
+    file: SNAPSHOTS,
+    in: 'InstallSnapshot',
+    find: "if (s.phase === 'lead') return undefined; if (slot <= s.commit) return undefined;",
+    replace: "if (slot <= s.commit) return undefined;\n  if (s.phase === 'lead') return undefined;",
+    model: 'small',
+    control: true,
+  },
+];
+
+const snapshots: Bound = {
+  protocol: 'multi-paxos/snapshots',
+  spec: snapshotsBinding().spec,
+  models: snapshotsModels,
+  async subject(load) {
+    const mutated = await load<Overrides>();
+    return anySubject({
+      mutant: snapshotsBinding(mutated),
+      original: snapshotsBinding(),
+      limits: { states: 10_000, walks: 0, steps: 0 },
+      properties: (constant) => {
+        const c = snapshotsConfig(constant);
+        return {
+          states: { ...mapValues(invariants, (holds) => (s: ObservedMultiPaxos) => holds(c, s)), ...snapshotInvariants },
+          steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
+        };
+      },
+    });
+  },
+};
+
+export const snapshotsBounds: readonly Bound[] = [snapshots, boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding)];
+
+/** The mutants N1 to N7 of MultiPaxos with snapshots. N7 is the control. */
+export const multiPaxosSnapshotsMutants: Catalogue = { ...snapshots, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };

@@ -1,0 +1,109 @@
+import { match } from 'ts-pattern';
+import { none } from '../core/index.ts';
+import { Base, LastSlot, Owner, VoteOf } from './log.ts';
+import type {
+  Ballot,
+  Delivery,
+  Entry,
+  HeartbeatMsg,
+  HeartbeatReply,
+  Msg1a,
+  Msg1b,
+  Msg2a,
+  Msg2b,
+  MultiPaxosConfig,
+  MultiPaxosInput,
+  MultiPaxosMessage,
+  MultiPaxosState,
+  ReadResponse,
+  ReplicaMessage,
+  Slot,
+  Vote,
+} from './types.ts';
+
+/** Builds and routes messages. Each message is built in a single place, so that its fields always have the same order. */
+
+/** MultiPaxos!Msg1a. */
+export function msg1a(to: string, bal: Ballot, first: Slot): Msg1a {
+  return { type: '1a', to, bal, first };
+}
+
+/** MultiPaxos!Msg1b. */
+export function msg1b(to: string, from: string, bal: Ballot, first: Slot, votes: readonly Vote[]): Msg1b {
+  return { type: '1b', to, from, bal, first, votes };
+}
+
+/** MultiPaxos!Msg2a. */
+export function msg2a(to: string, bal: Ballot, slot: Slot, val: Entry): Msg2a {
+  return { type: '2a', to, bal, slot, val };
+}
+
+/** MultiPaxos!Msg2b. */
+export function msg2b(to: string, from: string, bal: Ballot, slot: Slot): Msg2b {
+  return { type: '2b', to, from, bal, slot };
+}
+
+/** MultiPaxos!HeartbeatMsg. */
+export function heartbeat(to: string, bal: Ballot, commit: Slot, round: number): HeartbeatMsg {
+  return { type: 'Heartbeat', to, bal, commit, round };
+}
+
+/** MultiPaxos!HeartbeatReply. */
+export function heartbeatReply(to: string, from: string, bal: Ballot, round: number, missing: Slot): HeartbeatReply {
+  return { type: 'HeartbeatReply', to, from, bal, round, missing };
+}
+
+/** MultiPaxos!ReadResponse. */
+export function readResponse(read: string, index: Slot): ReadResponse {
+  return { type: 'ReadResponse', bal: 0, read, index };
+}
+
+/** Builds one message for each replica except i. */
+export function toOthers<M>(c: MultiPaxosConfig, i: string, message: (j: string) => M): readonly M[] {
+  return c.replicas.filter((j) => j !== i).map(message);
+}
+
+/** The accept requests for the leader's own votes in the slots from `first` to `last`. */
+export function requests(to: string, s: MultiPaxosState, first: Slot, last: Slot): readonly Msg2a[] {
+  const sent: Msg2a[] = [];
+  for (let slot = Math.max(first, Base(s) + 1); slot <= Math.min(last, LastSlot(s)); slot++) {
+    const { val } = VoteOf(s, slot);
+    if (val !== undefined) sent.push(msg2a(to, s.maxBal, slot, val));
+  }
+  return sent;
+}
+
+/** The sender of a message. Requests have no `from` field, because they come from the owner of their ballot. */
+export function sender(c: MultiPaxosConfig, m: ReplicaMessage): string | undefined {
+  return 'from' in m ? m.from : Owner(c, m.bal);
+}
+
+/** Whether both the sender and the receiver are known replicas. No action handles any other message. */
+export function isBetweenReplicas(c: MultiPaxosConfig, m: MultiPaxosMessage): m is ReplicaMessage {
+  return m.type !== 'ReadResponse' && c.replicas.includes(m.to) && c.replicas.includes(sender(c, m) ?? '');
+}
+
+/** The input that handles a message. */
+export function delivery(message: ReplicaMessage): Delivery {
+  return match<ReplicaMessage, Delivery>(message)
+    .with({ type: '2a' }, (m) => ({ type: 'Phase2b', m }))
+    .with({ type: '2b' }, (m) => ({ type: 'ReceiveAccepted', m }))
+    .with({ type: 'Heartbeat' }, (m) => ({ type: 'HandleHeartbeat', m }))
+    .with({ type: 'HeartbeatReply' }, (m) => ({ type: 'HandleHeartbeatReply', m }))
+    .with({ type: '1a' }, (m) => ({ type: 'Phase1b', m }))
+    .with({ type: '1b' }, (m) => ({ type: 'ReceivePromise', m }))
+    .with({ type: 'Snapshot' }, (m) => ({ type: 'InstallSnapshot', m }))
+    .with({ type: 'HandOver' }, (m) => ({ type: 'Phase1a', m }))
+    .exhaustive();
+}
+
+/** Whether a message can ask about slots that its receiver has already replaced with a snapshot. */
+export function asksForSlots(m: ReplicaMessage): m is Msg1a | HeartbeatReply {
+  return m.type === '1a' || m.type === 'HeartbeatReply';
+}
+
+/** All inputs that a message in flight makes possible. `HandOver` adds none, because a replica may start a ballot at any time. */
+export function delivered(c: MultiPaxosConfig, m: MultiPaxosMessage): readonly MultiPaxosInput[] {
+  if (!isBetweenReplicas(c, m) || m.type === 'HandOver') return none();
+  return asksForSlots(m) ? [{ type: 'SendSnapshot', m }, delivery(m)] : [delivery(m)];
+}

@@ -1,0 +1,20 @@
+/** Linearizable reads that use no slot: src/multi-paxos/reads.ts. */
+import { describe, expect, it } from 'vitest';
+import { Play } from './models.ts';
+
+describe('reads', () => {
+  it('wait for what the leader has proposed, and for a round of heartbeats that began after they came', () => {
+    const play = new Play();
+    play.elect('r1', 'r2');
+    play.propose('r1', 'x', 'r3');
+    const [early] = play.act({ type: 'Heartbeat', i: 'r1' }).filter(({ to }) => to === 'r2');
+    play.act({ type: 'ClientRead', i: 'r1', r: 'q1' });
+    play.act({ type: 'StartReadRound', i: 'r1' });
+    if (early !== undefined) play.exchange([early], 'r2');
+    expect(play.may({ type: 'AnswerReads', i: 'r1' })).toBe(false);
+    play.exchange(play.act({ type: 'Heartbeat', i: 'r1' }), 'r2');
+    expect(play.may({ type: 'AnswerReads', i: 'r1' })).toBe(false);
+    play.act({ type: 'Commit', i: 'r1' });
+    expect(play.send({ type: 'AnswerReads', i: 'r1' })).toEqual({ type: 'ReadResponse', bal: 0, read: 'q1', index: 1 });
+  });
+});
