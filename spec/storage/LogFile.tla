@@ -202,8 +202,8 @@ Crash(kept, torn) ==
     /\ memory' = page
     /\ UNCHANGED <<page, historyVars>>
 
-\* Which records can rot, so that it is noticed: those that a mark of another good one covers.
-CanRot(b) == \E n \in Block : n # b /\ Good(disk[n]) /\ disk[n].mark >= b
+\* The loss of a record can be noticed if the mark of a good record covers it. No mark covers its own record.
+CanRot(b) == \E n \in Block : Good(disk[n]) /\ disk[n].mark >= b
 
 \* The disk loses a record that it had. That it happens once is a bound of the model.
 Rot(b) ==

@@ -110,7 +110,6 @@ DataWritten == IF DataSync THEN "synced" ELSE "data"
 
 \* The pointer is written, over the older one of the two.
 WriteMeta ==
-    /\ status = "up"
     /\ phase = DataWritten
     /\ Write({MetaPage(txn + 1)}, [b \in {MetaPage(txn + 1)} |-> txn + 1])
     /\ phase' = "meta"
@@ -135,7 +134,6 @@ Committed == IF MetaSync THEN "durable" ELSE "meta"
 
 \* The client is told that its transaction is there.
 Ack ==
-    /\ status = "up"
     /\ phase = Committed
     /\ txn' = txn + 1
     /\ acked' = txn + 1

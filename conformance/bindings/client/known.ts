@@ -5,37 +5,42 @@ import { alike, BOUNDS, type KnownMutants } from '../common/known.ts';
 export const clientKnown: Readonly<Record<string, KnownMutants>> = {
   client: {
     equivalent: [
-      { id: 'IsFor-no-operand-7c64n', reason: 'A request for a session names none, and an entry always does.' },
-      { id: 'IsFor-no-operand-kkxxu', reason: 'A client never uses a serial number twice, in whatever session.' },
-      { id: 'actions-one-more-vpdwi', reason: 'No log is longer than the bound, so nobody is elected with more.' },
+      {
+        id: 'IsFor-no-operand-7c64n',
+        reason: 'A request to register has no session, and a command entry always has one. The compiler needs the test.',
+      },
+      { id: 'IsFor-no-operand-kkxxu', reason: 'The clients of a model never reuse a serial number, even in another session.' },
+      { id: 'actions-one-more-vpdwi', reason: 'No log exceeds the bound, so no server is elected with more entries.' },
       ...alike(BOUNDS, ['isAllowed-no-operand-17rey', 'AppendEntry-no-operand-w3vhj']),
       { id: 'withSession-compare-wrj7u', reason: 'No client has two sessions, so no two names are equal.' },
     ],
     surviving: [
       {
         id: 'IsDiscarded-no-operand-8bazw',
-        reason:
-          'It takes a command of an expired session that comes when its client has another one, and a leader that refuses duplicates.',
+        reason: 'The bug needs a leader that refuses duplicates, and an old command that arrives when its client has a new session.',
       },
       {
         id: 'IsDuplicate-no-operand-efmff',
-        reason: 'It takes a command that comes once more when its client has the answer, and a leader that refuses duplicates.',
+        reason: 'The bug needs a leader that refuses duplicates, and a duplicate that arrives when its client has the answer.',
       },
       {
         id: 'durable-compare-vmux3',
-        reason: 'In a model only clients restart as processes, and of what is on the disk they read one number.',
+        reason: 'Only clients restart as processes in a model, and they read just one number from the disk.',
       },
-      { id: 'DropDuplicate-no-guard-te49i', reason: 'It takes a request that two leaders appended, and of which one copy is applied.' },
+      { id: 'DropDuplicate-no-guard-te49i', reason: 'The bug needs a request that two leaders appended, with one of the copies applied.' },
     ],
     implied: [
-      ...alike('The client only names the step: the request says itself whose it is.', ['AppendEntry-01gyl', 'AnswerDuplicate-ojuhc']),
-      ...alike('A request that is dropped is one that is lost, which may happen to any.', [
+      ...alike('The parameter only labels the step, because the request contains its client.', [
+        'AppendEntry-01gyl',
+        'AnswerDuplicate-ojuhc',
+      ]),
+      ...alike('Dropping a request is the same as losing it, and any request may be lost.', [
         'AnswerDuplicate-z8l7z',
         'DropDuplicate-i044n',
         'DropDuplicate-t6f2a',
         'DropDuplicate-y2tme',
       ]),
-      { id: 'ReceiveExpired-n87bl', reason: 'No client has the session of another, so that the message is only lost.' },
+      { id: 'ReceiveExpired-n87bl', reason: 'Clients never share a session, so the wrong client ignores the message, as if it were lost.' },
     ],
   },
 };

@@ -1,63 +1,45 @@
 /** The generated mutants of src/storage, and the deleted guards of its specifications, that no model catches. */
-import { alike, type KnownMutants } from '../common/known.ts';
+import type { KnownMutants } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const storageKnown: Readonly<Record<string, KnownMutants>> = {
   'storage/log-file': {
     equivalent: [
-      { id: 'CanRot-no-operand-aicp0', reason: "A record's own mark says how far the log was durable before it, and never covers itself." },
-      { id: 'CanRot-no-operand-ygc43', reason: 'What is torn or empty has no mark that could cover anything.' },
-      { id: 'MaySync-no-operand-b0i0j', reason: 'While the server is down, or after a sync has failed, nothing is dirty.' },
-      { id: 'Save-no-operand-gqnca', reason: 'Where the page is mapped, the machine applies only what is durable.' },
-      {
-        id: 'Rot-no-guard-p2kt8',
-        reason: 'A record that a mark covers was durable: it is torn only if it has rotted, which happens once.',
-      },
+      { id: 'CanRot-no-operand-oztt9', reason: 'A torn or empty record has no mark that could cover another record.' },
+      { id: 'MaySync-no-operand-b0i0j', reason: 'No block is dirty while the server is down or after a sync has failed.' },
+      { id: 'Save-no-operand-gqnca', reason: 'With a mapped page, the state machine applies only durable records.' },
+      { id: 'Rot-no-guard-p2kt8', reason: 'A covered record was durable, so only rot can tear it, and a model allows one rot.' },
     ],
-    surviving: [
-      { id: 'Rot-no-guard-xenfl', reason: 'No model has a log that is long enough for a second record to rot, so that it is noticed.' },
-    ],
+    surviving: [{ id: 'Rot-no-guard-xenfl', reason: 'No model has a log that is long enough for a second record to rot noticeably.' }],
     implied: [
-      { id: 'MaySync-imkjs', reason: 'In other states nothing is dirty.' },
-      { id: 'Save-2hbsn', reason: 'A page that is saved as it was is the same page.' },
-      { id: 'Crash-siib3', reason: 'Who is down and crashes is down.' },
-      {
-        id: 'Rot-bf70d',
-        reason: 'The next guard asks for a mark that covers the record, and what is covered can be read until the disk has lost it.',
-      },
-      { id: 'Refuse-e83w0', reason: 'Records are lost only while the server is down, and one that has refused refuses again.' },
+      { id: 'MaySync-imkjs', reason: 'No block is dirty while the server has any other status.' },
+      { id: 'Save-2hbsn', reason: 'Saving an unchanged page changes nothing.' },
+      { id: 'Crash-siib3', reason: 'A crash of a server that is down changes nothing.' },
+      { id: 'Rot-bf70d', reason: 'The next guard requires a mark that covers the record, and a covered record is good until it rots.' },
+      { id: 'Refuse-e83w0', reason: 'Records are lost only while the server is down, and a second refusal changes nothing.' },
     ],
     unnoticed: [
-      { id: 'Rot-yowru', reason: 'It bounds the model: a disk may lose more records, and the server refuses to serve all the same.' },
+      { id: 'Rot-yowru', reason: 'The guard bounds the model. If a disk loses more records, the server still refuses to serve.' },
     ],
   },
   'storage/page-store': {
-    equivalent: [
-      { id: 'Readable-one-more-ov9ef', reason: 'No transaction has the number after the last one.' },
-      ...alike('A sync fails, or the server goes down, in other phases than the one in which this step is taken.', [
-        'WriteMeta-no-guard-3ic8g',
-        'Ack-no-guard-dypsj',
-      ]),
-    ],
+    equivalent: [{ id: 'Readable-one-more-ov9ef', reason: 'No transaction has the number after the last one.' }],
     implied: [
-      ...alike('A sync that fails leaves the phase as it was, before this one.', ['WriteMeta-asewz', 'Ack-8h2fo']),
-      { id: 'Crash-dchtr', reason: 'Who is down and crashes is down.' },
-      { id: 'Refuse-j26qo', reason: 'A meta page is lost only while the server is down, and one that has refused refuses again.' },
+      { id: 'Crash-dchtr', reason: 'A crash of a server that is down changes nothing.' },
+      { id: 'Refuse-j26qo', reason: 'A meta page is lost only while the server is down, and a second refusal changes nothing.' },
     ],
   },
   'storage/raft-on-disk': {
-    equivalent: [{ id: 'VoteIsDurable-no-operand-ba8fy', reason: 'A vote is written when its term is durable, or together with it.' }],
     surviving: [
       {
         id: 'AppendEntries-no-guard-z1f0k',
-        reason: "It takes a second leader that does not have the first one's entry, and a follower that does.",
+        reason: "The bug needs a second leader that lacks the first leader's entry, and a follower that has it.",
       },
     ],
     implied: [
-      { id: 'VoteIsDurable-vsktu', reason: 'While the term is written there is no vote, or the vote is written with it.' },
-      { id: 'Sync-oqk15', reason: 'Where nothing waits to be written a sync changes nothing.' },
-      { id: 'Acknowledge-nyug5', reason: 'A leader that acknowledges its entry counts itself.' },
-      { id: 'CountItself-23csb', reason: 'A follower that counts itself acknowledges its entry.' },
+      { id: 'Sync-oqk15', reason: 'A sync with nothing to write changes nothing.' },
+      { id: 'Acknowledge-nyug5', reason: 'For a leader, Acknowledge has the same effect as CountItself.' },
+      { id: 'CountItself-23csb', reason: 'For a follower, CountItself has the same effect as Acknowledge.' },
     ],
   },
 };

@@ -127,5 +127,5 @@ export function Behind(c: LogFileConfig, disk: Blocks<LogRecord>): readonly numb
 
 /** LogFile!CanRot: the loss of record b would be detected, because the mark of another good record covers it. */
 export function CanRot(c: LogFileConfig, disk: Blocks<LogRecord>, b: number): boolean {
-  return c.blocks.some((n) => n !== b && Good(blockOf(disk, n)) && blockOf(disk, n).mark >= b);
+  return c.blocks.some((n) => Good(blockOf(disk, n)) && blockOf(disk, n).mark >= b);
 }

@@ -40,7 +40,6 @@ function DataWritten(c: PageStoreConfig): Phase {
 
 /** PageStore!WriteMeta. The transaction overwrites the older of the two meta pages. */
 export function WriteMeta(c: PageStoreConfig, s: PageStoreState): After {
-  if (s.status !== 'up') return undefined;
   if (s.phase !== DataWritten(c)) return undefined;
   const next = s.txn + 1;
   return { ...s, file: write(s.file, { [MetaPage(next)]: next }), phase: 'meta' };
@@ -67,7 +66,6 @@ function Committed(c: PageStoreConfig): Phase {
 
 /** PageStore!Ack. The server tells the client that its transaction is committed. */
 export function Ack(c: PageStoreConfig, s: PageStoreState): After {
-  if (s.status !== 'up') return undefined;
   if (s.phase !== Committed(c)) return undefined;
   const txn = s.txn + 1;
   return { ...s, txn, phase: 'idle', history: { ...s.history, acked: txn } };

@@ -127,7 +127,7 @@ export function MayWriteVote(c: RaftOnDiskConfig, p: Server): boolean {
 
 /** RaftOnDisk!VoteIsDurable. */
 export function VoteIsDurable(p: Server): boolean {
-  return !p.dirty.includes('term') && !p.dirty.includes('vote');
+  return !p.dirty.includes('vote');
 }
 
 /** RaftOnDisk!LogIsDurable. */
