@@ -1,4 +1,4 @@
-/** All bindings of this package: one for each protocol, or part of it, in the order in which they are checked. */
+/** The bindings of all protocols, in the order in which they are checked. */
 import { type AnyBinding, anyBinding } from '../lockstep/binding.ts';
 import { clientBinding } from './client/binding.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';

@@ -1,12 +1,9 @@
-/**
- * A catalogue of mutants: bugs that real systems had, each as a small change to the source of a protocol. The changes are kept
- * here, apart from the code, which has no hooks for them.
- */
+/** A catalogue lists bugs that real systems had, each as a small edit to a protocol's source. The source has no hooks for them. */
 import type { Tagged } from '../../src/core/index.ts';
 import type { Binding, BoundModel, Plain } from '../lockstep/binding.ts';
 import type { Edit } from './edit.ts';
 
-/** A bounded model, by its specification and its configuration, from the root of the package. */
+/** The specification and configuration of a bounded model, relative to the root of the package. */
 export interface Story {
   readonly spec: string;
   readonly config: string;
@@ -18,80 +15,80 @@ export type Mutant = Bug & Edit;
 /** The description of a mutant. */
 export interface Bug {
   readonly id: string;
-  /** The bug in a few words, as the catalogue of `lockstep mutate` lists it. */
+  /** The bug in a few words, as `lockstep mutate` lists it. */
   readonly title: string;
-  /** How the change to the source is that bug. */
+  /** Explains how the edit causes that bug. */
   readonly why: string;
   /**
-   * What goes wrong in the end; where it is the name of a property of the code, the run looks for a state that violates it. Empty where nobody
-   * has thought of it: then the run does not look.
+   * The property that the bug violates. If the code has a property of this name, the run searches for a violation. An empty string turns
+   * the search off.
    */
   readonly breaks: string;
-  /** Further changes, where the code says in more than one place what the bug gets wrong. */
+  /** Further edits, for a bug that affects several places. */
   readonly also?: readonly Edit[];
-  /** The model that shows the bug soonest, which is checked first. A control is checked on this one alone. */
+  /** The model that exposes the bug soonest. It is checked first, and a control is checked only on this model. */
   readonly model?: string;
-  /** The bounds within which the bug breaks the property after few steps; without a story, those of the model that caught it. */
+  /** A model in which the bug violates the property after few steps. The default is the model that caught the mutant. */
   readonly story?: Story;
-  /** A change that is no bug: the check must find it identical, or it reports differences that are none. */
+  /** Marks a harmless edit. The check must find it identical, which shows that the check raises no false alarms. */
   readonly control?: true;
 }
 
-/** What the code can say of itself, by name. */
+/** The properties that the code implements, by name. */
 export interface Properties<S, A> {
-  /** Of a state. */
+  /** Invariants, which hold in every state. */
   readonly states: Readonly<Record<string, (s: S) => boolean>>;
-  /** Of a step from one state to another. */
+  /** Properties of every step from `s` to `t`. */
   readonly steps: Readonly<Record<string, (s: S, t: S) => boolean>>;
-  /** Of a state and all the actions that can be taken in it. */
+  /** Properties of a state together with the actions that are enabled in it. */
   readonly enabled?: Readonly<Record<string, (s: S, enabled: readonly A[]) => boolean>>;
-  /** Of some state at least, among all that can be reached within the bounds. */
+  /** Goals that at least one reachable state must satisfy. */
   readonly reachable?: Readonly<Record<string, (s: S) => boolean>>;
 }
 
-/** How long to search for what a bug leads to. */
+/** Limits the search for a property that a mutant violates. */
 export interface ConsequenceLimits {
-  /** States of the search breadth-first. */
+  /** The maximum number of states in the breadth-first search. */
   readonly states: number;
   readonly walks: number;
-  /** Steps of each walk. */
+  /** The length of each random walk. */
   readonly steps: number;
 }
 
-/** A mutant and the original, bound to the specification; the properties are the original's, so that no mutant judges itself. */
+/** The bindings of a mutant and of the original. The properties come from the original, so that a mutant cannot weaken them. */
 export interface Subject<S, A extends Tagged> {
   readonly mutant: Binding<S, A>;
   readonly original: Binding<S, A>;
-  /** Of the search for what the bug leads to, where the usual ones do not suit. */
+  /** Overrides the default limits of the search for a violated property. */
   readonly limits?: ConsequenceLimits;
   properties(constant: (name: string) => Plain): Properties<S, A>;
 }
 
-/** A subject whose types have been forgotten. */
+/** A subject with its type parameters hidden. */
 export interface AnySubject {
-  /** Calls `use` with the subject at its own types. */
+  /** Calls `use` with the typed subject. */
   open<T>(use: <S, A extends Tagged>(subject: Subject<S, A>) => T): T;
 }
 
-/** Forgets the types of a subject. */
+/** Hides the type parameters of a subject. */
 export function anySubject<S, A extends Tagged>(subject: Subject<S, A>): AnySubject {
   return { open: (use) => use(subject) };
 }
 
-/** One way in which the code of a protocol is bound to its specification. */
+/** One binding of a protocol's code to its specification. */
 export interface Bound {
-  /** `raft`; `raft/step` for another binding of the same code. */
+  /** For example `raft`, or `raft/step` for another binding of the same code. */
   readonly protocol: string;
-  /** The specification, from the root of the package, and its bounded models. */
+  /** The path of the specification, relative to the root of the package. */
   readonly spec: string;
   readonly models: readonly BoundModel[];
-  /** Loads a variant of the entry module, and binds its code. */
+  /** Loads a mutated copy of the entry module and binds its code. */
   subject(load: LoadModule): Promise<AnySubject>;
 }
 
 /**
- * Code of which no property says what goes wrong: its models do.
- * @param bind binds the code of a variant of the entry module, or the original
+ * Describes a binding that has no properties in code, so only its models can catch a mutant.
+ * @param bind binds a mutated entry module, or the original if there is no argument
  */
 export function boundByModels<M, S, A extends Tagged>(protocol: string, bind: (variant?: M) => Binding<S, A>): Bound {
   const original = bind();
@@ -106,24 +103,21 @@ export function boundByModels<M, S, A extends Tagged>(protocol: string, bind: (v
 
 /** The mutants of one protocol, or of one part of it. */
 export interface Catalogue extends Bound {
-  /** `raft`; `storage/log-file` where the parts of a protocol have catalogues of their own. */
+  /** For example `raft`, or `storage/log-file` if each part of the protocol has its own catalogue. */
   readonly protocol: string;
-  /** The module through which the protocol's code is loaded, from the root of the package. */
+  /** The module that exports the protocol's code, relative to the root of the package. */
   readonly entry: string;
   readonly mutants: readonly Mutant[];
-  /** Other bindings of the same code: their models judge the mutants that are made from it, too. */
+  /** Other bindings of the same code. Generated mutants are also checked on their models. */
   readonly others?: readonly Bound[];
-  /** The catalogue that has the same code. What is made from it is made for that one. */
+  /** The name of another catalogue with the same code. Mutants are generated only for that catalogue. */
   readonly beside?: string;
 }
 
-/** Gives a variant of a module; it has the original's types, as far as anybody can say. */
+/** Loads a mutated module. The caller assumes that it has the types of the original. */
 export type LoadModule = <M>() => Promise<M>;
 
-/**
- * The models that a mutant is checked on, in their order: `models` says which, the cheapest first, where the mutant has none of
- * its own.
- */
+/** Returns the models to check a mutant on, in order. The mutant's own model, if it has one, comes before the usual `models`. */
 export function modelsFor(mutant: Mutant, models: readonly string[]): readonly string[] {
   const { model } = mutant;
   if (model === undefined) return models;

@@ -1,43 +1,43 @@
-/** What a bug leads to: a property of the code that a mutant violates, once it has left its specification. */
+/** Searches for a property that a mutant violates after it has diverged from its specification. */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
 import { Heap } from '../checker/index.ts';
 import { Random } from '../checker/internal.ts';
 import { Encoder } from '../lockstep/encode.ts';
 import type { ConsequenceLimits, Properties } from './catalogue.ts';
 
-/** A property that does not hold, and after how many steps from an initial state. Fewer may do. */
+/** A violated property, and the number of steps from an initial state to the violation. A shorter path may exist. */
 export interface Violation {
   readonly property: string;
   readonly depth: number;
 }
 
-/** Where a search starts, and how many steps that is from an initial state. */
+/** The state where a search starts, and its distance from an initial state. */
 export interface Start<S> {
   readonly state: S;
   readonly depth: number;
 }
 
-/** What bounds a search. */
+/** The bounds of a search. */
 export interface ConsequenceOptions<S> {
   readonly limits?: ConsequenceLimits | undefined;
-  /** The search does not go on from a state where this fails. */
+  /** The search does not expand a state for which this returns false. */
   readonly within?: ((s: S) => boolean) | undefined;
-  /** Look for nothing else than what is wanted. */
+  /** Ignores all properties except the wanted one. */
   readonly alone?: boolean | undefined;
 }
 
-/** A second or so; a bug that takes more to show is caught all the same, by the lockstep check. */
+/** These limits take about a second. The lockstep check still catches a bug whose consequence needs a longer search. */
 const LIMITS: ConsequenceLimits = { states: 8000, walks: 6000, steps: 40 };
-/** Any seed does; that it is always the same makes a report repeatable. */
+/** The seed is fixed so that reports are repeatable. */
 const SEED = 20_240_229;
 
 type Named<F> = readonly (readonly [name: string, holds: F])[];
 
-/** A search for a violation. The specification has no part in it: it says nothing of what follows a step that it does not have. */
+/** Searches the code alone for a violation. The specification cannot help, because it does not allow the mutant's step. */
 class Search<S, A extends Tagged> {
-  /** Of the property that is wanted, or else the first one that was met. */
+  /** The violation of the wanted property, or else the first violation that was found. */
   found: Violation | undefined;
-  /** Was the state met that the wanted property says can be reached? */
+  /** True once a state satisfies the wanted reachability goal. */
   reached = false;
   private readonly code: CodeModel<S, A>;
   private readonly states: Named<(s: S) => boolean>;
@@ -61,7 +61,7 @@ class Search<S, A extends Tagged> {
     return this.reached || this.found?.property === this.wanted;
   }
 
-  /** All that is near the start, in the order of distance. @returns how far that was, if nothing is further, and it is all */
+  /** Searches breadth first. @returns the greatest depth if all reachable states were explored, and otherwise `undefined` */
   breadthFirst(start: Start<S>, maxStates: number): number | undefined {
     const encoder = new Encoder(new Heap());
     const known = new Set<number>([encoder.encode(start.state)]);
@@ -90,7 +90,7 @@ class Search<S, A extends Tagged> {
     return depth - 1;
   }
 
-  /** One walk at random: it goes much deeper than all that could be listed. */
+  /** Takes one random walk, which gets much deeper than the breadth-first search. */
   walk(start: Start<S>, steps: number, random: Random): void {
     let s = start.state;
     for (let i = 1; i <= steps; i++) {
@@ -104,7 +104,7 @@ class Search<S, A extends Tagged> {
     }
   }
 
-  /** The states that differ from this one. Where the mutant fails with an error, it has no successor. */
+  /** Returns the successors that differ from `s`. */
   private successors(s: S, depth: number): readonly S[] {
     const found: S[] = [];
     const enabled: A[] = [];
@@ -115,7 +115,7 @@ class Search<S, A extends Tagged> {
         enabled.push(action);
         if (t !== s) found.push(t);
       } catch {
-        // The lockstep check reports errors; this search only looks for what can still happen.
+        // An action that throws has no successor here. The lockstep check reports the error.
       }
     }
     for (const [property, holds] of this.enabled) if (this.isOpen(property) && !holds(s, enabled)) this.found = { property, depth };
@@ -131,13 +131,13 @@ class Search<S, A extends Tagged> {
     for (const [property, holds] of this.steps) if (this.isOpen(property) && !holds(s, t)) this.found = { property, depth };
   }
 
-  /** Once something was found, only what is wanted can still change the answer. */
+  /** After the first violation, only the wanted property can still change the result. */
   private isOpen(property: string): boolean {
     return this.found === undefined || (property === this.wanted && !this.isOver());
   }
 }
 
-/** Looks for a violation of `wanted`, near the starts and then at random; no answer means no more than that none was met. */
+/** Searches for a violation of `wanted`, first near the starts and then at random. `undefined` does not prove that there is none. */
 export function consequence<S, A extends Tagged>(
   code: CodeModel<S, A>,
   starts: readonly Start<S>[],
@@ -149,7 +149,7 @@ export function consequence<S, A extends Tagged>(
     return unreachable(code, starts, properties, wanted, { limits, within });
   const search = new Search(code, alone ? only(properties, wanted) : properties, wanted, within);
   for (const start of starts) if (!search.isOver()) search.breadthFirst(start, limits.states);
-  // A name that is none of a property can never be met, and what it stands for cannot be looked for.
+  // Random walks are pointless if `wanted` is not the name of a property.
   const known = [properties.states, properties.steps, properties.enabled ?? {}].some((kind) => wanted in kind);
   if (!known) return search.found;
   const random = new Random(SEED);
@@ -160,14 +160,14 @@ export function consequence<S, A extends Tagged>(
   return search.found;
 }
 
-/** The property of this name and no other. */
+/** Keeps only the wanted property. */
 function only<S, A>(properties: Properties<S, A>, wanted: string): Properties<S, A> {
   const pick = <F>(kind: Readonly<Record<string, F>> = {}): Readonly<Record<string, F>> =>
     Object.fromEntries(Object.entries(kind).filter(([name]) => name === wanted));
   return { states: pick(properties.states), steps: pick(properties.steps), enabled: pick(properties.enabled) };
 }
 
-/** That no state is such as `wanted` says can be shown by all states from the beginning on, and by nothing less. */
+/** Reports a violation if the goal `wanted` is unreachable. That requires a complete search from the initial states. */
 function unreachable<S, A extends Tagged>(
   code: CodeModel<S, A>,
   starts: readonly Start<S>[],

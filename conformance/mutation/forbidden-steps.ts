@@ -1,7 +1,7 @@
 /**
- * What a specification does without one of its guards, beyond what it did before: the steps that only this guard forbids, which are those of the
- * action with the guard negated, and what follows them. The states of the original are explored once for all guards. One program has the
- * original next-state relation and the forbidden steps of all guards, so that it is compiled, and optimized by V8, only once.
+ * Explores the behaviour that a specification gains when a guard is deleted. The new steps are the steps of the action with that guard
+ * negated, called forbidden steps here. The original states are explored once for all guards. A single program contains the original
+ * next-state relation and all forbidden steps, so it is compiled and optimized only once.
  */
 import { checkModel, formatLoc, type Model } from '../checker/index.ts';
 import {
@@ -24,33 +24,36 @@ import {
 } from '../checker/internal.ts';
 
 /**
- * What one model shows of a specification without a guard. `absent`: the model's next-state relation does not have the guard. `idle`: the guard
- * is false only where another one is. `same`: it forbids only steps that are allowed all the same, by another action or as they change nothing.
- * `unnoticed`: there are more steps without it, and all is as it should be. `limit`: the same, as far as the search came.
+ * The result of deleting a guard in one model.
+ * - `absent`: the model's next-state relation does not contain the guard.
+ * - `idle`: the guard is false only when another guard is false too.
+ * - `same`: the guard forbids only steps that another action allows or that change nothing.
+ * - `unnoticed`: there are new steps, but no property is violated.
+ * - `limit`: like `unnoticed`, but the search reached its limit.
  */
 export type WithoutGuard =
   | { readonly k: 'absent' | 'idle' | 'same' }
   | { readonly k: 'unnoticed' | 'limit'; readonly states: number }
   | { readonly k: 'violated' | 'error'; readonly by: string; readonly depth: number; readonly states: number };
 
-/** The specification does not hold as it is. */
+/** The specification fails even with all its guards. */
 export class NotOriginal extends Error {}
 
-/** The search for what there is more without a guard. */
+/** Bounds the search for the states that deleting a guard adds. */
 export interface Limits {
-  /** New states that are looked at without this guard. */
+  /** Returns the number of new states to explore for the guard at this location. */
   maxStates(at: string): number;
-  /** Told now and then how many states were expanded, and for which guard, if it is about one. To end the work it throws. */
+  /** Receives the number of expanded states, and the location of the current guard if there is one. It throws to stop the search. */
   watch(states: number, at?: string): void;
 }
 
-/** Not a property, but a search ends with it all the same. */
+/** Reported in place of a property's name when an evaluation error ends the search. */
 export const NO_VALUE = 'an expression has no value';
 
-/** How many states are expanded between two calls. */
+/** The number of states that are expanded between two calls of `watch`. */
 const WATCH_EVERY = 1024;
 
-/** States beyond those of the original, by numbers that go on after theirs. */
+/** The states that the original cannot reach. Their numbers continue after the numbers of the original states. */
 class Beyond implements Known {
   private readonly original: Visited;
   private readonly more: Visited = new Visited();
@@ -75,12 +78,12 @@ class Beyond implements Known {
     return this.more.count;
   }
 
-  /** The fingerprint of a state that is not the original's, by its place among them. */
+  /** Returns the fingerprint of the i-th new state. */
   fingerprint(i: number): readonly [number, number] {
     return [this.more.fingerprintA(i), this.more.fingerprintB(i)];
   }
 
-  /** Steps from an initial state to this one. */
+  /** Returns the number of steps from an initial state to state `n`. */
   depth(n: number): number {
     let steps = 0;
     let at = n;
@@ -92,7 +95,7 @@ class Beyond implements Known {
   }
 }
 
-/** Where the steps from one state lead. Each of them is told, as no state is ever known. */
+/** Collects the fingerprints of one state's successors. It stores no states, so the expander offers it every successor. */
 class Successors implements Known {
   readonly found: Set<string> = new Set();
 
@@ -109,41 +112,41 @@ class Successors implements Known {
 /** A guard that is deleted from a model. */
 interface Deletion {
   readonly at: string;
-  /** The model without it. */
+  /** The model without the guard. */
   readonly model: Model;
-  /** The steps that it alone forbids. */
+  /** The steps that only this guard forbids. */
   readonly forbidden: X;
-  /** The parts of these that are the guard's own. */
+  /** The subexpressions of `forbidden` that contain the negated guard. */
   readonly parts: ReadonlySet<X>;
 }
 
-/** What the forbidden steps of one guard led to. */
+/** The state of the search that follows the forbidden steps of one guard. */
 interface Trespass {
   readonly deletion: Deletion;
-  /** The numbers of the action instances that are these steps. */
+  /** The numbers of the action instances that take the forbidden steps. */
   readonly own: readonly number[];
   readonly expander: Expander;
   readonly known: Beyond;
   readonly waiting: Frontier;
-  /** So many new states are looked at. */
+  /** The maximum number of new states. */
   readonly most: number;
   stop: Stop | undefined;
-  /** Does each of the steps lead where the original may go from there, too? */
+  /** True if the original can reach the target of every forbidden step from the same state. */
   isSame: boolean;
 }
 
-/** A model with all its states. */
+/** A model and all its reachable states. */
 export class OriginalStates {
   private readonly model: Model;
   private readonly program: Program;
   private readonly deletions: readonly Deletion[];
-  /** The action instances that the original has. */
+  /** The action instances of the original next-state relation. */
   private readonly original: readonly number[];
   private readonly permutations: readonly Permutation[];
   private readonly visited: Visited = new Visited();
   private readonly rows: Frontier = new Frontier();
 
-  /** Explores them. The guards are given by their places. @throws NotOriginal, TlaError, and what `watch` throws */
+  /** Explores the model. `guards` are locations. @throws NotOriginal, TlaError, and any error of `watch` */
   constructor(model: Model, guards: readonly string[], watch: Limits['watch']) {
     this.model = model;
     model.run.start({ mode: 'bfs', checkDeadlock: model.checkDeadlock, seed: 0 });
@@ -166,7 +169,7 @@ export class OriginalStates {
     });
   }
 
-  /** For each of the guards that the model has, by its place, a function that finds out what there is more without it. */
+  /** Returns a function for each guard of the model, by location, that computes the result of deleting the guard. */
   without({ maxStates, watch }: Limits): ReadonlyMap<string, () => WithoutGuard> {
     const trespasses = this.deletions.map((deletion): Trespass => {
       const [known, waiting] = [new Beyond(this.visited), new Frontier()];
@@ -191,12 +194,12 @@ export class OriginalStates {
     return new Map(trespasses.map((trespass) => [trespass.deletion.at, () => this.consequence(trespass, watch)]));
   }
 
-  /** Finds out which of them have only steps that the original has as well. None of them leads to a new state. */
+  /** Sets `isSame` on the searches whose steps the original also has. None of the given searches found a new state. */
   private compareSteps(trespasses: readonly Trespass[], watch: Limits['watch']): void {
     if (trespasses.length === 0) return;
     const program = { ...this.program, invariants: [], impliedInits: [], impliedActions: [], view: undefined };
     const nowhere = new Frontier();
-    // Both sides are compared as they are, without symmetry: a step that only a permutation makes the same counts as another one.
+    // Symmetry is off here, so two steps that are equal only after a permutation count as different.
     const walker = (instances: readonly number[]) => {
       const successors = new Successors();
       return { successors, expander: this.expander(program, instances, successors, nowhere, { permutations: [] }) };
@@ -222,18 +225,18 @@ export class OriginalStates {
     if (stop !== undefined) return outcomeOf(stop, known);
     if (expander.generated === 0) return { k: 'idle' };
     if (trespass.isSame) {
-      // Fairness asks whether an action is enabled, and it may be more often.
+      // Deleting the guard may enable an action more often, which affects fairness.
       const found = this.model.liveness.length === 0 ? undefined : anew(deletion.model, 0);
       return found === undefined || found.k === 'unnoticed' ? { k: 'same' } : found;
     }
     const found = this.goOn(trespass, watch);
-    // The original evaluates the guard, which may have no value in a state that is new: without it there is no error.
+    // The error may come from evaluating the guard itself in a new state, so check the model that really lacks the guard.
     if (found?.k === 'error') return anew(deletion.model, known.count, this.visited.count + most);
     if (found !== undefined) return found;
     return this.model.liveness.length === 0 ? { k: 'unnoticed', states: known.count } : anew(deletion.model, known.count);
   }
 
-  /** Explores what can be reached from the states that wait. */
+  /** Explores everything that is reachable from the waiting states. */
   private goOn({ deletion, own, known, waiting, most }: Trespass, watch: Limits['watch']): WithoutGuard | undefined {
     const expander = this.expander(this.program, [...this.original, ...own], known, waiting, { checkDeadlock: this.model.checkDeadlock });
     let row = 0;
@@ -248,11 +251,11 @@ export class OriginalStates {
     return undefined;
   }
 
-  /** The original next-state relation, and the forbidden steps. */
+  /** Compiles the original next-state relation together with the forbidden steps. */
   private compile(): Program {
     const { model, deletions, permutations } = this;
     const { next } = model;
-    // A step that the original does not have may give a variable a value of another shape.
+    // A forbidden step may give a variable a value of another shape, so the layout must not assume any shapes.
     const plain = plainLayout(model.module);
     const layout = permutations.length === 0 ? plain : symmetricLayout(model, plain, permutations);
     model.run.restore();
@@ -262,7 +265,7 @@ export class OriginalStates {
     return compileProgram({ ...model, next: { ...next, x } }, layout);
   }
 
-  /** Takes the steps that are these instances of actions. */
+  /** Creates an expander that takes only the given action instances. */
   private expander(
     program: Program,
     instances: readonly number[],
@@ -281,7 +284,7 @@ export class OriginalStates {
     return expander;
   }
 
-  /** Calls `expand` for each state of the original, also for those that come up on the way; it tells the length of the row, or 0 to end it. */
+  /** Calls `expand` for each original state, including states added meanwhile. `expand` returns the length of the row, or 0 to stop. */
   private eachState(watch: Limits['watch'], expand: (...state: Parameters<Expander['expand']>) => number): void {
     const { rows, visited } = this;
     let [row, level, endOfLevel] = [0, 1, rows.count];
@@ -306,7 +309,7 @@ function deletionOf(model: Model, at: string): Deletion | undefined {
   return { at, model: { ...model, next: { ...next, x } }, forbidden, parts: negating.changed };
 }
 
-/** Explores all states of the model without the guard, as temporal properties are about whole behaviours. `states`: how many of them are new. */
+/** Checks the model without the guard from scratch, as temporal properties require. `states` is the number of new states. */
 function anew(model: Model, states: number, maxStates = Number.POSITIVE_INFINITY): WithoutGuard {
   const { verdict, property, message, trace } = checkModel(model, { maxStates });
   if (verdict === 'ok') return { k: 'unnoticed', states };
@@ -323,12 +326,11 @@ function outcomeOf(stop: Stop, known: Beyond): WithoutGuard {
   return { ...common, k: 'violated', by: stop.property ?? stop.verdict };
 }
 
-// The next-state relation with something else in the place of one guard.
 
-/** A guard, as it stands in the specification. */
+/** A guard in the syntax tree of the specification. */
 interface PlacedGuard {
   readonly x: X;
-  /** The definition that it is written in. */
+  /** The name of the definition that contains the guard. */
   readonly within: string;
 }
 
@@ -336,18 +338,18 @@ interface Replacement {
   /** `file:line:col` of the guard. */
   readonly at: string;
   instead(guard: X): X;
-  /** Leave out the alternatives of the next-state relation that do not have the guard. */
+  /** Drops the disjuncts of the next-state relation that do not contain the guard. */
   readonly alone: boolean;
 }
 
 /**
- * Goes to the guard the way that the compiler of the actions goes: through conjunctions, alternatives and calls. Definitions on this way are
- * copied with the change. Whoever else uses them, such as a property, keeps them as they were.
+ * Replaces one guard of the next-state relation. Like the compiler, it descends through conjunctions, disjunctions and calls. It copies the
+ * definitions on that path, so properties and other users keep the original definitions.
  */
 export class GuardEditor {
-  /** The guard, once it was come across. */
+  /** Set when `edit` finds the guard. */
   found: PlacedGuard | undefined;
-  /** The replacement, and all that has it as a part. */
+  /** The replacement and every expression that contains it. */
   readonly changed: Set<X> = new Set();
   private readonly analysis: Analysis;
   private readonly replacement: Replacement;
@@ -358,7 +360,7 @@ export class GuardEditor {
     this.replacement = replacement;
   }
 
-  /** The formula with the change; undefined where the guard is not in it. `within`: the definition that it is written in. */
+  /** Returns the edited formula, or `undefined` if it does not contain the guard. `within` names the enclosing definition. */
   edit(x: X, within: string): X | undefined {
     const changed = this.isGuard(x) ? this.replacement.instead(x) : this.around(x, within);
     if (this.isGuard(x)) this.found = { x, within };
@@ -388,7 +390,7 @@ export class GuardEditor {
     }
   }
 
-  /** A conjunction begins where its first conjunct does, and a LET is taken apart, too. */
+  /** A conjunction has the location of its first conjunct, so it is excluded. So is a LET, because `edit` descends into it. */
   private isGuard(x: X): boolean {
     return !(x.k === 'prim' && x.op === '/\\') && x.k !== 'let' && formatLoc(x.loc) === this.replacement.at;
   }
@@ -411,7 +413,7 @@ export class GuardEditor {
 
   private call(x: X & { readonly k: 'call' }): X | undefined {
     const op = this.analysis.target(x.op);
-    // The compiler finds a definition of a LET by its symbol, which a copy does not have.
+    // The compiler looks up a LET definition by its symbol, so it would not find a copy.
     if (op.k !== 'op' || op.recursive || op.captures) return undefined;
     if (!this.copies.has(op)) {
       const body = op.body && this.edit(op.body, op.name);

@@ -1,4 +1,4 @@
-/** Mutants that nobody has thought of: every small change that can be made to the code of a protocol, from its syntax trees. */
+/** Generates mutants by making every possible small change to the syntax trees of a protocol. */
 import type { Bug, Catalogue } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
 import { type Arm, armOf, isInRecipe } from './forms.ts';
@@ -13,31 +13,31 @@ import type {
   Sources,
 } from './sources-node.ts';
 
-/** A mutant with what it was made from. */
+/** A generated mutant and its place in the source. */
 export interface GeneratedMutant extends Bug, TextEdit {
-  /** The outermost declaration that it is in. */
+  /** The name of the top-level declaration that contains the change. */
   readonly within: string;
   readonly line: number;
   readonly lastLine: number;
   readonly before: string;
   readonly after: string;
-  /** Why it survives, if that is known: see `MutantReport`. */
+  /** Explains a known survivor, as in `MutantReport`. */
   readonly reason?: string;
-  /** Where the expression stands that is evaluated whenever the change can matter. */
+  /** The expression that is evaluated whenever the change can have an effect. */
   readonly site: Span;
 }
 
-/** History variables are the specification's: properties speak of them, and no server has them. */
+/** This file is not mutated, because only properties use history variables and no server has them. */
 const HISTORY = 'history.ts';
 
-/** The mutants of all files of the protocol, in the order of the code. */
+/** Generates the mutants of all files of a protocol, in source order. */
 export function generate(ts: Compiler, sources: Sources, catalogue: Catalogue): readonly GeneratedMutant[] {
   const folder = catalogue.entry.slice(0, catalogue.entry.lastIndexOf('/') + 1);
   const files = [...sources.texts].filter(([path]) => path.startsWith(folder) && path !== `${folder}${HISTORY}`);
   return files.flatMap(([path, text]) => mutantsOf(ts, path, text));
 }
 
-/** The mutants of one file. */
+/** Generates the mutants of one file. */
 export function mutantsOf(ts: Compiler, path: string, text: string): readonly GeneratedMutant[] {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
   const operators = operatorsOf(ts, file);
@@ -55,13 +55,13 @@ export function mutantsOf(ts: Compiler, path: string, text: string): readonly Ge
   return mutants;
 }
 
-/** `seen`: how often the same change was made in the same function before. */
+/** `seen` counts identical changes in one function, so that each gets its own id. */
 function mutantOf(file: SourceFile, within: string, change: Change, seen: Map<string, number>): GeneratedMutant {
   const { kind, start, end, replace, site } = change;
   const path = file.fileName;
   const find = file.text.slice(start, end);
   const [from, to] = [Math.min(start, site.getStart(file)), Math.max(end, site.end)];
-  // What changes is shown with what it stands in, unless that is long: a comparison says nothing without its sides.
+  // The title shows the whole site, because an operator means nothing without its operands. A dropped field is shown alone.
   const around = kind === 'keep-field' ? { start, end } : { start: from, end: to };
   const before = oneLine(file.text.slice(around.start, around.end));
   const after = oneLine(`${file.text.slice(around.start, start)}${replace}${file.text.slice(end, around.end)}`);
@@ -95,40 +95,38 @@ function oneLine(text: string): string {
   return text.replace(/\s+/g, ' ').trim();
 }
 
-/** Five letters or digits that say which text it is (FNV-1a). */
+/** Hashes a string to five letters or digits with FNV-1a. */
 export function fingerprint(text: string): string {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return (hash >>> 0).toString(36).padStart(7, '0').slice(-5);
 }
 
-// The small changes that can be made at one node of a syntax tree.
 
-/** One way to get a piece of code wrong. */
+/** One mutation of a piece of code. */
 interface Change {
-  /** The kind of change, in a word that can be a part of a name. */
+  /** The kind of change. It becomes part of the mutant's id. */
   readonly kind: string;
   readonly start: number;
   readonly end: number;
   readonly replace: string;
-  /** The expression that is evaluated whenever the change can matter. */
+  /** The expression that is evaluated whenever the change can have an effect. */
   readonly site: Expression;
 }
 
-/** Makes the changes of a node, which are none for most. */
+/** Returns the mutations of a node. Most nodes have none. */
 type Operator = (node: Node) => readonly Change[];
 
-/** The comparison that differs where both sides are equal, or everywhere. */
+/** Maps an ordering to the one that differs for equal operands, and an equality to its negation. */
 const NEIGHBOURS: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===' };
-/** Names that terms, ballots, indexes and the like have in the code of protocols. */
+/** Matches the usual names of terms, ballots, indexes and similar numbers. */
 const NUMBERS = /(term|bal|ballot|index|slot|commit|round|position|length)$/i;
 const QUANTIFIERS: Readonly<Record<string, string>> = { some: 'every', every: 'some' };
 
-/** All changes that can be made at a node of the file. */
+/** Creates the mutation operator for the nodes of a file. */
 function operatorsOf(ts: Compiler, file: SourceFile): Operator {
   const textOf = (node: Node): string => node.getText(file);
   const startOf = (node: Node): number => node.getStart(file);
-  /** `before`, with another text in its place. */
   const replaced = (kind: string, before: Node, replace: string, site: Expression): Change => {
     return { kind, start: startOf(before), end: before.end, replace, site };
   };
@@ -140,7 +138,7 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
     if (neighbour !== undefined) return [replaced('compare', operatorToken, neighbour, node)];
     if (operator === '&&' || operator === '||') {
       const withoutRight = replaced('no-operand', node, `(${textOf(left)})`, node);
-      // The first operand of a longer chain is dropped at the innermost node, with the second one beside it.
+      // In a longer chain, the innermost node drops the first operand, so the outer nodes only drop their right operand.
       const isLonger = ts.isBinaryExpression(left) && textOf(left.operatorToken) === operator;
       return isLonger ? [withoutRight] : [replaced('no-operand', node, `(${textOf(right)})`, node), withoutRight];
     }
@@ -148,7 +146,7 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
     return [replaced('without-one', node, `(${textOf(left)})`, node), replaced('one-more', right, '2', node)];
   };
 
-  /** A value that seems to be a number, by its name. */
+  /** Adds one to a value whose name suggests a number. */
   const plusOne = (value: Expression, site: Expression): readonly Change[] => {
     const isNamed = ts.isIdentifier(value) || ts.isPropertyAccessExpression(value);
     return isNamed && NUMBERS.test(textOf(value)) ? [replaced('one-added', value, `${textOf(value)} + 1`, site)] : [];
@@ -178,7 +176,7 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
     return [...disabled, ...compound.flatMap((pattern) => pattern.properties.map((_, i) => withoutField('no-operand', pattern, i)))];
   };
 
-  /** The fields that a next state has in the place of the old ones. */
+  /** Drops each field that a spread or an `update` overrides, or adds one to its value. */
   const fields = (node: ObjectLiteralExpression): readonly Change[] => {
     const { parent } = node;
     const isUpdate = ts.isCallExpression(parent) && textOf(parent.expression) === 'update' && parent.arguments[1] === node;
@@ -211,7 +209,7 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
   };
 }
 
-/** `if (...) return undefined;`, without it and the other way around. */
+/** Deletes or negates a guard of the form `if (...) return undefined;`. */
 function guardChanges(
   ts: Compiler,
   node: Node,
@@ -223,32 +221,32 @@ function guardChanges(
   if (expression !== undefined && textOf(expression) !== 'undefined') return [];
   const condition = node.expression;
   const deleted = replaced('no-guard', node, ';', condition);
-  // The neighbour of an equality is its negation.
+  // The `compare` mutation already negates an equality.
   const isEquality = ts.isBinaryExpression(condition) && ['===', '!=='].includes(textOf(condition.operatorToken));
   return isEquality ? [deleted] : [deleted, replaced('negated', condition, `!(${textOf(condition)})`, condition)];
 }
 
-// Mutant schemata: one copy of a protocol that can be each of its mutants, by a switch. It notes where it comes, so that a mutant is
-// tried only where it can matter.
+// Mutant schemata are one copy of a protocol that contains all its mutants, with a switch to select one. The copy records which sites it
+// reaches, so that a mutant is tried only where it can have an effect.
 
-/** The name of the global variable with the switch, which is there before the copy is loaded. */
+/** The name of the global variable that holds the switch. It must be set before the copy is loaded. */
 export const SWITCH = 'lockstepMutants';
 
-/** The copy, and for each mutant the number of its site: several may be made at one. */
+/** The edits that make the copy, and the site number of each mutant. Several mutants may share a site. */
 interface Schemata {
   readonly copy: TextEdit & { readonly also: readonly TextEdit[] };
   readonly sites: readonly number[];
-  /** Mutants of what is done with a memory, which the copy does not have. */
+  /** The mutants of code that uses a cache. The copy has its caches disabled, so it cannot test them. */
   readonly ofMemory: readonly number[];
 }
 
 interface Site extends Span {
   readonly number: number;
-  /** The mutants that are made here, with what stands there in their place. */
+  /** The mutants at this site, each with its version of the site's code. */
   readonly variants: { readonly mutant: number; readonly text: string }[];
 }
 
-/** All mutants, which are known by their numbers in the list. */
+/** Builds the schemata. A mutant's number is its index in `mutants`. */
 export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutants: readonly GeneratedMutant[]): Schemata {
   const found = new Map<string, { readonly file: string; readonly site: Site }>();
   const sites = mutants.map((mutant, n) => {
@@ -259,7 +257,7 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
     known.site.variants.push({ mutant: n, text: variantOf(sources.texts.get(mutant.file) ?? '', mutant) });
     return known.site.number;
   });
-  // What others remember for the protocol is as old as what it remembers itself.
+  // Caches are also disabled in files without mutants, because they may store results of the mutated code.
   const remembering = [...sources.texts].filter(([, text]) => text.includes('new WeakMap')).map(([file]) => file);
   const files = [...new Set([...mutants.map((m) => m.file), ...remembering])];
   const [first, ...also] = files.map((file): TextEdit => {
@@ -272,23 +270,23 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
   return { copy: { ...first, also }, sites, ofMemory };
 }
 
-/** What a module remembers of the original would be taken for what a mutant does. */
+/** Disables caches, because a cached result of the original would hide the result of a mutant. */
 const NO_MEMORY = 'const WeakMap = class { has() { return false; } get() { return undefined; } set() { return this; } };';
 
-/** Does the code at a site read or write one of the memories of its module? */
+/** Returns whether the code at a site reads or writes a cache of its module. */
 function asksMemory(text: string, { start, end }: Span): boolean {
   const here = text.slice(start, end);
   return [...text.matchAll(/(\w+) = new WeakMap/g)].some(([, name]) => new RegExp(`\\b${name}\\.`).test(here));
 }
 
-/** What stands at the site of a mutant. */
+/** Returns the code of a site with the mutant applied. */
 function variantOf(text: string, { at, find, replace, site }: GeneratedMutant): string {
-  // A guard that is deleted is one whose condition never holds.
+  // Deleting a guard is the same as making its condition false.
   if (at < site.start || at + find.length > site.end) return 'false';
   return `${text.slice(site.start, at)}${replace}${text.slice(at + find.length, site.end)}`;
 }
 
-/** The text of a file with a choice at each site. Sites stand in each other, or apart. */
+/** Returns the text of a file with a switch at each site. Two sites are either nested or disjoint. */
 function written(ts: Compiler, file: string, text: string, unsorted: readonly Site[]): string {
   const sites = [...unsorted].sort((a, b) => a.start - b.start || b.end - a.end);
   const turns = turnsOf(ts, file, text);
@@ -319,11 +317,11 @@ function written(ts: Compiler, file: string, text: string, unsorted: readonly Si
 
 interface Turn {
   readonly at: number;
-  /** What separates it from what stands there. */
+  /** Separates the inserted call from the code that follows. */
   readonly then: ',' | ';';
 }
 
-/** Where the conditions of loops begin, and the bodies of functions that call themselves: a mutant may never come to the end of one. */
+/** Finds the loop conditions and the bodies of recursive functions. A counter is inserted there, because a mutant may not terminate. */
 function turnsOf(ts: Compiler, file: string, text: string): readonly Turn[] {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true);
   const found: Turn[] = [];

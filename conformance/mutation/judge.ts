@@ -1,4 +1,4 @@
-/** Whether the lockstep check catches a mutant in one model, and what the bug leads to. */
+/** Checks one mutant on one model, and finds the property that its bug violates. */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
 import { TlaError } from '../checker/common/errors.ts';
 import { Heap, type Model } from '../checker/index.ts';
@@ -12,29 +12,29 @@ import { toPlain } from '../lockstep/tla.ts';
 import type { AnySubject, Subject } from './catalogue.ts';
 import { consequence, type Start, type Violation } from './consequence.ts';
 
-/** What one model says of a mutant. */
+/** The result of one model for one mutant. */
 export interface Finding {
-  /** `blind`: the check reports a difference, but the mutation is not its cause: the original has it too. */
+  /** `blind` means that the check found a difference, but the original code has it too. */
   readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
-  /** What told the mutant from the original. */
+  /** The difference that caught the mutant. */
   readonly by: string | undefined;
-  /** Steps from an initial state to the difference, the step that differs included; without a difference, the levels explored. */
+  /** The number of steps up to and including the one that differs, or the number of levels explored if there is no difference. */
   readonly depth: number;
   readonly states: number;
   readonly violation: Violation | undefined;
   readonly message: string | undefined;
-  /** The states on the way to the difference: values of the variables, in the heap of the program. */
+  /** The states on the path to the difference. Each is a list of variable values in the program's heap. */
   readonly way?: readonly (readonly number[])[];
 }
 
 interface JudgeOptions extends LockstepOptions {
-  /** The property that the bug is known to break; if it is empty, nothing is said of what the bug leads to. */
+  /** The property that the bug is known to violate. An empty string turns the search for a violation off. */
   readonly breaks: string;
-  /** Within whose bounds it does, if not within those of the model that is checked. */
+  /** The model in which to search for the violation. The default is the model that is checked. */
   readonly story?: Model;
 }
 
-/** Checks a mutant on a model, whose program serves all mutants: the specification is the same for each. @throws TlaError */
+/** Checks a mutant on a model. All mutants share the model's compiled program. @throws TlaError */
 export function judge(kept: KeptProgram, subject: AnySubject, options: JudgeOptions): Finding {
   return subject.open((typed) => judgeTyped(kept, typed, options));
 }
@@ -45,7 +45,7 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   const result = kept.run((program) => lockstep(program, binding, options));
   const { states, depth, message, divergence } = result;
   if (divergence === undefined) {
-    // Without a difference only the whole state space says anything.
+    // The absence of a difference proves something only if the search was complete.
     const verdict = isProof(result) ? 'identical' : 'incomplete';
     return { verdict, by: undefined, depth, states, violation: undefined, message };
   }
@@ -54,7 +54,7 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   const way = divergence.path.map(({ values }) => values);
   const found = { by: `lockstep: ${differenceText(divergence)}`, depth: divergence.path.length, states, way };
   const at = divergence.codeState;
-  // The code has no state at a difference between initial states.
+  // If the initial states differ, there is no state of the code to start from.
   const start = divergence.kind !== 'initial' && isState(at) ? { state: at, depth: divergence.path.length - 1 } : undefined;
   if (behavesAlike(mutant, original, start?.state)) {
     return { ...found, verdict: 'blind', violation: undefined, message: 'the original code differs from the specification here, too' };
@@ -70,11 +70,11 @@ export function isProof(result: LockstepResult): boolean {
   return result.verdict === 'identical' && result.complete && result.states > 0 && result.transitions > 0;
 }
 
-/** The binding, with a memory of the states that the check expanded: a report has its state without its type. */
+/** Wraps a binding to record the states that it expands. `isState` can then restore the type of the state in a report. */
 function remembering<S, A extends Tagged>(
   binding: Binding<S, A>,
 ): { readonly binding: Binding<S, A>; readonly isState: (x: unknown) => x is S } {
-  // The objects of millions of states are not kept in memory for this.
+  // The set is weak so that it does not keep millions of states alive.
   const objects = new WeakSet<object>();
   const others = new Set<unknown>();
   const isObject = (x: unknown): x is object => typeof x === 'object' && x !== null;
@@ -98,7 +98,7 @@ function remembering<S, A extends Tagged>(
   };
 }
 
-/** Whether the two take the same steps from a state, or start alike where there is none. Then the mutation is not what was found. */
+/** Returns whether both versions take the same steps from `at`, or have the same initial states if `at` is undefined. */
 function behavesAlike<S, A extends Tagged>(mutant: CodeModel<S, A>, original: CodeModel<S, A>, at: S | undefined): boolean {
   const encoder = new Encoder(new Heap());
   const behaviour = (code: CodeModel<S, A>): number =>
@@ -108,7 +108,7 @@ function behavesAlike<S, A extends Tagged>(mutant: CodeModel<S, A>, original: Co
   return behaviour(mutant) === behaviour(original);
 }
 
-/** An error of the code is a behaviour like any other. */
+/** Turns an exception into a value, so that it can be compared like any other result. */
 function attempt<T>(f: () => T): T | string {
   try {
     return f();
@@ -117,7 +117,7 @@ function attempt<T>(f: () => T): T | string {
   }
 }
 
-/** Where to look for what the bug leads to: the state where the sides part, if there is one, and the beginning. */
+/** Returns the states to search from, which are the state of the divergence, if there is one, and the initial states. */
 function startsOf<S, A extends Tagged>(code: CodeModel<S, A>, start: Start<S> | undefined): readonly Start<S>[] {
   const initial = attempt(() => code.init());
   const beginning = typeof initial === 'string' ? [] : initial.map((state) => ({ state, depth: 0 }));
@@ -125,13 +125,13 @@ function startsOf<S, A extends Tagged>(code: CodeModel<S, A>, start: Start<S> | 
 }
 
 interface Following<S> {
-  /** The state where the sides part, if the bounds are those of the model where they do. */
+  /** The state of the divergence. It is given only when the search uses the model in which the divergence was found. */
   readonly start?: Start<S> | undefined;
-  /** Look for nothing else than what the bug is known to break. */
+  /** Ignores all properties except the one that the bug is known to violate. */
   readonly alone?: boolean;
 }
 
-/** What the bug leads to within the bounds of a model. */
+/** Searches for a property that the mutant violates within the bounds of a model. */
 function follow<S, A extends Tagged>(
   kept: KeptProgram,
   subject: Subject<S, A>,
@@ -146,7 +146,7 @@ function follow<S, A extends Tagged>(
   });
 }
 
-/** One phrase: which step, and whose. */
+/** Describes a divergence in one phrase that names the step and the side that takes it. */
 export function differenceText(divergence: Divergence): string {
   const { kind, spec, code, message } = divergence;
   const step = divergence.step?.label ?? '';
@@ -164,9 +164,8 @@ export function differenceText(divergence: Divergence): string {
   }
 }
 
-// How far a search in the code alone may go: as far as the specification's constraints let it.
 
-/** The constraints of a model as a test of states of the code: no search goes on from where one fails. */
+/** Turns the constraints of a model into a predicate on states of the code, to bound a search of the code alone. */
 export function boundsOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): ((s: S) => boolean) | undefined {
   if (program.constraints.length === 0) return undefined;
   const sides = new Sides(program, binding);
@@ -174,7 +173,7 @@ export function boundsOf<S, A extends Tagged>(program: Program, binding: Binding
     try {
       sides.project(sides.pair(s));
     } catch (error) {
-      // A bug may lead to a state that is none of the specification.
+      // A bug may lead to a state that cannot be mapped to the specification.
       if (error instanceof TlaError) return false;
       throw error;
     }

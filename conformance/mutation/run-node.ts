@@ -1,4 +1,4 @@
-/** Runs the mutants of a catalogue, each with modules of its own, a few at a time. */
+/** Runs the mutants of a catalogue in parallel. Each mutant gets its own copy of the modules. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -9,34 +9,34 @@ import { compileMutant, readSources, type Sources, writeCopy } from './sources-n
 import { type MutantReport, type NamedFinding, reportOf } from './verdict.ts';
 
 export interface MutationOptions {
-  /** The root of the package: its sources and its specifications. */
+  /** The root of the package, which contains the sources and the specifications. */
   readonly root: string;
-  /** The program that does a `Job` and reports by `ChildMessage`s. */
+  /** The program that performs a `Job` and reports with `ChildMessage`s. */
   readonly program: URL;
-  /** The names of the models of each mutant, in their order: it goes on to the next one as long as it is identical. */
+  /** Returns the names of a mutant's models. They are checked in order until one finds a difference. */
   models(mutant: Mutant): readonly string[];
   readonly mutants: readonly Mutant[];
-  /** Asked when a run begins, where the mutants that run are schemata of others. */
+  /** Given if the mutants are schemata. It is called before each run to get the generated mutants that are still alive. */
   readonly together?: () => Together;
   readonly signal: AbortSignal;
-  /** How many are checked at the same time; by default as many as there are processors. */
+  /** The number of mutants to check at once. The default is the number of processors. */
   readonly workers?: number;
   readonly limits?: ChildLimits;
   readonly onProgress?: (mutant: Mutant, p: ChildProgress) => void;
   readonly onReport?: (report: MutantReport) => void;
 }
 
-/** Generous: they are here for a mutant that never ends. */
+/** The limits are generous, because they only need to stop a mutant that never terminates. */
 const LIMITS: ChildLimits = { seconds: 1200, megabytes: 3072 };
 
 /**
- * Checks the mutants. All of them are compiled before the first one runs, so that a stale one is an error at once.
+ * Checks the mutants. All are compiled before the first one runs, so that a stale mutant fails at once.
  * @throws StaleMutant, MutationSetupError
  */
 export async function runMutants(catalogue: Catalogue, options: MutationOptions): Promise<readonly MutantReport[]> {
   const { mutants, signal } = options;
   const sources = await readSources(options.root, catalogue);
-  // What was made from the sources fits them.
+  // A generated mutant cannot be stale.
   for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
   const reports = new Map<string, MutantReport>();
   const waiting = [...mutants];
@@ -77,7 +77,7 @@ async function runMutant(
     const { findings, failure, unloadable, refused } = await child.run(job, signal, (p) => options.onProgress?.(mutant, p));
     const report = reportOf(mutant, findings, (performance.now() - started) / 1000, failure);
     if (unloadable) return { ...report, unloadable };
-    // The code as it is has passed before its mutants are made: what the check cannot read is the doing of the mutant.
+    // The original code has already passed, so an unreadable state must be caused by the generated mutant.
     const isNoticed = refused && 'at' in mutant;
     return isNoticed ? { ...report, verdict: 'killed', by: 'lockstep: the states of the code cannot be read' } : report;
   } finally {
@@ -85,38 +85,37 @@ async function runMutant(
   }
 }
 
-// Mutants in a process that is not this one: they may run without end or use up the memory.
+// Mutants run in a child process, because they may never terminate or may exhaust the memory.
 
-/** What the process is asked to do. */
+/** A request to the child process. */
 export interface Job {
   readonly protocol: string;
-  /** The address of the mutant's entry module, in a folder which may be removed as soon as it is loaded. */
+  /** The URL of the mutant's entry module. Its folder may be removed once the module is loaded. */
   readonly url: string;
   readonly folder: string;
-  /** Names of models, to be checked in this order as long as the mutant is identical. */
+  /** The names of the models. They are checked in order until one finds a difference. */
   readonly models: readonly string[];
   readonly breaks: string;
   readonly story?: Story;
-  /** The mutant, where it is one of the catalogue. */
+  /** The id of a catalogued mutant. A generated mutant has none here. */
   readonly id?: string;
   readonly root: string;
-  /** The modules are schemata, and these mutants are judged in one walk over each model. */
+  /** Given if the modules are schemata. One search of each model then checks all these mutants. */
   readonly together?: Together;
 }
 
-/** How far a check has come. */
 interface ChildProgress {
   readonly model: string;
   readonly states: number;
   readonly depth: number;
 }
 
-/** What the process says. */
+/** A message from the child process. */
 export type ChildMessage =
   | { readonly k: 'progress'; readonly progress: ChildProgress }
   | { readonly k: 'finding'; readonly finding: NamedFinding }
   | { readonly k: 'failed'; readonly message: string; readonly unloadable: boolean }
-  /** The last word on a job. */
+  /** The last message of a job. */
   | { readonly k: 'done' };
 
 interface ChildLimits {
@@ -124,20 +123,20 @@ interface ChildLimits {
   readonly megabytes: number;
 }
 
-/** What came of it; `failure` says why there may have been more to find. */
+/** The result of a job. `failure` explains why the findings may be incomplete. */
 interface ChildOutcome {
   readonly findings: readonly NamedFinding[];
   readonly failure: string | undefined;
   /** The modules of the mutant could not be loaded. */
   readonly unloadable: boolean;
-  /** The check itself failed, as it does where it cannot read the states of the code. */
+  /** The check itself failed, for example because it could not read the states of the code. */
   readonly refused: boolean;
 }
 
-/** How much of what a process that fails says last is worth repeating. */
+/** The number of characters to keep from the end of the child's standard error. */
 const LAST_WORDS = 2000;
 
-/** What a job that runs has come to so far. */
+/** The results so far of the current job. */
 interface Running {
   readonly findings: NamedFinding[];
   failure: string | undefined;
@@ -148,8 +147,8 @@ interface Running {
 }
 
 /**
- * Does jobs one after another in one process, for as long as they end well: most of what a small model costs is the start. A process that was
- * stopped, or failed, is followed by a new one.
+ * Runs jobs one after another in a single process, because starting a process costs more than checking a small model. The process is
+ * replaced if it is killed or fails.
  */
 class Child {
   private readonly program: URL;
@@ -157,12 +156,11 @@ class Child {
   private process: ChildProcess | undefined;
   private running: Running | undefined;
 
-  /** `program`: the one that does jobs. */
   constructor(program: URL, limits: ChildLimits) {
     [this.program, this.limits] = [program, limits];
   }
 
-  /** Does a job, and ends with it, whatever happens. Never rejects. One at a time. */
+  /** Runs a job. The promise always resolves, even if the process fails. Only one job may run at a time. */
   run(job: Job, signal: AbortSignal, onProgress: (p: ChildProgress) => void): Promise<ChildOutcome> {
     return new Promise((resolve) => {
       const { seconds } = this.limits;
@@ -184,13 +182,12 @@ class Child {
       };
       const running: Running = { findings: [], failure: undefined, unloadable: false, refused: false, onProgress, end };
       this.running = running;
-      // Where it cannot be sent, the process has ended, or could not be started; that is said elsewhere.
+      // Sending fails only if the process has ended or never started, and the handlers in `start` report that.
       child.send(job, () => {});
       if (signal.aborted) onAbort();
     });
   }
 
-  /** Ends the process. */
   close(): void {
     this.process?.kill('SIGKILL');
     this.process = undefined;

@@ -1,6 +1,6 @@
 /**
- * Shadows of a protocol's functions: whenever one is called, each mutant that the call comes to is called with the same arguments, too.
- * Steps are pure and a checker remembers them, so this happens once for each step of one process, and not for each of the whole system.
+ * Shadow calls. Whenever a function of the protocol is called, the call is repeated with each mutant whose code it reached. Steps are pure
+ * and the checker caches them, so this happens once per step of a process, not once per step of the whole system.
  */
 import { compare, type Tagged } from '../../src/core/index.ts';
 import { type KeptProgram, LayoutMismatch, type Program } from '../checker/internal.ts';
@@ -14,26 +14,26 @@ import { type Pair, Sides } from '../lockstep/sides.ts';
 import type { AnySubject } from './catalogue.ts';
 import { differenceText, type Finding, isProof } from './judge.ts';
 
-/** Mutants by their numbers: where each of them is made, those of a memory, and those to be judged. */
+/** Identifies mutants by number. `sites` has each mutant's site, `ofMemory` lists mutants of a cache, and `alive` lists those to check. */
 export interface Together {
   readonly sites: readonly number[];
   readonly ofMemory: readonly number[];
   readonly alive: readonly number[];
 }
 
-/** No mutant: the code as it is. */
+/** The value of the switch that selects the unmutated code. */
 const ORIGINAL = -1;
 /**
- * A call of a mutant in which loops turn more often, or functions call themselves, never ends: in the small states of models, a few turns do. Many more could use up
- * the memory, as each may keep a copy of what those before it have made.
+ * A mutant that makes more loop iterations or recursive calls than this is assumed not to terminate. The small states of a model need only
+ * a few. A much higher limit could exhaust the memory, because each iteration may copy what the earlier ones built.
  */
 const TURNS = 2_000;
 
-/** What a copy of the code reads and writes: see `schemataOf`. */
+/** The global state that the code from `schemataOf` reads and writes. */
 class Switch {
-  /** The mutant that the copy is now. */
+  /** The number of the active mutant. */
   on: number = ORIGINAL;
-  /** The number of the call, which is noted at each site that it comes to; while the modules are loaded, it is 1. */
+  /** The number of the current call, which each site that it reaches stores in `reached`. It is 1 while the modules load. */
   call = 1;
   turns = 0;
   readonly reached: Uint32Array;
@@ -42,7 +42,7 @@ class Switch {
     this.reached = new Uint32Array(sites);
   }
 
-  /** Called for each turn of a loop, and by each function that calls itself. */
+  /** Counts a loop iteration or a recursive call. */
   turn(): void {
     if (this.on === ORIGINAL) return;
     this.turns += 1;
@@ -50,23 +50,23 @@ class Switch {
   }
 }
 
-/** Where a mutant does something else than the original. */
+/** Records the calls in which a mutant behaved differently from the original. */
 class Suspicion {
-  /** The arguments of calls that were made since the last look. */
+  /** The arguments of the calls since `concerns` last ran. */
   private recent: unknown[][] = [];
   private isAnywhere = false;
-  /** What it was called with, such as the state of one process. */
+  /** The parts of states that were arguments of those calls, such as the state of one process. */
   private readonly places: Set<unknown> = new Set();
 
   add(args: readonly unknown[]): void {
     if (!this.isAnywhere) this.recent.push(args.filter((x) => typeof x === 'object' && x !== null));
   }
 
-  /** Can the difference show in the state that was expanded last? `parts`: what it consists of. */
+  /** Returns whether the difference can show in the state that was expanded last. `parts` comes from `partsOf`. */
   concerns(parts: ReadonlySet<unknown>): boolean {
     for (const args of this.recent) {
       const here = args.filter((x) => parts.has(x));
-      // A call that is about no part of this state, such as one that lists all actions, may matter to any.
+      // A call that takes no part of this state, such as one that lists all actions, may affect every state.
       this.isAnywhere ||= here.length === 0;
       for (const x of here) this.places.add(x);
     }
@@ -77,7 +77,7 @@ class Suspicion {
   }
 }
 
-/** A state, what it consists of, and what that consists of: processes and messages are one object wherever they are equal. */
+/** Returns a state and the objects in it, two levels deep. Equal processes and messages are the same object, so identity is enough. */
 export function partsOf(state: unknown): ReadonlySet<unknown> {
   const within = (x: unknown): readonly unknown[] =>
     typeof x === 'object' && x !== null ? Object.values(x).filter((part) => typeof part === 'object' && part !== null) : [];
@@ -87,13 +87,13 @@ export function partsOf(state: unknown): ReadonlySet<unknown> {
 
 export class Shadows {
   readonly switch: Switch;
-  /** Mutants of which some call gave something else than the original, but that were not told apart yet. */
+  /** Mutants that returned a different result in some call, but that no comparison has caught yet. */
   readonly suspects: Map<number, Suspicion> = new Map();
-  /** Mutants of what the modules work out once, when they are loaded, or remember: no switch changes that any more. */
+  /** Mutants of code that runs at load time or uses a cache. The switch cannot turn them on, so they are checked alone. */
   readonly fixed: Set<number> = new Set();
   private readonly sites: readonly number[];
   private readonly alive: Set<number>;
-  /** Is a call of a mutant under way? */
+  /** True while a call of a mutant is running. */
   private isWithin = false;
 
   constructor({ sites, ofMemory, alive }: Together) {
@@ -103,29 +103,29 @@ export class Shadows {
     this.switch = new Switch(Math.max(0, ...sites) + 1);
   }
 
-  /** The module with a shadow for each of its functions. */
+  /** Wraps each function of a module so that it makes shadow calls. */
   module<T>(loaded: T): T {
     for (const mutant of this.met()) if (this.alive.delete(mutant)) this.fixed.add(mutant);
     return this.cast(loaded);
   }
 
-  /** The mutants that some call came to, whether they are to be judged or not. */
+  /** Returns the mutants whose site some call has reached, including mutants that are not being checked. */
   met(): readonly number[] {
     return [...this.sites.keys()].filter((mutant) => this.callAt(mutant) > 0);
   }
 
-  /** The last call that came to a mutant. */
+  /** Returns the number of the last call that reached a mutant's site. */
   private callAt(mutant: number): number {
     return this.switch.reached[this.sites[mutant] ?? 0] ?? 0;
   }
 
-  /** Nothing more is to be found out of this mutant. */
+  /** Stops making shadow calls for a mutant. */
   drop(mutant: number): void {
     this.alive.delete(mutant);
     this.suspects.delete(mutant);
   }
 
-  /** Runs `body` with the code as it is with this mutation. */
+  /** Runs `body` with a mutant switched on. */
   as<T>(mutant: number, body: () => T): T {
     const state = this.switch;
     state.on = mutant;
@@ -136,7 +136,7 @@ export class Shadows {
     }
   }
 
-  /** A call of a mutant, whose turns are counted. What it calls itself is a part of it. */
+  /** Resets the iteration count for a call of a mutant. Nested calls share the count of the outermost call. */
   private counted<T>(call: () => T): T {
     if (this.isWithin) return call();
     this.isWithin = true;
@@ -148,7 +148,7 @@ export class Shadows {
     }
   }
 
-  /** The same module or function, with a shadow for each function in it. */
+  /** Wraps a function, or every function in an object, so that it makes shadow calls. */
   private cast<T>(value: T): T {
     if (typeof value === 'function') {
       const known = new WeakMap<object, unknown>();
@@ -160,7 +160,7 @@ export class Shadows {
     return copy;
   }
 
-  /** What is asked of each message in flight is asked anew in each state, and of the same object. */
+  /** Caches the results of calls with one object argument, because they are repeated for each message in flight in every state. */
   private remember(known: WeakMap<object, unknown>, args: readonly unknown[], call: () => unknown): unknown {
     const [first] = args;
     if (args.length !== 1 || typeof first !== 'object' || first === null || this.switch.on !== ORIGINAL) return this.call(call, args);
@@ -175,10 +175,10 @@ export class Shadows {
     const { call } = state;
     const result = original();
     const holds = holdsFunctions(result);
-    // A call may call others that are shadowed, which have numbers of their own.
+    // Nested shadowed calls have higher numbers, so the sites that they reached count too.
     for (const mutant of this.alive) {
       if (this.callAt(mutant) < call) continue;
-      // What a function in the result has kept of this call cannot be compared.
+      // Closures cannot be compared, so a result that contains a function always makes the mutant a suspect.
       if (!holds && this.isAlike(mutant, original, result)) continue;
       const suspicion = this.suspects.get(mutant) ?? new Suspicion();
       suspicion.add(args);
@@ -202,30 +202,30 @@ function holdsFunctions(value: unknown): boolean {
   return Object.values(value).some((part) => typeof part === 'function');
 }
 
-// All mutants of a protocol in one walk over a model. Up to the first difference a mutant takes the steps of the original, so the pairs of the
-// original are its own, and it is compared only where it may do something else.
+// One search of a model checks all mutants. A mutant takes the same steps as the original until its first difference, so it shares the
+// original's state pairs and is compared only where it is a suspect.
 
-/** How a mutant was told from the original. */
+/** Describes how a mutant was caught. */
 interface Noticed {
   readonly mutant: number;
   readonly by: string;
-  /** Steps from an initial state to the difference. */
+  /** The number of steps from an initial state to the difference. */
   readonly depth: number;
 }
 
-/** What one model says of all mutants. */
+/** The results of one model for all mutants. */
 export interface SharedFinding {
   readonly killed: readonly Noticed[];
-  /** Those that the model comes to. */
+  /** The mutants whose site the model reaches. */
   readonly met: readonly number[];
-  /** Those that do something else in one place at least, which no comparison showed: each has to be checked alone. */
+  /** The mutants that may behave differently but were not caught. Each must be checked alone. */
   readonly open: readonly number[];
 }
 
-/** A mutant that does something else somewhere is compared at so many pairs; then it is left open. */
+/** The number of state pairs at which a suspect is compared before it is left to be checked alone. */
 const TRIES = 500;
 
-/** Walks over a model with the code as it is. Its functions have to be shadowed. @throws TlaError */
+/** Searches a model with the original code, whose functions must be wrapped by `shadows`. @throws TlaError */
 export function walkWithAll(
   kept: KeptProgram,
   subject: AnySubject,
@@ -261,7 +261,7 @@ class SharedWalk<S, A extends Tagged> {
   run(): Finding & { readonly shared: SharedFinding } {
     const { shadows, killed, open } = this;
     const result = this.kept.run((program) => {
-      // Where the program is made anew, what was bound to the old one is of no use.
+      // The program may have been recompiled, which invalidates the trials that were bound to the old one.
       this.trials.clear();
       return lockstep(program, this.binding, this.options, (pair, path) => this.examine(program, pair, path));
     });
@@ -277,7 +277,7 @@ class SharedWalk<S, A extends Tagged> {
     };
   }
 
-  /** Tells at a pair what can be told of the mutants that may do something else. */
+  /** Compares the suspects that may behave differently at this pair. */
   private examine(program: Program, pair: Pair<S>, pathTo: () => PairPath<S, A>): void {
     const { shadows } = this;
     if (shadows.suspects.size === 0) return;
@@ -287,7 +287,7 @@ class SharedWalk<S, A extends Tagged> {
       if (!suspicion.concerns(parts)) continue;
       const found = shadows.as(mutant, () => this.attempt(program, mutant, pair));
       if (found === undefined) continue;
-      // What the mutant does at a pair that it does not come to says nothing.
+      // A difference counts only if the mutant can reach this pair.
       path ??= pathTo();
       if (found.kind !== 'initial' && !shadows.as(mutant, () => this.comesTo(mutant, path ?? []))) {
         this.leave(mutant);
@@ -325,7 +325,7 @@ class SharedWalk<S, A extends Tagged> {
     }
   }
 
-  /** Does the mutant take the steps of the path? */
+  /** Returns whether the mutant can follow the path. */
   private comesTo(mutant: number, path: PairPath<S, A>): boolean {
     const code = this.trials.get(mutant)?.sides.code;
     if (code === undefined) return false;
@@ -337,7 +337,7 @@ class SharedWalk<S, A extends Tagged> {
     });
   }
 
-  /** To be checked alone. */
+  /** Leaves a mutant to be checked alone. */
   private leave(mutant: number): void {
     this.open.add(mutant);
     this.trials.delete(mutant);

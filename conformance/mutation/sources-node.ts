@@ -1,4 +1,4 @@
-/** The source of a protocol as JavaScript in a folder of its own, with one change in it. */
+/** Reads the sources of a protocol, and writes a mutated copy of them as JavaScript. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import type { Catalogue } from './catalogue.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from './edit.ts';
 
-/** What syntax trees consist of. */
+/** The types of syntax nodes. */
 export type {
   BinaryExpression,
   BindingName,
@@ -22,22 +22,22 @@ export type {
   SourceFile,
 } from 'typescript';
 
-/** The part of the TypeScript compiler that is needed; it is a tool of this package's developers and may not be installed. */
+/** The TypeScript compiler. It is a development dependency, so it may not be installed. */
 export type Compiler = typeof import('typescript');
 
-/** The modules that the entry reaches, by path from the root of the package. */
+/** The entry module and everything that it imports, by path from the root of the package. */
 export interface Sources {
   readonly root: string;
   readonly entry: string;
   readonly texts: ReadonlyMap<string, string>;
-  /** The same as JavaScript. */
+  /** The modules compiled to JavaScript. */
   readonly compiled: ReadonlyMap<string, string>;
-  /** Packages that they import. */
+  /** The packages that the modules import. */
   readonly packages: readonly string[];
   compile(path: string, text: string): string;
 }
 
-/** Why the run cannot even start. */
+/** An error that prevents the run from starting. */
 export class MutationSetupError extends Error {
   constructor(message: string) {
     super(message);
@@ -45,10 +45,10 @@ export class MutationSetupError extends Error {
   }
 }
 
-/** @throws MutationSetupError where it is not installed */
+/** @throws MutationSetupError if the compiler is not installed */
 export async function loadCompiler(): Promise<Compiler> {
   try {
-    // Node.js reads the nine megabytes of it twice more where they are imported.
+    // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes twice more.
     return createRequire(import.meta.url)('typescript');
   } catch {
     throw new MutationSetupError(
@@ -78,9 +78,9 @@ export async function readSources(root: string, catalogue: Pick<Catalogue, 'entr
   return { root, entry: catalogue.entry, texts, compiled, packages: [...packages], compile };
 }
 
-/** What a module imports, or exports of others. */
+/** Returns the specifiers of the modules that a module imports or re-exports. */
 export function importsOf(ts: Compiler, text: string): readonly string[] {
-  // The compiler's list has no `export * as name`.
+  // `preProcessFile` misses `export * as name`.
   const listed = text.replaceAll(/^export \* as \w+ from/gm, 'export * from');
   return ts.preProcessFile(listed, true, false).importedFiles.map(({ fileName }) => fileName);
 }
@@ -93,12 +93,12 @@ function readSource(root: string, path: string): string {
   }
 }
 
-/** `@scope/name/part` is of the package `@scope/name`. */
+/** Returns the package of a specifier, such as `@scope/name` for `@scope/name/part`. */
 export function packageName(specifier: string): string {
   return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
 }
 
-/** The types are only taken away, module by module: that a mutant makes sense to the compiler is not asked here. */
+/** Strips the types from one module. A mutant does not have to pass the type checker. */
 export function transpile(ts: Compiler, path: string, text: string): string {
   const { outputText, diagnostics } = ts.transpileModule(text, {
     fileName: path,
@@ -116,7 +116,7 @@ export function transpile(ts: Compiler, path: string, text: string): string {
   return outputText;
 }
 
-/** The mutated files, compiled, by path. @throws StaleMutant, MutationSetupError */
+/** Compiles the files that a mutant changes, by path. @throws StaleMutant, MutationSetupError */
 export function compileMutant(sources: Sources, mutant: Edits): ReadonlyMap<string, string> {
   return new Map(
     filesOf(mutant).map((file) => {
@@ -130,7 +130,7 @@ export function compileMutant(sources: Sources, mutant: Edits): ReadonlyMap<stri
 /** A mutated copy of the sources, on disk. */
 interface Copy {
   readonly folder: string;
-  /** The address of the entry module. */
+  /** The URL of the entry module. */
   readonly url: string;
   remove(): void;
 }
@@ -159,7 +159,7 @@ function javascriptName(path: string): string {
   return path.replace(/\.ts$/, '.js');
 }
 
-/** The copy stands outside of the package, where Node would not find what the package depends on. */
+/** Links a dependency into a copy. The copy is outside the package, so Node would not find the dependency otherwise. */
 export function linkPackage(root: string, folder: string, name: string): void {
   for (let above = root; ; above = dirname(above)) {
     const target = join(above, 'node_modules', name);
@@ -173,14 +173,13 @@ export function linkPackage(root: string, folder: string, name: string): void {
   }
 }
 
-// Which lines have changed since a revision, as git knows it.
 
-/** Whether any of the lines from `first` to `last` of a file has changed. */
+/** Returns whether any line from `first` to `last` of a file has changed. */
 export type Changed = (file: string, first: number, last: number) => boolean;
 
 /**
- * All that differs from the revision, committed or not; a file that git does not know yet has changed as a whole.
- * @param until another revision, in the place of the files as they are @throws MutationSetupError
+ * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
+ * @param until a second revision to compare with instead of the working tree @throws MutationSetupError
  */
 export function changedLines(root: string, revision: string, until?: string): Changed {
   const git = (...args: readonly string[]): string => {
@@ -191,7 +190,7 @@ export function changedLines(root: string, revision: string, until?: string): Ch
       throw new MutationSetupError(`git cannot list the changes since ${revision}: ${said || String(error)}`);
     }
   };
-  // A name that begins with a dash is no option.
+  // `--end-of-options` keeps a name that starts with a dash from being read as an option.
   const commit = git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
   const diff = git(
     'diff',
@@ -215,7 +214,7 @@ interface Hunk {
   readonly last: number;
 }
 
-/** The lines that are new, by file; where lines are only gone, the two beside them count. */
+/** Returns the new lines of each file. For a pure deletion, it returns the two neighbouring lines. */
 function hunksOf(diff: string): ReadonlyMap<string, readonly Hunk[]> {
   const hunks = new Map<string, Hunk[]>();
   let file: Hunk[] = [];

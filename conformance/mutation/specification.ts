@@ -1,4 +1,4 @@
-/** Mutants of a specification: each guard of its actions is deleted, one at a time, and a property of its own has to notice. */
+/** Mutates a specification by deleting the guards of its actions, one at a time. One of its properties should then be violated. */
 import type { Loc, Model } from '../checker/index.ts';
 import { compileProgram, plainLayout, type X } from '../checker/internal.ts';
 import { GuardEditor, type Limits, NO_VALUE, OriginalStates, type WithoutGuard } from './forbidden-steps.ts';
@@ -7,7 +7,7 @@ import type { MutantReport } from './verdict.ts';
 
 /** A guard that can be deleted. */
 export interface DeletedGuard {
-  /** The definition, and some letters that say which guard of which specification it is: the same as long as the guard is. */
+  /** The name of the definition and a hash of the guard. The id stays the same until the guard changes. */
   readonly id: string;
   readonly title: string;
   /** The text of the guard on one line. */
@@ -17,33 +17,33 @@ export interface DeletedGuard {
   readonly file: string;
   readonly line: number;
   readonly lastLine: number;
-  /** It asks a constant alone, such as which servers may crash: without it the model is that of another constant, and correct, too. */
+  /** The guard only tests a constant, such as the set of servers that may crash. Deleting it is the same as enlarging the constant. */
   readonly isBound: boolean;
-  /** It says nothing that other guards do not say, for the reason `why`: the steps must be the same without it. */
+  /** Other guards imply this one, for the reason in `why`. Deleting it must not add any step. */
   readonly control?: boolean;
   readonly why?: string;
-  /** Why no property notices, although there are more steps without it. */
+  /** Explains why no property is violated although deleting the guard adds steps. */
   readonly reason?: string;
 }
 
-/** A model of the specification, which is only made when its turn comes. */
+/** A model of the specification. It is loaded only when it is needed. */
 export interface GuardedModel {
   readonly name: string;
   load(): Promise<Model>;
 }
 
 export interface DeletionOptions {
-  /** In this order; each guard is deleted in one after another until a property is violated. */
+  /** Each guard is deleted in these models, in order, until a property is violated. */
   readonly models: readonly GuardedModel[];
-  /** Of a guard, so many new states are looked at, those of all models together; not counted are the first ones of each. */
+  /** The number of new states to explore per guard, summed over all models. The quick first pass does not count. */
   readonly maxStates: number;
   onProgress(text: string, states: number): void;
-  /** Asked now and then. */
+  /** Polled during the search. */
   interrupted(): boolean;
   onReport(report: MutantReport): void;
 }
 
-/** The guards that the actions of a model have in a module, in the order of the text. */
+/** Returns the guards that a model's actions have in one module, in source order. */
 export function deletedGuards(model: Model, module: string): readonly DeletedGuard[] {
   const { next } = model;
   if (next === undefined) return [];
@@ -70,7 +70,7 @@ export function deletedGuards(model: Model, module: string): readonly DeletedGua
     });
 }
 
-/** `Constant`, `x \in Constant` or `x \in Constant[y]`. */
+/** Returns whether a guard has the form `Constant`, `x \in Constant` or `x \in Constant[y]`. */
 function isBound(guard: X): boolean {
   const isConstant = (x: X): boolean => (x.k === 'fcnApply' ? isConstant(x.fn) : x.k === 'ref' && x.sym.k === 'const');
   const set = guard.k === 'prim' && guard.op === '\\in' ? guard.args[1] : guard;
@@ -81,20 +81,20 @@ function isOf({ source }: Loc, module: string): boolean {
   return source.path.split(/[/\\]/).at(-1) === `${module}.tla`;
 }
 
-/** Thrown out of a search that was asked to stop. */
+/** Aborts a search after an interruption. */
 class Interrupted extends Error {}
 
-/** So many new states are looked at in each model first. Most guards are missed soon, and the rest would take its time in every model. */
+/** The number of new states per model in the first pass. Most deletions violate a property early, so a quick pass saves time. */
 const FIRST_LOOK = 200;
 
-/** What is known is only confirmed. */
+/** The fraction of `maxStates` for a guard whose result is already known and only needs confirming. */
 const CONFIRMING = 0.1;
 
 function mostOf({ guard: { control, reason, isBound } }: Judged, { maxStates }: DeletionOptions): number {
   return control === true || reason !== undefined || isBound ? maxStates * CONFIRMING : maxStates;
 }
 
-/** Deletes each of the guards in one model after another. Where it is interrupted, the rest is undecided. @throws NotOriginal, TlaError */
+/** Deletes each guard in one model after another. An interruption leaves the remaining guards undecided. @throws NotOriginal, TlaError */
 export async function judgeDeletions(guards: readonly DeletedGuard[], options: DeletionOptions): Promise<readonly MutantReport[]> {
   const judged = guards.map((guard) => new Judged(guard));
   try {
@@ -135,11 +135,11 @@ async function judgeIn(
   }
 }
 
-/** What the models have said of one guard so far. */
+/** Collects the results of the models for one guard. */
 class Judged {
   readonly guard: DeletedGuard;
   private readonly found: Map<string, WithoutGuard> = new Map();
-  /** New states of searches that came to their limit. */
+  /** The number of new states in searches that reached their limit. */
   spent = 0;
   private isSettled = false;
   private seconds = 0;
@@ -156,13 +156,13 @@ class Judged {
     return this.isViolated || this.isSettled;
   }
 
-  /** Is there more to find out in the model? */
+  /** Returns whether the guard still needs to be checked in a model. */
   isOpen(model: string): boolean {
     const k = this.found.get(model)?.k;
     return !this.isViolated && !this.isSettled && (k === undefined || k === 'limit');
   }
 
-  /** An expression without value is an answer, once no property has had a better one in any model. */
+  /** Starts the second pass. An evaluation error settles the guard if the first pass found no violated property. */
   lookAgain(): void {
     this.spent = 0;
     this.isSettled = this.worst()[1].k === 'error';
@@ -174,7 +174,7 @@ class Judged {
     if (found.k === 'limit') this.spent += found.states;
   }
 
-  /** What says most, and the model that says it. */
+  /** Returns the most significant result and its model. */
   private worst(): readonly [model: string, found: WithoutGuard] {
     const rank = ([, { k }]: readonly [string, WithoutGuard]): number => SAYS_LEAST_FIRST.indexOf(k);
     return [...this.found].reduce((a, b) => (rank(b) > rank(a) ? b : a), ['', { k: 'absent' }]);

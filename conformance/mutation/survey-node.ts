@@ -1,4 +1,4 @@
-/** What the models say of all generated mutants at once, and which of them have to be checked alone. */
+/** Checks all generated mutants together on each model, and then checks the undecided mutants one by one. */
 import type { Bound, Catalogue, Mutant } from './catalogue.ts';
 import { type GeneratedMutant, generate, schemataOf } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
@@ -11,14 +11,14 @@ export interface Generated {
   readonly mutants: readonly GeneratedMutant[];
 }
 
-/** All mutants that can be made from the code of a protocol. @throws MutationSetupError */
+/** Generates all mutants of a protocol's code. @throws MutationSetupError */
 export async function generateAll(root: string, catalogue: Catalogue): Promise<Generated> {
   const sources = await readSources(root, catalogue);
   const compiler = await loadCompiler();
   return { sources, compiler, mutants: generate(compiler, sources, catalogue) };
 }
 
-/** A binding, and the names of those of its models that are asked. */
+/** A binding and the names of the models to check it on. */
 export interface Asked {
   readonly bound: Bound;
   readonly models: readonly string[];
@@ -26,12 +26,12 @@ export interface Asked {
 
 type SurveyOptions = Omit<MutationOptions, 'models' | 'mutants' | 'together' | 'limits' | 'onReport'>;
 
-/** A mutant that never ends is stopped after some times what the code takes as it is, and this many seconds. */
+/** A single mutant is stopped after `seconds`, plus `times` the duration of all shared searches. */
 const PATIENCE = { seconds: 60, times: 4, megabytes: 3072 };
 
 /**
- * Walks over each model once, with all mutants. `mutants` are all that there are, and `chosen` those that matter.
- * @throws MutationSetupError where a model does not end well
+ * Searches each model once with all mutants in the code. Only the `chosen` mutants get a verdict.
+ * @throws MutationSetupError if the original code fails in a model
  */
 export async function survey(
   catalogue: Catalogue,
@@ -61,7 +61,7 @@ export async function survey(
     seconds += reports.reduce((sum, r) => sum + r.seconds, 0);
   }
   const limits = { seconds: Math.ceil(PATIENCE.seconds + PATIENCE.times * seconds), megabytes: PATIENCE.megabytes };
-  // One model may be all that it takes, and nobody knows of which binding: so the first one of each comes before the others.
+  // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
   const rounds = [
     asked.map(({ bound, models }) => ({ bound, models: models.slice(0, 1) })),
     asked.map(({ bound, models }) => ({ bound, models: models.slice(1) })),
@@ -77,7 +77,7 @@ export async function survey(
   return known.survey();
 }
 
-/** Differences that the code as it is has would be taken for those of its mutants. */
+/** Throws if the original code failed, because its differences would be blamed on the mutants. */
 function refuseFailed({ protocol }: Bound, reports: readonly MutantReport[]): void {
   const failed = reports.find((r) => r.verdict !== 'equivalent');
   if (failed === undefined) return;
@@ -87,15 +87,14 @@ function refuseFailed({ protocol }: Bound, reports: readonly MutantReport[]): vo
   );
 }
 
-// What models have said of generated mutants so far, and what follows for each.
 
-/** Generated mutants, by what the models can say of them. */
+/** The generated mutants, grouped by whether the models reach them. */
 interface Survey {
-  /** Of those that some model comes to. */
+  /** The reports on mutants that some model reaches. */
   readonly judged: readonly MutantReport[];
-  /** In functions that run, but at a place that no model comes to: nobody would notice. */
+  /** Mutants that no model reaches, although some model runs their function. */
   readonly unseen: readonly GeneratedMutant[];
-  /** In functions that no model runs: the lockstep check does not judge them. */
+  /** Mutants in functions that no model runs. The lockstep check does not cover them. */
   readonly elsewhere: readonly GeneratedMutant[];
 }
 
@@ -108,25 +107,25 @@ interface Place {
 class Findings {
   private readonly mutants: readonly GeneratedMutant[];
   private readonly chosen: readonly number[];
-  /** What is settled, by the numbers of the mutants, and what was said of those that had to be checked alone. */
+  /** Reports by mutant number. `alone` has the mutants whose separate check was incomplete. */
   private readonly killed: Map<number, MutantReport> = new Map();
   private readonly alone: Map<number, MutantReport> = new Map();
-  /** The models that come to each mutant, and those of them that have to check it alone. */
+  /** For each mutant, the models that reach it, and the models in which it must be checked alone. */
   private readonly met: Map<number, Place[]> = new Map();
   private readonly left: Map<number, Place[]> = new Map();
 
-  /** `chosen`: those that are to be judged; the others say which functions are run. */
+  /** Only the `chosen` mutants get a verdict. The other mutants show which functions the models run. */
   constructor(mutants: readonly GeneratedMutant[], chosen: (mutant: GeneratedMutant) => boolean) {
     this.mutants = mutants;
     this.chosen = mutants.flatMap((mutant, n) => (chosen(mutant) ? [n] : []));
   }
 
-  /** The numbers of those that no model has told from the original. */
+  /** Returns the numbers of the chosen mutants that no model has caught. */
   alive(): readonly number[] {
     return this.chosen.filter((n) => !this.killed.has(n));
   }
 
-  /** Those that some of these models of a binding have to check alone, and which of them. */
+  /** Returns the mutants that must be checked alone in some of the `asked` models, each with those models. */
   open(bound: Bound, asked: readonly string[]): ReadonlyMap<Mutant, readonly string[]> {
     const entries = this.alive().flatMap((n): readonly (readonly [Mutant, readonly string[]])[] => {
       const mutant = this.mutants[n];
@@ -137,7 +136,7 @@ class Findings {
     return new Map(entries);
   }
 
-  /** Takes in what a walk with all mutants found. */
+  /** Records the results of a search with all mutants. */
   hearAll(bound: Bound, { shared, id: model, states }: MutantReport): void {
     for (const n of shared?.met ?? []) listed(this.met, n).push({ bound, model });
     for (const n of shared?.open ?? []) listed(this.left, n).push({ bound, model });
@@ -149,7 +148,7 @@ class Findings {
     }
   }
 
-  /** Takes in what came of a mutant that was checked alone. */
+  /** Records the result for a mutant that was checked alone. */
   hearOne(report: MutantReport): void {
     const n = this.mutants.findIndex((m) => m.id === report.id);
     if (report.verdict === 'killed' || report.unloadable === true) this.killed.set(n, report);
@@ -170,7 +169,7 @@ class Findings {
     };
   }
 
-  /** Of a mutant that does the same in all models that come to it, if any does. */
+  /** Returns the report on a mutant that no model caught, or `undefined` if no model reaches it. */
   private same(n: number): MutantReport | undefined {
     const mutant = this.mutants[n];
     const models = (this.met.get(n) ?? []).map(nameOf);
@@ -180,7 +179,7 @@ class Findings {
   }
 }
 
-/** Of a mutant before anything was found. */
+/** Returns the fields of a report that do not depend on any result. */
 export function reportOf({
   id,
   title,
@@ -191,7 +190,7 @@ export function reportOf({
   return { id, title, control: control === true, violation: undefined, seconds: 0, message: undefined, ...known };
 }
 
-/** `reads`; `raft/step reads` where the binding is not the protocol's own. */
+/** Names a model for a report, such as `reads`, or `raft/step reads` for a binding of running servers. */
 function nameOf({ bound, model }: Place): string {
   return bound.protocol.includes('/step') ? `${bound.protocol} ${model}` : model;
 }

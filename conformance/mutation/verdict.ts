@@ -1,57 +1,59 @@
-/** What a run over mutants shows. */
+/** The verdicts on single mutants and on a whole run. */
 import type { Mutant } from './catalogue.ts';
 import type { Violation } from './consequence.ts';
 import type { Finding } from './judge.ts';
 import type { SharedFinding } from './shadows.ts';
 
-/** Of one mutant. `incomplete`: neither caught nor shown to be identical, for the reason in `message`. */
+/** The result for one mutant. It is `incomplete` if the mutant was neither caught nor shown to be identical, and `message` says why. */
 export interface MutantReport {
   readonly id: string;
   readonly title: string;
   readonly control: boolean;
   readonly verdict: 'killed' | 'survived' | 'equivalent' | 'incomplete';
-  /** What the verdict rests on. */
+  /** The evidence for the verdict. */
   readonly by: string | undefined;
-  /** Steps from an initial state to the difference; where there is none, the levels explored. */
+  /** The number of steps from an initial state to the difference, or the number of levels explored if there is no difference. */
   readonly depth: number | undefined;
-  /** The models that were checked, the last of them decided. */
+  /** The models that were checked. The last one decided the verdict. */
   readonly models: readonly string[];
-  /** Pairs of states compared, over all these models. */
+  /** The number of state pairs that were compared in all these models. */
   readonly states: number;
   readonly violation: Violation | undefined;
   readonly seconds: number;
   readonly message: string | undefined;
-  /** What opens the explorer with the bug, where the sides part. */
+  /** The command that opens the explorer at the difference. */
   readonly explorer?: string;
-  /** What was found out of all mutants, where the code is their schemata. */
+  /** The results for all generated mutants, if this run checked the schemata that contain them. */
   readonly shared?: SharedFinding;
-  /** Why nobody wonders that it survived: it is a bug, but no model is wide enough to show it. */
+  /** Explains a known survivor, which is a real bug that the models are too small to expose. */
   readonly reason?: string;
-  /** The mutant is no program: its modules cannot be loaded. */
+  /** The modules of the mutant cannot be loaded. */
   readonly unloadable?: true;
 }
 
 /**
- * `ok`: every bug was caught, or nobody wonders that it was not, and every control was found identical. `survived`: another bug was not caught. `false-alarm`: a control
- * was. `incomplete`: something was left undecided, or nothing ran.
+ * - `ok`: every bug was caught or is a known survivor, and every control was found identical.
+ * - `survived`: a bug was not caught, and is not a known survivor.
+ * - `false-alarm`: a control was reported as different.
+ * - `incomplete`: a mutant is undecided, or no mutant ran.
  */
 export type MutationVerdict = 'ok' | 'survived' | 'false-alarm' | 'incomplete';
 
-/** The worst that the reports say; nothing at all says nothing. */
+/** Returns the worst verdict of the reports. A run without reports is incomplete. */
 export function overall(reports: readonly MutantReport[]): MutationVerdict {
   if (reports.some((r) => r.verdict === 'survived' && r.reason === undefined)) return 'survived';
   if (reports.some((r) => r.verdict === 'killed' && r.control)) return 'false-alarm';
   return reports.length === 0 || reports.some((r) => r.verdict === 'incomplete') ? 'incomplete' : 'ok';
 }
 
-/** What one model, named `model`, said. */
+/** A finding and the name of its model. */
 export interface NamedFinding extends Finding {
   readonly model: string;
   readonly shared?: SharedFinding;
   readonly explorer?: string | undefined;
 }
 
-/** Puts together what the models said of one mutant, in the order in which they were asked. */
+/** Combines the findings for one mutant. They must be in the order in which the models were checked. */
 export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seconds: number, failure: string | undefined): MutantReport {
   const { id, title } = mutant;
   const control = mutant.control === true;
@@ -68,7 +70,7 @@ export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seco
     const message = failure ?? last?.message ?? 'no model was checked';
     return { ...common, verdict: 'incomplete', by: last?.by, message };
   }
-  // That a mutant is equivalent is believed only of one that is meant to be, and only after a complete check.
+  // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
   const verdict = control ? 'equivalent' : 'survived';
   return { ...common, verdict, by: `lockstep: identical (${models.join(', ')})`, message: last.message };
 }

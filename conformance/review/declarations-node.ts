@@ -1,51 +1,52 @@
-/** What the modules of one version declare, and which declarations need which: so a change is followed to the bindings that can notice it. */
+/** Finds the declarations of one version and their dependencies, so that a change can be traced to the bindings that it affects. */
 import { posix } from 'node:path';
 import { armOf } from '../mutation/forms.ts';
 import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../mutation/sources-node.ts';
 
-/** A function, a class or a variable at the top of a module. */
+/** A top-level function, class or variable. */
 export interface Declaration {
   readonly file: string;
   readonly name: string;
-  /** Lines from 1, the last one included, without the comment above. */
+  /** The first and last line, counted from 1. The comment above is not included. */
   readonly line: number;
   readonly endLine: number;
-  /** Its text without comments, types and blanks: what does not matter to the machine. */
+  /** The code without comments, types and whitespace. Only a change to this can change behaviour. */
   readonly meaning: string;
   /** The meaning of the `match` arms, by the `type` that they match. The key `''` has the rest of the declaration. */
   readonly arms: ReadonlyMap<string, string>;
-  /** The comment above it. */
+  /** The comment above the declaration. */
   readonly comment: string;
 }
 
 export interface Module {
   readonly declarations: ReadonlyMap<string, Declaration>;
-  /** What each declaration names: its own module's, and others'. `''`: what runs when the module is loaded. */
+  /** The names that each declaration uses, from any module. The key `''` is for the statements that run at load time. */
   readonly needs: ReadonlyMap<string, readonly Name[]>;
-  /** What is handed on, by the name under which it is; `*`: all of another module. */
+  /** The re-exports, by exported name. `whole` lists the modules of `export *`. */
   readonly handed: ReadonlyMap<string, Name>;
   readonly whole: readonly string[];
 }
 
-/** A name of a module; `*`: all that it exports. */
+/** A name in a module. The name `*` means all exports. */
 export interface Name {
   readonly file: string;
   readonly name: string;
 }
 
 const ALL = '*';
-/** What others ask by name of a module that is handed over as a whole. */
+/** Means the exports of a module that are accessed as a property anywhere. It is used when a whole module is a default argument. */
 const ASKED = '*.';
 
 export class Declarations {
   private readonly modules: ReadonlyMap<string, Module>;
   private readonly isRead: boolean;
-  /** The names after a dot, anywhere. */
+  /** Every name that follows a dot in any module. */
   private readonly asked: ReadonlySet<string>;
 
   /**
-   * @param ts without it a change is followed by files alone @param texts of the modules, by their paths
-   * @param read what was read before, for other versions: most modules are the same
+   * @param ts the compiler; without it, each file counts as one declaration
+   * @param texts the source of each module, by path
+   * @param read a cache of parsed modules, which is shared between versions because most modules are the same
    */
   constructor(ts: Compiler | undefined, texts: ReadonlyMap<string, string>, read: Map<string, Module>) {
     this.modules = new Map(
@@ -60,7 +61,7 @@ export class Declarations {
     this.asked = new Set([...texts.values()].flatMap((text) => [...text.matchAll(/\.([A-Za-z_$][\w$]*)/g)].map(([, name = '']) => name)));
   }
 
-  /** All that runs where a name of a module is used, by `file name`. */
+  /** Returns all declarations that the roots depend on, with `file name` as the key. */
   neededBy(roots: readonly Name[]): ReadonlyMap<string, Declaration> {
     const found = new Map<string, Declaration>();
     const seen = new Set<string>();
@@ -87,7 +88,7 @@ export class Declarations {
     return found;
   }
 
-  /** What an export of a module needs; of a list, the element with this number. */
+  /** Returns the roots for an export of a module. If the export is an array, `element` selects one element. */
   rootsOf(file: string, name: string, element: number | undefined): readonly Name[] {
     const numbered = element === undefined ? undefined : this.modules.get(file)?.needs.get(`${name}[${element}]`);
     return numbered ?? [{ file, name }];
@@ -101,13 +102,13 @@ export function changedArms(before: Declaration, after: Declaration): readonly s
   return changed.includes('') ? [] : changed;
 }
 
-/** A module as one declaration. */
+/** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
   const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
   return { declarations: new Map([[file, declaration]]), needs: new Map(), handed: new Map(), whole: [] };
 }
 
-/** Reads one module. */
+/** Collects the declarations, imports and exports of one module. */
 class Reader {
   private readonly ts: Compiler;
   private readonly path: string;
@@ -156,7 +157,7 @@ class Reader {
     this.nodes.set(name, [node]);
   }
 
-  /** The names that a variable statement declares. */
+  /** Returns the names that a variable or a destructuring pattern binds. */
   private namesIn(name: BindingName): readonly string[] {
     if (this.ts.isIdentifier(name)) return [name.text];
     return name.elements.flatMap((element) => (this.ts.isOmittedExpression(element) ? [] : this.namesIn(element.name)));
@@ -187,7 +188,7 @@ class Reader {
         if (!one.isTypeOnly) this.imported.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
   }
 
-  /** What a piece of code names of this module and of others. A name that stands for something else there does no harm: it is one more to follow. */
+  /** Returns the declarations and imports that a node refers to. A local variable with the same name only adds a needless dependency. */
   private namedBy(node: Node): readonly Name[] {
     const { ts } = this;
     const found: Name[] = [];
@@ -198,7 +199,7 @@ class Reader {
         if (whole?.name === ALL) return void found.push({ file: whole.file, name: at.name.text });
         return visit(at.expression);
       }
-      // A parameter that is a module, unless another one is given, is asked for its functions by their names.
+      // If a parameter defaults to a whole module, the function uses that module's exports as properties.
       if (ts.isParameter(at) && at.initializer !== undefined && ts.isIdentifier(at.initializer)) {
         const whole = this.imported.get(at.initializer.text);
         if (whole?.name === ALL) return void found.push({ file: whole.file, name: ASKED });
@@ -267,5 +268,5 @@ class Reader {
   }
 }
 
-/** Words that say something to people and to the compiler alone, or that formatters add. */
+/** Tokens that matter only to readers, the type checker or the formatter. */
 const UNHEARD: ReadonlySet<string> = new Set(['', ':', '?', ',', ';', 'export', 'readonly', 'public', 'private', 'protected']);

@@ -1,6 +1,6 @@
 /**
- * What one version of a protocol can do within a bounded model: its states, and the steps between them, told in the variables of the specification. So
- * two versions can be compared whose code holds its state in different ways.
+ * Builds the state graph of one version of a protocol in a bounded model. States are expressed in the variables of the specification, so
+ * two versions can be compared even if their code stores the state differently.
  */
 
 import type { Tagged } from '../../src/core/index.ts';
@@ -13,7 +13,7 @@ import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, type Sides } from '../lockstep/sides.ts';
 import { createTla } from '../lockstep/tla.ts';
 
-/** The names of steps, the same numbers for all versions. */
+/** Numbers the labels of steps. All versions share one numbering. */
 export class Labels {
   readonly texts: string[] = [];
   private readonly numbers: Map<string, number> = new Map();
@@ -29,10 +29,10 @@ export class Labels {
   }
 }
 
-/** One step more than there are values in a heap. */
+/** Greater than the number of any value in a heap. */
 const RADIX = 2 ** 32;
 
-/** A step as one number: its label, and the state that it leads to. */
+/** Packs the label and the target state of a step into one number. */
 export function stepOf(label: number, to: number): number {
   return label * RADIX + to;
 }
@@ -41,15 +41,15 @@ export function partsOfStep(step: number): { readonly label: number; readonly to
   return { label: Math.floor(step / RADIX), to: step % RADIX };
 }
 
-/** All that can happen in a model, as far as it was explored. States come in the order of their distance from the beginning. */
+/** The explored part of a model. States are numbered in breadth-first order. */
 export interface Graph {
-  /** What each state is: the variables as one value of the heap. States of the code that are one to the specification have the same. */
+  /** The variables of each state, as one value of the heap. Code states that map to the same specification state have the same value. */
   readonly states: readonly number[];
-  /** The steps from each state; undefined for those that are beyond the bounds of the model. */
+  /** The steps from each state, or `undefined` for a state that was not expanded. */
   readonly steps: readonly (readonly number[] | undefined)[];
-  /** The labels of steps that the specification of the same version does not take so, by the states from which they lead. */
+  /** For each state, the labels of the steps on which the code and the specification of this version disagree. */
   readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
-  /** The numbers of the states on the way to one, from the beginning. */
+  /** Returns the numbers of the states on the path from an initial state to state `n`. */
   path(n: number): readonly number[];
   readonly initial: number;
   readonly transitions: number;
@@ -57,7 +57,7 @@ export interface Graph {
   readonly complete: boolean;
 }
 
-/** A state while it is explored. */
+/** A state during the search. */
 interface Node {
   readonly values: readonly number[];
 }
@@ -67,38 +67,38 @@ export interface Step<N> {
   readonly to: N;
 }
 
-/** One side of a version, ready to be stepped. */
+/** The code or the specification of a version, as a transition system. */
 export interface Side<N extends Node> {
   /** May stop after more than `limit` different states. */
   initial(limit: number): readonly N[];
   next(from: N): readonly Step<N>[];
-  /** Is a state within the bounds of the model? Asked of initial states, and right after a step of those that it has led to. */
+  /** Returns whether a state is within the model's bounds. Unless the state is initial, call this right after the `next` that found it. */
   isWithin(to: N, isInitial: boolean): boolean;
-  /** The labels of steps from the last state that the other side of the version refutes. */
+  /** The labels of the steps from the last expanded state on which the code and the specification disagree. */
   readonly refuted?: readonly number[];
-  /** The two halves of what a state is known by. */
+  /** `a` and `b` return the two halves of a state's fingerprint. */
   a(n: N): number;
   b(n: N): number;
 }
 
 export interface ExploreOptions {
-  /** The positions of the variables that are told, in the order in which they are. */
+  /** The indexes of the variables that identify a state in the graph, in order. */
   readonly variables: readonly number[];
   readonly maxStates: number;
-  /** Told now and then how many states there are; what it answers says whether to go on. */
+  /** Receives the number of states from time to time. It returns false to stop the search. */
   readonly onProgress: (states: number) => boolean;
 }
 
 const PROGRESS_EVERY = 512;
 
-/** What a state is in a graph: these variables, as one value of the heap. */
+/** Returns a function that packs the given variables of a state into one value of the heap. */
 export function identityOf(heap: Heap, variables: readonly number[]): (state: Node) => number {
   const { seq } = createTla(heap);
   const explicit = (id: number): number => (heap.isSet(id) && heap.isEnumerable(id) ? heap.norm(id) : id);
   return ({ values }) => seq(variables.map((v): TlaValue => tlaValue(explicit(values[v] ?? 0))));
 }
 
-/** Explores all that a side can do, breadth first. */
+/** Explores a side breadth first. */
 export function explore<N extends Node>(heap: Heap, side: Side<N>, { variables, maxStates, onProgress }: ExploreOptions): Graph {
   const identity = identityOf(heap, variables);
   const visited = new Visited();
@@ -142,27 +142,26 @@ export function explore<N extends Node>(heap: Heap, side: Side<N>, { variables, 
   return { states, steps, refuted, path: (n) => visited.path(n), initial, transitions, depth, complete: !isOver };
 }
 
-// What differs between two versions of a protocol within one model: the steps that only one of them takes, and those that lead elsewhere.
 
-/** `appeared`: only the version under review takes the step; `vanished`: only the one before; `elsewhere`: both, to different states. */
+/** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
 export type ChangeKind = 'appeared' | 'vanished' | 'elsewhere';
 
 /** Steps of one action that changed in the same way. */
 export interface Change {
   readonly action: string;
   readonly kind: ChangeKind;
-  /** The number of steps: of a state that both versions come to, with an action and its parameters. */
+  /** The number of changed steps. A step here is an action with its parameters, in a state that both versions reach. */
   readonly steps: number;
-  /** How many of them the specification of the version under review does not take so. */
+  /** The number of those steps on which the new code and the new specification disagree. */
   readonly refuted: number;
-  /** The nearest one. */
+  /** The changed step that is closest to an initial state. */
   readonly nearest: Example;
 }
 
 /** A step that changed. States are values of the heap. */
 export interface Example {
   readonly label: number;
-  /** The number of the state from which it leads, in the graph of the version under review. */
+  /** The number of the source state in the graph of the new version. */
   readonly from: number;
   readonly before: readonly number[];
   readonly after: readonly number[];
@@ -170,16 +169,19 @@ export interface Example {
 
 export interface Comparison {
   readonly changes: readonly Change[];
-  /** States that only one of the versions comes to. */
+  /** The numbers of states that only the new version reaches, and that only the old version reaches. */
   readonly gained: number;
   readonly lost: number;
-  /** States that both come to, and from which their steps were compared. */
+  /** The number of states that both versions reach. Steps are compared only from these states. */
   readonly common: number;
-  /** The initial states, where they are not the same. */
+  /** The initial states of both versions, if they differ. */
   readonly initial: { readonly before: readonly number[]; readonly after: readonly number[] } | undefined;
 }
 
-/** In the place of a state: some states of the code refuse the step that to the specification are one with others which take it. A state is a sequence, and no sequence has this number. */
+/**
+ * A placeholder for the target of a step. It marks a step that only some of the code states of one specification state can take. It cannot
+ * collide with a real state, because a state is a sequence and no sequence has this number.
+ */
 export const REFUSED = 0;
 
 /** The name of an action, without its parameters. */
@@ -223,7 +225,7 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
   return { changes: [...changes.values()], gained: now.size - common, lost: old.size - common, common, initial };
 }
 
-/** The numbers of the states that were explored, by what they are: one to the specification may be several of the code. */
+/** Groups the numbers of the expanded states by value, because several code states may map to one specification state. */
 function statesOf({ states, steps }: Graph): ReadonlyMap<number, readonly number[]> {
   const found = new Map<number, number[]>();
   states.forEach((state, n) => {
@@ -235,7 +237,7 @@ function statesOf({ states, steps }: Graph): ReadonlyMap<number, readonly number
   return found;
 }
 
-/** All steps from these states, with those that only some of them take. */
+/** Returns all steps from the given states, and a `REFUSED` step for each label that only some of them take. */
 function stepsFrom({ steps }: Graph, numbers: readonly number[]): readonly number[] {
   const all = numbers.map((n) => steps[n] ?? []);
   const [first = [], ...others] = all;
@@ -265,9 +267,8 @@ function byLabel(steps: readonly number[]): ReadonlyMap<number, readonly number[
   return found;
 }
 
-// The two things that a version of a protocol consists of, each ready to be explored: its code, and its specification.
 
-/** The code of a version: its states and steps, told in the words of the specification. */
+/** The code of a version, with its states and steps mapped to the specification. */
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
   private readonly sides: Sides<S, A>;
@@ -276,7 +277,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private readonly known: Map<number, number> = new Map();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
 
-  /** @param isHeld whether each of its steps is held against the specification, too */
+  /** @param isCompared whether each step is also compared with the specification */
   constructor(sides: Sides<S, A>, labels: Labels, isHeld: boolean) {
     this.sides = sides;
     this.labels = labels;
@@ -332,7 +333,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     return pairB(pair);
   }
 
-  /** Code that takes several steps of the specification at once has names of its own for what it does. */
+  /** Uses the code's own action name if one step of the code may be several steps of the specification. */
   private labelOf(c: CodeSuccessor<S, A>): number {
     return c.label >= 0 && this.sides.relation === 'identical' ? this.labelOfSpec(c.label) : this.ownLabel(c.action);
   }
@@ -430,7 +431,7 @@ export class SpecSide implements Side<SpecNode> {
   }
 }
 
-/** An action of the code with its parameters; of a message only its type, as its fields may have other names in another version. */
+/** Formats an action of the code with its parameters. A message shows only its type, because another version may rename its fields. */
 function ownText(action: Tagged): string {
   const fields = Object.entries(action).filter(([name]) => name !== 'type');
   return callText(

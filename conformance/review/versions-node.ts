@@ -1,6 +1,6 @@
 /**
- * Two versions of a project, as git knows them: their files, and their bindings, each loaded with modules of its own. Both are compared by the engine that
- * runs, so an older version may have been written for another one.
+ * Reads two versions of a project from git, and gives each its own copy of the modules that its bindings need. The running engine compares
+ * them, even if the older version was written for another engine.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -13,29 +13,29 @@ import { moduleAddress } from '../engines/threads.ts';
 import { linkPackage, loadCompiler, packageName, transpile } from '../mutation/sources-node.ts';
 import { decodeText } from '../text/decode.ts';
 
-/** What is compared with what. */
+/** The two versions to compare. */
 export interface Range {
-  /** The commit from which both come. */
+  /** The merge base of the two revisions. */
   readonly base: string;
-  /** Undefined: the files as they are now. */
+  /** The commit under review, or `undefined` for the working tree. */
   readonly head: string | undefined;
-  /** As somebody would say it: `main`, `the working tree`. */
+  /** The names to print, such as `main` and `the working tree`. */
   readonly names: readonly [base: string, head: string];
 }
 
-/** The repository that a folder is in. */
+/** The git repository that contains a folder. */
 export class Repository {
   readonly root: string;
-  /** The way from there to the folder. */
+  /** The path from the root to that folder. */
   private readonly prefix: string;
 
-  /** @throws TlaError `usage` where there is none */
+  /** @throws TlaError `usage` if the folder is not in a repository */
   constructor(folder: string) {
     this.root = git(folder, 'rev-parse', '--show-toplevel').trim();
     this.prefix = git(folder, 'rev-parse', '--show-prefix').trim();
   }
 
-  /** A file as it is called from the root, and the other way round. */
+  /** Makes a path relative to the root of the repository. `fromHere` is the inverse. */
   fromRoot(file: string): string {
     return posix.join(this.prefix, file);
   }
@@ -48,7 +48,9 @@ export class Repository {
     return git(this.root, ...args);
   }
 
-  /** What `BASE`, `BASE..HEAD` or nothing stands for. What was done on the side of BASE since the two parted is no part of the change. @throws TlaError `usage` */
+  /**
+   * Resolves `BASE`, `BASE..HEAD` or no argument. Commits on BASE after the merge base are not part of the change. @throws TlaError `usage`
+   */
   range(text: string | undefined): Range {
     const [from = '', to = ''] = (text ?? '').split(/\.{2,3}/);
     const name = from === '' ? this.mainBranch() : from;
@@ -62,7 +64,7 @@ export class Repository {
   }
 
   private commit(revision: string): string {
-    // A name that begins with a dash is no option.
+    // `--end-of-options` keeps a name that starts with a dash from being read as an option.
     return this.git('rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`).trim();
   }
 
@@ -80,14 +82,14 @@ export class Repository {
     return found;
   }
 
-  /** The files that the change touches, from the root. */
+  /** Returns the changed files, relative to the root. */
   changed({ base, head }: Range): readonly string[] {
     const fresh = head === undefined ? this.git('ls-files', '--others', '--exclude-standard', '-z').split('\0') : [];
     const differing = this.git('diff', '--name-only', '--no-renames', '-z', base, ...(head === undefined ? [] : [head])).split('\0');
     return [...differing, ...fresh].filter((path) => path !== '');
   }
 
-  /** The files of a commit; or, without one, as they are. */
+  /** Returns the files of a commit, or of the working tree if there is no commit. */
   tree(commit: string | undefined): Tree {
     if (commit === undefined) return { read: (paths) => new Map(paths.flatMap((path) => textOf(this.root, path))), folder: this.root };
     return {
@@ -96,7 +98,7 @@ export class Repository {
     };
   }
 
-  /** Files of a commit, all of them from one process. */
+  /** Reads several files of a commit with a single git process. */
   private committed(commit: string, paths: readonly string[]): ReadonlyMap<string, Uint8Array> {
     const input = paths.map((path) => `${commit}:${path}\n`).join('');
     const said = execFileSync('git', ['cat-file', '--batch'], { cwd: this.root, input, maxBuffer: 2 ** 28 });
@@ -106,7 +108,7 @@ export class Repository {
       const end = said.indexOf('\n', at);
       const [, kind, size] = / (\w+) (\d+)$/.exec(said.toString('utf8', at, end)) ?? [];
       at = end + 1;
-      // What is missing has no content.
+      // For a missing file, git prints no size and no content.
       if (size === undefined) continue;
       if (kind === 'blob') found.set(path, said.subarray(at, at + Number(size)));
       at += Number(size) + 1;
@@ -114,7 +116,7 @@ export class Repository {
     return found;
   }
 
-  /** Writes folders to the disk, and those that their manifests name as libraries. */
+  /** Writes folders of a commit to disk, including the libraries that their manifests name. */
   private write(commit: string, folders: readonly string[], to: string): void {
     const known = new Set(folders);
     for (const folder of known) {
@@ -136,11 +138,11 @@ function librariesIn(manifest: Uint8Array | undefined): readonly string[] {
 
 /** The files of a version. */
 interface Tree {
-  /** The texts of those that there are, by their paths from the root. */
+  /** Returns the text of each file that exists, by path from the root. */
   read(paths: readonly string[]): ReadonlyMap<string, string>;
-  /** Where they are, if they are on the disk. */
+  /** The folder that contains the files, if they are on disk. */
   readonly folder?: string;
-  /** Writes some folders of them to the disk, with the libraries that their manifests name. */
+  /** Writes the given folders to disk, including the libraries that their manifests name. */
   write?(folders: readonly string[], to: string): void;
 }
 
@@ -154,7 +156,7 @@ function writeText(file: string, text: string | Uint8Array): void {
   writeFileSync(file, text);
 }
 
-/** @throws TlaError `usage` with what git says */
+/** @throws TlaError `usage` with git's error message */
 function git(cwd: string, ...args: readonly string[]): string {
   try {
     return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
@@ -164,18 +166,18 @@ function git(cwd: string, ...args: readonly string[]): string {
   }
 }
 
-/** The modules of one version that its bindings are made of. */
+/** The modules that the bindings of one version need. */
 export interface Version {
-  /** The module that exports the bindings, from the root; and the folder that they name files from. */
+  /** The module that exports the bindings, relative to the root. Paths in the bindings are relative to `home`. */
   readonly entry: string;
   readonly home: string;
   /** The text of each module that the entry imports, by its path from the root. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Modules of the engine, in whose place the engine that runs is taken. */
+  /** The modules of the engine that the bindings import. The running engine replaces them. */
   readonly engine: ReadonlySet<string>;
 }
 
-/** Reads the modules of a version. @returns undefined where it has no such entry */
+/** Reads the modules of a version. @returns undefined if the entry does not exist in that version */
 export function readVersion(tree: Tree, entry: string): Version | undefined {
   const isOwn = isEngineRepository(tree);
   const texts = new Map<string, string>();
@@ -194,7 +196,7 @@ export function readVersion(tree: Tree, entry: string): Version | undefined {
   return texts.size === 0 ? undefined : { entry, home: isOwn ? '' : posix.dirname(entry), texts, engine };
 }
 
-/** What the bindings in the repository of the engine take from it as others take it from the package. */
+/** Matches the engine's modules. Lockstep's own bindings import them by path, while other projects import the package. */
 const ENGINE = /^conformance\/(?!bindings\/|system\/)/;
 
 function isEngineRepository(tree: Tree): boolean {
@@ -203,7 +205,7 @@ function isEngineRepository(tree: Tree): boolean {
   return name === ENGINE_PACKAGE;
 }
 
-/** What a module takes from others when it runs; types are gone by then. */
+/** Returns the specifiers that a module imports at run time, so `import type` is skipped. */
 function importedBy(text: string): readonly string[] {
   const named = text.matchAll(
     /^\s*(?:import|export)\s(?!type\b)(?:[^;'"]*?\sfrom\s*)?['"]([^'"]+)['"]|\bimport\(\s*['"]([^'"]+)['"]\s*\)/gm,
@@ -211,15 +213,16 @@ function importedBy(text: string): readonly string[] {
   return [...named].map(([, one, other]) => one ?? other ?? '');
 }
 
-/** Can Node load TypeScript as it is? */
+/** True if Node can load TypeScript directly. */
 const loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
 
-/** What was compiled, by the text: versions have most of it in common. */
+/** Caches compiled modules by source text, because most modules are the same in both versions. */
 const compiled = new Map<string, string>();
 
 /**
- * Copies the modules of a version to where Node can load them.
- * @param packages the folder from which packages are looked up: those of today serve all versions @returns the address of the entry
+ * Writes the modules of a version to a folder from which Node can load them.
+ * @param packages the folder to resolve packages from; all versions use the installed packages
+ * @returns the URL of the entry module
  */
 export async function writeModules({ texts, engine, entry }: Version, packages: string, folder: string): Promise<string> {
   const compiler = loadsTypes || ![...texts.keys()].some((path) => TYPED.test(path)) ? undefined : await loadCompiler();
@@ -244,7 +247,7 @@ export async function writeModules({ texts, engine, entry }: Version, packages: 
 
 const ENGINE_PACKAGE = 'lockstep-consensus';
 
-/** A package that has the parts of the one that runs. */
+/** Writes a package that re-exports the entry points of the running engine. */
 function writeEngine(folder: string): void {
   const parts = [...packageOf().parts].map(([path, source], i) => ({
     path,
@@ -256,7 +259,7 @@ function writeEngine(folder: string): void {
   for (const { file, text } of parts) writeText(join(folder, file), text);
 }
 
-/** The text of a module that exports what one of the engine does. */
+/** Returns the source of a module that re-exports a module of the engine. */
 function handedOn(source: URL): string {
   return `export * from ${JSON.stringify(moduleAddress(source))};\n`;
 }

@@ -1,4 +1,4 @@
-/** Clients and their sessions: spec/client/ClientSessions.tla and src/client, variable by variable and action by action. */
+/** Maps the state and the actions of src/client to spec/client/ClientSessions.tla. */
 
 import {
   CLUSTER,
@@ -33,10 +33,10 @@ import { rememberingModel } from '../../system/model.ts';
 import { historyOf, processesOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+/** This type makes the compiler reject a table that omits a variable or an action of the specification. */
 type Table = Refinement<ObservedClients, ClientAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the code's configuration from the constants of the specification. */
 export function clientConfig(constant: (name: string) => Plain): ClientModelConfig {
   const serials = (name: string): Readonly<Record<string, readonly number[]>> =>
     Object.fromEntries([...asMap(constant(name))].map(([c, numbers]) => [c, asNumbers(numbers)]));
@@ -62,7 +62,7 @@ export function clientConfig(constant: (name: string) => Plain): ClientModelConf
   };
 }
 
-/** What the values of the code are in the specification. */
+/** Converts values of the code to values of the specification. */
 interface Values {
   readonly op: (x: Op) => TlaValue;
   readonly log: (x: readonly Entry<Op>[]) => TlaValue;
@@ -100,7 +100,7 @@ function values(t: Tla, { clients }: ClientModelConfig): Values {
   };
 }
 
-/** A message as the record of the specification. */
+/** Converts a message to the specification's record. */
 function message(t: Tla, op: (x: Op) => TlaValue): (m: Message) => TlaValue {
   return t.cached((m) => {
     const head = { type: t.str(m.type), client: t.model(m.client) };
@@ -136,7 +136,7 @@ function variables(t: Tla, config: ClientModelConfig): Table['variables'] {
   const v = values(t, config);
   const { clients, servers } = config;
   const cluster = (read: (s: Cluster) => TlaValue): Abstraction<ObservedClients> => ofPart(clusterOf, read);
-  /** The function over the clients that the specification has for one of their fields. */
+  /** Maps one field of every client to a variable, which is a function over the clients. */
   const field = (read: (s: Client) => TlaValue): Abstraction<ObservedClients> =>
     ofPart(processesOf, (all) => t.fn(clients, (c) => read(clientOf(all, c))));
   return {
@@ -208,7 +208,7 @@ const models: readonly BoundModel[] = [
   { name: 'deep', config: 'models/MCClientSessions_deep.cfg', size: 'large' },
 ];
 
-/** A binding of clients; `assembly` is the code to check, which the mutation runner replaces by a mutant. */
+/** Binds the client protocol. The mutation runner passes a mutant as `assembly`. */
 export function clientBinding(assembly: typeof client = client): Binding<ObservedClients, ClientAction, Variable> {
   return {
     protocol: 'client',

@@ -1,4 +1,4 @@
-/** Bugs that systems with clients had, or could have, as changes to src/client. */
+/** Bugs that client sessions had or could have in real systems, as edits to src/client. */
 
 import { invariants, stepProperties } from '../../../src/client/index.ts';
 import { mapValues } from '../../../src/core/index.ts';
@@ -10,7 +10,7 @@ const SESSIONS = 'src/client/sessions.ts';
 const DUPLICATES = 'src/client/sessions.ts';
 const PROTOCOL = 'src/client/protocol.ts';
 
-/** The bounds of the model in which the specification, with the same mistake put in, violates the property. */
+/** Returns the model in which the specification violates the property when it has the same bug. */
 function bugStory(name: string): Story {
   return { spec: 'spec/client/MCClientSessionsBug.tla', config: `spec/client/bugs/ClientSessions_${name}_bug.cfg` };
 }
@@ -217,10 +217,10 @@ const ofTheClient: readonly Mutant[] = [
   },
 ];
 
-/** What is loaded is a copy of src/client/index.ts but for one change, bound as that is. */
+/** Binds a mutated copy of src/client/index.ts in the same way as the original. */
 async function subject(load: LoadModule): Promise<AnySubject> {
   const mutated = await load<typeof import('../../../src/client/index.ts')>();
-  // Duplicates stand in the log by design where the state machine passes over them.
+  // The log may contain duplicates by design if the state machine filters them.
   const { LogHasNoDuplicates: _, ...always } = invariants;
   return anySubject({
     mutant: clientBinding(mutated.client),

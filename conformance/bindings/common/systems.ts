@@ -1,14 +1,11 @@
-/**
- * What the bindings of systems of processes have in common: the parts of a state, the steps of a server, what is asked when a difference is told, and
- * messages of strangers.
- */
+/** Code that the bindings of all message-passing protocols share. */
 
 import { at, type Model, mapOf, type Network, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
 import type { HelperCall, OwedStep, SpecStep, Stranger } from '../../lockstep/binding.ts';
 import type { Tla, TlaValue } from '../../lockstep/tla.ts';
 import { kept } from '../../system/remember.ts';
 
-// The parts of a system with a history, on which variables depend. Each is one function, so that variables of one part are computed together.
+// These functions select a part of a state. Variables that use the same function are computed together.
 
 export function processesOf<P>(s: { readonly processes: P }): P {
   return s.processes;
@@ -22,9 +19,8 @@ export function historyOf<H>(s: { readonly history: H }): H {
   return s.history;
 }
 
-// The step of a specification that an action of one server is, where both have the same names and the same parameters, in one order.
 
-/** An action of server i: about another server or several, or with a term, a value or a read. */
+/** An action of server `i`. It has at most one more parameter, which is a server, a set of voters, a term, a value or a read. */
 interface ServerAction {
   readonly type: string;
   readonly i: string;
@@ -35,7 +31,7 @@ interface ServerAction {
   readonly voters?: readonly string[];
 }
 
-/** Names the step: `AppendEntries(s1, s2)`, `UpdateTerm(s1, 2)`, `Timeout(s1)`. */
+/** Maps an action to the specification's step with the same name and parameters, such as `UpdateTerm(s1, 2)`. */
 export function specStepOf(t: Tla): (a: ServerAction) => SpecStep {
   const others = ({ j, t: term, v, r, voters }: ServerAction): readonly TlaValue[] => {
     if (voters !== undefined) return [t.set(voters.map(t.model))];
@@ -46,7 +42,7 @@ export function specStepOf(t: Tla): (a: ServerAction) => SpecStep {
   return (a) => ({ name: a.type, parameters: [t.model(a.i), ...others(a)] });
 }
 
-/** The code with its actions under the names that they have in the specification. */
+/** Wraps a model so that its actions have the names that the specification uses. */
 export function renamed<S, A extends Tagged, N extends Tagged & { readonly action: A }>(
   code: Model<S, A>,
   named: (a: A) => N,
@@ -59,31 +55,31 @@ export function renamed<S, A extends Tagged, N extends Tagged & { readonly actio
   };
 }
 
-/** Owed, and paid when it was taken: the step may be possible again after that. */
+/** Marks a step that the server must take once. It need not repeat the step, even if the step is still enabled. */
 export function once(step: SpecStep): OwedStep<never> {
   return { ...step, unless: [step] };
 }
 
-// What the helpers of a protocol are asked when a difference is told: things about the process that acts, and about the message that it gets.
+// To explain a divergence, the runner evaluates a protocol's helper functions on the acting process and on the message that it receives.
 
-/** A system of processes P, as far as helpers look at it. */
+/** The part of a system that helpers read. */
 interface Processes<P> {
   readonly processes: Readonly<Record<string, P>>;
 }
 
-/** One definition that the code has as a function, too. `a`: an action or an event of one process, which may bring a message. */
+/** Evaluates a function of the code that is also a definition of the specification. `a` is an action or event of process `i`. */
 export type Helper<P, M> = (s: Processes<P>, a: { readonly i: string; readonly m?: M }) => readonly HelperCall[];
 
-/** Helpers by what they take. */
+/** Constructors of helpers, one for each kind of parameter list. */
 interface Asked<P, M extends Tagged> {
-  /** `Helper(i)`. */
+  /** For a definition of the form `Helper(i)`. */
   readonly ofProcess: (is: (p: P, i: string) => TlaValue) => Helper<P, M>;
-  /** `Helper(i, m)` for messages of one type. */
+  /** For a definition of the form `Helper(i, m)`, where `m` is a message of one type. */
   readonly ofMessage: <K extends M['type']>(
     type: K,
     is: (p: P, m: Extract<M, { readonly type: K }>, i: string) => TlaValue,
   ) => Helper<P, M>;
-  /** `Helper(S)` or `Helper(S, all)` for sets of processes: some of each size. */
+  /** For a definition of the form `Helper(S, ...more)`. It is evaluated on one set of processes of each size. */
   readonly ofSets: (all: readonly string[], more: readonly TlaValue[], is: (S: readonly string[]) => boolean) => readonly HelperCall[];
 }
 
@@ -91,7 +87,7 @@ function isOf<M extends Tagged, K extends M['type']>(m: M | undefined, type: K):
   return m?.type === type;
 }
 
-/** @param message a message as a value of the specification */
+/** Creates the constructors of helpers. @param message converts a message to a value of the specification */
 export function asked<P, M extends Tagged>(t: Tla, message: (m: M) => TlaValue): Asked<P, M> {
   return {
     ofProcess:
@@ -109,12 +105,12 @@ export function asked<P, M extends Tagged>(t: Tla, message: (m: M) => TlaValue):
   };
 }
 
-// Messages that a running server gets and must ignore: in a model only servers send, and each reads only what is for it.
+// A running server must ignore messages from unknown senders and messages for other servers. A model never delivers such messages.
 
-/** A name that no model has. */
+/** A server name that no model uses. */
 const STRANGER = 'stranger';
 
-/** A message that comes to a server. */
+/** The event of a message arriving at server `i`. */
 interface Received<M> {
   readonly type: 'Receive';
   readonly i: string;
@@ -122,8 +118,9 @@ interface Received<M> {
 }
 
 /**
- * What every server gets in a state: a message of a stranger, and one that is for another server. `message`: one that a server with this state
- * would not ignore if it came to it from a server; `more`: others that it ignores.
+ * Returns the messages that each server must ignore in a state: one from an unknown sender, and one for another server.
+ * @param message builds a message that the server would act on if the sender and the recipient were right
+ * @param more builds further messages that the server must ignore
  */
 export function strangersOf<P extends object, M, H>(
   servers: readonly string[],

@@ -1,4 +1,4 @@
-/** The three parts of storage: the log file, the page store and Raft on disk, variable by variable and action by action. */
+/** Maps the three parts of src/storage to their specifications: the log file, the page store and Raft on disk. */
 import type { Model } from '../../../src/core/index.ts';
 import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
 import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
@@ -10,12 +10,12 @@ import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } f
 type LogFileState = logFile.LogFileState;
 type LogFileAction = logFile.LogFileAction;
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
+/** This type makes the compiler reject a table that omits a variable or an action of the specification. */
 type LogFileTable = Refinement<LogFileState, LogFileAction, LogFileVariable> & {
   readonly actions: Readonly<Record<LogFileSpecAction['type'], unknown>>;
 };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the code's configuration from the constants of LogFile.tla. */
 export function logFileConfig(constant: (name: string) => Plain): logFile.LogFileConfig {
   return {
     blocks: asNumbers(constant('Block')),
@@ -79,7 +79,7 @@ function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): LogFileTa
   };
 }
 
-/** A binding of the log file; `code` is the code to check, which the mutation runner replaces by a mutant. */
+/** Binds the log file. The mutation runner passes a mutant as `code`. */
 export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): Binding<LogFileState, LogFileAction, LogFileVariable> {
   return {
     protocol: 'storage',
@@ -97,16 +97,14 @@ export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): 
   };
 }
 
-/** Storage, the page store: spec/storage/PageStore.tla and src/storage/page-store, variable by variable and action by action. */
 type PageStoreState = pageStore.PageStoreState;
 type PageStoreAction = pageStore.PageStoreAction;
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
 type PageStoreTable = Refinement<PageStoreState, PageStoreAction, PageStoreVariable> & {
   readonly actions: Readonly<Record<PageStoreSpecAction['type'], unknown>>;
 };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the code's configuration from the constants of PageStore.tla. */
 export function pageStoreConfig(constant: (name: string) => Plain): pageStore.PageStoreConfig {
   return {
     blocks: asNumbers(constant('Block')),
@@ -158,7 +156,7 @@ function pageStoreRefinement(t: Tla, { blocks }: pageStore.PageStoreConfig): Pag
   };
 }
 
-/** A binding of the page store; `code` is the code to check, which the mutation runner replaces by a mutant. */
+/** Binds the page store. The mutation runner passes a mutant as `code`. */
 export function pageStoreBinding(
   code: typeof pageStore.pageStore = pageStore.pageStore,
 ): Binding<PageStoreState, PageStoreAction, PageStoreVariable> {
@@ -179,16 +177,14 @@ export function pageStoreBinding(
   };
 }
 
-/** Storage, Raft on it: spec/storage/RaftOnDisk.tla and src/storage/raft-on-disk, variable by variable and action by action. */
 type RaftOnDiskState = raftOnDisk.RaftOnDiskState;
 type RaftOnDiskAction = raftOnDisk.RaftOnDiskAction;
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
 type RaftOnDiskTable = Refinement<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> & {
   readonly actions: Readonly<Record<RaftOnDiskSpecAction['type'], unknown>>;
 };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the code's configuration from the constants of RaftOnDisk.tla. */
 export function raftOnDiskConfig(constant: (name: string) => Plain): raftOnDisk.RaftOnDiskConfig {
   return {
     servers: asNames(constant('Server')),
@@ -204,7 +200,7 @@ function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig):
   const content = t.cached((c: raftOnDisk.Content) =>
     t.record({ term: t.int(c.term), vote: t.model(c.vote ?? 'None'), entry: t.int(c.entry) }),
   );
-  /** The function over the servers that the specification has for one of their fields. */
+  /** Maps one field of every server to a variable, which is a function over the servers. */
   const field = (f: (p: raftOnDisk.Server) => TlaValue): Abstraction<RaftOnDiskState> =>
     ofPart(
       (s) => s.servers,
@@ -253,7 +249,7 @@ function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig):
   };
 }
 
-/** A binding of Raft on its disks; `code` is the code to check, which the mutation runner replaces by a mutant. */
+/** Binds Raft on disk. The mutation runner passes a mutant as `code`. */
 export function raftOnDiskBinding(
   code: typeof raftOnDisk.raftOnDisk = raftOnDisk.raftOnDisk,
 ): Binding<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> {

@@ -1,4 +1,4 @@
-/** Bugs that storages had, or could have, as changes to src/storage: a catalogue for each of its parts. */
+/** Bugs that storage engines had or could have, as edits to src/storage. */
 import { mapValues } from '../../../src/core/index.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant } from '../../mutation/catalogue.ts';
@@ -232,7 +232,7 @@ async function raftOnDiskSubject(load: LoadModule): Promise<AnySubject> {
   });
 }
 
-/** The mutants S1 to S8 of storage, and those beyond the catalogue of real bugs; each part has a control. */
+/** One catalogue for each part of storage. Each has a control. */
 export const storageMutants: readonly Catalogue[] = [
   {
     protocol: 'storage/log-file',
