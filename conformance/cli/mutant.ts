@@ -8,7 +8,7 @@ import { endOf, linkInProtocol, linkText, machineFor } from '../explorer/open/li
 import { titleOf } from '../lockstep/binding.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import type { AnySubject, Bound } from '../mutation/catalogue.ts';
-import { SWITCH } from '../mutation/generate.ts';
+import { SWITCH } from '../mutation/schemata.ts';
 import { type Finding, judge } from '../mutation/judge.ts';
 import type { ChildMessage, Job } from '../mutation/run-node.ts';
 import { Shadows, walkWithAll } from '../mutation/shadows.ts';

@@ -1,5 +1,5 @@
 /** A catalogue lists bugs that real systems had, each as a small edit to a protocol's source. The source has no hooks for them. */
-import type { Tagged } from '../../src/core/index.ts';
+import { mapValues, type Tagged } from '../../src/core/index.ts';
 import type { Binding, BoundModel, Plain } from '../lockstep/binding.ts';
 import type { Edit } from './edit.ts';
 
@@ -46,6 +46,20 @@ export interface Properties<S, A> {
   readonly reachable?: Readonly<Record<string, (s: S) => boolean>>;
 }
 
+/** The invariants and step properties that a protocol exports. Each takes the configuration as its first argument. */
+interface ProtocolProperties<C, S> {
+  readonly invariants: Readonly<Record<string, (c: C, s: S) => boolean>>;
+  readonly stepProperties: Readonly<Record<string, (c: C, s: S, t: S) => boolean>>;
+}
+
+/** Applies a protocol's properties to the configuration of a model. */
+export function propertiesOf<C, S, A>(c: C, { invariants, stepProperties }: ProtocolProperties<C, S>): Properties<S, A> {
+  return {
+    states: mapValues(invariants, (holds) => (s) => holds(c, s)),
+    steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
+  };
+}
+
 /** Limits the search for a property that a mutant violates. */
 export interface ConsequenceLimits {
   /** The maximum number of states in the breadth-first search. */
@@ -87,17 +101,21 @@ export interface Bound {
 }
 
 /**
- * Describes a binding that has no properties in code, so only its models can catch a mutant.
+ * Describes a binding for the mutation runner.
  * @param bind binds a mutated entry module, or the original if there is no argument
+ * @param checks the properties in which to look for the consequence of a bug
  */
-export function boundByModels<M, S, A extends Tagged>(protocol: string, bind: (variant?: M) => Binding<S, A>): Bound {
+export function boundByModels<M, S, A extends Tagged>(
+  protocol: string,
+  bind: (variant?: M) => Binding<S, A>,
+  checks: Pick<Subject<S, A>, 'properties' | 'limits'> = { properties: () => ({ states: {}, steps: {} }) },
+): Bound {
   const original = bind();
-  const properties = (): Properties<S, A> => ({ states: {}, steps: {} });
   return {
     protocol,
     spec: original.spec,
     models: original.models,
-    subject: async (load) => anySubject({ mutant: bind(await load<M>()), original, properties }),
+    subject: async (load) => anySubject({ mutant: bind(await load<M>()), original, ...checks }),
   };
 }
 

@@ -68,17 +68,17 @@ class Search<S, A extends Tagged> {
     let { depth } = start;
     let level: S[] = [start.state];
     let count = 1;
-    this.lookAtState(start.state, depth);
+    this.checkState(start.state, depth);
     while (level.length > 0) {
       depth += 1;
       const next: S[] = [];
       for (const s of level) {
         for (const t of this.successors(s, depth - 1)) {
-          this.lookAtStep(s, t, depth);
+          this.checkStep(s, t, depth);
           const key = encoder.encode(t);
           if (!known.has(key)) {
             known.add(key);
-            this.lookAtState(t, depth);
+            this.checkState(t, depth);
             if (this.within(t)) next.push(t);
           }
           if (this.isOver() || count + next.length >= maxStates) return undefined;
@@ -97,8 +97,8 @@ class Search<S, A extends Tagged> {
       const next = this.successors(s, start.depth + i - 1);
       const t = random.pick(next);
       if (t === undefined) return;
-      this.lookAtStep(s, t, start.depth + i);
-      this.lookAtState(t, start.depth + i);
+      this.checkStep(s, t, start.depth + i);
+      this.checkState(t, start.depth + i);
       if (this.isOver() || !this.within(t)) return;
       s = t;
     }
@@ -122,12 +122,12 @@ class Search<S, A extends Tagged> {
     return found;
   }
 
-  private lookAtState(s: S, depth: number): void {
+  private checkState(s: S, depth: number): void {
     this.reached ||= this.goal?.(s) === true;
     for (const [property, holds] of this.states) if (this.isOpen(property) && !holds(s)) this.found = { property, depth };
   }
 
-  private lookAtStep(s: S, t: S, depth: number): void {
+  private checkStep(s: S, t: S, depth: number): void {
     for (const [property, holds] of this.steps) if (this.isOpen(property) && !holds(s, t)) this.found = { property, depth };
   }
 

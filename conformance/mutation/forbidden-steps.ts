@@ -54,7 +54,7 @@ export const NO_VALUE = 'an expression has no value';
 const WATCH_EVERY = 1024;
 
 /** The states that the original cannot reach. Their numbers continue after the numbers of the original states. */
-class Beyond implements Known {
+class NewStates implements Known {
   private readonly original: Visited;
   private readonly more: Visited = new Visited();
 
@@ -121,12 +121,12 @@ interface Deletion {
 }
 
 /** The state of the search that follows the forbidden steps of one guard. */
-interface Trespass {
+interface GuardSearch {
   readonly deletion: Deletion;
   /** The numbers of the action instances that take the forbidden steps. */
   readonly own: readonly number[];
   readonly expander: Expander;
-  readonly known: Beyond;
+  readonly known: NewStates;
   readonly waiting: Frontier;
   /** The maximum number of new states. */
   readonly most: number;
@@ -171,32 +171,32 @@ export class OriginalStates {
 
   /** Returns a function for each guard of the model, by location, that computes the result of deleting the guard. */
   without({ maxStates, watch }: Limits): ReadonlyMap<string, () => WithoutGuard> {
-    const trespasses = this.deletions.map((deletion): Trespass => {
-      const [known, waiting] = [new Beyond(this.visited), new Frontier()];
+    const searches = this.deletions.map((deletion): GuardSearch => {
+      const [known, waiting] = [new NewStates(this.visited), new Frontier()];
       const own = this.program.instances.flatMap(({ x }, i) => (deletion.parts.has(x) ? [i] : []));
       const expander = this.expander(this.program, own, known, waiting);
       return { deletion, own, expander, known, waiting, most: maxStates(deletion.at), stop: undefined, isSame: false };
     });
     this.eachState(watch, (...state) => {
       let length = 0;
-      for (const trespass of trespasses) {
-        const { known, most, expander } = trespass;
-        if (trespass.stop !== undefined || known.count > most) continue;
-        trespass.stop = expander.expand(...state);
+      for (const search of searches) {
+        const { known, most, expander } = search;
+        if (search.stop !== undefined || known.count > most) continue;
+        search.stop = expander.expand(...state);
         length = expander.length;
       }
       return length;
     });
     this.compareSteps(
-      trespasses.filter(({ stop, known, expander }) => stop === undefined && known.count === 0 && expander.generated > 0),
+      searches.filter(({ stop, known, expander }) => stop === undefined && known.count === 0 && expander.generated > 0),
       watch,
     );
-    return new Map(trespasses.map((trespass) => [trespass.deletion.at, () => this.consequence(trespass, watch)]));
+    return new Map(searches.map((search) => [search.deletion.at, () => this.consequence(search, watch)]));
   }
 
   /** Sets `isSame` on the searches whose steps the original also has. None of the given searches found a new state. */
-  private compareSteps(trespasses: readonly Trespass[], watch: Limits['watch']): void {
-    if (trespasses.length === 0) return;
+  private compareSteps(searches: readonly GuardSearch[], watch: Limits['watch']): void {
+    if (searches.length === 0) return;
     const program = { ...this.program, invariants: [], impliedInits: [], impliedActions: [], view: undefined };
     const nowhere = new Frontier();
     // Symmetry is off here, so two steps that are equal only after a permutation count as different.
@@ -205,39 +205,39 @@ export class OriginalStates {
       return { successors, expander: this.expander(program, instances, successors, nowhere, { permutations: [] }) };
     };
     const original = walker(this.original);
-    const open = new Map(trespasses.map((trespass) => [trespass, walker(trespass.own)]));
+    const open = new Map(searches.map((search) => [search, walker(search.own)]));
     this.eachState(watch, (rows, row, n, a, b, level) => {
       original.successors.found.clear();
       original.expander.expand(rows, row, n, a, b, level);
       original.successors.add(a, b);
-      for (const [trespass, { successors, expander }] of open) {
+      for (const [search, { successors, expander }] of open) {
         successors.found.clear();
         expander.expand(rows, row, n, a, b, level);
-        if ([...successors.found].some((next) => !original.successors.found.has(next))) open.delete(trespass);
+        if ([...successors.found].some((next) => !original.successors.found.has(next))) open.delete(search);
       }
       return open.size === 0 ? 0 : original.expander.length;
     });
-    for (const trespass of open.keys()) trespass.isSame = true;
+    for (const search of open.keys()) search.isSame = true;
   }
 
-  private consequence(trespass: Trespass, watch: Limits['watch']): WithoutGuard {
-    const { stop, known, most, expander, deletion } = trespass;
+  private consequence(search: GuardSearch, watch: Limits['watch']): WithoutGuard {
+    const { stop, known, most, expander, deletion } = search;
     if (stop !== undefined) return outcomeOf(stop, known);
     if (expander.generated === 0) return { k: 'idle' };
-    if (trespass.isSame) {
+    if (search.isSame) {
       // Deleting the guard may enable an action more often, which affects fairness.
-      const found = this.model.liveness.length === 0 ? undefined : anew(deletion.model, 0);
+      const found = this.model.liveness.length === 0 ? undefined : checkFromScratch(deletion.model, 0);
       return found === undefined || found.k === 'unnoticed' ? { k: 'same' } : found;
     }
-    const found = this.goOn(trespass, watch);
+    const found = this.exploreWaiting(search, watch);
     // The error may come from evaluating the guard itself in a new state, so check the model that really lacks the guard.
-    if (found?.k === 'error') return anew(deletion.model, known.count, this.visited.count + most);
+    if (found?.k === 'error') return checkFromScratch(deletion.model, known.count, this.visited.count + most);
     if (found !== undefined) return found;
-    return this.model.liveness.length === 0 ? { k: 'unnoticed', states: known.count } : anew(deletion.model, known.count);
+    return this.model.liveness.length === 0 ? { k: 'unnoticed', states: known.count } : checkFromScratch(deletion.model, known.count);
   }
 
   /** Explores everything that is reachable from the waiting states. */
-  private goOn({ deletion, own, known, waiting, most }: Trespass, watch: Limits['watch']): WithoutGuard | undefined {
+  private exploreWaiting({ deletion, own, known, waiting, most }: GuardSearch, watch: Limits['watch']): WithoutGuard | undefined {
     const expander = this.expander(this.program, [...this.original, ...own], known, waiting, { checkDeadlock: this.model.checkDeadlock });
     let row = 0;
     for (let i = 0; i < waiting.count; i++) {
@@ -310,7 +310,7 @@ function deletionOf(model: Model, at: string): Deletion | undefined {
 }
 
 /** Checks the model without the guard from scratch, as temporal properties require. `states` is the number of new states. */
-function anew(model: Model, states: number, maxStates = Number.POSITIVE_INFINITY): WithoutGuard {
+function checkFromScratch(model: Model, states: number, maxStates = Number.POSITIVE_INFINITY): WithoutGuard {
   const { verdict, property, message, trace } = checkModel(model, { maxStates });
   if (verdict === 'ok') return { k: 'unnoticed', states };
   if (verdict === 'incomplete') return { k: 'limit', states };
@@ -319,13 +319,12 @@ function anew(model: Model, states: number, maxStates = Number.POSITIVE_INFINITY
   return { k: 'violated', by: property ?? verdict, depth, states };
 }
 
-function outcomeOf(stop: Stop, known: Beyond): WithoutGuard {
+function outcomeOf(stop: Stop, known: NewStates): WithoutGuard {
   const depth = (stop.at < 0 ? 0 : known.depth(stop.at)) + (stop.last === undefined ? 0 : 1);
   const common = { depth, states: known.count };
   if (stop.verdict === 'error') return { ...common, k: 'error', by: stop.message ?? NO_VALUE };
   return { ...common, k: 'violated', by: stop.property ?? stop.verdict };
 }
-
 
 /** A guard in the syntax tree of the specification. */
 interface PlacedGuard {

@@ -41,7 +41,7 @@ export function judge(kept: KeptProgram, subject: AnySubject, options: JudgeOpti
 
 function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, A>, options: JudgeOptions): Finding {
   const { model } = kept;
-  const { binding, isState } = remembering(subject.mutant);
+  const { binding, isState } = recordingStates(subject.mutant);
   const result = kept.run((program) => lockstep(program, binding, options));
   const { states, depth, message, divergence } = result;
   if (divergence === undefined) {
@@ -62,7 +62,9 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   const { breaks, story } = options;
   if (breaks === '') return { ...found, verdict: 'killed', violation: undefined, message: divergence.message };
   const violation =
-    story === undefined ? follow(kept, subject, breaks, { start }) : follow(KeptProgram.ofBounds(story), subject, breaks, { alone: true });
+    story === undefined
+      ? findViolation(kept, subject, breaks, { start })
+      : findViolation(KeptProgram.ofBounds(story), subject, breaks, { alone: true });
   return { ...found, verdict: 'killed', violation, message: divergence.message };
 }
 
@@ -71,7 +73,7 @@ export function isProof(result: LockstepResult): boolean {
 }
 
 /** Wraps a binding to record the states that it expands. `isState` can then restore the type of the state in a report. */
-function remembering<S, A extends Tagged>(
+function recordingStates<S, A extends Tagged>(
   binding: Binding<S, A>,
 ): { readonly binding: Binding<S, A>; readonly isState: (x: unknown) => x is S } {
   // The set is weak so that it does not keep millions of states alive.
@@ -124,7 +126,7 @@ function startsOf<S, A extends Tagged>(code: CodeModel<S, A>, start: Start<S> | 
   return start === undefined ? beginning : [start, ...beginning];
 }
 
-interface Following<S> {
+interface ViolationSearch<S> {
   /** The state of the divergence. It is given only when the search uses the model in which the divergence was found. */
   readonly start?: Start<S> | undefined;
   /** Ignores all properties except the one that the bug is known to violate. */
@@ -132,11 +134,11 @@ interface Following<S> {
 }
 
 /** Searches for a property that the mutant violates within the bounds of a model. */
-function follow<S, A extends Tagged>(
+function findViolation<S, A extends Tagged>(
   kept: KeptProgram,
   subject: Subject<S, A>,
   breaks: string,
-  { start, alone }: Following<S>,
+  { start, alone }: ViolationSearch<S>,
 ): Violation | undefined {
   const constant = (name: string) => toPlain(kept.model.heap, constantValue(kept.model, name));
   const mutant = subject.mutant.code(constant);
@@ -163,7 +165,6 @@ export function differenceText(divergence: Divergence): string {
       return spec.length === 0 ? `code-only ${step}` : `${step} leads elsewhere`;
   }
 }
-
 
 /** Turns the constraints of a model into a predicate on states of the code, to bound a search of the code alone. */
 export function boundsOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): ((s: S) => boolean) | undefined {

@@ -134,7 +134,7 @@ interface ChildOutcome {
 }
 
 /** The number of characters to keep from the end of the child's standard error. */
-const LAST_WORDS = 2000;
+const STDERR_TAIL = 2000;
 
 /** The results so far of the current job. */
 interface Running {
@@ -196,7 +196,7 @@ class Child {
   private start(cwd: string): ChildProcess {
     const limits = [`--max-old-space-size=${this.limits.megabytes}`, '--stack-size=3900', OPTIMIZE_LATER];
     const child = spawn(process.execPath, [...limits, ...nodeArgs(this.program)], { cwd, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
-    let said = '';
+    let stderr = '';
     const ended = (why: string): void => {
       if (this.process !== child) return;
       this.process = undefined;
@@ -204,15 +204,15 @@ class Child {
       this.running?.end();
     };
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      said = `${said}${text}`.slice(-LAST_WORDS);
+      stderr = `${stderr}${text}`.slice(-STDERR_TAIL);
     });
-    child.on('message', (message: ChildMessage) => this.hear(message));
+    child.on('message', (message: ChildMessage) => this.onMessage(message));
     child.on('error', (error) => ended(`the process could not be started: ${error.message}`));
-    child.on('close', (code, killed) => ended(endText(code, killed, said)));
+    child.on('close', (code, killed) => ended(endText(code, killed, stderr)));
     return child;
   }
 
-  private hear(message: ChildMessage): void {
+  private onMessage(message: ChildMessage): void {
     const { running } = this;
     if (running === undefined) return;
     switch (message.k) {
@@ -232,9 +232,9 @@ class Child {
   }
 }
 
-function endText(code: number | null, signal: string | null, said: string): string {
-  if (/heap out of memory|Allocation failed/i.test(said)) return 'out of memory';
-  const lines = said.trim().split('\n');
+function endText(code: number | null, signal: string | null, stderr: string): string {
+  if (/heap out of memory|Allocation failed/i.test(stderr)) return 'out of memory';
+  const lines = stderr.trim().split('\n');
   const last = lines.find((line) => /^\w*Error\b/.test(line)) ?? lines.at(-1);
   return `the process ended with ${signal ?? `code ${code}`}${last === undefined || last === '' ? '' : `: ${last}`}`;
 }

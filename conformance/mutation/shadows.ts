@@ -27,7 +27,7 @@ const ORIGINAL = -1;
  * A mutant that makes more loop iterations or recursive calls than this is assumed not to terminate. The small states of a model need only
  * a few. A much higher limit could exhaust the memory, because each iteration may copy what the earlier ones built.
  */
-const TURNS = 2_000;
+const MAX_TURNS = 2_000;
 
 /** The global state that the code from `schemataOf` reads and writes. */
 class Switch {
@@ -46,7 +46,7 @@ class Switch {
   turn(): void {
     if (this.on === ORIGINAL) return;
     this.turns += 1;
-    if (this.turns > TURNS) throw new Error('this never ends');
+    if (this.turns > MAX_TURNS) throw new Error('this never ends');
   }
 }
 
@@ -94,7 +94,7 @@ export class Shadows {
   private readonly sites: readonly number[];
   private readonly alive: Set<number>;
   /** True while a call of a mutant is running. */
-  private isWithin = false;
+  private isInMutant = false;
 
   constructor({ sites, ofMemory, alive }: Together) {
     this.sites = sites;
@@ -106,7 +106,7 @@ export class Shadows {
   /** Wraps each function of a module so that it makes shadow calls. */
   module<T>(loaded: T): T {
     for (const mutant of this.met()) if (this.alive.delete(mutant)) this.fixed.add(mutant);
-    return this.cast(loaded);
+    return this.wrap(loaded);
   }
 
   /** Returns the mutants whose site some call has reached, including mutants that are not being checked. */
@@ -138,30 +138,30 @@ export class Shadows {
 
   /** Resets the iteration count for a call of a mutant. Nested calls share the count of the outermost call. */
   private counted<T>(call: () => T): T {
-    if (this.isWithin) return call();
-    this.isWithin = true;
+    if (this.isInMutant) return call();
+    this.isInMutant = true;
     this.switch.turns = 0;
     try {
       return call();
     } finally {
-      this.isWithin = false;
+      this.isInMutant = false;
     }
   }
 
   /** Wraps a function, or every function in an object, so that it makes shadow calls. */
-  private cast<T>(value: T): T {
+  private wrap<T>(value: T): T {
     if (typeof value === 'function') {
       const known = new WeakMap<object, unknown>();
-      return new Proxy(value, { apply: (original, self, args) => this.remember(known, args, () => Reflect.apply(original, self, args)) });
+      return new Proxy(value, { apply: (original, self, args) => this.cachedCall(known, args, () => Reflect.apply(original, self, args)) });
     }
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     const copy = Object.create(null);
-    for (const key of Object.keys(value)) copy[key] = this.cast(Reflect.get(value, key));
+    for (const key of Object.keys(value)) copy[key] = this.wrap(Reflect.get(value, key));
     return copy;
   }
 
   /** Caches the results of calls with one object argument, because they are repeated for each message in flight in every state. */
-  private remember(known: WeakMap<object, unknown>, args: readonly unknown[], call: () => unknown): unknown {
+  private cachedCall(known: WeakMap<object, unknown>, args: readonly unknown[], call: () => unknown): unknown {
     const [first] = args;
     if (args.length !== 1 || typeof first !== 'object' || first === null || this.switch.on !== ORIGINAL) return this.call(call, args);
     if (!known.has(first)) known.set(first, this.call(call, args));
@@ -179,15 +179,15 @@ export class Shadows {
     for (const mutant of this.alive) {
       if (this.callAt(mutant) < call) continue;
       // Closures cannot be compared, so a result that contains a function always makes the mutant a suspect.
-      if (!holds && this.isAlike(mutant, original, result)) continue;
+      if (!holds && this.hasSameResult(mutant, original, result)) continue;
       const suspicion = this.suspects.get(mutant) ?? new Suspicion();
       suspicion.add(args);
       this.suspects.set(mutant, suspicion);
     }
-    return holds ? this.cast(result) : result;
+    return holds ? this.wrap(result) : result;
   }
 
-  private isAlike(mutant: number, call: () => unknown, result: unknown): boolean {
+  private hasSameResult(mutant: number, call: () => unknown, result: unknown): boolean {
     try {
       const own = this.as(mutant, () => this.counted(call));
       return compare(own, result) === 0;
@@ -206,7 +206,7 @@ function holdsFunctions(value: unknown): boolean {
 // original's state pairs and is compared only where it is a suspect.
 
 /** Describes how a mutant was caught. */
-interface Noticed {
+interface Caught {
   readonly mutant: number;
   readonly by: string;
   /** The number of steps from an initial state to the difference. */
@@ -215,7 +215,7 @@ interface Noticed {
 
 /** The results of one model for all mutants. */
 export interface SharedFinding {
-  readonly killed: readonly Noticed[];
+  readonly killed: readonly Caught[];
   /** The mutants whose site the model reaches. */
   readonly met: readonly number[];
   /** The mutants that may behave differently but were not caught. Each must be checked alone. */
@@ -223,7 +223,7 @@ export interface SharedFinding {
 }
 
 /** The number of state pairs at which a suspect is compared before it is left to be checked alone. */
-const TRIES = 500;
+const MAX_COMPARISONS = 500;
 
 /** Searches a model with the original code, whose functions must be wrapped by `shadows`. @throws TlaError */
 export function walkWithAll(
@@ -248,7 +248,7 @@ class SharedWalk<S, A extends Tagged> {
   private readonly shadows: Shadows;
   private readonly options: LockstepOptions;
   private readonly trials: Map<number, Trial<S, A>> = new Map();
-  private readonly killed: Noticed[] = [];
+  private readonly killed: Caught[] = [];
   private readonly open: Set<number> = new Set();
 
   constructor(kept: KeptProgram, binding: Binding<S, A>, shadows: Shadows, options: LockstepOptions) {
@@ -289,8 +289,8 @@ class SharedWalk<S, A extends Tagged> {
       if (found === undefined) continue;
       // A difference counts only if the mutant can reach this pair.
       path ??= pathTo();
-      if (found.kind !== 'initial' && !shadows.as(mutant, () => this.comesTo(mutant, path ?? []))) {
-        this.leave(mutant);
+      if (found.kind !== 'initial' && !shadows.as(mutant, () => this.canFollow(mutant, path ?? []))) {
+        this.postpone(mutant);
         continue;
       }
       this.killed.push({ mutant, by: `lockstep: ${differenceText(found)}`, depth: found.kind === 'initial' ? 1 : path.length + 1 });
@@ -314,11 +314,11 @@ class SharedWalk<S, A extends Tagged> {
       const own = sides.pair(pair.state);
       if (!check.compare(own)) return divergenceOf(sides, own, [], check.mismatches, check.successors);
       trial.tries += 1;
-      if (trial.tries >= TRIES) this.leave(mutant);
+      if (trial.tries >= MAX_COMPARISONS) this.postpone(mutant);
       return undefined;
     } catch (error) {
       if (error instanceof LayoutMismatch) {
-        this.leave(mutant);
+        this.postpone(mutant);
         return undefined;
       }
       return { ...NOTHING, kind: 'code-failed', message: 'the states of the code cannot be read' };
@@ -326,7 +326,7 @@ class SharedWalk<S, A extends Tagged> {
   }
 
   /** Returns whether the mutant can follow the path. */
-  private comesTo(mutant: number, path: PairPath<S, A>): boolean {
+  private canFollow(mutant: number, path: PairPath<S, A>): boolean {
     const code = this.trials.get(mutant)?.sides.code;
     if (code === undefined) return false;
     const isAt = (s: S | undefined, pair: Pair<S> | undefined): boolean => compare(s, pair?.state) === 0;
@@ -338,7 +338,7 @@ class SharedWalk<S, A extends Tagged> {
   }
 
   /** Leaves a mutant to be checked alone. */
-  private leave(mutant: number): void {
+  private postpone(mutant: number): void {
     this.open.add(mutant);
     this.trials.delete(mutant);
     this.shadows.drop(mutant);

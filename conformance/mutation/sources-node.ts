@@ -173,7 +173,6 @@ export function linkPackage(root: string, folder: string, name: string): void {
   }
 }
 
-
 /** Returns whether any line from `first` to `last` of a file has changed. */
 export type Changed = (file: string, first: number, last: number) => boolean;
 
@@ -186,8 +185,8 @@ export function changedLines(root: string, revision: string, until?: string): Ch
     try {
       return execFileSync('git', args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
     } catch (error) {
-      const said = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
-      throw new MutationSetupError(`git cannot list the changes since ${revision}: ${said || String(error)}`);
+      const stderr = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+      throw new MutationSetupError(`git cannot list the changes since ${revision}: ${stderr || String(error)}`);
     }
   };
   // `--end-of-options` keeps a name that starts with a dash from being read as an option.

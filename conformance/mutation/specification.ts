@@ -85,22 +85,22 @@ function isOf({ source }: Loc, module: string): boolean {
 class Interrupted extends Error {}
 
 /** The number of new states per model in the first pass. Most deletions violate a property early, so a quick pass saves time. */
-const FIRST_LOOK = 200;
+const FIRST_PASS_STATES = 200;
 
 /** The fraction of `maxStates` for a guard whose result is already known and only needs confirming. */
-const CONFIRMING = 0.1;
+const CONFIRMATION_FRACTION = 0.1;
 
-function mostOf({ guard: { control, reason, isBound } }: Judged, { maxStates }: DeletionOptions): number {
-  return control === true || reason !== undefined || isBound ? maxStates * CONFIRMING : maxStates;
+function maxStatesOf({ guard: { control, reason, isBound } }: GuardResults, { maxStates }: DeletionOptions): number {
+  return control === true || reason !== undefined || isBound ? maxStates * CONFIRMATION_FRACTION : maxStates;
 }
 
 /** Deletes each guard in one model after another. An interruption leaves the remaining guards undecided. @throws NotOriginal, TlaError */
 export async function judgeDeletions(guards: readonly DeletedGuard[], options: DeletionOptions): Promise<readonly MutantReport[]> {
-  const judged = guards.map((guard) => new Judged(guard));
+  const judged = guards.map((guard) => new GuardResults(guard));
   try {
-    for (const model of options.models) await judgeIn(model, judged, () => Math.min(FIRST_LOOK, options.maxStates), options);
-    for (const mutant of judged) mutant.lookAgain();
-    for (const model of options.models) await judgeIn(model, judged, (mutant) => mostOf(mutant, options) - mutant.spent, options);
+    for (const model of options.models) await judgeIn(model, judged, () => Math.min(FIRST_PASS_STATES, options.maxStates), options);
+    for (const mutant of judged) mutant.startSecondPass();
+    for (const model of options.models) await judgeIn(model, judged, (mutant) => maxStatesOf(mutant, options) - mutant.spent, options);
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
     return judged.map((mutant) => (mutant.isDecided ? mutant.report() : mutant.undecided()));
@@ -111,8 +111,8 @@ export async function judgeDeletions(guards: readonly DeletedGuard[], options: D
 
 async function judgeIn(
   { name, load }: GuardedModel,
-  judged: readonly Judged[],
-  left: (mutant: Judged) => number,
+  judged: readonly GuardResults[],
+  left: (mutant: GuardResults) => number,
   options: DeletionOptions,
 ): Promise<void> {
   const open = judged.filter((mutant) => mutant.isOpen(name) && left(mutant) > 0);
@@ -136,7 +136,7 @@ async function judgeIn(
 }
 
 /** Collects the results of the models for one guard. */
-class Judged {
+class GuardResults {
   readonly guard: DeletedGuard;
   private readonly found: Map<string, WithoutGuard> = new Map();
   /** The number of new states in searches that reached their limit. */
@@ -163,7 +163,7 @@ class Judged {
   }
 
   /** Starts the second pass. An evaluation error settles the guard if the first pass found no violated property. */
-  lookAgain(): void {
+  startSecondPass(): void {
     this.spent = 0;
     this.isSettled = this.worst()[1].k === 'error';
   }
@@ -176,7 +176,7 @@ class Judged {
 
   /** Returns the most significant result and its model. */
   private worst(): readonly [model: string, found: WithoutGuard] {
-    const rank = ([, { k }]: readonly [string, WithoutGuard]): number => SAYS_LEAST_FIRST.indexOf(k);
+    const rank = ([, { k }]: readonly [string, WithoutGuard]): number => BY_SIGNIFICANCE.indexOf(k);
     return [...this.found].reduce((a, b) => (rank(b) > rank(a) ? b : a), ['', { k: 'absent' }]);
   }
 
@@ -204,7 +204,7 @@ class Judged {
   }
 }
 
-const SAYS_LEAST_FIRST: readonly WithoutGuard['k'][] = ['absent', 'idle', 'same', 'unnoticed', 'limit', 'error', 'violated'];
+const BY_SIGNIFICANCE: readonly WithoutGuard['k'][] = ['absent', 'idle', 'same', 'unnoticed', 'limit', 'error', 'violated'];
 
 const BY: Readonly<Record<'absent' | 'idle' | 'same' | 'unnoticed' | 'limit', string>> = {
   absent: 'no model has it',

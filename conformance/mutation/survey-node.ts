@@ -1,7 +1,8 @@
 /** Checks all generated mutants together on each model, and then checks the undecided mutants one by one. */
 import type { Bound, Catalogue, Mutant } from './catalogue.ts';
-import { type GeneratedMutant, generate, schemataOf } from './generate.ts';
+import { type GeneratedMutant, generate } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
+import { schemataOf } from './schemata.ts';
 import { type Compiler, loadCompiler, MutationSetupError, readSources, type Sources } from './sources-node.ts';
 import type { MutantReport } from './verdict.ts';
 
@@ -27,7 +28,7 @@ export interface Asked {
 type SurveyOptions = Omit<MutationOptions, 'models' | 'mutants' | 'together' | 'limits' | 'onReport'>;
 
 /** A single mutant is stopped after `seconds`, plus `times` the duration of all shared searches. */
-const PATIENCE = { seconds: 60, times: 4, megabytes: 3072 };
+const SINGLE_RUN_LIMITS = { seconds: 60, times: 4, megabytes: 3072 };
 
 /**
  * Searches each model once with all mutants in the code. Only the `chosen` mutants get a verdict.
@@ -54,13 +55,16 @@ export async function survey(
         mutants: runs,
         models: (run) => [run.id],
         together: () => ({ sites, ofMemory, alive: known.alive() }),
-        onReport: (report) => known.hearAll(bound, report),
+        onReport: (report) => known.addShared(bound, report),
       },
     );
-    if (!options.signal.aborted) refuseFailed(bound, reports);
+    if (!options.signal.aborted) requireOriginalPasses(bound, reports);
     seconds += reports.reduce((sum, r) => sum + r.seconds, 0);
   }
-  const limits = { seconds: Math.ceil(PATIENCE.seconds + PATIENCE.times * seconds), megabytes: PATIENCE.megabytes };
+  const limits = {
+    seconds: Math.ceil(SINGLE_RUN_LIMITS.seconds + SINGLE_RUN_LIMITS.times * seconds),
+    megabytes: SINGLE_RUN_LIMITS.megabytes,
+  };
   // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
   const rounds = [
     asked.map(({ bound, models }) => ({ bound, models: models.slice(0, 1) })),
@@ -72,13 +76,13 @@ export async function survey(
       { ...catalogue, ...bound },
       { ...options, limits, mutants: [...open.keys()], models: (mutant) => open.get(mutant) ?? [] },
     );
-    for (const report of reports) known.hearOne(report);
+    for (const report of reports) known.addSingle(report);
   }
   return known.survey();
 }
 
 /** Throws if the original code failed, because its differences would be blamed on the mutants. */
-function refuseFailed({ protocol }: Bound, reports: readonly MutantReport[]): void {
+function requireOriginalPasses({ protocol }: Bound, reports: readonly MutantReport[]): void {
   const failed = reports.find((r) => r.verdict !== 'equivalent');
   if (failed === undefined) return;
   const why = failed.message ?? failed.by ?? 'no reason is known';
@@ -86,7 +90,6 @@ function refuseFailed({ protocol }: Bound, reports: readonly MutantReport[]): vo
     `Mutants mean nothing unless the original code passes, and it fails in the model ${failed.id} of ${protocol}: ${why}`,
   );
 }
-
 
 /** The generated mutants, grouped by whether the models reach them. */
 interface Survey {
@@ -137,9 +140,9 @@ class Findings {
   }
 
   /** Records the results of a search with all mutants. */
-  hearAll(bound: Bound, { shared, id: model, states }: MutantReport): void {
-    for (const n of shared?.met ?? []) listed(this.met, n).push({ bound, model });
-    for (const n of shared?.open ?? []) listed(this.left, n).push({ bound, model });
+  addShared(bound: Bound, { shared, id: model, states }: MutantReport): void {
+    for (const n of shared?.met ?? []) listAt(this.met, n).push({ bound, model });
+    for (const n of shared?.open ?? []) listAt(this.left, n).push({ bound, model });
     for (const { mutant: n, by, depth } of shared?.killed ?? []) {
       const mutant = this.mutants[n];
       if (mutant === undefined || this.killed.has(n)) continue;
@@ -149,7 +152,7 @@ class Findings {
   }
 
   /** Records the result for a mutant that was checked alone. */
-  hearOne(report: MutantReport): void {
+  addSingle(report: MutantReport): void {
     const n = this.mutants.findIndex((m) => m.id === report.id);
     if (report.verdict === 'killed' || report.unloadable === true) this.killed.set(n, report);
     else if (report.verdict === 'incomplete') this.alone.set(n, report);
@@ -195,7 +198,7 @@ function nameOf({ bound, model }: Place): string {
   return bound.protocol.includes('/step') ? `${bound.protocol} ${model}` : model;
 }
 
-function listed<T>(lists: Map<number, T[]>, n: number): T[] {
+function listAt<T>(lists: Map<number, T[]>, n: number): T[] {
   const known = lists.get(n) ?? [];
   lists.set(n, known);
   return known;

@@ -21,7 +21,7 @@ export interface MutantReport {
   readonly violation: Violation | undefined;
   readonly seconds: number;
   readonly message: string | undefined;
-  /** The command that opens the explorer at the difference. */
+  /** The link or command that opens the explorer at the difference. */
   readonly explorer?: string;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
   readonly shared?: SharedFinding;

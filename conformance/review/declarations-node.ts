@@ -23,7 +23,7 @@ export interface Module {
   /** The names that each declaration uses, from any module. The key `''` is for the statements that run at load time. */
   readonly needs: ReadonlyMap<string, readonly Name[]>;
   /** The re-exports, by exported name. `whole` lists the modules of `export *`. */
-  readonly handed: ReadonlyMap<string, Name>;
+  readonly reexports: ReadonlyMap<string, Name>;
   readonly whole: readonly string[];
 }
 
@@ -35,13 +35,13 @@ export interface Name {
 
 const ALL = '*';
 /** Means the exports of a module that are accessed as a property anywhere. It is used when a whole module is a default argument. */
-const ASKED = '*.';
+const ACCESSED = '*.';
 
 export class Declarations {
   private readonly modules: ReadonlyMap<string, Module>;
-  private readonly isRead: boolean;
+  private readonly isParsed: boolean;
   /** Every name that follows a dot in any module. */
-  private readonly asked: ReadonlySet<string>;
+  private readonly accessed: ReadonlySet<string>;
 
   /**
    * @param ts the compiler; without it, each file counts as one declaration
@@ -57,15 +57,17 @@ export class Declarations {
         return [path, module];
       }),
     );
-    this.isRead = ts !== undefined;
-    this.asked = new Set([...texts.values()].flatMap((text) => [...text.matchAll(/\.([A-Za-z_$][\w$]*)/g)].map(([, name = '']) => name)));
+    this.isParsed = ts !== undefined;
+    this.accessed = new Set(
+      [...texts.values()].flatMap((text) => [...text.matchAll(/\.([A-Za-z_$][\w$]*)/g)].map(([, name = '']) => name)),
+    );
   }
 
   /** Returns all declarations that the roots depend on, with `file name` as the key. */
   neededBy(roots: readonly Name[]): ReadonlyMap<string, Declaration> {
     const found = new Map<string, Declaration>();
     const seen = new Set<string>();
-    const waiting = this.isRead ? [...roots] : [...this.modules.keys()].map((file) => ({ file, name: file }));
+    const waiting = this.isParsed ? [...roots] : [...this.modules.keys()].map((file) => ({ file, name: file }));
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
       const key = `${next.file} ${next.name}`;
       if (seen.has(key)) continue;
@@ -75,14 +77,14 @@ export class Declarations {
       const declaration = module.declarations.get(next.name);
       if (declaration !== undefined) found.set(key, declaration);
       waiting.push({ file: next.file, name: '' }, ...(module.needs.get(next.name) ?? []));
-      if (next.name === ALL || next.name === ASKED) {
-        const isMeant = (name: string): boolean => next.name === ALL || this.asked.has(name);
+      if (next.name === ALL || next.name === ACCESSED) {
+        const isMeant = (name: string): boolean => next.name === ALL || this.accessed.has(name);
         const own = [...module.declarations.keys()].map((name) => [name, { file: next.file, name }] as const);
-        waiting.push(...[...own, ...module.handed].flatMap(([name, what]) => (isMeant(name) ? [what] : [])));
+        waiting.push(...[...own, ...module.reexports].flatMap(([name, what]) => (isMeant(name) ? [what] : [])));
         waiting.push(...module.whole.map((file) => ({ file, name: next.name })));
       } else if (declaration === undefined && next.name !== '') {
-        const handed = module.handed.get(next.name);
-        waiting.push(...(handed === undefined ? module.whole.map((file) => ({ file, name: next.name })) : [handed]));
+        const reexports = module.reexports.get(next.name);
+        waiting.push(...(reexports === undefined ? module.whole.map((file) => ({ file, name: next.name })) : [reexports]));
       }
     }
     return found;
@@ -105,7 +107,7 @@ export function changedArms(before: Declaration, after: Declaration): readonly s
 /** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
   const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
-  return { declarations: new Map([[file, declaration]]), needs: new Map(), handed: new Map(), whole: [] };
+  return { declarations: new Map([[file, declaration]]), needs: new Map(), reexports: new Map(), whole: [] };
 }
 
 /** Collects the declarations, imports and exports of one module. */
@@ -114,7 +116,7 @@ class Reader {
   private readonly path: string;
   private readonly file: SourceFile;
   private readonly imported: Map<string, Name> = new Map();
-  private readonly handed: Map<string, Name> = new Map();
+  private readonly reexports: Map<string, Name> = new Map();
   private readonly whole: string[] = [];
   private readonly declarations: Map<string, Declaration> = new Map();
   private readonly nodes: Map<string, Node[]> = new Map();
@@ -128,7 +130,7 @@ class Reader {
   read(): Module {
     const { ts, file } = this;
     for (const statement of file.statements) {
-      if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) this.takeNames(statement);
+      if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) this.addImportOrExport(statement);
       else if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement)) continue;
       else if (ts.isVariableStatement(statement)) {
         for (const declared of statement.declarationList.declarations) {
@@ -144,8 +146,8 @@ class Reader {
         this.declare(statement.name.text, statement, statement);
       else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
     }
-    const needs = new Map([...this.nodes].map(([name, nodes]) => [name, nodes.flatMap((node) => this.namedBy(node))]));
-    return { declarations: this.declarations, needs, handed: this.handed, whole: this.whole };
+    const needs = new Map([...this.nodes].map(([name, nodes]) => [name, nodes.flatMap((node) => this.referencesIn(node))]));
+    return { declarations: this.declarations, needs, reexports: this.reexports, whole: this.whole };
   }
 
   private declare(name: string, node: Node, statement: Node): void {
@@ -163,7 +165,7 @@ class Reader {
     return name.elements.flatMap((element) => (this.ts.isOmittedExpression(element) ? [] : this.namesIn(element.name)));
   }
 
-  private takeNames(statement: ImportDeclaration | ExportDeclaration): void {
+  private addImportOrExport(statement: ImportDeclaration | ExportDeclaration): void {
     const { ts } = this;
     const { moduleSpecifier: module } = statement;
     const from = module !== undefined && ts.isStringLiteral(module) ? module.text : undefined;
@@ -172,10 +174,10 @@ class Reader {
       const { exportClause: clause, isTypeOnly } = statement;
       if (isTypeOnly) return;
       if (clause === undefined) this.whole.push(file);
-      else if (ts.isNamespaceExport(clause)) this.handed.set(clause.name.text, { file, name: ALL });
+      else if (ts.isNamespaceExport(clause)) this.reexports.set(clause.name.text, { file, name: ALL });
       else
         for (const one of clause.elements)
-          if (!one.isTypeOnly) this.handed.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+          if (!one.isTypeOnly) this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
       return;
     }
     const clause = statement.importClause;
@@ -189,7 +191,7 @@ class Reader {
   }
 
   /** Returns the declarations and imports that a node refers to. A local variable with the same name only adds a needless dependency. */
-  private namedBy(node: Node): readonly Name[] {
+  private referencesIn(node: Node): readonly Name[] {
     const { ts } = this;
     const found: Name[] = [];
     const visit = (at: Node): void => {
@@ -202,7 +204,7 @@ class Reader {
       // If a parameter defaults to a whole module, the function uses that module's exports as properties.
       if (ts.isParameter(at) && at.initializer !== undefined && ts.isIdentifier(at.initializer)) {
         const whole = this.imported.get(at.initializer.text);
-        if (whole?.name === ALL) return void found.push({ file: whole.file, name: ASKED });
+        if (whole?.name === ALL) return void found.push({ file: whole.file, name: ACCESSED });
       }
       if (ts.isIdentifier(at) && !this.isLocal(at)) {
         const name = this.imported.get(at.text) ?? (this.declarations.has(at.text) ? { file: this.path, name: at.text } : undefined);
@@ -261,7 +263,7 @@ class Reader {
       if (children.length > 0) return children.forEach(visit);
       const text = at.getText(file);
       const isOfTypes = (text === '<' || text === '>') && !ts.isBinaryExpression(at.parent);
-      if (!isOfTypes && !UNHEARD.has(text)) words.push(text);
+      if (!isOfTypes && !IGNORED_TOKENS.has(text)) words.push(text);
     };
     visit(node);
     return words.join(' ');
@@ -269,4 +271,4 @@ class Reader {
 }
 
 /** Tokens that matter only to readers, the type checker or the formatter. */
-const UNHEARD: ReadonlySet<string> = new Set(['', ':', '?', ',', ';', 'export', 'readonly', 'public', 'private', 'protected']);
+const IGNORED_TOKENS: ReadonlySet<string> = new Set(['', ':', '?', ',', ';', 'export', 'readonly', 'public', 'private', 'protected']);

@@ -142,7 +142,6 @@ export function explore<N extends Node>(heap: Heap, side: Side<N>, { variables, 
   return { states, steps, refuted, path: (n) => visited.path(n), initial, transitions, depth, complete: !isOver };
 }
 
-
 /** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
 export type ChangeKind = 'appeared' | 'vanished' | 'elsewhere';
 
@@ -267,7 +266,6 @@ function byLabel(steps: readonly number[]): ReadonlyMap<number, readonly number[
   return found;
 }
 
-
 /** The code of a version, with its states and steps mapped to the specification. */
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
@@ -278,10 +276,10 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
 
   /** @param isCompared whether each step is also compared with the specification */
-  constructor(sides: Sides<S, A>, labels: Labels, isHeld: boolean) {
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean) {
     this.sides = sides;
     this.labels = labels;
-    this.check = isHeld ? pairCheck(sides) : undefined;
+    this.check = isCompared ? pairCheck(sides) : undefined;
   }
 
   initial(): readonly Pair<S>[] {

@@ -101,16 +101,16 @@ export class Repository {
   /** Reads several files of a commit with a single git process. */
   private committed(commit: string, paths: readonly string[]): ReadonlyMap<string, Uint8Array> {
     const input = paths.map((path) => `${commit}:${path}\n`).join('');
-    const said = execFileSync('git', ['cat-file', '--batch'], { cwd: this.root, input, maxBuffer: 2 ** 28 });
+    const output = execFileSync('git', ['cat-file', '--batch'], { cwd: this.root, input, maxBuffer: 2 ** 28 });
     const found = new Map<string, Uint8Array>();
     let at = 0;
     for (const path of paths) {
-      const end = said.indexOf('\n', at);
-      const [, kind, size] = / (\w+) (\d+)$/.exec(said.toString('utf8', at, end)) ?? [];
+      const end = output.indexOf('\n', at);
+      const [, kind, size] = / (\w+) (\d+)$/.exec(output.toString('utf8', at, end)) ?? [];
       at = end + 1;
       // For a missing file, git prints no size and no content.
       if (size === undefined) continue;
-      if (kind === 'blob') found.set(path, said.subarray(at, at + Number(size)));
+      if (kind === 'blob') found.set(path, output.subarray(at, at + Number(size)));
       at += Number(size) + 1;
     }
     return found;
@@ -161,8 +161,8 @@ function git(cwd: string, ...args: readonly string[]): string {
   try {
     return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], maxBuffer: 2 ** 28 });
   } catch (error) {
-    const said = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
-    throw new TlaError('usage', `git ${args[0]} failed: ${said === '' ? String(error) : said}`);
+    const output = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+    throw new TlaError('usage', `git ${args[0]} failed: ${output === '' ? String(error) : output}`);
   }
 }
 
@@ -239,7 +239,7 @@ export async function writeModules({ texts, engine, entry }: Version, packages: 
       write(path, known);
     }
   }
-  for (const path of engine) write(path, handedOn(new URL('./engine.ts', import.meta.url)));
+  for (const path of engine) write(path, reexportOf(new URL('./engine.ts', import.meta.url)));
   for (const name of used) if (name !== ENGINE_PACKAGE) linkPackage(packages, folder, name);
   writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
   return pathToFileURL(join(folder, nameOf(entry))).href;
@@ -252,7 +252,7 @@ function writeEngine(folder: string): void {
   const parts = [...packageOf().parts].map(([path, source], i) => ({
     path,
     file: `./${i}.js`,
-    text: handedOn(new URL(`../../${source}`, import.meta.url)),
+    text: reexportOf(new URL(`../../${source}`, import.meta.url)),
   }));
   const exports = Object.fromEntries(parts.map(({ path, file }) => [path, file]));
   writeText(join(folder, 'package.json'), JSON.stringify({ name: ENGINE_PACKAGE, type: 'module', exports }));
@@ -260,7 +260,7 @@ function writeEngine(folder: string): void {
 }
 
 /** Returns the source of a module that re-exports a module of the engine. */
-function handedOn(source: URL): string {
+function reexportOf(source: URL): string {
   return `export * from ${JSON.stringify(moduleAddress(source))};\n`;
 }
 

@@ -1,13 +1,11 @@
 /** Bugs that client sessions had or could have in real systems, as edits to src/client. */
 
 import { invariants, stepProperties } from '../../../src/client/index.ts';
-import { mapValues } from '../../../src/core/index.ts';
-import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/catalogue.ts';
 import { clientBinding, clientConfig } from './binding.ts';
 
 const ACTIONS = 'src/client/actions.ts';
 const SESSIONS = 'src/client/sessions.ts';
-const DUPLICATES = 'src/client/sessions.ts';
 const PROTOCOL = 'src/client/protocol.ts';
 
 /** Returns the model in which the specification violates the property when it has the same bug. */
@@ -67,7 +65,7 @@ const ofTheServers: readonly Mutant[] = [
     title: 'the leader looks in its table only',
     why: 'An unapplied command of the log is in no table, so the leader appends a retry again. A state machine that relies on the leader runs both.',
     breaks: 'AtMostOnceApplied',
-    file: DUPLICATES,
+    file: SESSIONS,
     in: 'IsDuplicate',
     find: 'return IsPending(unapplied, request) || TableReplies',
     replace: 'return TableReplies',
@@ -217,30 +215,14 @@ const ofTheClient: readonly Mutant[] = [
   },
 ];
 
-/** Binds a mutated copy of src/client/index.ts in the same way as the original. */
-async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/client/index.ts')>();
-  // The log may contain duplicates by design if the state machine filters them.
-  const { LogHasNoDuplicates: _, ...always } = invariants;
-  return anySubject({
-    mutant: clientBinding(mutated.client),
-    original: clientBinding(),
-    properties: (constant) => {
-      const c = clientConfig(constant);
-      return {
-        states: mapValues(always, (holds) => (s) => holds(c, s)),
-        steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
-      };
-    },
-  });
-}
+// The log may contain duplicates by design if the state machine filters them.
+const { LogHasNoDuplicates: _, ...always } = invariants;
 
-/** The mutants C1 to C17 of clients; C17 is the control. */
+/** The mutants C1 to C17 of clients. C17 is the control. */
 export const clientMutants: Catalogue = {
-  protocol: 'client',
+  ...boundByModels('client', (code?: typeof import('../../../src/client/index.ts')) => clientBinding(code?.client), {
+    properties: (constant) => propertiesOf(clientConfig(constant), { invariants: always, stepProperties }),
+  }),
   entry: 'src/client/index.ts',
-  spec: clientBinding().spec,
-  models: clientBinding().models,
   mutants: [...ofTheServers, ...ofTheClient],
-  subject,
 };

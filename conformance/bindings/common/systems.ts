@@ -19,7 +19,6 @@ export function historyOf<H>(s: { readonly history: H }): H {
   return s.history;
 }
 
-
 /** An action of server `i`. It has at most one more parameter, which is a server, a set of voters, a term, a value or a read. */
 interface ServerAction {
   readonly type: string;

@@ -1,19 +1,25 @@
 /** Maps the three parts of src/storage to their specifications: the log file, the page store and Raft on disk. */
-import type { Model } from '../../../src/core/index.ts';
+import { at, type Model, type Tagged } from '../../../src/core/index.ts';
 import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
 import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
+import { historyOf } from '../common/systems.ts';
 import type { Action as LogFileSpecAction, Variable as LogFileVariable } from './generated-log-file.ts';
 import type { Action as PageStoreSpecAction, Variable as PageStoreVariable } from './generated-page-store.ts';
 import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } from './generated-raft-on-disk.ts';
 
+/** This type makes the compiler reject a table that omits a variable or an action of the specification. */
+type Table<S, A extends Tagged, V extends string, SpecAction extends Tagged> = Refinement<S, A, V> & {
+  readonly actions: Readonly<Record<SpecAction['type'], unknown>>;
+};
+
+function fileOf<F>(s: { readonly file: F }): F {
+  return s.file;
+}
+
 type LogFileState = logFile.LogFileState;
 type LogFileAction = logFile.LogFileAction;
-
-/** This type makes the compiler reject a table that omits a variable or an action of the specification. */
-type LogFileTable = Refinement<LogFileState, LogFileAction, LogFileVariable> & {
-  readonly actions: Readonly<Record<LogFileSpecAction['type'], unknown>>;
-};
+type LogFileTable = Table<LogFileState, LogFileAction, LogFileVariable, LogFileSpecAction>;
 
 /** Builds the code's configuration from the constants of LogFile.tla. */
 export function logFileConfig(constant: (name: string) => Plain): logFile.LogFileConfig {
@@ -33,35 +39,17 @@ function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): LogFileTa
   const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
   return {
     variables: {
-      cache: ofPart(
-        (s) => s.file,
-        (file) => places(file.cache),
-      ),
-      disk: ofPart(
-        (s) => s.file,
-        (file) => places(file.disk),
-      ),
-      dirty: ofPart(
-        (s) => s.file,
-        (file) => numbers(file.dirty),
-      ),
+      cache: ofPart(fileOf, (file) => places(file.cache)),
+      disk: ofPart(fileOf, (file) => places(file.disk)),
+      dirty: ofPart(fileOf, (file) => numbers(file.dirty)),
       status: (s) => t.str(s.status),
       length: (s) => t.int(s.length),
       synced: (s) => t.int(s.synced),
       memory: ofPart((s) => s.memory, machine),
       page: ofPart((s) => s.page, machine),
-      wrote: ofPart(
-        (s) => s.history,
-        (h) => values(h.wrote),
-      ),
-      acked: ofPart(
-        (s) => s.history,
-        (h) => values(h.acked),
-      ),
-      rotten: ofPart(
-        (s) => s.history,
-        (h) => t.bool(h.rotten),
-      ),
+      wrote: ofPart(historyOf, (h) => values(h.wrote)),
+      acked: ofPart(historyOf, (h) => values(h.acked)),
+      rotten: ofPart(historyOf, (h) => t.bool(h.rotten)),
     },
     actions: {
       WriteRecord: (a) => [{ name: 'WriteRecord', parameters: [t.model(a.v)] }],
@@ -99,10 +87,7 @@ export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): 
 
 type PageStoreState = pageStore.PageStoreState;
 type PageStoreAction = pageStore.PageStoreAction;
-
-type PageStoreTable = Refinement<PageStoreState, PageStoreAction, PageStoreVariable> & {
-  readonly actions: Readonly<Record<PageStoreSpecAction['type'], unknown>>;
-};
+type PageStoreTable = Table<PageStoreState, PageStoreAction, PageStoreVariable, PageStoreSpecAction>;
 
 /** Builds the code's configuration from the constants of PageStore.tla. */
 export function pageStoreConfig(constant: (name: string) => Plain): pageStore.PageStoreConfig {
@@ -122,18 +107,9 @@ function pageStoreRefinement(t: Tla, { blocks }: pageStore.PageStoreConfig): Pag
   const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
   return {
     variables: {
-      cache: ofPart(
-        (s) => s.file,
-        (file) => pages(file.cache),
-      ),
-      disk: ofPart(
-        (s) => s.file,
-        (file) => pages(file.disk),
-      ),
-      dirty: ofPart(
-        (s) => s.file,
-        (file) => numbers(file.dirty),
-      ),
+      cache: ofPart(fileOf, (file) => pages(file.cache)),
+      disk: ofPart(fileOf, (file) => pages(file.disk)),
+      dirty: ofPart(fileOf, (file) => numbers(file.dirty)),
       status: (s) => t.str(s.status),
       phase: (s) => t.str(s.phase),
       txn: (s) => t.int(s.txn),
@@ -179,10 +155,7 @@ export function pageStoreBinding(
 
 type RaftOnDiskState = raftOnDisk.RaftOnDiskState;
 type RaftOnDiskAction = raftOnDisk.RaftOnDiskAction;
-
-type RaftOnDiskTable = Refinement<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> & {
-  readonly actions: Readonly<Record<RaftOnDiskSpecAction['type'], unknown>>;
-};
+type RaftOnDiskTable = Table<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable, RaftOnDiskSpecAction>;
 
 /** Builds the code's configuration from the constants of RaftOnDisk.tla. */
 export function raftOnDiskConfig(constant: (name: string) => Plain): raftOnDisk.RaftOnDiskConfig {
@@ -204,12 +177,7 @@ function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig):
   const field = (f: (p: raftOnDisk.Server) => TlaValue): Abstraction<RaftOnDiskState> =>
     ofPart(
       (s) => s.servers,
-      (all) =>
-        t.fn(servers, (i) => {
-          const p = all[i];
-          if (p === undefined) throw new Error(`there is no server ${i}`);
-          return f(p);
-        }),
+      (all) => t.fn(servers, (i) => f(at(all, i))),
     );
   const sent = t.cached((v: raftOnDisk.SentVote) => t.seq([t.model(v.voter), t.int(v.term), t.model(v.candidate)]));
   const known = t.cached((a: raftOnDisk.SentAck) => t.seq([t.model(a.server), t.int(a.term)]));

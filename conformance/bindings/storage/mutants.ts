@@ -1,7 +1,6 @@
 /** Bugs that storage engines had or could have, as edits to src/storage. */
-import { mapValues } from '../../../src/core/index.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
-import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant } from '../../mutation/catalogue.ts';
+import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/catalogue.ts';
 import { logFileBinding, logFileConfig, pageStoreBinding, pageStoreConfig, raftOnDiskBinding, raftOnDiskConfig } from './binding.ts';
 
 const LOG_ACTIONS = 'src/storage/log-file/actions.ts';
@@ -103,8 +102,8 @@ const ofPageStore: readonly Mutant[] = [
     breaks: 'MetaImpliesData',
     file: PAGE_ACTIONS,
     in: 'SyncData',
-    find: '...s, file: fsync(s.file)',
-    replace: '...s',
+    find: 'fsync(s.file)',
+    replace: 's.file',
   },
   {
     id: 'S11',
@@ -113,8 +112,8 @@ const ofPageStore: readonly Mutant[] = [
     breaks: 'AckedSurvivesCrash',
     file: PAGE_ACTIONS,
     in: 'SyncMeta',
-    find: '...s, file: fsync(s.file)',
-    replace: '...s',
+    find: 'fsync(s.file)',
+    replace: 's.file',
   },
   {
     id: 'S12',
@@ -183,79 +182,28 @@ const ofRaft: readonly Mutant[] = [
   },
 ];
 
-/** What is loaded is a copy of src/storage/log-file/index.ts but for one change, bound as that is. */
-async function logFileSubject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/storage/log-file/index.ts')>();
-  return anySubject({
-    mutant: logFileBinding(mutated.logFile),
-    original: logFileBinding(),
-    properties: (constant) => {
-      const c = logFileConfig(constant);
-      return {
-        states: mapValues(logFile.invariants, (holds) => (s) => holds(c, s)),
-        steps: mapValues(logFile.stepProperties, (holds) => (s, t) => holds(c, s, t)),
-      };
-    },
-  });
-}
-
-/** The same for src/storage/page-store/index.ts. */
-async function pageStoreSubject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/storage/page-store/index.ts')>();
-  return anySubject({
-    mutant: pageStoreBinding(mutated.pageStore),
-    original: pageStoreBinding(),
-    properties: (constant) => {
-      const c = pageStoreConfig(constant);
-      return {
-        states: mapValues(pageStore.invariants, (holds) => (s) => holds(c, s)),
-        steps: mapValues(pageStore.stepProperties, (holds) => (s, t) => holds(c, s, t)),
-      };
-    },
-  });
-}
-
-/** The same for src/storage/raft-on-disk/index.ts. */
-async function raftOnDiskSubject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/storage/raft-on-disk/index.ts')>();
-  return anySubject({
-    mutant: raftOnDiskBinding(mutated.raftOnDisk),
-    original: raftOnDiskBinding(),
-    limits: { states: 30_000, walks: 300, steps: 40 },
-    properties: (constant) => {
-      const c = raftOnDiskConfig(constant);
-      return {
-        states: mapValues(raftOnDisk.invariants, (holds) => (s) => holds(c, s)),
-        steps: mapValues(raftOnDisk.stepProperties, (holds) => (s, t) => holds(c, s, t)),
-      };
-    },
-  });
-}
-
 /** One catalogue for each part of storage. Each has a control. */
 export const storageMutants: readonly Catalogue[] = [
   {
-    protocol: 'storage/log-file',
+    ...boundByModels('storage/log-file', (code: typeof logFile = logFile) => logFileBinding(code.logFile), {
+      properties: (constant) => propertiesOf(logFileConfig(constant), logFile),
+    }),
     entry: 'src/storage/log-file/index.ts',
-    spec: logFileBinding().spec,
-    models: logFileBinding().models,
     mutants: ofLogFile,
-    subject: logFileSubject,
   },
   {
-    protocol: 'storage/page-store',
+    ...boundByModels('storage/page-store', (code: typeof pageStore = pageStore) => pageStoreBinding(code.pageStore), {
+      properties: (constant) => propertiesOf(pageStoreConfig(constant), pageStore),
+    }),
     entry: 'src/storage/page-store/index.ts',
-    spec: pageStoreBinding().spec,
-    models: pageStoreBinding().models,
     mutants: ofPageStore,
-    subject: pageStoreSubject,
   },
   {
-    protocol: 'storage/raft-on-disk',
+    ...boundByModels('storage/raft-on-disk', (code: typeof raftOnDisk = raftOnDisk) => raftOnDiskBinding(code.raftOnDisk), {
+      properties: (constant) => propertiesOf(raftOnDiskConfig(constant), raftOnDisk),
+      limits: { states: 30_000, walks: 300, steps: 40 },
+    }),
     entry: 'src/storage/raft-on-disk/index.ts',
-    spec: raftOnDiskBinding().spec,
-    models: raftOnDiskBinding().models,
     mutants: ofRaft,
-    subject: raftOnDiskSubject,
   },
 ];

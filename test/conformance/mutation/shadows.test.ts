@@ -1,7 +1,8 @@
 /** One copy of the code that is each of its mutants: where it notes that it came, and when a mutant is suspected. */
 import { afterEach, expect, it } from 'vitest';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
-import { mutantsOf, SWITCH, schemataOf } from '../../../conformance/mutation/generate.ts';
+import { mutantsOf } from '../../../conformance/mutation/generate.ts';
+import { SWITCH, schemataOf } from '../../../conformance/mutation/schemata.ts';
 import { partsOf, Shadows } from '../../../conformance/mutation/shadows.ts';
 import { compileMutant, loadCompiler, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
 import { generateAll } from '../../../conformance/mutation/survey-node.ts';

@@ -1,0 +1,125 @@
+/**
+ * Mutant schemata are one copy of a protocol that contains all its mutants, with a switch to select one. The copy records which sites it
+ * reaches, so that a mutant is tried only where it can have an effect.
+ */
+import type { Span, TextEdit } from './edit.ts';
+import type { GeneratedMutant } from './generate.ts';
+import type { Compiler, Node, Sources } from './sources-node.ts';
+
+/** The name of the global variable that holds the switch. It must be set before the copy is loaded. */
+export const SWITCH = 'lockstepMutants';
+
+/** The edits that make the copy, and the site number of each mutant. Several mutants may share a site. */
+interface Schemata {
+  readonly copy: TextEdit & { readonly also: readonly TextEdit[] };
+  readonly sites: readonly number[];
+  /** The mutants of code that uses a cache. The copy has its caches disabled, so it cannot test them. */
+  readonly ofMemory: readonly number[];
+}
+
+interface Site extends Span {
+  readonly number: number;
+  /** The mutants at this site, each with its version of the site's code. */
+  readonly variants: { readonly mutant: number; readonly text: string }[];
+}
+
+/** Builds the schemata. A mutant's number is its index in `mutants`. */
+export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutants: readonly GeneratedMutant[]): Schemata {
+  const found = new Map<string, { readonly file: string; readonly site: Site }>();
+  const sites = mutants.map((mutant, n) => {
+    const { start, end } = mutant.site;
+    const key = `${mutant.file} ${start} ${end}`;
+    const known = found.get(key) ?? { file: mutant.file, site: { start, end, number: found.size, variants: [] } };
+    found.set(key, known);
+    known.site.variants.push({ mutant: n, text: variantOf(sources.texts.get(mutant.file) ?? '', mutant) });
+    return known.site.number;
+  });
+  // Caches are also disabled in files without mutants, because they may store results of the mutated code.
+  const withCaches = [...sources.texts].filter(([, text]) => text.includes('new WeakMap')).map(([file]) => file);
+  const files = [...new Set([...mutants.map((m) => m.file), ...withCaches])];
+  const [first, ...also] = files.map((file): TextEdit => {
+    const find = sources.texts.get(file) ?? '';
+    const here = [...found.values()].filter((s) => s.file === file).map((s) => s.site);
+    return {
+      file,
+      find,
+      at: 0,
+      replace: `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n${withSwitches(ts, file, find, here)}`,
+    };
+  });
+  if (mutants.length === 0 || first === undefined) throw new Error('without mutants there are no schemata');
+  const ofMemory = mutants.flatMap((mutant, n) => (usesCache(sources.texts.get(mutant.file) ?? '', mutant.site) ? [n] : []));
+  return { copy: { ...first, also }, sites, ofMemory };
+}
+
+/** Disables caches, because a cached result of the original would hide the result of a mutant. */
+const DISABLE_CACHES = 'const WeakMap = class { has() { return false; } get() { return undefined; } set() { return this; } };';
+
+/** Returns whether the code at a site reads or writes a cache of its module. */
+function usesCache(text: string, { start, end }: Span): boolean {
+  const here = text.slice(start, end);
+  return [...text.matchAll(/(\w+) = new WeakMap/g)].some(([, name]) => new RegExp(`\\b${name}\\.`).test(here));
+}
+
+/** Returns the code of a site with the mutant applied. */
+function variantOf(text: string, { at, find, replace, site }: GeneratedMutant): string {
+  // Deleting a guard is the same as making its condition false.
+  if (at < site.start || at + find.length > site.end) return 'false';
+  return `${text.slice(site.start, at)}${replace}${text.slice(at + find.length, site.end)}`;
+}
+
+/** Returns the text of a file with a switch at each site. Two sites are either nested or disjoint. */
+function withSwitches(ts: Compiler, file: string, text: string, unsorted: readonly Site[]): string {
+  const sites = [...unsorted].sort((a, b) => a.start - b.start || b.end - a.end);
+  const turns = turnsOf(ts, file, text);
+  let next = 0;
+  let turn = 0;
+  const plain = (from: number, to: number): string => {
+    let [out, at] = ['', from];
+    for (let place = turns[turn]; place !== undefined && place.at <= to; place = turns[turn]) {
+      out += `${text.slice(at, place.at)}${SWITCH}.turn()${place.then} `;
+      at = place.at;
+      turn += 1;
+    }
+    return `${out}${text.slice(at, to)}`;
+  };
+  const write = (from: number, to: number): string => {
+    let [out, at] = ['', from];
+    for (let site = sites[next]; site !== undefined && site.start < to; site = sites[next]) {
+      next += 1;
+      out += plain(at, site.start);
+      const choices = site.variants.map((v) => `${SWITCH}.on === ${v.mutant} ? (${v.text}) : `).join('');
+      out += `(${SWITCH}.reached[${site.number}] = ${SWITCH}.call, ${choices}(${write(site.start, site.end)}))`;
+      at = site.end;
+    }
+    return `${out}${plain(at, to)}`;
+  };
+  return write(0, text.length);
+}
+
+interface Turn {
+  readonly at: number;
+  /** Separates the inserted call from the code that follows. */
+  readonly then: ',' | ';';
+}
+
+/** Finds the loop conditions and the bodies of recursive functions. A counter is inserted there, because a mutant may not terminate. */
+function turnsOf(ts: Compiler, file: string, text: string): readonly Turn[] {
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true);
+  const found: Turn[] = [];
+  const visit = (node: Node): void => {
+    const condition = ts.isForStatement(node)
+      ? node.condition
+      : ts.isWhileStatement(node) || ts.isDoStatement(node)
+        ? node.expression
+        : undefined;
+    if (condition !== undefined) found.push({ at: condition.getStart(source), then: ',' });
+    if (ts.isFunctionDeclaration(node) && node.body !== undefined && node.name !== undefined) {
+      const callsItself = new RegExp(`\\b${node.name.text}\\(`).test(node.body.getText(source));
+      if (callsItself) found.push({ at: node.body.getStart(source) + 1, then: ';' });
+    }
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  return found.sort((a, b) => a.at - b.at);
+}
