@@ -108,10 +108,10 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     },
     pos: (dom, id, loc) => {
       const i = heap.posIn(dom, id);
-      if (i < 0) fail(`${heap.toText(id)} is not in the function's domain ${heap.toText(dom)}`, loc);
+      if (i < 0) fail(`${heap.toText(id)} is outside the function's domain ${heap.toText(dom)}`, loc);
       return i;
     },
-    outside: (id, loc) => fail(`${heap.toText(id)} is not in the function's domain`, loc),
+    outside: (id, loc) => fail(`${heap.toText(id)} is outside the function's domain`, loc),
     mismatch: (variable) => {
       throw new LayoutMismatch(variable);
     },

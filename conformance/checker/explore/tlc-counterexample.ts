@@ -1,6 +1,6 @@
 /**
- * The counterexample that TLC shows. A violated temporal property has many; TLC takes the one that it comes upon first, which depends on the order of its
- * search and on its fingerprints. So the graph is searched once more here, in that order. What is violated is known before (`liveness.ts`).
+ * Finds the same counterexample as TLC. A violated temporal property has many counterexamples, and TLC shows the first one that it finds, which depends on
+ * its search order and its fingerprints. So this searches the graph again in that order, after `liveness.ts` has found the violation.
  */
 import { hasEffects } from '../compile/analysis.ts';
 import { stateHash } from '../compile/java-values.ts';
@@ -13,12 +13,12 @@ import { Search, type SearchOptions, type TlcStates } from './bfs.ts';
 import { isTrueOf, type Lasso } from './liveness.ts';
 import { NO_TABLEAU, type Tableau, tableauOf } from './tableau.ts';
 
-/** With more it takes seconds. */
+/** Beyond these sizes the search would take seconds, so it is skipped. */
 const MAX_STATES = 300_000;
 const MAX_NODES = 4_000_000;
 const MAX_EDGES = 30_000_000;
 
-/** How many edges may still be followed. */
+/** The number of edges that the search may still follow. */
 interface Budget {
   edges: number;
 }
@@ -34,12 +34,12 @@ export function counterexampleOfTlc(program: Program, search: Search, options: S
   if (branches === undefined) return undefined;
   const seen = new SeenStates(graph, search.roots, orbitsOf(program, search.distinct, options, showAsTlc));
   const lasso = isPath ? pathIn(seen, branches) : lassoIn(seen, branches);
-  // Where TLC judges one state for all that are symmetric to it, what it finds may be no counterexample.
+  // Under symmetry TLC checks only one state of each orbit, so its result may not be a real counterexample.
   const isTrue = (f: Formula): boolean => lasso !== undefined && isTrueOf(graph, lasso, f);
   return temporal.fairness.every(isTrue) && temporal.negated.some(({ formula }) => isTrue(formula)) ? lasso : undefined;
 }
 
-/** Where a path violates a property whatever comes after it, TLC ends its search; it notices that in a state that was expanded before. */
+/** Finds a finite path that violates a property however it continues. TLC notices such a path when it returns to a state that it has expanded. */
 function pathIn(seen: SeenStates, branches: readonly Branch[]): Lasso | undefined {
   const budget: Budget = { edges: MAX_EDGES };
   for (const { temporal, models } of branches) {
@@ -67,13 +67,13 @@ function lassoIn(seen: SeenStates, branches: readonly Branch[]): Lasso | undefin
   return undefined;
 }
 
-/** States that are the same to TLC: those that are symmetric to one another. Each has a number, and the lower half of its fingerprint. */
+/** An orbit is a set of states that are symmetric to each other. This stores each state's orbit, and the lower half of each orbit's fingerprint. */
 interface Orbits {
   readonly of: Int32Array;
   readonly hashes: Int32Array;
 }
 
-/** Goes through all states once more: a search keeps no values. */
+/** Generates all states again, because a search does not keep their values. */
 function orbitsOf(program: Program, size: number, options: SearchOptions, { variables, symmetry = [] }: TlcStates): Orbits {
   const { model, layout } = program;
   const { heap, run } = model;
@@ -99,14 +99,14 @@ function orbitsOf(program: Program, size: number, options: SearchOptions, { vari
   return orbits;
 }
 
-/** TLC collects the successors of a state in a hash table of at least this size, which is half full at most. */
+/** The initial size of the hash table in which TLC collects a state's successors. The table is at most half full. */
 const SMALLEST = 16;
 
-/** The graph as TLC sees it: of each orbit it expands the state that it comes upon first. */
+/** The part of the graph that TLC explores. It expands only the first state that it finds in each orbit. */
 class SeenStates {
   readonly graph: BehaviourGraph;
   readonly initial: readonly number[];
-  /** The states that are expanded, in this order. */
+  /** The states in the order of their expansion. */
   readonly expanded: readonly number[];
   readonly steps: readonly (readonly number[])[];
   private readonly orbits: Orbits;
@@ -129,14 +129,14 @@ class SeenStates {
     return this.orbits.of[state] ?? state;
   }
 
-  /** The steps of a state in the order of the actions; first the one that changes nothing. */
+  /** The stuttering step (-1), followed by a state's steps in the order of the actions. */
   asGenerated(state: number): readonly number[] {
     const steps = [-1];
     for (let step = this.graph.begins(state); step < this.graph.ends(state); step++) steps.push(step);
     return steps;
   }
 
-  /** The steps of a state, one to each successor, as they stand in TLC's hash table. Its size depends on the states before. */
+  /** One step to each successor, in the order of TLC's hash table. The table's size depends on the states that were expanded earlier. */
   private inTable(state: number): readonly number[] {
     const { graph, orbits } = this;
     let table: (number | undefined)[] = new Array(this.capacity).fill(undefined);
@@ -166,7 +166,7 @@ class SeenStates {
     return table.filter((step) => step !== undefined);
   }
 
-  /** A behaviour through these orbits. @returns undefined where it does not come back to the state in which the cycle begins */
+  /** Turns a lasso of orbits into a lasso of states. @returns undefined if the cycle does not return to its first state */
   lasso({ prefix, cycle }: Lasso): Lasso | undefined {
     const { graph } = this;
     const states: number[] = [];
@@ -184,7 +184,7 @@ class SeenStates {
   }
 }
 
-/** A node that is being expanded: from which state, and how far it is followed. */
+/** A node that is being expanded. `at` counts the pairs of a step and a tableau successor that are done. */
 interface Expanded {
   readonly node: number;
   readonly state: number;
@@ -200,20 +200,20 @@ class TableauProduct {
   readonly orbitOf: number[] = [];
   /** The state from which each node was expanded. */
   readonly stateOf: number[] = [];
-  /** The edges of each node: where they lead, and over which steps. */
+  /** The target and the step of each edge, by source node. */
   readonly targets: number[][] = [];
   readonly steps: number[][] = [];
   private readonly seen: SeenStates;
   private readonly placeOf: number[] = [];
-  /** The nodes of each orbit, and their numbers by the places in the tableau. */
+  /** The nodes of each orbit. */
   private readonly nodesOf: number[][] = [];
   private readonly numbers: Int32Array;
   private readonly isExpanded: Uint8Array;
   private readonly budget: Budget;
-  /** The first node from which on nothing is asked, if that is what is looked for. */
+  /** With `endsEarly`, the first node after which the tableau has no more conditions. */
   violation: number | undefined;
 
-  /** @param endsEarly look for a violation, and end with it */
+  /** @param endsEarly stop at the first finite path that violates the property */
   constructor(seen: SeenStates, tableau: Tableau, budget: Budget, endsEarly = false) {
     this.graph = seen.graph;
     this.seen = seen;
@@ -239,7 +239,7 @@ class TableauProduct {
   }
 
   private fits(state: number, place: number): boolean {
-    // What is not expanded when the search ends is part of no path.
+    // A state that the search did not expand cannot be on a path.
     if (state >= this.graph.states) return false;
     return this.tableau.nodes[place]?.holds.every((f) => this.graph.satisfies(f, state, -1)) === true;
   }
@@ -256,7 +256,7 @@ class TableauProduct {
     return node;
   }
 
-  /** Adds the edges of a node. One that is found when its orbit has been expanded already is expanded at once. */
+  /** Adds the edges of a node. A new node whose orbit has already been expanded is expanded immediately. */
   private expand(first: Expanded, endsEarly: boolean): void {
     const { seen, tableau, graph } = this;
     const open = [first];
@@ -288,7 +288,7 @@ class TableauProduct {
     }
   }
 
-  /** The orbits on the shortest way to a node. */
+  /** The orbits on the shortest path to a node. */
   pathTo(root: number): readonly number[] | undefined {
     const { initial, orbitOf, targets } = this;
     const before = new Map<number, number>(initial.map((node) => [node, -1]));
@@ -304,7 +304,7 @@ class TableauProduct {
     return undefined;
   }
 
-  /** Without a tableau TLC looks for doubles only where it has expanded the target. */
+  /** Whether TLC drops an edge as a duplicate. Without a tableau, it checks this only if the target has been expanded. */
   private isDouble(node: number, target: number): boolean {
     const isLooked = this.tableau !== NO_TABLEAU || (node !== target && this.isExpanded[this.orbitOf[target] ?? 0] === 1);
     return isLooked && this.targets[node]?.includes(target) === true;
@@ -314,15 +314,25 @@ class TableauProduct {
 const UNSEEN = 0;
 const DONE = 0x7fffffff;
 
-/** Looks for a strongly connected component that fulfils an error model, as TLC does: with Tarjan's algorithm, from the last successor to the first. */
+/** A node on the path of the depth-first search. */
+interface Visit {
+  readonly node: number;
+  /** The successors that are still to be visited. */
+  readonly pending: number[];
+  /** The lowest depth-first number that the node is known to reach. */
+  low: number;
+}
+
+/** Finds a strongly connected component that satisfies an error model. It uses Tarjan's algorithm, and visits successors from last to first to match TLC. */
 class ComponentSearch {
   private readonly product: TableauProduct;
   private readonly model: ErrorModel;
   private readonly budget: Budget;
-  private readonly links: Int32Array;
-  /** The nodes that are in no component yet. */
+  /** The depth-first number of each node, or `UNSEEN`, or `DONE` once the node is in a component. */
+  private readonly numbers: Int32Array;
+  /** The visited nodes that are not in a component yet. */
   private readonly open: number[] = [];
-  /** Conditions that a state fulfils, and those that a step does. */
+  /** The conditions that must hold infinitely often, split into conditions on states and on steps. */
   private readonly ofStates: readonly Formula[];
   private readonly ofSteps: readonly Formula[];
 
@@ -330,7 +340,7 @@ class ComponentSearch {
     this.product = product;
     this.model = model;
     this.budget = budget;
-    this.links = new Int32Array(product.stateOf.length);
+    this.numbers = new Int32Array(product.stateOf.length);
     this.ofStates = model.often.filter((f) => product.graph.isOfState(f));
     this.ofSteps = model.often.filter((f) => !product.graph.isOfState(f));
   }
@@ -344,42 +354,37 @@ class ComponentSearch {
     return undefined;
   }
 
-  /** @param starts gets what can only be reached by steps that no cycle may take */
+  /** Searches depth-first from a node. @param starts receives the nodes behind edges that the cycle may not use */
   private from(start: number, starts: number[]): Lasso | undefined {
-    const { links, product } = this;
-    let link = 1;
-    // Nodes, each with whether its successors were looked at; above them the least link that they lead to.
-    const stack = [start, 0, link];
-    while (stack.length >= 3) {
-      const low = stack.pop() ?? 0;
-      const isLeft = stack.pop() === 1;
-      const node = stack.pop() ?? 0;
-      const own = links[node] ?? DONE;
-      if (isLeft) {
-        const found = own === low ? this.component(node) : undefined;
-        if (found !== undefined) return found;
-        stack.push(Math.min(stack.pop() ?? low, low));
-      } else if (own !== UNSEEN) stack.push(Math.min(low, own));
-      else {
-        stack.push(low, node, 1);
-        this.open.push(node);
-        links[node] = link;
-        let least = link;
-        link += 1;
-        (product.targets[node] ?? []).forEach((target, edge) => {
-          const known = links[target] ?? DONE;
-          if (!this.isAllowed(node, edge)) {
-            if (known === UNSEEN) starts.push(target);
-          } else if (known === UNSEEN) stack.push(target, 0);
-          else least = Math.min(least, known);
-        });
-        stack.push(least);
+    const { numbers } = this;
+    let count = 0;
+    const enter = (node: number): Visit => {
+      count += 1;
+      numbers[node] = count;
+      this.open.push(node);
+      const pending: number[] = [];
+      for (const [edge, target] of (this.product.targets[node] ?? []).entries()) {
+        if (this.isAllowed(node, edge)) pending.push(target);
+        else if (numbers[target] === UNSEEN) starts.push(target);
       }
+      return { node, pending, low: count };
+    };
+    const path = numbers[start] === UNSEEN ? [enter(start)] : [];
+    for (let visit = path.at(-1); visit !== undefined; visit = path.at(-1)) {
+      const target = visit.pending.pop();
+      if (target === undefined) {
+        path.pop();
+        const found = visit.low === numbers[visit.node] ? this.component(visit.node) : undefined;
+        if (found !== undefined) return found;
+        const parent = path.at(-1);
+        if (parent !== undefined) parent.low = Math.min(parent.low, visit.low);
+      } else if (numbers[target] === UNSEEN) path.push(enter(target));
+      else visit.low = Math.min(visit.low, numbers[target] ?? DONE);
     }
     return undefined;
   }
 
-  /** Does a step satisfy what must always hold in the end? */
+  /** Whether an edge satisfies the conditions that must hold on the whole cycle. */
   private isAllowed(node: number, edge: number): boolean {
     this.budget.edges -= 1;
     return this.model.always.every((f) => this.satisfies(f, node, edge));
@@ -390,10 +395,10 @@ class ComponentSearch {
     return graph.satisfies(f, stateOf[node] ?? 0, steps[node]?.[edge] ?? -1);
   }
 
-  /** The nodes from `root` on are a component. @returns a counterexample if they fulfil the model */
+  /** Closes the component with this root. @returns a counterexample if the component satisfies the error model */
   private component(root: number): Lasso | undefined {
     const nodes = this.open.splice(this.open.lastIndexOf(root)).reverse();
-    for (const node of nodes) this.links[node] = DONE;
+    for (const node of nodes) this.numbers[node] = DONE;
     const { targets } = this.product;
     const loop = targets[root]?.indexOf(root) ?? -1;
     if (nodes.length === 1 && (loop < 0 || !this.isAllowed(root, loop))) return undefined;
@@ -419,55 +424,41 @@ class ComponentSearch {
     return { prefix, cycle: orbits.slice(orbits[0] === orbitOf[root] ? 1 : 0) };
   }
 
-  /** A way through a component that fulfils all conditions: depth-first, but for what fulfils one more. @returns it, without its end */
+  /** Walks through a component until each condition has held once. @returns the nodes of the walk without the last one, which is `end` */
   private fulfilling(root: number, members: ReadonlySet<number>): { readonly nodes: readonly number[]; readonly end: number } | undefined {
-    const { targets, tableau } = this.product;
-    const states = new Set(this.ofStates);
-    const steps = new Set(this.ofSteps);
-    const promises = new Set(tableau.nodes[0]?.keeps.keys());
-    const left = (): number => states.size + steps.size + promises.size;
-    const nodes: number[] = [];
-    let seen = new Set([root]);
-    let node = root;
-    const go = (to: number): void => {
-      nodes.push(node);
-      node = to;
-    };
-    let before = left();
-    while (before > 0) {
-      for (const f of states) if (this.satisfies(f, node, -1)) states.delete(f);
-      for (const promise of promises) if (this.product.keeps(node)[promise] === true) promises.delete(promise);
-      const now = left();
-      if (now === 0) break;
-      let last = -1;
-      let fresh = -1;
-      for (const [edge, to] of (targets[node] ?? []).entries()) {
-        if (!members.has(to) || !this.isAllowed(node, edge)) continue;
-        last = to;
-        for (const f of steps) if (this.satisfies(f, node, edge)) steps.delete(f);
-        if (left() < now) break;
-        if (!seen.has(to)) fresh = to;
-      }
-      if (left() < before) {
-        // TLC goes on as if it had just come.
-        go(last);
+    const { product } = this;
+    const ofNodes = new Set<(node: number) => boolean>([
+      ...this.ofStates.map((f) => (node: number) => this.satisfies(f, node, -1)),
+      ...product.keeps(root).map((_, promise) => (node: number) => product.keeps(node)[promise] === true),
+    ]);
+    const ofEdges = new Set(this.ofSteps);
+    const walk = [root];
+    // The nodes that were visited since a condition last held.
+    let seen = new Set(walk);
+    const isFresh = (node: number): boolean => members.has(node) && !seen.has(node);
+    for (let node = walk.at(-1); node !== undefined; node = walk.at(-1)) {
+      const from = node;
+      const nodeHelps = removeWhere(ofNodes, (holds) => holds(from));
+      if (ofNodes.size + ofEdges.size === 0) return { nodes: walk.slice(0, -1), end: node };
+      const edges = (product.targets[node] ?? []).flatMap((to, edge) =>
+        members.has(to) && this.isAllowed(from, edge) ? [{ to, edge }] : [],
+      );
+      const helpful = edges.find(({ edge }) => removeWhere(ofEdges, (f) => this.satisfies(f, from, edge)));
+      if (nodeHelps || helpful !== undefined) {
+        walk.push((helpful ?? edges.at(-1))?.to ?? -1);
         seen = new Set();
-        before = left();
         continue;
       }
-      while (fresh < 0) {
-        const previous = nodes.pop();
-        if (previous === undefined) return undefined;
-        node = previous;
-        fresh = targets[node]?.find((to) => members.has(to) && !seen.has(to)) ?? -1;
-      }
-      go(fresh);
-      seen.add(fresh);
+      let next = edges.findLast(({ to }) => isFresh(to))?.to;
+      while (next === undefined && walk.pop() !== undefined) next = product.targets[walk.at(-1) ?? -1]?.find(isFresh);
+      if (next === undefined) break;
+      walk.push(next);
+      seen.add(next);
     }
-    return { nodes, end: node };
+    return undefined;
   }
 
-  /** The shortest way back to `root`, as orbits: nodes with the same one count as one. */
+  /** The orbits on the shortest path back to `root`. Nodes of the same orbit count as one node. */
   private back(root: number, end: number, members: ReadonlySet<number>): readonly number[] | undefined {
     if (root === end) return [];
     const { orbitOf, targets } = this.product;
@@ -490,6 +481,13 @@ class ComponentSearch {
     }
     return undefined;
   }
+}
+
+/** @returns whether any element was removed */
+function removeWhere<T>(set: Set<T>, test: (element: T) => boolean): boolean {
+  const { size } = set;
+  for (const element of set) if (test(element)) set.delete(element);
+  return set.size < size;
 }
 
 function pathTo(last: number, before: ReadonlyMap<number, number>): readonly number[] {

@@ -28,7 +28,7 @@ BagUnion(S) == [e \in UNION {DOMAIN B : B \in S} |-> Total(S, LAMBDA B : CopiesI
 BagOfAll(F(_), B) ==
   [v \in {F(e) : e \in DOMAIN B} |-> Total({e \in DOMAIN B : F(e) = v}, LAMBDA e : B[e])]
 
-\* All bags whose elements B has at least as many times.
+\* All bags that are contained in B.
 SubBag(B) ==
   LET most == CHOOSE n \in {0} \cup {B[e] : e \in DOMAIN B} : \A e \in DOMAIN B : B[e] <= n
       nonzero(f) == [e \in {d \in DOMAIN f : f[d] # 0} |-> f[e]]
@@ -56,9 +56,11 @@ MapThenFoldBag(op(_, _), base, f(_), choose(_), B) ==
                   IN  upTo(B[x])
   IN  MapThenFoldSet(op, base, power, LAMBDA T : CHOOSE x \in T : TRUE, DOMAIN B)
 FoldBag(op(_, _), base, B) ==
-  MapThenFoldBag(op, base, LAMBDA x : x, LAMBDA T : CHOOSE x \in T : TRUE, B)
-SumBag(B) == FoldBag(LAMBDA x, y : x + y, 0, B)
-ProductBag(B) == FoldBag(LAMBDA x, y : x * y, 1, B)
+  LET copy(x) == x
+      first(T) == CHOOSE x \in T : TRUE
+  IN  MapThenFoldBag(op, base, copy, first, B)
+SumBag(B) == FoldBag(+, 0, B)
+ProductBag(B) == FoldBag( * , 1, B)
 =============================================================================
 `;
 
@@ -69,10 +71,12 @@ EXTENDS Integers, FiniteSets, Folds, Functions
 
 \* Folds. The second argument of op is what the elements so far came to.
 FoldSet(op(_, _), base, set) ==
-  MapThenFoldSet(op, base, LAMBDA x : x, LAMBDA T : CHOOSE x \in T : TRUE, set)
+  LET RECURSIVE over(_)
+      over(T) == IF T = {} THEN base ELSE LET x == CHOOSE y \in T : TRUE IN op(x, over(T \ {x}))
+  IN  over(set)
 ReduceSet(op(_, _), set, acc) == FoldSet(op, acc, set)
-SumSet(set) == FoldSet(LAMBDA x, sum : x + sum, 0, set)
-ProductSet(set) == FoldSet(LAMBDA x, product : x * product, 1, set)
+SumSet(set) == FoldSet(+, 0, set)
+ProductSet(set) == FoldSet( * , 1, set)
 MapThenSumSet(op(_), set) ==
   MapThenFoldSet(LAMBDA x, sum : x + sum, 0, op, LAMBDA T : CHOOSE x \in T : TRUE, set)
 
@@ -120,8 +124,7 @@ EXTENDS Integers, Folds
 Restrict(f, S) == [x \in S |-> f[x]]
 RestrictDomain(f, Test(_)) == [x \in {d \in DOMAIN f : Test(d)} |-> f[x]]
 RestrictValues(f, Test(_)) == [x \in {d \in DOMAIN f : Test(f[d])} |-> f[x]]
-IsRestriction(narrow, wide) ==
-  DOMAIN narrow \subseteq DOMAIN wide /\ \A x \in DOMAIN narrow : narrow[x] = wide[x]
+IsRestriction(narrow, wide) == \A x \in DOMAIN narrow : x \in DOMAIN wide /\ wide[x] = narrow[x]
 
 \* The image of the whole domain.
 Range(f) == {f[x] : x \in DOMAIN f}
@@ -162,15 +165,18 @@ LOCAL Of(op(_, _), S) == [p \in S \X S |-> op(p[1], p[2])]
 
 IsReflexive(R, S) == \A x \in S : R[x, x]
 IsIrreflexive(R, S) == \A x \in S : ~R[x, x]
-IsSymmetric(R, S) == \A x, y \in S : R[x, y] => R[y, x]
+IsSymmetric(R, S) == {p \in S \X S : R[p[1], p[2]] /\ ~R[p[2], p[1]]} = {}
 IsAntiSymmetric(R, S) == \A x, y \in S : x = y \/ ~R[x, y] \/ ~R[y, x]
 IsAsymmetric(R, S) == \A x, y \in S : R[x, y] => ~R[y, x]
 IsTransitive(R, S) == \A x, y \in S : R[x, y] => \A z \in S : R[y, z] => R[x, z]
-IsPartiallyOrdered(R, S) == IsReflexive(R, S) /\ IsAntiSymmetric(R, S) /\ IsTransitive(R, S)
-IsStrictlyPartiallyOrdered(R, S) == IsIrreflexive(R, S) /\ IsAntiSymmetric(R, S) /\ IsTransitive(R, S)
-IsTotallyOrdered(R, S) == IsPartiallyOrdered(R, S) /\ \A x, y \in S : R[x, y] \/ R[y, x]
-IsStrictlyTotallyOrdered(R, S) ==
-  IsStrictlyPartiallyOrdered(R, S) /\ \A x, y \in S : x = y \/ R[x, y] \/ R[y, x]
+
+\* Orders. All four are transitive and antisymmetric.
+LOCAL IsOrder(R, S) == IsTransitive(R, S) /\ IsAntiSymmetric(R, S)
+LOCAL IsLinear(R, S) == \A x \in S : \A y \in S \ {x} : R[x, y] \/ R[y, x]
+IsPartiallyOrdered(R, S) == IsReflexive(R, S) /\ IsOrder(R, S)
+IsStrictlyPartiallyOrdered(R, S) == IsIrreflexive(R, S) /\ IsOrder(R, S)
+IsTotallyOrdered(R, S) == IsPartiallyOrdered(R, S) /\ IsLinear(R, S)
+IsStrictlyTotallyOrdered(R, S) == IsStrictlyPartiallyOrdered(R, S) /\ IsLinear(R, S)
 
 IsReflexiveUnder(op(_, _), S) == IsReflexive(Of(op, S), S)
 IsIrreflexiveUnder(op(_, _), S) == IsIrreflexive(Of(op, S), S)
@@ -194,7 +200,7 @@ TransitiveClosure(R, S) ==
   IN  through(S)
 ReflexiveTransitiveClosure(R, S) ==
   LET C == TransitiveClosure(R, S) IN [x, y \in S |-> C[x, y] \/ x = y]
-IsConnected(R, S) == LET C == TransitiveClosure(R, S) IN \A x, y \in S : x = y \/ C[x, y]
+IsConnected(R, S) == LET C == TransitiveClosure(R, S) IN \A x \in S : \A y \in S \ {x} : C[x, y]
 =============================================================================
 `;
 
@@ -206,12 +212,12 @@ EXTENDS Sequences, Naturals, FiniteSets, FiniteSetsExt, Folds, Functions, Bags, 
 \* Sequences, sets and bags.
 ToSet(s) == {s[i] : i \in DOMAIN s}
 ToBag(s) == [x \in ToSet(s) |-> Cardinality({i \in DOMAIN s : s[i] = x})]
-SetToSeq(S) == CHOOSE f \in [1..Cardinality(S) -> S] : IsInjective(f)
+SetToSeq(S) == CHOOSE s \in [1..Cardinality(S) -> S] : ToSet(s) = S
 SetToSeqs(S) == {f \in [1..Cardinality(S) -> S] : IsInjective(f)}
 SetToSortSeq(S, op(_, _)) == SortSeq(SetToSeq(S), op)
 SetToAllKPermutations(S) == UNION {SetToSeqs(T) : T \in SUBSET S}
 TupleOf(set, n) == [1..n -> set]
-SeqOf(set, n) == UNION {[1..k -> set] : k \in 0..n}
+SeqOf(set, n) == UNION {TupleOf(set, length) : length \in 0..n}
 BoundedSeq(S, n) == SeqOf(S, n)
 
 \* Looking at all elements.
@@ -241,9 +247,10 @@ SelectLastInSubSeq(seq, from, to, Test(_)) ==
         ELSE 0
 
 \* Edits at a place.
-InsertAt(s, i, e) == SubSeq(s, 1, i - 1) \o <<e>> \o SubSeq(s, i, Len(s))
+LOCAL Splice(s, i, count, new) == SubSeq(s, 1, i - 1) \o new \o SubSeq(s, i + count, Len(s))
+InsertAt(s, i, e) == Splice(s, i, 0, <<e>>)
 ReplaceAt(s, i, e) == [s EXCEPT ![i] = e]
-RemoveAt(s, i) == SubSeq(s, 1, i - 1) \o SubSeq(s, i + 1, Len(s))
+RemoveAt(s, i) == Splice(s, i, 1, SubSeq(s, 1, 0))
 RemoveFirstMatch(s, Test(_)) ==
   LET i == SelectInSeq(s, Test) IN IF i = 0 THEN s ELSE RemoveAt(s, i)
 RemoveFirst(s, e) == RemoveFirstMatch(s, LAMBDA x : x = e)
@@ -283,8 +290,7 @@ FlattenSeq(seqs) ==
   LET RECURSIVE upTo(_)
       upTo(n) == IF n = 1 THEN seqs[1] ELSE upTo(n - 1) \o seqs[n]
   IN  IF Len(seqs) = 0 THEN seqs ELSE upTo(Len(seqs))
-Zip(s, t) ==
-  LET n == IF Len(t) < Len(s) THEN Len(t) ELSE Len(s) IN [i \in 1..n |-> <<s[i], t[i]>>]
+Zip(s, t) == [i \in 1..Min({Len(s), Len(t)}) |-> <<s[i], t[i]>>]
 Interleave(s, t) ==
   CASE Len(s) = Len(t) ->
          IF s = <<>> THEN << <<>>, <<>> >>
@@ -300,7 +306,7 @@ AllSubSeqs(s) ==
 LOCAL Places(s, t) == {i \in 1..(Len(t) - Len(s) + 1) : SubSeq(t, i, i + Len(s) - 1) = s}
 IndexFirstSubSeq(s, t) ==
   IF Len(s) = 0 THEN 1 ELSE LET places == Places(s, t) IN CHOOSE i \in places : \A j \in places : i <= j
-ReplaceSubSeqAt(i, r, s, t) == SubSeq(t, 1, i - 1) \o r \o SubSeq(t, i + Len(s), Len(t))
+ReplaceSubSeqAt(i, r, s, t) == Splice(t, i, Len(s), r)
 ReplaceFirstSubSeq(r, s, t) ==
   IF Len(s) # 0 /\ Places(s, t) = {} THEN t ELSE ReplaceSubSeqAt(IndexFirstSubSeq(s, t), r, s, t)
 

@@ -22,7 +22,7 @@ const COMBINATORICS = String.raw`
 --------------------------- MODULE Combinatorics ---------------------------
 EXTENDS Naturals
 factorial[n \in Nat] == IF n < 2 THEN 1 ELSE factorial[n - 1] * n
-choose(n, k) == factorial[n] \div (factorial[n - k] * factorial[k])
+choose(n, k) == (factorial[n] \div factorial[k]) \div factorial[n - k]
 =============================================================================
 `;
 
@@ -63,12 +63,12 @@ EXTENDS Naturals, Sequences, FiniteSets, SequencesExt, Relation
 
 EmptyGraph == [node |-> {}, edge |-> {}]
 Graphs(S) == [node : {S}, edge : SUBSET (S \X S)]
-IsDirectedGraph(G) == G = [node |-> G.node, edge |-> G.edge] /\ G.edge \subseteq G.node \X G.node
+IsDirectedGraph(G) == G.edge \subseteq G.node \X G.node /\ DOMAIN G = {"node", "edge"}
 DirectedSubgraph(G) ==
   {H \in [node : SUBSET G.node, edge : SUBSET (G.edge \cap (G.node \X G.node))] : H.edge \subseteq H.node \X H.node}
 Transpose(G) == [node |-> G.node, edge |-> {<<e[2], e[1]>> : e \in G.edge}]
 GraphUnion(G, H) == [node |-> G.node \cup H.node, edge |-> G.edge \cup H.edge]
-IsUndirectedGraph(G) == IsDirectedGraph(G) /\ \A e \in G.edge : <<e[2], e[1]>> \in G.edge
+IsUndirectedGraph(G) == IsDirectedGraph(G) /\ Transpose(G) = G
 UndirectedSubgraph(G) == {H \in DirectedSubgraph(G) : IsUndirectedGraph(H)}
 
 \* Neighbours.
@@ -82,7 +82,7 @@ Roots(G) == {n \in G.node : Predecessors(G, n) = {}}
 Leaves(G) == {n \in G.node : Successors(G, n) = {}}
 
 \* Paths.
-Path(G) == {p \in Seq(G.node) : p # <<>> /\ \A i \in 1..(Len(p) - 1) : <<p[i], p[i + 1]>> \in G.edge}
+Path(G) == {p \in Seq(G.node) : Len(p) > 0 /\ {<<p[i - 1], p[i]>> : i \in 2..Len(p)} \subseteq G.edge}
 SimplePath(G) ==
   LET RECURSIVE from(_)
       from(p) == {p} \cup UNION {from(Append(p, m)) : m \in Successors(G, p[Len(p)]) \ {p[i] : i \in 1..Len(p)}}
@@ -121,15 +121,14 @@ const UNDIRECTED_GRAPHS = String.raw`
 LOCAL INSTANCE Naturals
 LOCAL INSTANCE Sequences
 
-UndirectedGraphs(S) == [node : {S}, edge : SUBSET {{p[1], p[2]} : p \in S \X S}]
-IsUndirectedGraph(G) ==
-  G = [node |-> G.node, edge |-> G.edge] /\ \A e \in G.edge : \E a, b \in G.node : e = {a, b}
-IsLoopFreeUndirectedGraph(G) ==
-  G = [node |-> G.node, edge |-> G.edge] /\ \A e \in G.edge : \E a, b \in G.node : a # b /\ e = {a, b}
-UndirectedSubgraph(G) == {H \in [node : SUBSET G.node, edge : SUBSET G.edge] : IsUndirectedGraph(H)}
+LOCAL Pairs(S) == {{a, b} : a, b \in S}
+UndirectedGraphs(S) == [node : {S}, edge : SUBSET Pairs(S)]
+IsUndirectedGraph(G) == G.edge \subseteq Pairs(G.node) /\ DOMAIN G = {"node", "edge"}
+IsLoopFreeUndirectedGraph(G) == IsUndirectedGraph(G) /\ \A n \in G.node : {n} \notin G.edge
+UndirectedSubgraph(G) == UNION {[node : {N}, edge : SUBSET (G.edge \cap Pairs(N))] : N \in SUBSET G.node}
 
 LOCAL Neighbours(G, n) == {m \in G.node : {n, m} \in G.edge}
-Path(G) == {p \in Seq(G.node) : p # <<>> /\ \A i \in 1..(Len(p) - 1) : {p[i], p[i + 1]} \in G.edge}
+Path(G) == {p \in Seq(G.node) : Len(p) > 0 /\ {{p[i - 1], p[i]} : i \in 2..Len(p)} \subseteq G.edge}
 SimplePath(G) ==
   LET RECURSIVE from(_)
       from(p) == {p} \cup UNION {from(Append(p, m)) : m \in Neighbours(G, p[Len(p)]) \ {p[i] : i \in 1..Len(p)}}

@@ -288,72 +288,60 @@ export const HTML: string = String.raw`
 LOCAL INSTANCE Sequences
 LOCAL INSTANCE SequencesExt
 
-\* Each pair of args is a mark, and what takes the place of the first one in the text.
-HTMLFill(string, args) == FoldLeft(LAMBDA text, pair : ReplaceFirstSubSeq(pair[2], pair[1], text), string, args)
+\* Each element of args is a pair of a placeholder and its replacement.
+HTMLFill(string, args) ==
+  LET RECURSIVE fill(_, _)
+      fill(text, i) == IF i > Len(args) THEN text ELSE fill(ReplaceFirstSubSeq(args[i][2], args[i][1], text), i + 1)
+  IN  fill(string, 1)
 
-\* What is empty at the beginning leaves no separator behind.
+\* Empty strings at the start are dropped together with their separators.
 LOCAL Join(texts, between) ==
   FoldLeft(LAMBDA all, text : IF all = "" THEN text ELSE all \o between \o text, "", texts)
 LOCAL Lines(texts) == Join(texts, "\n")
+LOCAL Quoted(text) == "\"" \o text \o "\""
+LOCAL Attr(name, value) == " " \o name \o "=" \o Quoted(value)
+LOCAL Inline(tag, attrs, text) == "<" \o tag \o attrs \o ">" \o text \o "</" \o tag \o ">"
+LOCAL Block(tag, attrs, lines) == Inline(tag, attrs, FoldLeft(LAMBDA all, line : all \o line \o "\n", "\n", lines))
 
-\* The document.
-HTMLDocument(header, body, list_of_scripts) ==
-  Lines(<<"<!DOCTYPE html>", "<html>", header, body, Lines(list_of_scripts), "</html>">>)
-HTMLBody(body) == Lines(<<"<body>", body, "</body>">>)
-HTMLLink(name, type) ==
-  HTMLFill("<link href=\"%name%\" rel=\"%type%\"/>", << <<"%name%", name>>, <<"%type%", type>> >>)
-HTMLScriptFile(name) == "<script src=\"" \o name \o "\"></script>"
-HTMLScript(children) == Lines(<<"<script>", Lines(children), "</script>">>)
-
-\* Its style.
-HTMLAttribute(name, value) == HTMLFill("%name%: %value%;", << <<"%name%", name>>, <<"%value%", value>> >>)
-HTMLClass(classname, attribute_list) == Lines(<<classname \o " {", Lines(attribute_list), "}">>)
+\* Style sheets.
+HTMLAttribute(name, value) == name \o ": " \o value \o ";"
+HTMLClass(classname, attribute_list) == classname \o " {\n" \o Lines(attribute_list) \o "\n}"
+HTMLSize(width, height) == "width: " \o width \o "; height: " \o height \o ";"
+HTMLFlexCenterAttributes == "display: flex;\nalign-items: center;\njustify-content: center;"
 HTMLDefaultStyle ==
-  Lines(<<HTMLClass(".default_grid", <<HTMLAttribute("display", "grid")>>),
-          HTMLClass(".default_box", <<HTMLAttribute("border", "1px solid black")>>),
-          HTMLClass(".default_circle", <<HTMLAttribute("border-radius", "50%")>>)>>)
-HTMLStyleSheet(class_list) ==
-  Lines(<<"<style type=\"text/css\">", HTMLDefaultStyle, Lines(class_list), "</style>">>)
-HTMLHeader(title, list_of_links, class_list) ==
-  Lines(<<"<head>", "<meta charset=\"UTF-8\">", "<title>" \o title \o "</title>", Lines(list_of_links),
-          HTMLStyleSheet(class_list), "</head>">>)
-HTMLSize(width, height) == HTMLAttribute("width", width) \o " " \o HTMLAttribute("height", height)
-HTMLFlexCenterAttributes ==
-  Lines(<<HTMLAttribute("display", "flex"), HTMLAttribute("align-items", "center"),
-          HTMLAttribute("justify-content", "center")>>)
+  LET rule(shape, style) == HTMLClass(".default_" \o shape, <<style>>)
+  IN  Lines(<<rule("grid", "display: grid;"), rule("box", "border: 1px solid black;"), rule("circle", "border-radius: 50%;")>>)
+HTMLStyleSheet(class_list) == Block("style", Attr("type", "text/css"), <<HTMLDefaultStyle, Lines(class_list)>>)
 
-\* What stands in it.
-LOCAL Element(open, inner, close) == Lines(<<open, inner, close>>)
-HTMLFrame(id, children) == Element("<div id=\"" \o id \o "\">", Lines(children), "</div>")
-HTMLGridContainer(id, class_list, children) ==
-  Element(HTMLFill("<div id=\"%id%\" class=\"default_grid %class_list%\">",
-                   << <<"%id%", id>>, <<"%class_list%", Join(class_list, " ")>> >>),
-          Lines(children), "</div>")
-HTMLBox(id, class_list, size, children) ==
-  Element(HTMLFill("<div id=\"%id%\" class=\"default_box %class_list%\" style=\"%size%\">",
-                   << <<"%id%", id>>, <<"%class_list%", Join(class_list, " ")>>, <<"%size%", size>> >>),
-          Lines(children), "</div>")
-HTMLCircle(id, class_list, size, children) == HTMLBox(id, <<"default_circle">> \o class_list, size, children)
-HTMLText(id, text) == Element("<span id=\"" \o id \o "\">", text, "</span>")
-HTMLSVG(id, viewBox, size, svgString) ==
-  Element(HTMLFill("<svg id=\"%id%\" viewBox=\"%viewBox%\" style=\"%size%\">",
-                   << <<"%id%", id>>, <<"%viewBox%", viewBox>>, <<"%size%", size>> >>),
-          svgString, "</svg>")
+\* The parts of a page.
+HTMLLink(name, type) == "<link" \o Attr("href", name) \o Attr("rel", type) \o "/>"
+HTMLScriptFile(name) == Inline("script", Attr("src", name), "")
+HTMLScript(children) == Block("script", "", <<Lines(children)>>)
+HTMLHeader(title, list_of_links, class_list) ==
+  Block("head", "", <<"<meta" \o Attr("charset", "UTF-8") \o ">", Inline("title", "", title), Lines(list_of_links), HTMLStyleSheet(class_list)>>)
+HTMLBody(body) == Block("body", "", <<body>>)
+HTMLDocument(header, body, list_of_scripts) == "<!DOCTYPE html>\n" \o Block("html", "", <<header, body, Lines(list_of_scripts)>>)
+
+\* Elements of the body.
+LOCAL Div(id, attrs, children) == Block("div", Attr("id", id) \o attrs, <<Lines(children)>>)
+LOCAL Classes(shape, others) == Attr("class", "default_" \o shape \o " " \o Join(others, " "))
+HTMLFrame(id, children) == Div(id, "", children)
+HTMLGridContainer(id, class_list, children) == Div(id, Classes("grid", class_list), children)
+HTMLBox(id, class_list, size, children) == Div(id, Classes("box", class_list) \o Attr("style", size), children)
+HTMLCircle(id, class_list, size, children) ==
+  Div(id, Classes("box", Cons("default_circle", class_list)) \o Attr("style", size), children)
+HTMLText(id, text) == Block("span", Attr("id", id), <<text>>)
+HTMLSVG(id, viewBox, size, svgString) == Block("svg", Attr("id", id) \o Attr("viewBox", viewBox) \o Attr("style", size), <<svgString>>)
 HTMLNewLine == "<br>"
 
-\* Scripts: lines between elements, and keys.
-HTMLJSLineElems(fromID, destID) ==
-  HTMLFill("document.getElementById(\"%id1%\"), document.getElementById(\"%id2%\")",
-           << <<"%id1%", fromID>>, <<"%id2%", destID>> >>)
-LOCAL LeaderLine(text, fromID, destID, color, size) ==
-  HTMLFill(text, << <<"%elems%", HTMLJSLineElems(fromID, destID)>>, <<"%color%", color>>, <<"%size%", size>> >>)
-HTMLJSLine(fromID, destID, color, size) ==
-  LeaderLine("new LeaderLine(%elems%, {color: '%color%', size: %size%})", fromID, destID, color, size)
-HTMLJSLineDash(fromID, destID, color, size) ==
-  LeaderLine("new LeaderLine(%elems%,  {color: '%color%', size: %size%, dash: true})", fromID, destID, color, size)
+\* JavaScript that draws lines between elements and handles keys.
+LOCAL ById(id) == "document.getElementById(" \o Quoted(id) \o ")"
+HTMLJSLineElems(fromID, destID) == ById(fromID) \o ", " \o ById(destID)
+LOCAL Line(ends, color, rest) == "new LeaderLine(" \o ends \o " {color: '" \o color \o "', size: " \o rest \o "})"
+HTMLJSLine(fromID, destID, color, size) == Line(HTMLJSLineElems(fromID, destID) \o ",", color, size)
+HTMLJSLineDash(fromID, destID, color, size) == Line(HTMLJSLineElems(fromID, destID) \o ", ", color, size \o ", dash: true")
 HTMLJSKeyListener(events) ==
-  Lines(<<"window.onkeyup = function(event) {", "let key = event.key.toUpperCase();", Lines(events), "}">>)
-HTMLJSNavigationKey(key, file) ==
-  Lines(<<"if(key == '" \o key \o "'){", "window.location.replace(\"" \o file \o "\");", "}">>)
+  "window.onkeyup = function(event) {\nlet key = event.key.toUpperCase();\n" \o Lines(events) \o "\n}"
+HTMLJSNavigationKey(key, file) == "if(key == '" \o key \o "'){\nwindow.location.replace(" \o Quoted(file) \o ");\n}"
 =============================================================================
 `;

@@ -1,4 +1,4 @@
-/** Labels: where an algorithm needs them, and the steps that begin with them. */
+/** Adds the labels that an algorithm needs, and splits it into steps at its labels. */
 import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
 import { type Block, block, blocksOf, type Procedure, type Statement, type Step } from './tree.ts';
@@ -13,13 +13,23 @@ type Variables = ReadonlySet<string>;
 
 const NONE: Variables = new Set();
 
-/** What a sequence of statements leaves to the next statement. */
-interface After {
-  /** The variables that the step has assigned to, each at most once. */
+/** The step that is open after some statements. */
+interface OpenStep {
+  /** The variables that the step has assigned. */
   readonly assigned: Variables;
-  /** Another step has begun, or has to begin now. */
-  readonly isNewStep: boolean;
+  /** Whether control may have left the step, so that the next statement needs a label. */
+  readonly isOver: boolean;
 }
+
+/** The labelling rules of PlusCal. Each one comes with the error for breaking it inside a `with`, which cannot contain labels. */
+const RULES = {
+  given: 'There is a label within a "with"',
+  afterJump: 'A statement follows a call, a return or a label within a "with"',
+  loop: 'There is a "while" within a "with"',
+  reassigned: 'A variable is assigned to twice within a "with"',
+} as const;
+
+const JUMPS: ReadonlySet<Statement['kind']> = new Set(['call', 'callGoto', 'callReturn', 'return', 'goto']);
 
 /** Adds missing labels to the parts of an algorithm. The numbering continues from one part to the next. */
 export class Labeller {
@@ -36,9 +46,9 @@ export class Labeller {
     this.procedures = procedures;
   }
 
-  /** @param procedure the one whose body this is */
+  /** Labels a body and groups it into steps. @param procedure the procedure that the body belongs to, if any */
   steps(statements: readonly Statement[], procedure: string | undefined): readonly Step[] {
-    this.label(statements, { isFirst: true, isWithin: false, procedure }, NONE);
+    this.label(statements, { isInWith: false, procedure }, { assigned: NONE, isOver: true });
     const found = this.grouped(statements);
     checkReturns(found, procedure);
     return found;
@@ -57,63 +67,46 @@ export class Labeller {
     return this.labels.get(statement) ?? statement.label;
   }
 
-  /** Adds labels where a `while` begins, after calls and jumps, and where a step would assign to a variable twice. */
-  private label(statements: readonly Statement[], where: Where, before: Variables): After {
-    let assigned = before;
-    let needs = where.isFirst;
-    let isNewStep = false;
-    for (const statement of statements) {
-      if (statement.label !== '') {
-        if (where.isWithin) throw new Mistake('There is a label within a "with"', statement.at);
-        isNewStep = true;
-        assigned = NONE;
-      }
-      if (needs) {
-        if (where.isWithin) throw new Mistake('A statement follows a call, a return or a label within a "with"', statement.at);
-        this.need(statement);
-        isNewStep = true;
-        assigned = NONE;
-      }
-      const result = this.labelWithin(statement, where, before, assigned);
-      if (result.isNewStep) isNewStep = true;
-      ({ assigned, needs } = result);
-    }
-    return { assigned, isNewStep: isNewStep || needs };
+  /** Applies the rules to a sequence of statements. */
+  private label(statements: readonly Statement[], where: Where, start: OpenStep): OpenStep {
+    return statements.reduce((step, statement) => {
+      const rule = this.ruleFor(statement, step, where.procedure);
+      if (rule !== undefined && where.isInWith) throw new Mistake(RULES[rule], statement.at);
+      if (rule !== undefined) this.need(statement);
+      return this.after(statement, where, rule === undefined ? step.assigned : NONE, start.assigned);
+    }, start);
   }
 
-  private labelWithin(statement: Statement, where: Where, before: Variables, assigned: Variables): After & { readonly needs: boolean } {
-    const inner: Where = { ...where, isFirst: false };
-    switch (statement.kind) {
-      case 'if':
-      case 'either': {
-        const clauses = statement.kind === 'if' ? [statement.then, statement.else] : statement.clauses;
-        const results = clauses.map(({ first }) => this.label(first, inner, assigned));
-        const needs = results.some((result) => result.isNewStep);
-        return { assigned: union(results.map((result) => result.assigned)), isNewStep: false, needs };
-      }
-      case 'while':
-        if (where.isWithin) throw new Mistake('There is a "while" within a "with"', statement.at);
-        this.need(statement);
-        this.label(statement.body.first, inner, NONE);
-        return { assigned: NONE, isNewStep: true, needs: false };
-      case 'with': {
-        const result = this.label(statement.body, { ...inner, isWithin: true }, where.isWithin ? before : NONE);
-        const isTwice = !where.isWithin && overlap(before, result.assigned);
-        if (isTwice) this.need(statement);
-        return { assigned: isTwice ? NONE : result.assigned, isNewStep: isTwice, needs: result.isNewStep };
-      }
-      default: {
-        const own = this.assignedBy(statement, where.procedure);
-        const needs = ['call', 'callGoto', 'callReturn', 'return', 'goto'].includes(statement.kind);
-        if (!overlap(assigned, own)) return { assigned: union([assigned, own]), isNewStep: false, needs };
-        if (where.isWithin) throw new Mistake('A variable is assigned to twice within a "with"', statement.at);
-        this.need(statement);
-        return { assigned: own, isNewStep: true, needs };
-      }
-    }
+  /** The reason why a statement begins a new step, if it does. */
+  private ruleFor(statement: Statement, { assigned, isOver }: OpenStep, procedure: string | undefined): keyof typeof RULES | undefined {
+    if (statement.label !== '') return 'given';
+    if (isOver) return 'afterJump';
+    if (statement.kind === 'while') return 'loop';
+    return overlap(assigned, this.assignedBy(statement, procedure)) ? 'reassigned' : undefined;
   }
 
-  /** Calls and returns change the stack, and those of the procedure itself its variables. */
+  /** Labels the statements inside a statement, and returns the step that is open after it. @param atStart the variables assigned before its sequence */
+  private after(statement: Statement, where: Where, assigned: Variables, atStart: Variables): OpenStep {
+    const inside = (statements: readonly Statement[], given: Variables, isInWith: boolean = where.isInWith): OpenStep => {
+      const end = this.label(statements, { ...where, isInWith }, { assigned: given, isOver: false });
+      return { ...end, isOver: end.isOver || statements.some((one) => this.labelOf(one) !== '') };
+    };
+    if (statement.kind === 'with') {
+      // pcal.trans compares the body with `atStart` instead of `assigned`, and the labels must come out the same.
+      const body = inside(statement.body, where.isInWith ? atStart : NONE, true);
+      if (where.isInWith || !overlap(atStart, body.assigned)) return body;
+      this.need(statement);
+      return { ...body, assigned: NONE };
+    }
+    const branches = blocksOf(statement).map(({ first }) => inside(first, assigned));
+    if (statement.kind === 'while') return { assigned: NONE, isOver: false };
+    return {
+      assigned: union(branches.length > 0 ? branches.map((end) => end.assigned) : [assigned, this.assignedBy(statement, where.procedure)]),
+      isOver: JUMPS.has(statement.kind) || branches.some((end) => end.isOver),
+    };
+  }
+
+  /** Calls and returns assign the stack. Returns and recursive calls also assign the variables of procedures. */
   private assignedBy(statement: Statement, procedure: string | undefined): Variables {
     if (statement.kind === 'assign') return new Set(statement.parts.map(({ variable }) => variable));
     const isCall = statement.kind === 'call' || statement.kind === 'callGoto';
@@ -124,7 +117,7 @@ export class Labeller {
     return new Set(['stack', ...own]);
   }
 
-  /** Statements, each step with those up to the next label. */
+  /** Groups statements into steps. Each label begins a new step. */
   private grouped(statements: readonly Statement[]): readonly Step[] {
     const steps: (Step & { readonly statements: Statement[] })[] = [];
     for (const statement of statements) {
@@ -164,10 +157,7 @@ export class Labeller {
 }
 
 interface Where {
-  /** The first statement needs a label. */
-  readonly isFirst: boolean;
-  /** Within a `with`, which is one step. */
-  readonly isWithin: boolean;
+  readonly isInWith: boolean;
   readonly procedure: string | undefined;
 }
 

@@ -290,7 +290,7 @@ function withOptions(before: PlusCalOptions, words: readonly string[], place?: P
       case 'sf':
       case 'wfNext':
       case 'nof':
-        if (fairness !== undefined) fail('Only one of the options wf, sf, wfNext and nof can be given');
+        if (fairness !== undefined) fail('The fairness options (wf, sf, wfNext, nof) exclude each other');
         fairness = name;
         break;
       case 'termination':

@@ -127,7 +127,7 @@ export class LevelError extends TlaError {
 
 export function redefinition(name: string, loc: Loc, old: Entry): TlaError {
   const first = placeOf(old);
-  return new TlaError('parse', `The name ${name} is already in use${first === undefined ? '' : ` at ${formatLoc(first)}`}`, loc);
+  return new TlaError('parse', `${name} has been introduced before${first === undefined ? '' : ` at ${formatLoc(first)}`}`, loc);
 }
 
 /** Collects errors, so that all of them can be reported together. */

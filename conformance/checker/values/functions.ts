@@ -178,7 +178,7 @@ export abstract class HeapFunctions extends HeapLazy {
   }
 
   private notInDomain(f: Id, x: Id): never {
-    return fail(`${this.toText(x)} is not in the domain of ${this.toText(f)}`);
+    return fail(`${this.toText(x)} is outside the domain of ${this.toText(f)}`);
   }
 
   /** [f EXCEPT ![x] = v]. As in TLC, `f` itself when `x` is not in its domain. Throws when `f` is not a function. */

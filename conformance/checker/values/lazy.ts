@@ -70,7 +70,7 @@ export abstract class HeapLazy extends HeapEnumerate {
       case L_DIFF:
         return this.has(this.part(set, 0), x) && !this.has(this.part(set, 1), x);
       default:
-        return fail(`The right side of \\in must be a set, not ${this.toText(set)}`);
+        return fail(`\\in needs a set on its right, not ${this.toText(set)}`);
     }
   }
 

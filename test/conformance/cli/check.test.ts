@@ -153,7 +153,7 @@ describe('an error has one message with its place, and its exit code', () => {
     ['unbounded set', "Init == x \\in Nat\nNext == x' = x", '', 75, /^ERROR\nM\.tla:4:15: .*\n?Nat/],
     ['overflow', "Init == x = 2147483646\nNext == x' = x + 1", '', 75, /^ERROR\nM\.tla:5:14: .*[Oo]verflow/],
     ['strings and integers', `${init}Next == x' = IF x = "a" THEN 1 ELSE 0`, '', 75, /^ERROR\nM\.tla:5:17: /],
-    ['outside the domain', "Init == x = <<1>>\nNext == x' = <<x[2]>>", '', 75, /^ERROR\nM\.tla:5:\d+: 2 is not in the domain of <<1>>/],
+    ['outside the domain', "Init == x = <<1>>\nNext == x' = <<x[2]>>", '', 75, /^ERROR\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/],
   ];
   it.each(cases)('%s', async (_, body, config, code, message) => {
     folder.write(spec('M', body, `INIT Init\nNEXT Next\n${config}`));

@@ -82,7 +82,7 @@ const ELSEWHERE: readonly (readonly [what: string, body: string, config: string,
     'Next == Step\nInv == x > 0\nAl == [v |-> x, w |-> IF x = 1 THEN f[3] ELSE x]\n',
     'INVARIANT Inv ALIAS Al',
     12,
-    '/\\ x = 1\n/\\ y = <<>>\n/\\ _ALIASEvalError = "3 is not in',
+    '/\\ x = 1\n/\\ y = <<>>\n/\\ _ALIASEvalError = "3 is outside',
   ],
   [
     'an action that leaves out a variable',

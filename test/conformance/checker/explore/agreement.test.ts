@@ -205,7 +205,7 @@ ${other('Up', "Rise == x < 3 /\\ x' = x + 1")}${other('Along', "Follow == y' = x
 
   it('another kind of declaration is an error', () => {
     expect(() => check('CONSTANT x\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x', 'INIT Init\nNEXT Next\n')).toThrow(
-      /^The name x is already in use/,
+      /^x has been introduced before/,
     );
   });
 

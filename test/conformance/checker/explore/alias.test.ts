@@ -44,7 +44,7 @@ it.each([
 it('an alias that has no value in a state says why, and shows the variables', () => {
   const [first, second, third] = shown('Third');
   expect(first).toBe('three=3 n=_ big=_ _ALIASEvalError=_');
-  expect(second).toMatch(/^three=_ n=1 big=7 _ALIASEvalError="3 is not in the domain/);
+  expect(second).toMatch(/^three=_ n=1 big=7 _ALIASEvalError="3 is outside the domain/);
   expect(third).toBe(first);
 });
 

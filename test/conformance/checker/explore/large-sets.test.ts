@@ -74,7 +74,7 @@ it.each([
   ['Max([a |-> 1..20000000].a)', 'it has more than 16777216 elements'],
   ['Permutations(1..15)', 'it has more than 4096 elements'],
   ['RandomSetOfSubsets(2, 2, Grid)', 'it has more than 1000 elements'],
-  ['Last(<<>>)', 'is not in the domain'],
+  ['Last(<<>>)', 'is outside the domain'],
 ])('%s is refused at its place', (expression, message) => {
   const { error } = withValue(expression, 'TRUE');
   expect(error?.message).toContain(message);

@@ -52,5 +52,5 @@ export function withLowLimits(thresholds: Thresholds): Thresholds {
 
 /** Whether an error message is such a refusal. */
 export function isOverLimit(message: string | undefined): boolean {
-  return /too many elements/.test(message ?? '');
+  return /is too large to (list|filter)/.test(message ?? '');
 }

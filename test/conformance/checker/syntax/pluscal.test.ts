@@ -69,7 +69,7 @@ describe('the translation of PlusCal', () => {
     expect(translated(text, '-label', '-labelRoot', 'step')).toContain('\nstep1 == ');
     expect(translated(text, '-label', '-wf')).toContain('\nSpec == /\\ Init /\\ [][Next]_vars\n        /\\ WF_vars(Next)\n');
     expect(translated(text, '-label', '-noDoneDisjunct')).not.toContain('Terminating');
-    expect(mistake(text, '-wf', '-sf')).toContain('Only one of the options');
+    expect(mistake(text, '-wf', '-sf')).toContain('exclude each other');
     expect(mistake(text, '-lineWidth', '59')).toContain('60 or more');
   });
 });
