@@ -1,4 +1,4 @@
-/** Evaluating single expressions: for tests, for the tools that show values, and for questions about the semantics. */
+/** Evaluates single constant expressions without a model. */
 import { linked } from './common/cast.ts';
 import { type Source, TlaError, withPlace } from './common/errors.ts';
 import { createGen } from './compile/evaluate.ts';
@@ -13,17 +13,17 @@ import { parseModule, parseModules } from './syntax/parser.ts';
 import { Heap } from './values/heap.ts';
 
 export interface EvaluateOptions {
-  /** Modules that the expression uses. */
+  /** The modules that the expression needs, as for EXTENDS. */
   readonly extends?: readonly string[];
   /** Definitions that the expression uses, as TLA+ text. */
   readonly definitions?: string;
-  /** Where modules come from that are not part of the engine's library. */
+  /** Finds modules that are not in the engine's library. */
   readonly read?: ModuleReader;
-  /** Where TLC's Print and PrintT write. */
+  /** Receives the output of Print and PrintT. */
   readonly onPrint?: (text: string) => void;
 }
 
-/** A value and the heap that it lives in. */
+/** The result of an evaluation. `value` is an id in `heap`. */
 export interface Evaluated {
   readonly heap: Heap;
   readonly value: number;
@@ -53,7 +53,7 @@ export function evaluateExpression(expression: string, options: EvaluateOptions 
   return evaluateDefinition(module, 'Value', options.onPrint);
 }
 
-/** Evaluates a definition without arguments, of a module without constants. @throws TlaError */
+/** Evaluates a definition that has no parameters. The module must not declare constants. @throws TlaError */
 export function evaluateDefinition(
   module: ResolvedModule,
   name: string,
@@ -72,7 +72,7 @@ export function evaluateDefinition(
   const value = withPlace(
     () => {
       const found = run();
-      // What would have to be asked element by element has no text.
+      // A deferred set or function has to be computed before it can be printed.
       return Heap.isDeferred(heap, found) ? heap.norm(found) : found;
     },
     () => x.loc,

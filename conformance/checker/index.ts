@@ -1,4 +1,4 @@
-/** The TLA+ engine: load a specification with its configuration, check it, walk through its states. */
+/** The TLA+ engine. It loads a specification with its configuration, and checks or simulates it. */
 import type { Source } from './common/errors.ts';
 import type { ResolvedModule } from './semantics/ir.ts';
 import { buildModel, type Model } from './semantics/model.ts';
@@ -22,21 +22,21 @@ export type { ModuleReader } from './semantics/modules.ts';
 export { MAX_SEED } from './values/chance.ts';
 export { Heap } from './values/heap.ts';
 
-/** Parses and resolves a module with all that it reads. @throws TlaError */
+/** Parses and resolves a module and the modules that it imports. @throws TlaError */
 export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
   return resolveModule(parseModule(source), { read, parse: parseModule, parseAll: parseModules });
 }
 
-/** A module with its configuration, ready to be checked. @param heap where its values are made @throws TlaError */
+/** Loads a module and applies a configuration to it. @param heap stores the model's values @throws TlaError */
 export function loadModel(source: Source, config: Source, read: ModuleReader, heap: Heap = new Heap()): Model {
   return buildModel(loadModule(source, read), parseConfig(config), heap);
 }
 
-/** The bytes of two WebAssembly files. Nothing reads them. */
+/** The argument of `loadGrammarFrom`, which ignores it. */
 export interface GrammarFiles {
   readonly runtime: Uint8Array;
   readonly grammar: Uint8Array;
 }
 
-/** Does nothing: programs called it before the engine had a parser of its own. @deprecated */
+/** Does nothing. It exists for programs that were written when the parser had to be loaded first. @deprecated */
 export async function loadGrammarFrom(_files: () => Promise<GrammarFiles>): Promise<void> {}

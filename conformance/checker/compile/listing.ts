@@ -66,7 +66,7 @@ function lazyPart(heap: Heap, id: number): number {
   return lazyPart(heap, part ?? heap.domain(id));
 }
 
-/** Raises TLC's error for a lazy set that no state can contain. */
+/** Throws for a lazy set that no state can contain. */
 function refuse(heap: Heap, id: number): never {
   const kind = heap.kind(id);
   const operands = heap.parts(id).slice(0, kind === L_FILTER || kind === L_FUNCTION ? 1 : undefined);

@@ -7,7 +7,7 @@ import { unfold } from './names.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
-/** `x \in a..b`, with constants. TLC, too, does not list the interval, which its errors tell. */
+/** Compiles `x \in a..b` for constant bounds, without listing the interval. */
 function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
   const { x } = unfold(g, set, ctx);
   if (x.k !== 'call' || x.op.k !== 'op' || x.op.native !== 'Naturals!..') return undefined;
@@ -18,14 +18,14 @@ function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
   return bool(`((${id} & 1) === 1 ? ${id} >= ${a} && ${id} <= ${b} : ${g.at(set.loc, `H.inInterval(${a}, ${b}, ${id})`)})`);
 }
 
-/** The elements of a set where it is written out, in this order: so TLC looks for one there, and in an ordered set elsewhere. */
+/** The elements of a set literal in source order. TLC compares them in that order, which decides whether a type error occurs. */
 function written(g: Gen, set: X): string | undefined {
   if (set.k !== 'setEnum') return undefined;
   const ids = set.items.flatMap((item) => g.constantOf(item) ?? []);
   return ids.length === set.items.length ? g.ref('K', Int32Array.from(ids)) : undefined;
 }
 
-/** The test that a value is of another kind than the elements. One of their kind is none of them, as its id is none of theirs. */
+/** A guard that skips the full comparison for a value of the same kind as the elements, because comparing ids is enough for it. */
 function unlike(heap: Heap, elements: readonly number[], id: string): string {
   if (elements.every((v) => (v & 1) === 1)) return `(${id} & 1) === 0 && `;
   if (elements.every((v) => (v & 1) === 0 && heap.kind(v) === K_STR)) return `((${id} & 1) === 1 || H.kind(${id}) !== ${K_STR}) && `;

@@ -1,4 +1,4 @@
-/** Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes itself, in TLC's order and with TLC's errors. */
+/** Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes itself, in TLC's order. */
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Arg } from '../semantics/ir.ts';
 import { Heap, K_LONG, TRUE } from '../values/heap.ts';

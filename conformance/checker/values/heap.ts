@@ -3,7 +3,7 @@
  * the forms and store.ts for the storage; the methods are spread over the layers scalars, order, sets, enumerate, lazy, functions.
  *
  * Building values: `const mark = h.begin(); h.push(a); h.push(b); const set = h.setFrom(mark)`. Values may be built between two
- * pushes. Every error is a TlaError of class 'evaluation' in TLC's words, without a place. An error leaves the stack as it was:
+ * pushes. Every error is a TlaError of class 'evaluation' without a location. An error leaves the stack as it was:
  * whoever catches it resets `sp`.
  */
 import { HeapFunctions } from './functions.ts';

@@ -1,6 +1,6 @@
 /**
  * Equality and order, as TLC defines them (tlc2.value.impl.*.equals and compareTo). The order decides in which sequence sets are
- * enumerated and so what CHOOSE returns; both raise TLC's errors when the values are not comparable.
+ * enumerated and so what CHOOSE returns; both throw when the values are not comparable.
  *
  * Equal values have equal ids. So two functions or sets with different ids differ, and the only question left is whether TLC would
  * raise an error while it finds out: that depends on the first part in which they differ.

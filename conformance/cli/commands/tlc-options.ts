@@ -1,6 +1,5 @@
 /**
- * TLC's own options, which people type who know TLC: `check` says what each of them is called here, and the whole command. TLC's have a
- * single dash. The list is that of its usage text.
+ * Helps users who pass TLC's options to `lockstep check`. The error message gives the equivalent of each option, and the corrected command.
  */
 import { dirname, join } from 'node:path';
 import type { Option } from 'commander';
@@ -9,21 +8,21 @@ import { isFile } from '../../engines/files.ts';
 import { shellLine } from '../../text/escape.ts';
 import type { Host } from '../shared/host.ts';
 
-/** What an option comes to. */
+/** The translation of one option. */
 interface Answer {
-  /** The words that do the same here; none where nothing does, or nothing has to. */
+  /** The equivalent arguments. The list is empty if there is no equivalent or none is needed. */
   readonly words: readonly string[];
-  /** What there is to know besides. */
+  /** An explanation for the user. */
   readonly why?: string;
 }
 
 interface TlcOption {
-  /** How many words follow that belong to it. */
+  /** The number of arguments that the option takes. */
   readonly takes?: number | ((next: readonly string[]) => number);
   answer(values: readonly string[], around: Around): Answer;
 }
 
-/** The rest of the command line, as far as the meaning of an option depends on it. */
+/** The parts of the command line that change the meaning of an option. */
 interface Around {
   readonly cwd: string;
   readonly simulates: boolean;
@@ -31,7 +30,7 @@ interface Around {
   readonly spec: string | undefined;
 }
 
-/** Behaviours of `-simulate`, which TLC makes without end. */
+/** The number of behaviours to suggest for `-simulate`, which has no limit in TLC. */
 const RUNS = '1000';
 
 const renamed = (word: string, takes: number = 0): TlcOption => ({ takes, answer: (values) => ({ words: [word, ...values] }) });
@@ -42,7 +41,7 @@ const TRACE_SPEC = 'no specification is written of a trace; --trace-out trace.it
 const MESSAGES = 'messages have no numbers here';
 const WARNINGS = 'warnings are few, and on stderr: 2>/dev/null';
 
-/** With small letters: TLC does not mind. */
+/** The keys are in lower case, because TLC ignores case. */
 const OPTIONS: ReadonlyMap<string, TlcOption> = new Map<string, TlcOption>([
   ['-aril', nothing('--seed alone decides what is chosen', 1)],
   ['-checkpoint', nothing('--checkpoint DIR saves the search every minute; without it nothing is saved', 1)],
@@ -101,17 +100,12 @@ const OPTIONS: ReadonlyMap<string, TlcOption> = new Map<string, TlcOption>([
   ['-workers', renamed('--workers', 1)],
 ]);
 
-/** How many words belong to an option, of those that follow it. */
+/** Counts how many of the following arguments belong to an option. */
 function wordsAfter({ takes = 0 }: Pick<TlcOption, 'takes'>, next: readonly string[]): number {
   return typeof takes === 'number' ? takes : takes(next);
 }
 
-/** The same for an option of TLC's. @param name with small letters */
-export function wordsOf(name: string, next: readonly string[]): number {
-  return wordsAfter(OPTIONS.get(name) ?? {}, next);
-}
-
-/** `-dump` has a format before its file, or has none. */
+/** `-dump` takes an optional format before its file name. */
 function dumpWords([first = '']: readonly string[]): number {
   return first.startsWith('dot') ? 2 : 1;
 }
@@ -124,7 +118,7 @@ function isSimulation([next = '']: readonly string[]): boolean {
   return /(num|file)=/.test(next);
 }
 
-/** `num=X,file=Y`: how many behaviours, and the beginning of the names of their files. */
+/** Translates `num=X,file=Y`, which gives the number of behaviours and the prefix of their files. */
 function simulation(how: string): Answer {
   const runs = /num=(\d+)/.exec(how)?.[1];
   const file = /file=([^,]+)/.exec(how)?.[1];
@@ -142,12 +136,12 @@ function configFrom(file: string, { cwd, spec }: Around): string {
 }
 
 interface Translated {
-  /** What was typed of TLC's, and what it comes to. */
+  /** TLC's options as they were typed, each with its translation. */
   readonly found: readonly { readonly typed: string; readonly answer: Answer }[];
   readonly command: readonly string[];
 }
 
-/** The command line with our options for TLC's, and for ours with one dash; undefined where all of them have two. */
+/** Translates all options that have one dash. @returns undefined if there are none */
 function translated(argv: readonly string[], own: readonly Option[], cwd: string): Translated | undefined {
   const spec = argv.slice(1).find((word) => !word.startsWith('-') && (word.endsWith('.tla') || isFile(cwd, `${word}.tla`)));
   const around: Around = { cwd, spec, simulates: argv.some((word) => word.toLowerCase() === '-simulate') };
@@ -161,7 +155,7 @@ function translated(argv: readonly string[], own: readonly Option[], cwd: string
       continue;
     }
     const next = argv.slice(i + 1);
-    // A value that was forgotten is not made of the specification.
+    // If the user forgot a value, the specification must not be taken for it.
     const values = next.slice(0, wordsAfter(option, next)).filter((value) => value !== spec);
     const answer = option.answer(values, around);
     found.push({ typed: [word, ...values].join(' '), answer });
@@ -171,13 +165,13 @@ function translated(argv: readonly string[], own: readonly Option[], cwd: string
   return found.length === 0 ? undefined : { found, command };
 }
 
-/** One of our options, but for a dash. */
+/** Recognises one of Lockstep's own options that was typed with a single dash. */
 function withOneDash(word: string, own: readonly Option[]): TlcOption | undefined {
   const option = own.find(({ long }) => long === `-${word}`);
   return option === undefined ? undefined : renamed(`-${word}`, option.required ? 1 : 0);
 }
 
-/** Refuses options with one dash: says what each of them is called here, and the whole command. @throws TlaError `usage` */
+/** Rejects options with one dash, and suggests the corrected command. @throws TlaError `usage` */
 export function refuseTlcOptions({ argv, io: { cwd } }: Host, own: readonly Option[]): void {
   const said = translated(argv, own, cwd);
   if (said === undefined) return;
