@@ -13,6 +13,7 @@ const PAGES: readonly (readonly [from: RegExp, to: string])[] = [
   [/^docs\/((?:[\w-]+\/)*)README\.md$/, '$1index.md'],
   [/^docs\/((?:[\w-]+\/)*[\w-]+\.md)$/, '$1'],
   [/^spec\/([\w-]+)\/README\.md$/, 'spec/$1/index.md'],
+  [/^(spec\/[\w-]+\/[\w-]+\.md)$/, '$1'],
 ];
 
 /** The path on the site of a document of the repository; undefined if it is no page. */
@@ -175,11 +176,19 @@ function entry(root: string, path: string, title?: string): Entry {
   return { text: title ?? heading(root, path), link: `/${page.replace(/(^|\/)index\.md$/, '$1').replace(/\.md$/, '')}` };
 }
 
+/** The pages on members, snapshots, reads and leases beside a protocol's README. */
+function featurePages(root: string, readme: string): readonly string[] {
+  if (!readme.startsWith('spec/')) return [];
+  const folder = posix.dirname(readme);
+  const names = readdirSync(join(root, folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
+  return names.sort().map((name) => `${folder}/${name}`);
+}
+
 /** The contents, for the side of every page. */
 export function contents(root: string): readonly Section[] {
   const named = Object.entries(SECTIONS).map(([text, items]) => ({
     text,
-    items: items.map(([path, title]) => entry(root, path, title)),
+    items: items.flatMap(([path, title]) => [entry(root, path, title), ...featurePages(root, path).map((page) => entry(root, page))]),
   }));
   const listed = Object.entries(LISTED).map(([text, folder]) => {
     const pages = readdirSync(join(root, folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
