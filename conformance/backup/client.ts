@@ -11,7 +11,7 @@ import { reason } from '../engines/files.ts';
 import { readDataFile } from '../engines/read.ts';
 import { Interrupted } from '../engines/threads.ts';
 import { shellLine } from '../text/escape.ts';
-import { counted, grouped } from '../text/numbers.ts';
+import { counted, grouped } from '../text/format.ts';
 
 /** Milliseconds between two looks whether the user has enough. */
 const POLL = 50;

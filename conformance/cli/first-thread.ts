@@ -27,7 +27,7 @@ export function placeFor([name = '-', ...rest]: readonly string[], room: number)
 
 /** What a command does where it runs here. */
 type Run = (argv: readonly string[], io: Io) => Promise<number>;
-type Terminal = Pick<Io, 'cwd' | 'columns' | 'colors' | 'isRead' | 'live'>;
+export type Terminal = Pick<Io, 'cwd' | 'columns' | 'colors' | 'isRead' | 'live'>;
 type Write = (to: 'stdout' | 'stderr', text: string) => void;
 
 /** The command has to begin anew. */

@@ -1,7 +1,7 @@
 /** The last line of `lockstep conform`, which states what was proved and within which bounds. */
 import type { Relation } from '../lockstep/binding.ts';
 import type { Colors } from '../report/colors.ts';
-import { counted, grouped } from '../text/numbers.ts';
+import { counted, grouped, sumOf } from '../text/format.ts';
 import type { ConformReport, ModelReport, Task } from './result.ts';
 
 /** What a verdict without a difference says. */
@@ -80,10 +80,8 @@ function shownText({ relation, result: { oneWay } }: ModelReport, models: readon
       const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
       const from = generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
       const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
-      const traces = `${counted(
-        models.reduce((sum, m) => sum + m.traces.length, 0),
-        'trace',
-      )}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
+      const count = sumOf(models, (m) => m.traces.length);
+      const traces = `${counted(count, 'trace')}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
       return composite
         ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Nothing is proved of other behaviours.${limit}`
         : `${traces}: behaviours of both specification and code, for ${names}. Nothing is proved of other behaviours.`;

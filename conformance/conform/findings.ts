@@ -4,7 +4,17 @@ import { type CoverageDemand, meetsDemand } from '../checker/internal.ts';
 import { colorsFor } from '../report/colors.ts';
 import { coverageTable } from '../report/coverage.ts';
 import type { DivergenceDocument } from '../report/documents.ts';
-import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, type TraceStep } from '../report/finding.ts';
+import {
+  coverageFinding,
+  type Exhibits,
+  type Finding,
+  NO_EXHIBITS,
+  type Place,
+  parsePlace,
+  problemFinding,
+  type Report,
+  type TraceStep,
+} from '../report/finding.ts';
 import { claim } from './claim.ts';
 import { type ConformReport, detailsOf, type ModelReport } from './result.ts';
 
@@ -81,26 +91,16 @@ function specOf(model: ModelReport | undefined): readonly Place[] {
 
 /** The code first: it is what changes more often. */
 function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: readonly Place[]): readonly Place[] {
-  const place = (text: string | null, role: string): readonly Place[] => (text === null ? [] : [{ ...placeOf(text), role }]);
+  const place = (text: string | null, role: string): readonly Place[] => (text === null ? [] : [{ ...parsePlace(text), role }]);
   const places = [...place(codeSource, 'code'), ...place(specSource, 'specification')];
   return places.length > 0 ? places : otherwise;
 }
 
 /** @param whole the specification, for what no action has done */
 function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
-  const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? placeOf(text) : undefined);
+  const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
   const taken = path.map((label, i): TraceStep => ({ label: label ?? 'a step of the code alone', place: at(pathSources[i]) }));
   return [{ label: 'initial state', place: whole }, ...taken, ...(step === null ? [] : [{ label: step, place: at(specSource) }])];
-}
-
-/** `src/paxos/actions.ts:42`, `spec/paxos/Paxos.tla:10:3`, or a file alone. */
-function placeOf(text: string): Place {
-  const [, file, line, column] = /^(.*?)(?::(\d+))?(?::(\d+))?$/s.exec(text) ?? [];
-  return {
-    file: file ?? text,
-    ...(line === undefined ? {} : { line: Number(line) }),
-    ...(column === undefined ? {} : { column: Number(column) }),
-  };
 }
 
 /** Actions that no model took were not compared; where a model has a problem of its own, it says enough. */
@@ -117,10 +117,9 @@ function actionFindings({ models, never, outside = [], task }: ConformReport, bi
 
 function coverageFindings({ coverage = [], models }: ConformReport, required: CoverageDemand): readonly Finding[] {
   return coverage.map(({ protocol, full, actions }): Finding => {
-    const of = { suite: protocol, name: 'coverage', seconds: 0 };
-    if (meetsDemand(actions, required)) return { ...of, verdict: 'passed' };
-    const message = full ? 'some guard never decided alone' : 'some action was never taken, or some guard never true or never false';
     const places = specOf(models.find((m) => m.binding === protocol || m.binding.split('/')[0] === protocol));
-    return problemFinding(of, 'failed', { rule: 'coverage', message, places, details: coverageTable(actions, protocol, colorsFor(false)) });
+    return coverageFinding(protocol, meetsDemand(actions, required), full, places, () =>
+      coverageTable(actions, protocol, colorsFor(false)),
+    );
   });
 }

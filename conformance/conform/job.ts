@@ -3,14 +3,12 @@
  * and what comes of it are plain data.
  */
 
-import type { Tagged } from '../../src/core/index.ts';
 import type { Counted } from '../checker/internal.ts';
-import type { Binding } from '../lockstep/binding.ts';
 import { unreadParts } from '../lockstep/fit.ts';
 import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
-import { refuseMisspelledOverrides } from '../project/constants.ts';
+import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { loadSpec } from '../project/spec-files.ts';
 import { catalogueFor } from './load.ts';
 import { replayFiles } from './replay-job.ts';
@@ -75,11 +73,9 @@ export async function compare(
   watcher.progress(undefined, soFar(undefined));
   const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
-  const run = <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): LockstepResult =>
-    runModel(model, binding, task, listener, { coverage, states });
   let result: LockstepResult;
   try {
-    result = selected.binding.open(run);
+    result = selected.binding.open((binding) => runModel(model, binding, task, listener, { coverage, states }));
   } catch (error) {
     throw withPlaces(error, selected.binding, cwd);
   }

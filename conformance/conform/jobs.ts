@@ -64,11 +64,7 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       outOfMemory: observer.outOfMemory,
       interrupted: observer.interrupted,
     });
-    return withTraces(
-      jobs[0]?.cwd ?? '',
-      outcomes.filter((o) => o !== undefined),
-      traceOut,
-    );
+    return withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
   } finally {
     // Warnings from threads are held back, so that they appear in the order of the models.
     for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
@@ -85,9 +81,9 @@ export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readon
 }
 
 /** Writes the traces of the divergences: the first one where it was asked for, the others in folders of their own. */
-function withTraces(cwd: string, outcomes: readonly Outcome[], traceOut: string | undefined): readonly ModelReport[] {
+function withTraces(cwd: string, outcomes: readonly (Outcome | undefined)[], traceOut: string | undefined): readonly ModelReport[] {
   let named = traceOut;
-  const all = outcomes.flatMap(({ reports, trace }) => reports.map((report) => ({ report, trace })));
+  const all = outcomes.flatMap((outcome) => outcome?.reports.map((report) => ({ report, trace: outcome.trace })) ?? []);
   return all.map(({ report, trace }) => {
     const { divergence } = report;
     if (trace === undefined || divergence === undefined) return report;

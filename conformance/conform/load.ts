@@ -6,9 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { bindings } from '../bindings/index.ts';
 import { usageError } from '../checker/common/errors.ts';
 import { moduleAddress } from '../engines/threads.ts';
-import { type AnyBinding, titleOf } from '../lockstep/binding.ts';
+import { titleOf } from '../lockstep/binding.ts';
 import { requireParts } from '../lockstep/fit.ts';
-import { type Catalogue, modelsOf } from '../project/catalogue.ts';
+import { bindingsIn, type Catalogue, modelsOf } from '../project/catalogue.ts';
 import { packageRoot } from '../project/folder.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
@@ -37,7 +37,7 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
   if (!loadsTypes && /\.m?ts$/.test(file)) {
-    const hook = moduleAddress(new URL('../conform/typescript-hook.ts', import.meta.url));
+    const hook = moduleAddress(new URL('./typescript-hook.ts', import.meta.url));
     // When Lockstep runs from its sources, a loader for TypeScript is already in place.
     if (!hook.endsWith('.ts')) register(hook);
     loadsTypes = true;
@@ -52,16 +52,10 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
       : '';
     throw usageError(`The binding ${path} cannot be loaded: ${message}${old}`);
   }
-  const found = Object.values(exported).flat().filter(isBinding);
+  const found = bindingsIn(exported);
   for (const binding of found) binding.open(requireParts);
   if (found.length === 0) throw usageError(`${path} exports no binding; ${whatToExport(exported)}`);
-  return { bindings: [...new Set(found)], root: dirname(file) };
-}
-
-/** Also one that lacks a part: which, is told. */
-function isBinding(x: unknown): x is AnyBinding {
-  if (typeof x !== 'object' || x === null) return false;
-  return 'protocol' in x && 'spec' in x && 'models' in x && 'open' in x && typeof x.open === 'function';
+  return { bindings: found, root: dirname(file) };
 }
 
 function whatToExport(exported: Readonly<Record<string, unknown>>): string {

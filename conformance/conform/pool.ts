@@ -1,8 +1,7 @@
 /** Checks models at the same time, in several threads. */
 
-import { getHeapStatistics } from 'node:v8';
-import { Worker } from 'node:worker_threads';
-import { Interrupted, type PackedError, STACK_MB, threadProgram, unpackError } from '../engines/threads.ts';
+import type { Worker } from 'node:worker_threads';
+import { Interrupted, type PackedError, type PoolStart, startThread, unpackError } from '../engines/threads.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
 import type { ModelReport } from './result.ts';
@@ -114,7 +113,9 @@ class Pool {
   }
 
   private thread(): Worker {
-    const thread = threadFor({ stop: this.stop });
+    const thread = startThread(new URL('./thread.ts', import.meta.url), { stop: this.stop } satisfies PoolStart, {
+      maxYoungGenerationSizeMb: YOUNG_MB,
+    });
     thread.on('message', (message: ThreadMessage) => {
       const job = this.threads.get(thread);
       if (job !== undefined) this.hear(thread, job, message);
@@ -188,20 +189,6 @@ function isOutOfMemory(error: unknown): boolean {
  * die, which takes a tenth of the time.
  */
 const YOUNG_MB = 192;
-
-function threadFor(start: ThreadStart): Worker {
-  const maxOldGenerationSizeMb = Math.floor(getHeapStatistics().heap_size_limit / 2 ** 20);
-  return new Worker(threadProgram(new URL('./thread.ts', import.meta.url)), {
-    workerData: start,
-    resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb, maxYoungGenerationSizeMb: YOUNG_MB },
-  });
-}
-
-/** What a thread is started with. */
-export interface ThreadStart {
-  /** One word: not 0 when the user asked to stop. */
-  readonly stop: Int32Array;
-}
 
 /** What it says. */
 export type ThreadMessage =

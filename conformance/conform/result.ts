@@ -10,7 +10,7 @@ import type { TraceResult } from '../replay/index.ts';
 import type { ProtocolCoverage } from '../report/coverage.ts';
 import type { Changes, DivergenceDocument } from '../report/documents.ts';
 import type { SpaceTime } from '../report/index.ts';
-import { counted } from '../text/numbers.ts';
+import { counted } from '../text/format.ts';
 
 /** What is to be done with a model. */
 export type Task =

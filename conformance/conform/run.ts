@@ -6,7 +6,7 @@ import { Interrupted, outOfMemory, stackOverflow } from '../engines/threads.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer/open/links-node.ts';
 import { writeItfTrace } from '../itf/index.ts';
 import { type Binding, titleOf } from '../lockstep/binding.ts';
-import { type LockstepOptions, lockstep } from '../lockstep/exhaustive.ts';
+import { lockstep } from '../lockstep/exhaustive.ts';
 import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../lockstep/result.ts';
 import { walks } from '../lockstep/walk.ts';
 import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../project/catalogue.ts';
@@ -54,43 +54,33 @@ interface Listener {
  */
 const MANY_STATES = 30_000;
 
-/** How a model is run. */
-interface How {
-  /** Count the guards. */
-  readonly coverage: Counted;
-  /** About how many states the search will reach. */
-  readonly states: number;
-}
-
 /** Runs one model. Limits of the machine give an incomplete result. @throws TlaError */
 export function runModel<S, A extends Tagged, V extends string>(
   model: Model,
   binding: Binding<S, A, V>,
   task: Search,
   listener: Listener,
-  { coverage, states }: How,
+  { coverage, states }: { readonly coverage: Counted; readonly states: number },
 ): LockstepResult {
   let last: LockstepProgress | undefined;
   let run: Program | undefined;
   const checked = withoutProperties(model);
-  const counted = <R extends LockstepResult>(result: R): R => {
-    const found = run?.coverage();
-    return found === undefined ? result : { ...result, coverage: found };
-  };
   const onProgress = (p: LockstepProgress): void => {
     last = p;
     listener.progress(p);
   };
+  const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
   const work = (program: Program): LockstepResult => {
     run = program;
-    return perform(program, binding, task, { onProgress, onWarning: (text) => listener.warn(text) });
+    if (task.mode === 'simulate') return walks(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, ...callbacks });
+    return lockstep(program, binding, { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
   };
-  return counted(
-    withinLimits(
-      () => (states > MANY_STATES ? new KeptProgram(checked, { coverage }) : KeptProgram.ofValues(checked, { coverage })).run(work),
-      (why) => stopped(why, last),
-    ),
+  const result = withinLimits(
+    () => (states > MANY_STATES ? new KeptProgram(checked, { coverage }) : KeptProgram.ofValues(checked, { coverage })).run(work),
+    (why) => stopped(why, last),
   );
+  const found = run?.coverage();
+  return found === undefined ? result : { ...result, coverage: found };
 }
 
 /** Runs; where the user or the machine ends it, there is another result, by the message that says why. @throws TlaError */
@@ -103,20 +93,6 @@ export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
     if (stackOverflow(error))
       throw new TlaError('evaluation', 'The stack overflowed: a recursion has no end, or expressions are nested too deeply');
     throw error;
-  }
-}
-
-function perform<S, A extends Tagged, V extends string>(
-  program: Program,
-  binding: Binding<S, A, V>,
-  task: Search,
-  hearing: Pick<LockstepOptions, 'onProgress' | 'onWarning'>,
-): LockstepResult {
-  switch (task.mode) {
-    case 'exhaustive':
-      return lockstep(program, binding, { ...hearing, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
-    case 'simulate':
-      return walks(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, ...hearing });
   }
 }
 
@@ -216,9 +192,7 @@ export function explorerOf({ selected, catalogue, model, cwd }: Context, path: r
   const isOwn = catalogue.root === packageRoot() && binding.relation !== 'refines';
   const program = compileProgram(withoutProperties(model), plainLayout(model.module));
   const way = path.map(({ values }) => values);
-  const at = binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
-    endOf(machineFor(program, typed, isOwn), way),
-  );
+  const at = binding.open((typed) => endOf(machineFor(program, typed, isOwn), way));
   if (at === undefined) return undefined;
   if (isOwn) return linkText(linkInProtocol(title, bound.name, undefined, at));
   const { spec, config } = pathsOf(catalogue, selected, cwd);
@@ -248,18 +222,13 @@ function codeOf(context: Context, divergence: Divergence): string | undefined {
   const { cwd, catalogue, selected } = context;
   const action = divergence.source?.action;
   if (action === undefined) return undefined;
-  const place = selected.binding.open(<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) =>
-    codePlace(binding.source(action), sourceReader(catalogue)),
-  );
+  const place = selected.binding.open((binding) => codePlace(binding.source(action), sourceReader(catalogue)));
   return shownPath(catalogue, place, cwd);
 }
 
 function draftOf(context: Context, divergence: Divergence): TraceDraft {
   const { argument, catalogue, selected, model } = context;
-  const trace = divergenceTrace(
-    model.module.variables.map((v) => v.name),
-    divergence,
-  );
+  const trace = divergenceTrace(reportModel(model).variables, divergence);
   const protocol = argument === 'all' ? selected.binding.protocol : argument;
   const scope = argument === 'all' ? catalogue.bindings.filter((b) => b.protocol === protocol) : catalogue.bindings;
   const name = unambiguous({ ...catalogue, bindings: scope }, selected);

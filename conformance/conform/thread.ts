@@ -1,15 +1,15 @@
 /** A thread in which models are checked, one after another: `lockstep conform` gives it jobs, and listens. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { Interrupted, packError } from '../engines/threads.ts';
+import { Interrupted, type PoolStart, packError } from '../engines/threads.ts';
 import { type Job, perform } from './job.ts';
-import type { ThreadMessage, ThreadStart } from './pool.ts';
+import type { ThreadMessage } from './pool.ts';
 
 /** Milliseconds between two reports of progress. */
 const EVERY = 200;
 
 const say = (message: ThreadMessage): void => parentPort?.postMessage(message);
 
-const { stop }: ThreadStart = workerData;
+const { stop }: PoolStart = workerData;
 
 async function work(job: Job): Promise<ThreadMessage> {
   let spoken = Number.NEGATIVE_INFINITY;

@@ -4,6 +4,7 @@
  * can contradict the others only within its bound.
  */
 import type { Answer, ByName, Capabilities, EngineName } from '../engines/engine.ts';
+import type { Expected } from '../project/manifest.ts';
 
 /** The outcome of running one engine on one model. */
 export type Outcome =
@@ -12,17 +13,6 @@ export type Outcome =
   | { readonly kind: 'not run'; readonly why: string }
   /** The engine crashed or gave no usable answer. */
   | { readonly kind: 'failed'; readonly why: string; readonly output: string };
-
-/** The recorded result of a model. */
-export interface Expected {
-  readonly verdict: Answer['verdict'];
-  readonly property?: string;
-  readonly generated?: number;
-  readonly distinct?: number;
-  readonly depth?: number;
-  /** The number of states in the counterexample. */
-  readonly trace?: number;
-}
 
 /** The origin of a result: an engine, or the record. */
 type Source = EngineName | 'record';

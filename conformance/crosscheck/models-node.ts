@@ -1,15 +1,15 @@
 /** The models that `lockstep crosscheck` runs: those of the manifests beside our specifications, or specifications of the user's. */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
-import type { EngineName } from '../engines/engine.ts';
-import { readText } from '../engines/read.ts';
-import { type JsonNode, parseJson } from '../itf/json.ts';
-import { packageRoot } from '../project/folder.ts';
-import { manifestLibraries } from '../project/manifest.ts';
+import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../engines/engine.ts';
+import { openEngine } from '../engines/launch/open.ts';
+import type { JsonNode } from '../itf/json.ts';
+import { packageRoot, typedPath } from '../project/folder.ts';
+import { entriesOf, isTrue, itemsOf, manifestLibraries, manifestOf, member, numberOf, textOf, textsOf } from '../project/manifest.ts';
 import { findSpec, refusePipe, type SpecOptions } from '../project/spec-files.ts';
-import type { Expected, Run } from './compare.ts';
+import type { Run } from './compare.ts';
 import type { Subject } from './run.ts';
 
 export const SIZES = ['small', 'default', 'large', 'all'] as const;
@@ -17,7 +17,6 @@ export type Size = (typeof SIZES)[number];
 
 /** The other sizes of a manifest are for other checks: too large to be explored. */
 const EXPLORED: readonly string[] = ['small', 'default', 'large'];
-const VERDICTS: readonly Expected['verdict'][] = ['ok', 'assumption', 'deadlock', 'safety', 'liveness'];
 
 interface ModelOptions extends SpecOptions {
   /** Undefined: small and default. */
@@ -91,42 +90,6 @@ function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   };
 }
 
-interface Entry {
-  readonly name: string;
-  readonly module: string;
-  readonly config: string;
-  readonly size: string;
-  readonly expected: Expected | undefined;
-}
-
-function manifestOf(folder: string): JsonNode {
-  const path = join(folder, 'manifest.json');
-  return parseJson(readText(folder, path, 'The manifest'), path);
-}
-
-/** The models of a manifest that are whole enough to be run. */
-function entriesOf(manifest: JsonNode): readonly Entry[] {
-  return itemsOf(manifest, 'models').flatMap(entryOf);
-}
-
-function entryOf(node: JsonNode): readonly Entry[] {
-  const [name, module, config, size] = ['name', 'module', 'config', 'size'].map((key) => textOf(node, key));
-  if (name === undefined || module === undefined || config === undefined || size === undefined) return [];
-  return [{ name, module, config, size, expected: expectedOf(node) }];
-}
-
-function expectedOf(node: JsonNode): Expected | undefined {
-  const result = textOf(node, 'result');
-  const verdict = VERDICTS.find((known) => known === result);
-  if (verdict === undefined) return undefined;
-  const property = textOf(node, 'violates');
-  const numbers = (['generated', 'distinct', 'depth', 'trace'] as const).flatMap((key) => {
-    const value = numberOf(node, key);
-    return value === undefined ? [] : [[key, value]];
-  });
-  return { verdict, ...(property === undefined ? {} : { property }), ...Object.fromEntries(numbers) };
-}
-
 /** The arguments of `lockstep` that have one engine say again what it said of a model, from the current folder. */
 export function repeatArguments(
   cwd: string,
@@ -134,7 +97,7 @@ export function repeatArguments(
   engine: EngineName,
   options: readonly string[],
 ): readonly string[] {
-  const shown = (path: string): string => (relative(cwd, path).startsWith('..') ? path : relative(cwd, path));
+  const shown = (path: string): string => typedPath(cwd, path);
   if (run !== undefined) return checkArguments(shown(spec), run);
   return ['crosscheck', shown(spec), '--config', shown(config), '--engines', engine, ...options];
 }
@@ -192,30 +155,29 @@ function checkArguments(spec: string, { byName, length, deadlock }: Run): readon
   ];
 }
 
-function member(node: JsonNode, key: string): JsonNode | undefined {
-  return node.kind === 'object' ? node.entries.get(key) : undefined;
+/** An engine that could not be asked. */
+export interface Absent {
+  readonly name: EngineName;
+  readonly why: string;
+  /** It is there, but does not work. */
+  readonly failed: boolean;
 }
 
-function itemsOf(node: JsonNode, key: string): readonly JsonNode[] {
-  const found = member(node, key);
-  return found?.kind === 'array' ? found.items : [];
-}
-
-function textOf(node: JsonNode, key: string): string | undefined {
-  const found = member(node, key);
-  return found?.kind === 'string' ? found.value : undefined;
-}
-
-function textsOf(node: JsonNode, key: string): readonly string[] {
-  return itemsOf(node, key).flatMap((item) => (item.kind === 'string' ? [item.value] : []));
-}
-
-function numberOf(node: JsonNode, key: string): number | undefined {
-  const found = member(node, key);
-  return found?.kind === 'number' ? Number(found.text) : undefined;
-}
-
-function isTrue(node: JsonNode, key: string): boolean {
-  const found = member(node, key);
-  return found?.kind === 'boolean' && found.value;
+/** Opens the engines that were asked for. One that does not answer is as good as absent, and fails the run. */
+export async function openEngines(
+  wanted: readonly EngineName[] | undefined,
+): Promise<{ readonly engines: readonly Engine[]; readonly absent: readonly Absent[] }> {
+  const engines: Engine[] = [];
+  const absent: Absent[] = [];
+  for (const name of wanted ?? ENGINE_NAMES) {
+    try {
+      const opened = await openEngine(name, process.env);
+      if ('engine' in opened) engines.push(opened.engine);
+      else absent.push({ name, why: opened.why, failed: false });
+    } catch (error) {
+      if (!(error instanceof EngineFailure)) throw error;
+      absent.push({ name, why: error.message, failed: true });
+    }
+  }
+  return { engines, absent };
 }

@@ -1,8 +1,9 @@
 /** Threads and processes of this program: how they are started, how they share out jobs, their limits, and how errors get from one to another. */
+
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
-import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, type ResourceLimits, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { TlaError } from '../checker/common/errors.ts';
 
 /** Megabytes: recursive operators of a specification become recursive JavaScript; the usual stack of one is soon used up. */
@@ -232,9 +233,9 @@ export function workInThreads<Job, Word, Answer>(jobs: readonly Job[], duty: Dut
 }
 
 /** Starts a thread with as much memory as this one may have. */
-function startThread(program: URL, workerData: unknown): Worker {
+export function startThread(program: URL, workerData: unknown, limits: ResourceLimits = {}): Worker {
   const maxOldGenerationSizeMb = Math.floor(getHeapStatistics().heap_size_limit / 2 ** 20);
-  return new Worker(threadProgram(program), { workerData, resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb } });
+  return new Worker(threadProgram(program), { workerData, resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb, ...limits } });
 }
 
 // Threads that help this one, which waits for them without going back to its event loop: what they say is taken from a port.

@@ -1,12 +1,12 @@
 /** Finds the lines of a user's file that an error of its binding is about. */
 
 import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { readTextFile } from '../engines/read.ts';
 import type { AnyBinding } from '../lockstep/binding.ts';
 import { BindingError, type Locate } from '../lockstep/misfit.ts';
-import { packageRoot } from './folder.ts';
+import { packageRoot, typedPath } from './folder.ts';
 
 interface Place {
   readonly file: string;
@@ -37,10 +37,8 @@ function placeOf(stack: string | undefined): Place | undefined {
 
 function locatorFor({ file, line }: Place, cwd: string): Locate {
   const text = readTextFile(file);
-  const below = relative(cwd, file);
-  const shown = below.startsWith('..') ? file : below;
   const start = text.split('\n', line - 1).join('\n').length;
-  return ({ at }) => `${shown}:${text.slice(0, found(text, start, at)).split('\n').length}`;
+  return ({ at }) => `${typedPath(cwd, file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
 }
 
 /** Follows the names, one after the other, as far as they stand in the text: a table may be made elsewhere. */

@@ -1,10 +1,12 @@
 /** What there is to check: the bindings of this package, or those of a file of the user's. */
 
 import { existsSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { readTextFile } from '../engines/read.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.ts';
+import { typedPath } from './folder.ts';
+import { recordOf } from './manifest.ts';
 
 /** Bindings, and the folder that their files are named from. */
 export interface Catalogue {
@@ -48,18 +50,7 @@ export function unambiguous(catalogue: Catalogue, { model, name }: Selected): st
 /** How many states a model is expected to have: by the manifest beside the specification, or else by the model's size. */
 export function expectedStates(catalogue: Catalogue, { binding, model }: Selected): number {
   const guess = { small: 1e4, default: 1e5, large: 1e6, walks: 1e6 }[model.size] ?? 1e5;
-  const path = join(catalogue.root, dirname(binding.spec), 'manifest.json');
-  if (!existsSync(path)) return guess;
-  try {
-    const found: { readonly models?: readonly { readonly config?: unknown; readonly distinct?: unknown }[] } = JSON.parse(
-      readTextFile(path),
-    );
-    const distinct = found.models?.find((m) => m.config === model.config)?.distinct;
-    return typeof distinct === 'number' ? distinct : guess;
-  } catch {
-    // Only the order of the work and its speed depend on it.
-    return guess;
-  }
+  return recordOf(join(catalogue.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
 }
 
 /** The specification of a binding and a model's configuration, as paths from the current folder. */
@@ -71,9 +62,7 @@ export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): 
 
 /** A file that a binding names, as the user would type it: from the current folder, or in full where it is not below. */
 export function shownPath(catalogue: Catalogue, file: string, cwd: string): string {
-  const path = join(catalogue.root, file);
-  const below = relative(cwd, path);
-  return below.startsWith('..') ? path : below;
+  return typedPath(cwd, join(catalogue.root, file));
 }
 
 /** Reads a file that a binding names; undefined where there is none. */
@@ -82,4 +71,13 @@ export function sourceReader(catalogue: Catalogue): (file: string) => string | u
     const path = join(catalogue.root, file);
     return existsSync(path) ? readTextFile(path) : undefined;
   };
+}
+
+/** The bindings that a module exports, alone or in lists. Incomplete bindings count, so that `requireParts` can name the missing part. */
+export function bindingsIn(exported: Readonly<Record<string, unknown>>): readonly AnyBinding[] {
+  return [...new Set(Object.values(exported).flat().filter(isBinding))];
+}
+
+function isBinding(x: unknown): x is AnyBinding {
+  return typeof x === 'object' && x !== null && 'protocol' in x && 'models' in x && 'open' in x && typeof x.open === 'function';
 }

@@ -1,7 +1,7 @@
 /** Decides whose code a command without an argument is about: the user's project, or Lockstep itself. */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isFolder } from '../engines/files.ts';
 import { readTextFile } from '../engines/read.ts';
@@ -46,4 +46,10 @@ export function packageRoot(): string {
     folder = above;
   }
   return folder;
+}
+
+/** An absolute path as the user would type it: relative if it is below the current folder, and otherwise unchanged. */
+export function typedPath(cwd: string, path: string): string {
+  const below = relative(cwd, path);
+  return below.startsWith('..') ? path : below;
 }

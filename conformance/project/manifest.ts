@@ -1,26 +1,26 @@
 /** Reads `manifest.json`, which lies beside a specification and records the results of its models. */
-import { existsSync } from 'node:fs';
+
 import { join, resolve } from 'node:path';
+import { orUndefined } from '../checker/common/errors.ts';
 import { specFolderOf } from '../engines/config-files.ts';
+import type { Answer } from '../engines/engine.ts';
 import { isFile, isFolder } from '../engines/files.ts';
-import { readText, readTextFile } from '../engines/read.ts';
+import { readText } from '../engines/read.ts';
 import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
 
-/** @param config the path of the configuration @returns undefined where nothing is recorded of a whole search */
+/** The record of a configuration in a folder's manifest. A broken manifest is ignored, because the record only serves estimates of time. */
+export function recordOf(folder: string, config: string): { readonly isOk: boolean; readonly distinct: number | undefined } | undefined {
+  const manifest = orUndefined(() => manifestOf(folder));
+  const isWanted = (model: JsonNode): boolean => resolve(folder, textOf(model, 'config') ?? '') === resolve(folder, config);
+  const model = manifest && itemsOf(manifest, 'models').find(isWanted);
+  return model && { isOk: textOf(model, 'result') === 'ok', distinct: numberOf(model, 'distinct') };
+}
+
+/** The number of states of a configuration, if its manifest records a complete search. */
 export function recordedStates(cwd: string, config: string): number | undefined {
-  const folder = specFolderOf(resolve(cwd, config));
-  const path = join(folder, 'manifest.json');
-  if (!existsSync(path)) return undefined;
-  try {
-    const found: { readonly models?: readonly { readonly [K in 'config' | 'result' | 'distinct']?: unknown }[] } = JSON.parse(
-      readTextFile(path),
-    );
-    const model = found.models?.find((m) => typeof m.config === 'string' && join(folder, m.config) === resolve(cwd, config));
-    return model?.result === 'ok' && typeof model.distinct === 'number' ? model.distinct : undefined;
-  } catch {
-    // Only how long it takes is not said then.
-    return undefined;
-  }
+  const path = resolve(cwd, config);
+  const record = recordOf(specFolderOf(path), path);
+  return record?.isOk === true ? record.distinct : undefined;
 }
 
 /** The folders that the `manifest.json` of the specification's folder names under "library". @throws TlaError `usage` */
@@ -29,7 +29,7 @@ export function manifestLibraries(cwd: string, folder: string): readonly string[
   if (!isFile(cwd, path)) return [];
   const text = readText(cwd, path, 'The manifest');
   const root = parseJson(text, path);
-  const library = root.kind === 'object' ? root.entries.get('library') : undefined;
+  const library = member(root, 'library');
   if (library === undefined) return [];
   const wrong = (node: JsonNode, message: string): never => {
     throw jsonError(path, text, node.at, message);
@@ -40,4 +40,79 @@ export function manifestLibraries(cwd: string, folder: string): readonly string[
     const found = join(folder, item.value);
     return isFolder(cwd, found) ? found : wrong(item, `the library folder ${found} is not there`);
   });
+}
+
+export function manifestOf(folder: string): JsonNode {
+  const path = join(folder, 'manifest.json');
+  return parseJson(readText(folder, path, 'The manifest'), path);
+}
+
+interface Entry {
+  readonly name: string;
+  readonly module: string;
+  readonly config: string;
+  readonly size: string;
+  readonly expected: Expected | undefined;
+}
+
+const VERDICTS: readonly Expected['verdict'][] = ['ok', 'assumption', 'deadlock', 'safety', 'liveness'];
+
+/** The models of a manifest that are whole enough to be run. */
+export function entriesOf(manifest: JsonNode): readonly Entry[] {
+  return itemsOf(manifest, 'models').flatMap((node) => {
+    const [name, module, config, size] = ['name', 'module', 'config', 'size'].map((key) => textOf(node, key));
+    if (name === undefined || module === undefined || config === undefined || size === undefined) return [];
+    return [{ name, module, config, size, expected: expectedOf(node) }];
+  });
+}
+
+function expectedOf(node: JsonNode): Expected | undefined {
+  const result = textOf(node, 'result');
+  const verdict = VERDICTS.find((known) => known === result);
+  if (verdict === undefined) return undefined;
+  const property = textOf(node, 'violates');
+  const numbers = (['generated', 'distinct', 'depth', 'trace'] as const).flatMap((key) => {
+    const value = numberOf(node, key);
+    return value === undefined ? [] : [[key, value]];
+  });
+  return { verdict, ...(property === undefined ? {} : { property }), ...Object.fromEntries(numbers) };
+}
+
+export function member(node: JsonNode, key: string): JsonNode | undefined {
+  return node.kind === 'object' ? node.entries.get(key) : undefined;
+}
+
+export function itemsOf(node: JsonNode, key: string): readonly JsonNode[] {
+  const found = member(node, key);
+  return found?.kind === 'array' ? found.items : [];
+}
+
+export function textOf(node: JsonNode, key: string): string | undefined {
+  const found = member(node, key);
+  return found?.kind === 'string' ? found.value : undefined;
+}
+
+export function textsOf(node: JsonNode, key: string): readonly string[] {
+  return itemsOf(node, key).flatMap((item) => (item.kind === 'string' ? [item.value] : []));
+}
+
+export function numberOf(node: JsonNode, key: string): number | undefined {
+  const found = member(node, key);
+  return found?.kind === 'number' ? Number(found.text) : undefined;
+}
+
+export function isTrue(node: JsonNode, key: string): boolean {
+  const found = member(node, key);
+  return found?.kind === 'boolean' && found.value;
+}
+
+/** What is known of a model from before. */
+export interface Expected {
+  readonly verdict: Answer['verdict'];
+  readonly property?: string;
+  readonly generated?: number;
+  readonly distinct?: number;
+  readonly depth?: number;
+  /** States of the counterexample. */
+  readonly trace?: number;
 }

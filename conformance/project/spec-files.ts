@@ -2,26 +2,19 @@
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { orUndefined, TlaError, usageError } from '../checker/common/errors.ts';
 import { type Loc, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
-import {
-  type Config,
-  cfgTokens,
-  configInModuleFile,
-  levelOfOperator,
-  type OpSym,
-  parseConfig,
-  type ResolvedModule,
-} from '../checker/internal.ts';
+import { configInModuleFile, levelOfOperator, type OpSym, type ResolvedModule } from '../checker/internal.ts';
 import { configsIn, movedConfig } from '../engines/config-files.ts';
 import { makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
 import type { ModelSources } from '../engines/engine.ts';
 import { isFile, isFolder } from '../engines/files.ts';
 import { isPipe, readText } from '../engines/read.ts';
 import { shellLine } from '../text/escape.ts';
-import { refuseUnknownConstant } from './constants.ts';
+import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
+import { amendedText, constantOf, type Parts, refuseUnknownConstant, saysAnything } from './overrides.ts';
 
 /** Where the command found what it works on. Paths are as the user would type them. */
 export interface SpecFiles extends ModuleFiles {
@@ -36,10 +29,10 @@ interface ModuleFiles {
 }
 
 export interface SpecOptions {
-  readonly config?: string;
+  readonly config?: string | undefined;
   /** Where none is named there need be none: then it is empty. */
   readonly configOptional?: boolean;
-  readonly library?: readonly string[];
+  readonly library?: readonly string[] | undefined;
 }
 
 /** Finds the specification, its configuration (default: SPEC.cfg beside it) and its library folders. @throws TlaError `usage` */
@@ -98,18 +91,6 @@ export async function loadSpec(
   return { files, ...(await makeModel(cwd, files.spec, files.config, files.read)) };
 }
 
-/** Options that say what a configuration says. */
-export interface Parts {
-  readonly init?: string;
-  readonly next?: string;
-  readonly spec?: string;
-  readonly inv?: readonly string[];
-  readonly invariant?: readonly string[];
-  readonly property?: readonly string[];
-  /** `N=3`, `C <- Op`. */
-  readonly constant?: readonly string[];
-}
-
 /** Finds a specification and its configuration, with what the command line says besides. @throws TlaError `usage` */
 export function findModel(cwd: string, argv: readonly string[], spec: string, options: SpecOptions & Parts): SpecFiles {
   const files = findModule(cwd, spec, options);
@@ -136,95 +117,6 @@ export function configurationFile(cwd: string, files: SpecFiles, parts: Parts): 
   const path = join(folder, `${basename(files.spec.path, '.tla')}.cfg`);
   writeFileSync(path, files.config.text);
   return { files: { ...files, config: { ...files.config, path } }, remove: () => rmSync(folder, { recursive: true, force: true }) };
-}
-
-function saysAnything({ init, next, spec, inv, invariant, property, constant }: Parts): boolean {
-  return [init, next, spec, inv, invariant, property, constant].some((part) => part !== undefined);
-}
-
-/** The text without what is said anew, which is added below it: what else it says stays in its place. */
-function amendedText(config: Source, parts: Parts, isThere: boolean): Source {
-  if (!saysAnything(parts)) return config;
-  const said = parseConfig(config);
-  const behaviour = behaviourOf(said, parts, isThere);
-  const constants = (parts.constant ?? []).map(constantOf);
-  const invariants = [...(parts.inv ?? []), ...(parts.invariant ?? [])];
-  const lines = [
-    ...behaviour,
-    ...invariants.map((name) => ['INVARIANT', name] as const),
-    ...(parts.property ?? []).map((name) => ['PROPERTY', name] as const),
-    ...constants.map(({ text }) => ['CONSTANT', text] as const),
-  ];
-  const replaced = new Set(lines.map(([keyword]) => keyword));
-  const drops = (keyword: string): boolean => {
-    if (/^(INIT|NEXT|SPECIFICATION)$/.test(keyword)) return behaviour.length > 0;
-    return (/^INVARIANTS?$/.test(keyword) && replaced.has('INVARIANT')) || (/^PROPERT(Y|IES)$/.test(keyword) && replaced.has('PROPERTY'));
-  };
-  const added = lines.map(([keyword, text]) => `${keyword} ${text} \\* on the command line\n`).join('');
-  const rest = without(config, said, drops, new Set(constants.map(({ name }) => name)));
-  // Errors name the place: without a file, it is the command line.
-  return isThere ? { ...config, text: `${rest.replace(/\n?$/, '\n')}${added}` } : { path: 'the command line', text: added };
-}
-
-type Line = readonly [keyword: string, text: string];
-
-/** What behaviours there are; nothing where the configuration goes on to say it. @throws TlaError `usage` */
-function behaviourOf(said: Config, { init, next, spec }: Parts, isThere: boolean): readonly Line[] {
-  if (spec !== undefined) {
-    if (init !== undefined || next !== undefined)
-      throw usageError('--spec names a whole specification, and --init and --next name its parts; use one or the other');
-    return [['SPECIFICATION', spec]];
-  }
-  if (init === undefined && next === undefined && isThere) return [];
-  if (said.specification !== undefined && (init === undefined || next === undefined))
-    throw usageError(
-      `--init and --next are needed together here: the configuration has SPECIFICATION ${said.specification.name}, which has both`,
-    );
-  return [
-    ['INIT', init ?? said.init?.name ?? 'Init'],
-    ['NEXT', next ?? said.next?.name ?? 'Next'],
-  ];
-}
-
-/** A constant as the configuration would have it. @throws TlaError `usage` */
-function constantOf(given: string): { readonly name: string; readonly text: string } {
-  // With blanks, as `=-` and the like are symbols of their own.
-  const text = given.replace(/^([^=<]*)=/, '$1 = ');
-  const wrong = (why: string): TlaError =>
-    usageError(`--constant needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`);
-  let said: Config;
-  try {
-    said = parseConfig({ path: '--constant', text: `CONSTANT ${text}` });
-  } catch (error) {
-    throw error instanceof TlaError ? wrong(`: ${error.message}`) : error;
-  }
-  const [one, ...others] = [...said.assignments, ...said.replacements];
-  const sections = cfgTokens({ path: '--constant', text }).filter((token) => KEYWORD.test(token.text));
-  if (one === undefined || others.length > 0 || sections.length > 0 || /[\n\r]|\\\*/.test(text)) throw wrong('');
-  return { name: one.name, text };
-}
-
-/** What a section of a configuration begins with. */
-const KEYWORD =
-  /^(INIT|NEXT|SPECIFICATION|VIEW|ALIAS|SYMMETRY|_PERIODIC|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|(ACTION_)?CONSTRAINTS?|POSTCONDITIONS?|CHECK_DEADLOCK)$/;
-
-/** The text with blanks in the place of sections and constants, so that the others keep their places. */
-function without(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
-  const lines = config.text.split('\n');
-  const starts = lines.map((_, i) => lines.slice(0, i).reduce((sum, line) => sum + line.length + 1, 0));
-  const offset = ({ line, col }: { readonly line: number; readonly col: number }): number => (starts[line - 1] ?? 0) + col - 1;
-  const sections = cfgTokens(config)
-    .filter(({ kind, text }) => kind === 'word' && KEYWORD.test(text))
-    .map(({ loc, text }) => ({ at: offset(loc), drop: drops(text) }));
-  const entries = [...said.assignments, ...said.replacements].map(({ loc, name, module }) => ({
-    at: offset(loc),
-    drop: module === undefined && constants.has(name),
-  }));
-  const all = [...sections, ...entries].sort((a, b) => a.at - b.at);
-  return all.reduce((text, { at, drop }, i) => {
-    const end = all[i + 1]?.at ?? text.length;
-    return drop ? text.slice(0, at) + text.slice(at, end).replace(/[^\n]/g, ' ') + text.slice(end) : text;
-  }, config.text);
 }
 
 /** Says what there is instead of a configuration: others, or operators that look like what one would name. */
@@ -271,6 +163,8 @@ export function withShownPlace(cwd: string, error: TlaError): TlaError {
 }
 
 export function shownPlace(cwd: string, loc: Loc): Loc {
-  const path = relative(cwd, loc.source.path);
-  return path.startsWith('..') ? loc : { ...loc, source: { ...loc.source, path } };
+  return { ...loc, source: { ...loc.source, path: typedPath(cwd, loc.source.path) } };
 }
+
+/** A replay only takes steps, so these sections may name what the specification lacks. */
+export const NO_PROPERTIES = { invariants: [], properties: [], postconditions: [], possible: [], alias: undefined } as const;

@@ -5,6 +5,7 @@
 import { orUndefined } from '../checker/common/errors.ts';
 import { type Loc, loadModule, type Model } from '../checker/index.ts';
 import { type Config, hasBehaviour, type ResolvedModule } from '../checker/internal.ts';
+import { truncate } from '../text/format.ts';
 import type { SpecFiles } from './spec-files.ts';
 
 /** What is to hold, and where behaviours come from, by names. */
@@ -46,7 +47,6 @@ type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
 /** The subject of our own engine. @param files what was read, as the user would type it */
 export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'>, { steps, deadlock }: Asked): Subject {
   const { module, init, next, assumes } = model;
-  const names = (items: readonly { readonly name: string }[]): readonly string[] => items.map(({ name }) => name);
   return {
     module: module.name,
     spec: files.spec.path,
@@ -70,7 +70,6 @@ export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'
 
 /** The subject of another engine. @param config undefined where it cannot be read here, which says nothing of what the other engine does */
 export function namedSubject(module: string, files: SpecFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
-  const names = (items: readonly { readonly name: string }[]): readonly string[] => items.map(({ name }) => name);
   // The module is read where somebody asks for a place in it.
   let known: { readonly module: ResolvedModule | undefined } | undefined;
   const definitions = (): ResolvedModule | undefined => {
@@ -114,12 +113,12 @@ export function boundsText(model: Model): string {
   const values = [...model.values].flatMap(([symbol, value]) => {
     const text = heap.toText(value);
     // `a1 = a1` names a model value; it bounds nothing.
-    return text === symbol.name ? [] : [`${symbol.name} = ${text.length > VALUE_LENGTH ? `${text.slice(0, VALUE_LENGTH - 3)}...` : text}`];
+    return text === symbol.name ? [] : [`${symbol.name} = ${truncate(text, VALUE_LENGTH)}`];
   });
   const replaced = [...model.replaced].map(([symbol, by]) => `${symbol.name} <- ${by.name}`);
   const named = (what: string, items: readonly { readonly name: string }[]): readonly string[] => {
-    const names = [...new Set(items.map(({ name }) => name))];
-    return names.length === 0 ? [] : [`${what}${names.length === 1 ? '' : 's'} ${names.join(', ')}`];
+    const all = [...new Set(names(items))];
+    return all.length === 0 ? [] : [`${what}${all.length === 1 ? '' : 's'} ${all.join(', ')}`];
   };
   const bounds = [
     // A definition may have its value under several names of the modules that use it.
@@ -131,4 +130,8 @@ export function boundsText(model: Model): string {
     ...(model.view === undefined ? [] : [`up to view ${model.view.name}`]),
   ];
   return bounds.length === 0 ? 'Bounds: none.' : `Bounds: ${bounds.join(', ')}.`;
+}
+
+function names(items: readonly { readonly name: string }[]): readonly string[] {
+  return items.map(({ name }) => name);
 }

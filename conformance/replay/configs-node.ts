@@ -14,12 +14,9 @@ import { readText } from '../engines/read.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import { toPlain } from '../lockstep/tla.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
-import { refuseMisspelledOverrides } from '../project/constants.ts';
-import { findSpec, loadSpec, type SpecFiles } from '../project/spec-files.ts';
+import { refuseMisspelledOverrides } from '../project/overrides.ts';
+import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import { type Configured, once } from './model.ts';
-
-/** A replay only takes steps, so these sections may name what the specification lacks. */
-const NO_PROPERTIES = { invariants: [], properties: [], postconditions: [], possible: [], alias: undefined } as const;
 
 /** The configurations of one binding. */
 export class Configs {

@@ -10,7 +10,7 @@ import { generateBehaviours } from '../engines/launch/behaviours.ts';
 import { Interrupted } from '../engines/threads.ts';
 import { type Catalogue, modelsOf, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
 import { findModule } from '../project/spec-files.ts';
-import { counted } from '../text/numbers.ts';
+import { counted } from '../text/format.ts';
 import { Configs } from './configs-node.ts';
 import { isReplayed } from './session-node.ts';
 
@@ -79,17 +79,8 @@ export async function generateTraces(
     for (const [i, { spec, config }] of sources.entries()) {
       const libraries = findModule(cwd, spec, {}).libraries.map((library) => resolve(cwd, library));
       const folder = sources.length === 1 ? top : join(top, `${i + 1}-${basename(config, '.cfg')}`);
-      const request = {
-        engine,
-        spec: resolve(cwd, spec),
-        config: resolve(cwd, config),
-        libraries,
-        runs,
-        depth,
-        seed,
-        folder,
-        env: process.env,
-      };
+      const paths = { spec: resolve(cwd, spec), config: resolve(cwd, config), libraries, folder };
+      const request = { ...paths, engine, runs, depth, seed, env: process.env };
       const { files, answer } = await listener.showing(`${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`, () =>
         generateBehaviours({ ...request, interrupted: () => listener.interrupted() }),
       );

@@ -4,7 +4,6 @@ import type { Tagged } from '../../src/core/index.ts';
 import type { ActionCoverage, Model } from '../checker/index.ts';
 import { type Counted, KeptProgram, type Program, withoutProperties } from '../checker/internal.ts';
 import { KnownTexts } from '../itf/index.ts';
-import type { Binding } from '../lockstep/binding.ts';
 import type { Selected } from '../project/catalogue.ts';
 import type { OpenTrace, RecordedTrace, TraceModel } from '../traces/index.ts';
 import { type Fit, follow } from './follow.ts';
@@ -58,18 +57,11 @@ export class ReplayModel {
     this.about = about;
     this.program = once(() => plainProgram(model));
     this.follow = follower(model, this.program);
-    this.followChanged =
-      changed &&
-      follower(
-        changed,
-        once(() => plainProgram(changed)),
-      );
+    const changedProgram = once(() => plainProgram(changed ?? model));
+    this.followChanged = changed && follower(changed, changedProgram);
     this.compared = coverage === false ? this.program : once(() => plainProgram(model, coverage));
     this.replayer = once(() =>
-      selected.binding.open(
-        <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): Pick<Replayer<unknown, Tagged>, 'run'> =>
-          new Replayer(this.compared(), binding),
-      ),
+      selected.binding.open((binding): Pick<Replayer<unknown, Tagged>, 'run'> => new Replayer(this.compared(), binding)),
     );
     const { heap, modelValues, module } = model;
     this.reading = { heap, modelValues, variables: new Set(module.variables.map((v) => v.name)), texts: new KnownTexts() };

@@ -1,6 +1,6 @@
 /** Which actions were taken and how their guards were seen, for people and for programs. */
 import { type ActionCoverage, type CoverageSummary, type GuardCoverage, mergeCoverage, summarizeCoverage } from '../checker/index.ts';
-import { counted, grouped } from '../text/numbers.ts';
+import { counted, grouped, truncate } from '../text/format.ts';
 import type { Colors } from './colors.ts';
 
 /** Longer texts of guards are cut off. */
@@ -34,7 +34,7 @@ function rowsOf(action: ActionCoverage): readonly Row[] {
     const via = (g.via ?? []).map((v) => ` from ${afterFile(v)}`).reverse();
     const text = g.kind === 'branch' ? `branch: ${g.text}` : g.text;
     return {
-      cells: [`  ${g.at}${via.join('')}`, cut(text), grouped(g.true), grouped(g.false)],
+      cells: [`  ${g.at}${via.join('')}`, truncate(text, TEXT_WIDTH), grouped(g.true), grouped(g.false)],
       mark: markOf(g),
       head: false,
     };
@@ -51,10 +51,6 @@ function markOf(g: GuardCoverage): string {
 /** `line:col` of a place. */
 function afterFile(place: string): string {
   return place.replace(/^.*?(\d+:\d+)$/, '$1');
-}
-
-function cut(text: string): string {
-  return text.length <= TEXT_WIDTH ? text : `${text.slice(0, TEXT_WIDTH - 3)}...`;
 }
 
 /** `coverage raft: 23 actions fired of 23, 87 guards, 87 seen both true and false`. */
@@ -111,13 +107,8 @@ export function protocolCoverage(models: readonly CoveredModel[]): readonly Prot
   });
   return found.map(({ protocol, actions: own }) => {
     const others = found.filter((c) => c.protocol !== protocol && protocolOf(c.protocol) === protocolOf(protocol));
-    const actions =
-      others.length === 0
-        ? own
-        : withCalled(
-            own,
-            others.flatMap((c) => c.actions),
-          );
+    const seenElsewhere = others.flatMap((c) => c.actions);
+    const actions = others.length === 0 ? own : withCalled(own, seenElsewhere);
     return { protocol, full: summarizeCoverage(actions).full, actions };
   });
 }

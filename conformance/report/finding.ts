@@ -201,3 +201,21 @@ export interface Exhibits {
 
 /** Of a run that ended before it had anything to show. */
 export const NO_EXHIBITS: Exhibits = { models: [], coverage: [], actions: [], mutants: [], ways: [] };
+
+/** `src/paxos/actions.ts:42`, `spec/paxos/Paxos.tla:10:3`, or a file alone. */
+export function parsePlace(text: string): Place {
+  const [, file, line, column] = /^(.*?)(?::(\d+))?(?::(\d+))?$/s.exec(text) ?? [];
+  return {
+    file: file ?? text,
+    ...(line === undefined ? {} : { line: Number(line) }),
+    ...(column === undefined ? {} : { column: Number(column) }),
+  };
+}
+
+/** The finding for `--require-coverage`. @param details the table of guards, made only if the demand is not met */
+export function coverageFinding(suite: string, isMet: boolean, isFull: boolean, places: readonly Place[], details: () => string): Finding {
+  const of = { suite, name: 'coverage', seconds: 0 };
+  if (isMet) return { ...of, verdict: 'passed' };
+  const message = isFull ? 'some guard never decided alone' : 'some action was never taken, or some guard never true or never false';
+  return problemFinding(of, 'failed', { rule: 'coverage', message, places, details: details() });
+}

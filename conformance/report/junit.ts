@@ -8,19 +8,14 @@ export function junit(run: Run): string {
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites${attributes({ name: run.title, ...counts(run.findings) })}>`,
-    ...suites.flatMap((suite) =>
-      suiteLines(
-        run,
-        suite,
-        run.findings.filter((f) => f.suite === suite),
-      ),
-    ),
+    ...suites.flatMap((suite) => suiteLines(run, suite)),
     '</testsuites>',
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function suiteLines(run: Run, suite: string, findings: readonly Finding[]): readonly string[] {
+function suiteLines(run: Run, suite: string): readonly string[] {
+  const findings = run.findings.filter((f) => f.suite === suite);
   const property = (name: string, value: string): string => `      <property${attributes({ name, value })}/>`;
   return [
     `  <testsuite${attributes({ name: suite, ...counts(findings) })}>`,

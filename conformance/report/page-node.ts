@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { type ActionCoverage, summarizeCoverage } from '../checker/index.ts';
 import type { MutantReport } from '../mutation/verdict.ts';
 import { htmlText, markdownText } from '../text/escape.ts';
-import { counted, duration, grouped } from '../text/numbers.ts';
+import { counted, duration, grouped, truncate } from '../text/format.ts';
 import { colorsFor } from './colors.ts';
 import { coverageLine, type ProtocolCoverage } from './coverage.ts';
 import {
@@ -134,13 +134,8 @@ function counts({ of, actions }: ActionsExhibit): Html {
 
 function plots({ models }: Exhibits): Html {
   const levels = models.filter((m) => m.levels.length > 1).map(levelsPlot);
-  const names = [...new Set(models.map((m: ModelExhibit) => m.of))];
-  const growth = names.map((of) =>
-    growthPlot(
-      of,
-      models.filter((m) => m.of === of),
-    ),
-  );
+  const modelsOf = (protocol: string): readonly ModelExhibit[] => models.filter((m) => m.of === protocol);
+  const growth = [...new Set(models.map((m) => m.of))].map((of) => growthPlot(of, modelsOf(of)));
   return join([
     section('States by depth', levels.length === 0 ? [] : [html`<div class="plots">${levels}</div>\n`]),
     section('How the state space grows with the bounds', growth),
@@ -284,7 +279,7 @@ function diagram(way: SpaceTime): Html {
   const width = column + 8 + 7.3 * Math.max(...rows.flatMap((r) => r.lines.map((l) => l.length)));
   const x = (step: SpaceTimeStep | undefined): number => lanes[step?.lane ?? -1] ?? column - 12;
   const heads = way.lanes.map(
-    (name, i) => html`<text x="${lanes[i] ?? 0}" y="14" text-anchor="middle">${cut(name, 9)}</text>
+    (name, i) => html`<text x="${lanes[i] ?? 0}" y="14" text-anchor="middle">${truncate(name, 9)}</text>
 <line class="axis" x1="${lanes[i] ?? 0}" x2="${lanes[i] ?? 0}" y1="20" y2="${height}"/>`,
   );
   const arrows = way.messages.map(({ from, to, text }) => {
@@ -314,14 +309,10 @@ function rowsOf(way: SpaceTime, steps: readonly SpaceTimeStep[]): readonly Row[]
     const shown = [...received, ...changes];
     const hidden = shown.length - CHANGES;
     const lines = [`${i + 1}  ${label}`, ...shown.slice(0, CHANGES), ...(hidden > 0 ? [`and ${counted(hidden, 'more change')}`] : [])];
-    rows.push({ y, lines: lines.map((line) => cut(line, LENGTH)) });
+    rows.push({ y, lines: lines.map((line) => truncate(line, LENGTH)) });
     y += lines.length * LINE + 10;
   });
   return rows;
-}
-
-function cut(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 3)}...`;
 }
 
 /** Markup, told from text by its type: whatever a user wrote becomes markup through `text` alone. */

@@ -1,16 +1,17 @@
 /** One model of `lockstep review`: what both versions can do in it, and where they differ. What it is given and what comes of it are plain data. */
+
 import { dirname, join, posix } from 'node:path';
-import type { Tagged } from '../../src/core/index.ts';
-import { checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
+import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
 import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../checker/internal.ts';
 import { isFile } from '../engines/files.ts';
 import type { Workplace } from '../engines/threads.ts';
 import { linkInFiles, linkInProtocol, machineFor, type StateLink, wordsFor } from '../explorer/open/links-node.ts';
-import { type AnyBinding, type Binding, titleOf } from '../lockstep/binding.ts';
+import { type AnyBinding, titleOf } from '../lockstep/binding.ts';
 import { lockstep } from '../lockstep/exhaustive.ts';
 import { initialPairs } from '../lockstep/initial.ts';
 import { callText, Sides } from '../lockstep/sides.ts';
-import { findModule, findSpec, loadSpec } from '../project/spec-files.ts';
+import { bindingsIn } from '../project/catalogue.ts';
+import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
 import { type ShownExample, shownExample, shownInitial, type Telling, wayTo } from './examples.ts';
 import {
@@ -130,15 +131,9 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
   try {
     const found = new Versions(job, ...boundAlike(job, before, after, bound.config), onProgress).compare();
     const isSpecChanged = found.changes.some(({ side }) => side !== 'code');
-    const violated = isSpecChanged
-      ? await violatedIn(
-          job.after.home,
-          after.spec,
-          join(dirname(after.spec), bound.config),
-          Math.max(FEW, TIMES * found.states),
-          onProgress,
-        )
-      : undefined;
+    const maxStates = Math.max(FEW, TIMES * found.states);
+    const config = join(dirname(after.spec), bound.config);
+    const violated = isSpecChanged ? await violatedIn(job.after.home, after.spec, config, maxStates, onProgress) : undefined;
     return { ...nothing, ...found, violated, seconds: seconds(), unread: undefined };
   } catch (error) {
     if (error instanceof Earlier) return unread(`the earlier version does not run: ${error.message}`);
@@ -161,16 +156,8 @@ async function violatedIn(
     { checkDeadlock: false, maxStates, onProgress: ({ distinct }) => void onProgress(distinct) },
   );
   if (verdict !== 'safety') return undefined;
-  const path = (trace?.states ?? []).flatMap(({ action }) =>
-    action === undefined
-      ? []
-      : [
-          callText(
-            action.name,
-            action.parameters.map((p) => heap.toText(p.value)),
-          ),
-        ],
-  );
+  const argumentsOf = ({ parameters }: ActionLabel): readonly string[] => parameters.map((p) => heap.toText(p.value));
+  const path = (trace?.states ?? []).flatMap(({ action }) => (action === undefined ? [] : callText(action.name, argumentsOf(action))));
   return { property: property ?? '', path };
 }
 
@@ -188,15 +175,6 @@ function earlier<T>(read: () => T): T {
 export async function bindingOf({ url }: LoadedVersion, title: string): Promise<AnyBinding | undefined> {
   const exported: Readonly<Record<string, unknown>> = await import(url);
   return bindingsIn(exported).find((binding) => titleOf(binding) === title);
-}
-
-/** What a module exports, alone or in lists. */
-export function bindingsIn(exported: Readonly<Record<string, unknown>>): readonly AnyBinding[] {
-  return [...new Set(Object.values(exported).flat().filter(isBinding))];
-}
-
-function isBinding(x: unknown): x is AnyBinding {
-  return typeof x === 'object' && x !== null && 'protocol' in x && 'models' in x && 'open' in x && typeof x.open === 'function';
 }
 
 // Both versions within the same bounds.
@@ -261,7 +239,7 @@ function partsOf(home: string, spec: string, config: string): Parts {
   return {
     root: files.spec,
     read: files.read,
-    config: { ...parseConfig(source), invariants: [], properties: [], postconditions: [], possible: [], alias: undefined },
+    config: { ...parseConfig(source), ...NO_PROPERTIES },
   };
 }
 
@@ -367,9 +345,7 @@ class Versions {
   private code(version: Bound, isHeld: boolean): Graph {
     const { binding, model } = version;
     return this.programOf(version).run((program) =>
-      binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
-        explore(model.heap, new CodeSide(new Sides(program, typed), this.labels, isHeld), this.options(model)),
-      ),
+      binding.open((typed) => explore(model.heap, new CodeSide(new Sides(program, typed), this.labels, isHeld), this.options(model))),
     );
   }
 
@@ -389,9 +365,7 @@ class Versions {
     const { job, after } = this;
     const identity = identityOf(after.model.heap, this.options(after.model).variables);
     const at = this.programOf(after).run((program) =>
-      after.binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
-        wayTo(machineFor(program, typed, job.isExplored), graph, to, identity),
-      ),
+      after.binding.open((typed) => wayTo(machineFor(program, typed, job.isExplored), graph, to, identity)),
     );
     if (at === undefined) return undefined;
     if (job.isExplored) return linkInProtocol(job.binding, job.model, undefined, at);
@@ -411,9 +385,7 @@ class Versions {
   private firstDifference(): DivergenceDocument | undefined {
     const { binding, model } = this.after;
     const { divergence } = this.programOf(this.after).run((program) =>
-      binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
-        lockstep(program, typed, { maxStates: 2 * this.limit }),
-      ),
+      binding.open((typed) => lockstep(program, typed, { maxStates: 2 * this.limit })),
     );
     return divergence && divergenceDocument(model, divergence, undefined);
   }
@@ -421,9 +393,7 @@ class Versions {
   /** Whether code and specification of a version have different initial states. */
   private startsApart(version: Bound): boolean {
     return this.programOf(version).run((program) =>
-      version.binding.open(
-        <S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) => 'divergence' in initialPairs(new Sides(program, typed)),
-      ),
+      version.binding.open((typed) => 'divergence' in initialPairs(new Sides(program, typed))),
     );
   }
 }

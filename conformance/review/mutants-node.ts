@@ -72,7 +72,7 @@ export async function work(
       if (performance.now() > end || isStopped()) throw new Late();
     };
     const run = (mutant: number): string | undefined =>
-      binding.open(<S, A extends Tagged, V extends string>(typed: Binding<S, A, V>) =>
+      binding.open((typed) =>
         shadows.as(mutant, () => {
           const { divergence } = kept.run((program) => lockstep(program, patient(typed, shadows), { onProgress }));
           return divergence && differenceText(divergence);

@@ -72,17 +72,12 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
     return NOTHING;
   }
   const { specification, init, next, constraints, actionConstraints, replacements, invariants, properties } = config;
-  const named = [specification, init, next, ...constraints, ...actionConstraints].flatMap((one) => one?.name ?? []);
+  const namesOf = (parts: readonly Config['init'][]): readonly string[] => parts.flatMap((one) => one?.name ?? []);
+  const named = namesOf([specification, init, next, ...constraints, ...actionConstraints]);
   const steps = neededBy(module, [...named, ...replacements.map(({ by }) => by)]);
-  const others = neededBy(
-    module,
-    [...invariants, ...properties].map(({ name }) => name),
-  );
+  const others = neededBy(module, namesOf([...invariants, ...properties]));
   const all = [...others, ...module.definitions, ...steps].filter(isWritten);
-  const behaviour = neededBy(
-    module,
-    [specification, init, next].flatMap((one) => one?.name ?? []),
-  );
+  const behaviour = neededBy(module, namesOf([specification, init, next]));
   return {
     constants: constantsIn(behaviour),
     // Of one name, that which steps need is meant.

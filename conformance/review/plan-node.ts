@@ -3,9 +3,9 @@ import { join, posix } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.ts';
 import { type Changed, type Compiler, changedLines, loadCompiler } from '../mutation/sources-node.ts';
-import { expectedStates } from '../project/catalogue.ts';
+import { bindingsIn, expectedStates } from '../project/catalogue.ts';
 import { changedArms, type Declaration, Declarations, type Module } from './declarations-node.ts';
-import { bindingsIn, type LoadedVersion, type ModelJob } from './model-node.ts';
+import type { LoadedVersion, ModelJob } from './model-node.ts';
 import { type Counterpart, counterparts, type Definitions, definitionsOf, piecesOf } from './places-node.ts';
 import { type Range, type Repository, readVersion, type Version, writeModules } from './versions-node.ts';
 

@@ -1,23 +1,7 @@
-/** Types and shared reasons for the lists of mutants that no model catches. */
+/** Shared reasons for the lists of mutants that no model catches. */
+import type { Equivalent } from '../../mutation/catalogue.ts';
 
-/** A mutant that no model catches. The id is a hash of the code, so the entry becomes stale when that code changes. */
-export interface Equivalent {
-  readonly id: string;
-  /** Why no model catches the mutant. */
-  readonly reason: string;
-}
-
-/** The mutants of one catalogue that no model catches. */
-export interface KnownMutants {
-  /** Generated mutants that behave like the original in every state. A run must find each of them identical. */
-  readonly equivalent?: readonly Equivalent[];
-  /** Generated mutants that are bugs, but that the models of `conform` do not expose. */
-  readonly surviving?: readonly Equivalent[];
-  /** Guards of the specification that other guards imply. Deleting one adds no step. */
-  readonly implied?: readonly Equivalent[];
-  /** Guards of the specification whose deletion adds steps but violates no property. */
-  readonly unnoticed?: readonly Equivalent[];
-}
+export type { Equivalent, KnownMutants } from '../../mutation/catalogue.ts';
 
 /** Makes the entries for several mutants that have the same reason. */
 export function alike(reason: string, ids: readonly string[]): readonly Equivalent[] {

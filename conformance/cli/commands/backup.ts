@@ -8,15 +8,18 @@ import { contents, writeThrough } from '../../backup/file.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { checkOutput, reason } from '../../engines/files.ts';
 import { Interrupted } from '../../engines/threads.ts';
-import { bytes, counted, duration, grouped } from '../../text/numbers.ts';
-import { liveLine, type SteadyLine, steadyLine, timeLeft } from '../print/progress.ts';
+import { bytes, counted, duration, grouped } from '../../text/format.ts';
+import { liveLine, steadyLine, stopwatch, timeLeft } from '../print/progress.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { jsonOption } from '../shared/options.ts';
 
 interface BackupFlags {
   readonly output?: string;
   readonly passwordFile?: string;
   readonly json?: true;
 }
+
+const PASSWORD_HELP = 'the password, if the node asks clients for one; put the user name in the URL, as in http://name@127.0.0.1:6480';
 
 const BACKUP_EXAMPLE = `
 Examples:
@@ -32,11 +35,8 @@ export function registerBackup(program: Command, host: Host): void {
     .description('Writes all keys and values of a running cluster to one file, as of one moment. Ask any node. The cluster keeps serving.')
     .argument('<url>', 'the HTTP address of a node')
     .option('--output <file>', 'the file to write (default: lockstep-TIME.ndjson.gz in this folder)')
-    .option(
-      '--password-file <file>',
-      'the password, if the node asks clients for one; put the user name in the URL, as in http://name@127.0.0.1:6480',
-    )
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .option('--password-file <file>', PASSWORD_HELP)
+    .addOption(jsonOption())
     .addHelpText('after', BACKUP_EXAMPLE)
     .action(async (url: string, flags: BackupFlags) => host.exit(await backup(host, nodeAt(host.io.cwd, url, flags.passwordFile), flags)));
 }
@@ -51,7 +51,7 @@ export async function backup(host: Host, url: URL, flags: BackupFlags): Promise<
   const { output = `lockstep-${stamp()}.ndjson.gz`, json = false } = flags;
   checkOutput(io.cwd, output);
   const size = { bytes: 0 };
-  const line = new KeyLine(io, () => [bytes(size.bytes)]);
+  const line = keyLine(io, () => [bytes(size.bytes)]);
   const head = await withNode(
     url,
     () => io.interrupted(),
@@ -96,11 +96,8 @@ export function registerRestore(program: Command, host: Host): void {
     .argument('<file>', 'a file that lockstep backup wrote')
     .argument('<url>', 'the HTTP address of a node')
     .option('--overwrite', 'restore into a cluster that has keys: overwrite those in the backup, and leave the others')
-    .option(
-      '--password-file <file>',
-      'the password, if the node asks clients for one; put the user name in the URL, as in http://name@127.0.0.1:6480',
-    )
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .option('--password-file <file>', PASSWORD_HELP)
+    .addOption(jsonOption())
     .addHelpText('after', RESTORE_EXAMPLE)
     .action(async (file: string, url: string, flags: RestoreFlags) =>
       host.exit(await restore(host, file, nodeAt(host.io.cwd, url, flags.passwordFile), flags)),
@@ -128,7 +125,7 @@ async function check(io: Io, file: string): Promise<Head> {
 async function restore(host: Host, file: string, url: URL, { overwrite = false, json = false }: RestoreFlags): Promise<number> {
   const { io } = host;
   const { keys } = await check(io, file);
-  const line = new KeyLine(io, () => []);
+  const line = keyLine(io, () => []);
   await withNode(
     url,
     () => io.interrupted(),
@@ -158,33 +155,18 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
   return EXIT.ok;
 }
 
-export class KeyLine {
-  private readonly line: SteadyLine;
-  private readonly begun = performance.now();
-  private readonly left = timeLeft();
-  private done = 0;
-  private all = 0;
-
-  /** @param more what there is to say beside the number of keys */
-  constructor(io: Io, more: () => readonly string[]) {
-    this.line = steadyLine(io, () => {
-      if (this.all === 0) return 'waiting for the cluster';
-      const left = this.left(this.done / this.all, this.seconds());
-      return [`${grouped(this.done)} of ${counted(this.all, 'key')}`, ...more(), ...left].join(' · ');
-    });
-  }
-
-  /** So many keys more are done, of all that there are. */
-  add(keys: number, all: number): void {
-    [this.done, this.all] = [this.done + keys, all];
-    this.line.update();
-  }
-
-  seconds(): number {
-    return (performance.now() - this.begun) / 1000;
-  }
-
-  end(): void {
-    this.line.end();
-  }
+/** A progress line that counts keys. @param more further parts of the line */
+function keyLine(io: Io, more: () => readonly string[]): { add(keys: number, total: number): void; seconds(): number; end(): void } {
+  const [seconds, left] = [stopwatch(), timeLeft()];
+  let [done, all] = [0, 0];
+  const line = steadyLine(io, () =>
+    all === 0
+      ? 'waiting for the cluster'
+      : [`${grouped(done)} of ${counted(all, 'key')}`, ...more(), ...left(done / all, seconds())].join(' · '),
+  );
+  const add = (keys: number, total: number): void => {
+    [done, all] = [done + keys, total];
+    line.update();
+  };
+  return { add, seconds, end: line.end };
 }

@@ -14,13 +14,23 @@ import { colorsFor } from '../../report/colors.ts';
 import { joined, type Report } from '../../report/finding.ts';
 import { foundIn, type Kept } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
-import { counted } from '../../text/numbers.ts';
+import { counted } from '../../text/format.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
 import { readingWidth } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { appended, byteCount, nameList, naturalNumber, operatorName, positiveInteger, repeated, threadCount } from '../shared/options.ts';
+import {
+  byteCount,
+  jsonOption,
+  libraryOption,
+  nameList,
+  naturalNumber,
+  operatorName,
+  positiveInteger,
+  repeated,
+  threadCount,
+} from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, shardOption } from '../shared/shards.ts';
@@ -60,14 +70,14 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--constant <N=value>', "value of a constant, such as N=3 or 'S={a, b}'; repeatable", repeated(String))
     .option('--features <names>', 'with --engine apalache: experimental features, such as no-rows', nameList('--features', 'features'))
     .option('--time-limit <seconds>', 'with another engine: stop after this time, incomplete', positiveInteger('--time-limit'))
-    .option('--library <dir>', 'another folder to search for modules; repeatable', appended, [])
+    .addOption(libraryOption())
     .option('--allow-io', 'let the specification write files and start programs (CSVWrite, IOExec and others)')
     .option('--skip-java', 'use the definitions of a module even if a Java class beside it would replace them in TLC')
     .option('--coverage', 'print how often each action was taken, and how often each guard was true and false')
     .option('--require-coverage', `with --coverage: exit with ${EXIT.incomplete} unless all of it happened`)
     .option('--require-decisive', 'the same, and require that every guard decides alone somewhere')
     .addOption(shardOption())
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .option('--whole-states', 'print every state of a trace in full, not only what each step changed')

@@ -4,38 +4,23 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty, ReadStream } from 'node:tty';
 import { type Command, Option } from 'commander';
-import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { type Folder, openFolder, Roster } from '../../cluster/folder.ts';
-import { Members, Nodes, Ports } from '../../cluster/nodes.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
+import type { Folder } from '../../cluster/folder.ts';
+import type { Members, Nodes } from '../../cluster/nodes.ts';
+import { type Cluster, type ClusterOptions, startCluster } from '../../cluster/start.ts';
 import { isReady, isServing, look, type Row } from '../../cluster/watch.ts';
 import { nodeArgs } from '../../engines/threads.ts';
 import { colorsFor } from '../../report/colors.ts';
-import { counted, grouped } from '../../text/numbers.ts';
+import { alignColumns, counted, grouped } from '../../text/format.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { naturalNumber, positiveInteger } from '../shared/options.ts';
 
-interface Flags {
-  readonly nodes?: number;
-  readonly protocol?: ProtocolName;
-  readonly groups?: number;
-  readonly data?: string;
-  readonly respPort: number;
-  readonly httpPort?: number;
-  readonly leaseReads?: true;
-  readonly acceptQuorum?: number;
-  readonly trace?: string;
-  readonly replace?: string;
-  readonly json?: true;
-}
-
-/** More nodes than that on one machine show nothing. */
-const MAX_NODES = 9;
+type Flags = ClusterOptions & { readonly json?: true };
 
 export function registerCluster(program: Command, host: Host): void {
   program
@@ -66,45 +51,10 @@ export function registerCluster(program: Command, host: Host): void {
     .action(async (flags: Flags) => host.exit(await run(host, flags)));
 }
 
-/** @throws TlaError `usage` where there is no such node, or there are too few others */
-function replaceIn(roster: Roster, name: string): void {
-  const { names } = roster.now;
-  if (!names.includes(name)) throw usageError(`--replace ${name}: the nodes are ${names.join(', ')}`);
-  if (names.length < 3) throw usageError(`--replace ${name}: the other nodes are no majority, so they cannot add a node`);
-  roster.replace(name);
-}
-
 async function run(host: Host, flags: Flags): Promise<number> {
   const { io } = host;
-  const { nodes, protocol, groups, data, respPort, httpPort, replace, json } = flags;
-  if (nodes !== undefined && nodes > MAX_NODES) throw usageError(`--nodes ${nodes}: at most ${MAX_NODES}`);
-  const trace = flags.trace === undefined ? undefined : resolve(io.cwd, flags.trace);
-  const wanted = { ...(nodes && { nodes }), ...(protocol && { protocol }), ...(groups && { groups }) };
-  const folder = openFolder(data === undefined ? undefined : resolve(io.cwd, data), wanted);
-  let processes: Nodes;
-  let members: Members;
-  try {
-    // It may be inside the data folder, which has to be opened first.
-    if (trace !== undefined) mkdirSync(trace, { recursive: true });
-    const count = folder.shape.nodes;
-    const ports = new Ports();
-    const resp = await ports.from('--resp-port', respPort, count);
-    const http = await ports.from('--http-port', httpPort ?? (respPort === 0 ? 0 : respPort + 100), count);
-    const roster = new Roster(folder);
-    if (replace !== undefined) replaceIn(roster, replace);
-    const places = resp.map((port, n) => ({ resp: port, http: http[n] ?? 0 }));
-    const program = nodeArgs(new URL('../main.ts', import.meta.url));
-    members = new Members(folder, roster, ports, await ports.any(roster.all.length), places, program, trace, flags);
-    processes = new Nodes(
-      members.places.map((place) => members.launch(place)),
-      folder.isTemporary ? folder.path : undefined,
-    );
-  } catch (error) {
-    // From here on the keeper of the nodes removes it.
-    if (folder.isTemporary) rmSync(folder.path, { recursive: true, force: true });
-    throw error;
-  }
-  const session = new Session(io, processes, members, folder, json === true);
+  const cluster = await startCluster(io.cwd, flags, nodeArgs(new URL('../main.ts', import.meta.url)));
+  const session = new Session(io, cluster, flags.json === true);
   try {
     return await session.run();
   } finally {
@@ -124,7 +74,8 @@ export class Session {
   private readonly members: Members;
   private readonly folder: Folder;
   private readonly json: boolean;
-  private readonly screen: Screen;
+  /** The number of lines that the last table took. */
+  private height = 0;
   private keys: Keys | undefined;
   private rows: readonly Row[] = [];
   private isServing = false;
@@ -133,9 +84,8 @@ export class Session {
   /** The key that was pressed before: k, p, r or x, which a number follows. */
   private verb = '';
 
-  constructor(io: Io, nodes: Nodes, members: Members, folder: Folder, json: boolean) {
+  constructor(io: Io, { nodes, members, folder }: Cluster, json: boolean) {
     [this.io, this.nodes, this.members, this.folder, this.json] = [io, nodes, members, folder, json];
-    this.screen = new Screen((text) => io.err(text));
   }
 
   /** Watches the nodes until the user has enough, or none is left. @returns the exit code */
@@ -171,8 +121,14 @@ export class Session {
   }
 
   private show(rows: readonly Row[]): void {
-    if (this.io.live) this.screen.draw([...table(rows, this.io.columns, this.io.colors), this.hint()]);
+    if (this.io.live) this.redraw([...table(rows, this.io.columns, this.io.colors), this.hint()]);
     else for (const line of changes(this.rows, rows)) this.io.err(`${line}\n`);
+  }
+
+  private redraw(lines: readonly string[]): void {
+    const erase = this.height === 0 ? '' : `\u001b[${this.height}A\r\u001b[J`;
+    this.height = lines.length;
+    this.io.err(erase + lines.map((line) => `${line}\n`).join(''));
   }
 
   private hint(): string {
@@ -242,8 +198,6 @@ export class Session {
 }
 
 const COLUMNS = ['node', 'redis', 'http', 'role', 'term', 'commit', 'lag', 'ops/s', 'p99'] as const;
-/** Those that are numbers. */
-const RIGHT: ReadonlySet<number> = new Set([1, 2, 4, 5, 6, 7, 8]);
 
 function milliseconds(seconds: number | undefined): string {
   if (seconds === undefined) return '-';
@@ -272,11 +226,9 @@ function cells(row: Row): readonly string[] {
 /** A line for each node. @param columns the width of the terminal */
 function table(rows: readonly Row[], columns: number, hasColors: boolean): readonly string[] {
   const colors = colorsFor(hasColors);
-  const lines = [COLUMNS, ...rows.map(cells)];
-  const widths = COLUMNS.map((_, n) => Math.max(...lines.map((line) => (line.length > n ? (line[n]?.length ?? 0) : 0))));
-  return lines.map((line, at) => {
-    const text = line.map((cell, n) => (RIGHT.has(n) ? cell.padStart(widths[n] ?? 0) : cell.padEnd(widths[n] ?? 0))).join('  ');
-    const fitting = text.trimEnd().slice(0, Math.max(20, columns - 1));
+  const isNumber = (column: number): boolean => COLUMNS[column] !== 'node' && COLUMNS[column] !== 'role';
+  return alignColumns([COLUMNS, ...rows.map(cells)], isNumber).map((text, at) => {
+    const fitting = text.slice(0, Math.max(20, columns - 1));
     const row = rows[at - 1];
     if (row === undefined) return colors.dim(fitting);
     if (row.life.is === 'down') return colors.red(fitting);
@@ -299,23 +251,6 @@ function changes(before: readonly Row[], rows: readonly Row[]): readonly string[
     }
   }
   return lines;
-}
-
-/** Draws lines where the last ones were. */
-class Screen {
-  private height = 0;
-  private readonly write: (text: string) => void;
-
-  constructor(write: (text: string) => void) {
-    this.write = write;
-  }
-
-  draw(lines: readonly string[]): void {
-    // Up to the first line, and away with all that follows.
-    const up = this.height === 0 ? '' : `\u001b[${this.height}A\r\u001b[J`;
-    this.height = lines.length;
-    this.write(up + lines.map((line) => `${line}\n`).join(''));
-  }
 }
 
 interface Keys {

@@ -4,21 +4,18 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import { loadModule } from '../../checker/index.ts';
-import { refusalError } from '../../engines/apalache/engine.ts';
-import { declaredTypes } from '../../engines/apalache/types.ts';
 import { EngineFailure } from '../../engines/engine.ts';
 import { checkOutput, writeWhole } from '../../engines/files.ts';
-import { openApalache } from '../../engines/launch/open.ts';
 import { readTextFile } from '../../engines/read.ts';
 import { Interrupted } from '../../engines/threads.ts';
-import { findModule, loadSpec, type SpecOptions, withShownPlace } from '../../project/spec-files.ts';
+import { loadSpec, type SpecOptions } from '../../project/spec-files.ts';
 import { shellLine } from '../../text/escape.ts';
-import { generateTypes, typesFromApalache } from '../../tla-to-ts/emit.ts';
+import { askApalache } from '../../tla-to-ts/apalache-node.ts';
+import { generateTypes } from '../../tla-to-ts/emit.ts';
 import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { appended, nameList, operatorName, positiveInteger } from '../shared/options.ts';
+import { libraryOption, nameList, operatorName, positiveInteger } from '../shared/options.ts';
 
 interface CodegenFlags extends SpecOptions {
   readonly engine: 'embedded' | 'apalache';
@@ -53,7 +50,7 @@ export function registerCodegen(program: Command, host: Host): void {
       'with --engine apalache: features of its type checker to use, such as no-rows',
       nameList('--features', 'features'),
     )
-    .option('--library <dir>', 'another folder to search for modules; repeatable', appended, [])
+    .addOption(libraryOption())
     .action(async (spec: string, flags: CodegenFlags) => host.exit(await codegen(host, spec, flags)));
 }
 
@@ -96,7 +93,7 @@ function refuseOptions({ engine, config, maxStates, next, features }: CodegenFla
 async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: string): Promise<string> {
   const { io } = host;
   const { engine, library = [], next = 'Next', features = [], maxStates = DEFAULT_LIMIT } = flags;
-  if (engine === 'apalache') return askApalache(host, { spec, library, next, features, command });
+  if (engine === 'apalache') return askApalache(io.cwd, { spec, library, next, features, command }, () => io.interrupted());
   const { model } = await loadSpec(io.cwd, spec, flags);
   const line = progressLine(io, true);
   try {
@@ -148,37 +145,4 @@ function firstDifference(actual: string, expected: string): string {
   const at = theirs.findIndex((line, i) => line !== ours[i]);
   const i = at < 0 ? theirs.length : at;
   return `line ${i + 1} is\n  ${ours[i] ?? '(the end)'}\nand should be\n  ${theirs[i] ?? '(the end)'}`;
-}
-
-export interface TypesQuestion {
-  readonly spec: string;
-  readonly library: readonly string[];
-  /** The next-state relation. */
-  readonly next: string;
-  /** Of Apalache: `no-rows`. */
-  readonly features: readonly string[];
-  /** The command, for the header. */
-  readonly command: string;
-}
-
-/** The text of the types. Constants need no values, so there is no configuration. @throws TlaError EngineFailure */
-export async function askApalache({ io }: Host, { spec, library, next, features, command }: TypesQuestion): Promise<string> {
-  const files = findModule(io.cwd, spec, { library });
-  const module = loadModule(files.spec, files.read);
-  const opened = await openApalache(process.env);
-  if ('why' in opened) throw usageError(`Apalache is not available: ${opened.why}`);
-  const absolute = { spec: resolve(io.cwd, files.spec.path), libraries: files.libraries.map((folder) => resolve(io.cwd, folder)) };
-  const { outcome } = await opened.program.typecheck(absolute.spec, {
-    features,
-    libraries: absolute.libraries,
-    interrupted: () => io.interrupted(),
-  });
-  switch (outcome.kind) {
-    case 'refused':
-      throw withShownPlace(io.cwd, refusalError(outcome.refusal, outcome.complaints, absolute));
-    case 'cut':
-      throw new Interrupted();
-    case 'ok':
-      return typesFromApalache(module, next, declaredTypes(outcome.json), [command]);
-  }
 }

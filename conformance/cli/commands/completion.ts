@@ -91,7 +91,7 @@ export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readon
   'conform --model': ([protocol]) => models(protocol),
   'replay binding': async () => ['all', ...(await protocols())],
   'replay --model': ([protocol]) => models(protocol),
-  'explore subject': async () => (await import('./explore.ts')).protocolNames(),
+  'explore subject': async () => (await import('../../explorer/open/subjects-node.ts')).protocolNames(),
   'mutate protocol': async () => (await catalogues()).map((c) => c.protocol),
   'mutate --model': async ([protocol]) => [...new Set((await catalogues(protocol)).flatMap((c) => c.models.map((m) => m.name)))],
   'mutate --only': async ([protocol]) => (await catalogues(protocol)).flatMap((c) => c.mutants.map((m) => m.id)),

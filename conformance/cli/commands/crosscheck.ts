@@ -2,18 +2,17 @@
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 import type { Difference, Field, Outcome } from '../../crosscheck/compare.ts';
-import { modelsNamed, repeatArguments, SIZES, type Size } from '../../crosscheck/models-node.ts';
+import { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from '../../crosscheck/models-node.ts';
 import { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from '../../crosscheck/run.ts';
 import { unsoundness } from '../../engines/apalache/version.ts';
-import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../../engines/engine.ts';
-import { openEngine } from '../../engines/launch/open.ts';
+import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/engine.ts';
 import { isUserProject } from '../../project/folder.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { shellLine } from '../../text/escape.ts';
-import { counted, duration, grouped } from '../../text/numbers.ts';
-import { progressText, steadyLine, timeLeft } from '../print/progress.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+import { progressText, statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { appended, positiveInteger, threadCount } from '../shared/options.ts';
+import { jsonOption, libraryOption, positiveInteger, threadCount } from '../shared/options.ts';
 
 interface CrosscheckFlags {
   readonly engines?: readonly EngineName[];
@@ -48,7 +47,7 @@ export function registerCrosscheck(program: Command, host: Host): void {
     .option('--engines <names>', `the engines to compare, all required: ${ENGINE_NAMES.join(',')} (default: those installed)`, engineNames)
     .addOption(new Option('--size <size>', 'check models of this size in the manifests (default: small and default)').choices(SIZES))
     .option('--config <file>', 'the configuration, for a single SPEC.tla (default: SPEC.cfg beside it)')
-    .option('--library <dir>', 'another folder to search for modules; repeatable', appended, [])
+    .addOption(libraryOption())
     .option(
       '--workers <n>',
       'threads of each engine; with more than one, counts at a violation vary and are not compared',
@@ -58,7 +57,7 @@ export function registerCrosscheck(program: Command, host: Host): void {
     .option('--bound <n>', 'longest behaviour for a bounded engine (Apalache), in steps', positiveInteger('--bound'), BOUND)
     .option('--graphs', 'also compare every state and step with those of TLC, for models that hold and are not too large')
     .option('--time-limit <s>', 'seconds for each engine on each model', positiveInteger('--time-limit'))
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .action(async (models: readonly string[], flags: CrosscheckFlags) => host.exit(await run(host, models, flags)));
 }
 
@@ -70,13 +69,13 @@ function engineNames(text: string): readonly EngineName[] {
   return ENGINE_NAMES.filter((name) => words.includes(name));
 }
 
-async function run(host: Host, names: readonly string[], flags: CrosscheckFlags): Promise<number> {
+export async function run(host: Host, names: readonly string[], flags: CrosscheckFlags): Promise<number> {
   const { io } = host;
-  const started = performance.now();
+  const seconds = stopwatch();
   if (names.length === 0 && isUserProject(io.cwd))
     throw usageError("Name the specification to check: lockstep crosscheck SPEC.tla. To check Lockstep's own: lockstep crosscheck all");
   const named = modelsNamed(io.cwd, names, flags);
-  const { engines, absent } = await open(flags.engines);
+  const { engines, absent } = await openEngines(flags.engines);
   // What Apalache alone can be asked is left out without it; that it is not there is said.
   const symbolic = engines.some(({ name }) => name === 'apalache');
   const subjects = named.filter(({ run }) => symbolic || run === undefined);
@@ -92,7 +91,7 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
     planned: subjects.length,
     workers: flags.workers,
     bound: flags.bound,
-    seconds: (performance.now() - started) / 1000,
+    seconds: seconds(),
     command: shellLine(host.argv),
     repeat: (subject, engine) => repeatCommand(io.cwd, subject, engine, flags),
   });
@@ -100,11 +99,7 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
   const speak = (): void => io.lastWords({ stdout: text(summary(soFar, 'incomplete')), stderr: '', exitCode: EXIT.incomplete });
   speak();
   let [head, rest] = ['', ''];
-  const left = timeLeft();
-  const line = steadyLine(io, () => {
-    const seconds = (performance.now() - started) / 1000;
-    return [head, ...left(partDone(subjects, soFar.length), seconds), rest, duration(seconds)].filter((part) => part !== '').join(' · ');
-  });
+  const line = statusLine(io, (left) => [head, ...left(partDone(subjects, soFar.length)), rest]);
   const reports = await crosscheck(subjects, engines, {
     workers: flags.workers,
     bound: flags.bound,
@@ -133,25 +128,6 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
   return exitCode(verdict, reports, absent);
 }
 
-/** Opens the engines that were asked for. One that does not answer is as good as absent, and fails the run. */
-async function open(
-  wanted: readonly EngineName[] | undefined,
-): Promise<{ readonly engines: readonly Engine[]; readonly absent: readonly Absent[] }> {
-  const engines: Engine[] = [];
-  const absent: Absent[] = [];
-  for (const name of wanted ?? ENGINE_NAMES) {
-    try {
-      const opened = await openEngine(name, process.env);
-      if ('engine' in opened) engines.push(opened.engine);
-      else absent.push({ name, why: opened.why, failed: false });
-    } catch (error) {
-      if (!(error instanceof EngineFailure)) throw error;
-      absent.push({ name, why: error.message, failed: true });
-    }
-  }
-  return { engines, absent };
-}
-
 function exitCode(verdict: CrosscheckVerdict, reports: readonly Report[], absent: readonly Absent[]): number {
   if (verdict === 'disagree') return EXIT.divergence;
   const failed = absent.some((a) => a.failed) || reports.some((r) => Object.values(r.outcomes).some(({ kind }) => kind === 'failed'));
@@ -175,14 +151,6 @@ function partDone(subjects: readonly Subject[], done: number): number {
   const states = subjects.map(({ expected }) => expected?.distinct ?? Number.NaN);
   const sum = (some: readonly number[]): number => some.reduce((total, n) => total + n, 0);
   return sum(states.slice(0, done)) / sum(states) || 0;
-}
-
-/** An engine that could not be asked. */
-export interface Absent {
-  readonly name: EngineName;
-  readonly why: string;
-  /** It is there, but does not work. */
-  readonly failed: boolean;
 }
 
 export interface Summary {
@@ -215,14 +183,14 @@ export function crosscheckDocument(summary: Summary): unknown {
       compared,
       ...(graph === undefined ? {} : { graph: 'why' in graph ? { notCompared: graph.why } : graph }),
       differences,
-      ...(subject.expected === undefined ? {} : { record: subject.expected }),
+      record: subject.expected,
       ...(subject.run === undefined ? {} : { record: { verdict: subject.run.result, bound: subject.run.length } }),
       ...(differences.length === 0 ? {} : { repeat: Object.fromEntries(engines.map(({ name }) => [name, repeat(subject, name)])) }),
     })),
     planned,
     workers,
     bound,
-    seconds: Math.round(seconds * 1000) / 1000,
+    seconds: roundSeconds(seconds),
     command,
   };
 }
@@ -242,7 +210,7 @@ function outcomeDocument(outcome: Outcome): unknown {
     complete,
     bound,
     trace: trace?.itf.states.length,
-    seconds: Math.round(seconds * 1000) / 1000,
+    seconds: roundSeconds(seconds),
   };
 }
 
@@ -253,22 +221,12 @@ export function crosscheckText(summary: Summary, color: boolean): string {
   const names = engines.map(({ name }) => name);
   const head = ['model', 'result', ...names.flatMap((name) => [name, 'distinct', 'depth', 'time'])];
   const rows = reports.map((report) => [report.subject.name, report.verdict, ...names.flatMap((name) => cells(report.outcomes[name]))]);
-  const widths = head.map((h, column) => Math.max(h.length, ...rows.map((row) => row[column]?.length ?? 0)));
-  const line = (row: readonly string[]): string =>
-    row
-      .map((cell, column) => (column > 1 && (column - 2) % 4 > 0 ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0)))
-      .join('  ')
-      .trimEnd();
-  const table = [colors.bold(line(head)), ...rows.map((row, i) => paint(reports[i], colors)(line(row)))];
-  const parts = [
-    reports.length === 0 ? [] : table,
+  const [title = '', ...lines] = alignColumns([head, ...rows], (column) => column > 1 && (column - 2) % 4 > 0);
+  return joinBlocks([
+    reports.length === 0 ? [] : [colors.bold(title), ...lines.map((line, i) => paint(reports[i], colors)(line))],
     reports.flatMap((report) => remarks(report, summary)),
     [`Repeat: ${command}`, `${claim(summary)} (${duration(summary.seconds)})`],
-  ];
-  return `${parts
-    .filter((part) => part.length > 0)
-    .map((part) => part.join('\n'))
-    .join('\n\n')}\n`;
+  ]);
 }
 
 function paint(report: Report | undefined, colors: Colors): (text: string) => string {
@@ -334,19 +292,13 @@ function firstLine(text: string): string {
 }
 
 function indented(text: string): readonly string[] {
-  return text === ''
-    ? []
-    : text
-        .trimEnd()
-        .split('\n')
-        .map((line) => `    ${line}`);
+  return text === '' ? [] : [text.trimEnd().replace(/^/gm, '    ')];
 }
 
 function agreement(reports: readonly Report[]): string {
   const runs = reports.filter(({ subject }) => subject.run !== undefined).length;
   const graphs = reports.flatMap(({ graph }) => (graph === undefined || 'why' in graph ? [] : [graph]));
-  const sum = (f: (graph: { readonly states: number; readonly steps: number }) => number): string =>
-    grouped(graphs.reduce((total, graph) => total + f(graph), 0));
+  const sum = (f: (graph: (typeof graphs)[number]) => number): string => grouped(sumOf(graphs, f));
   return [
     ...(runs < reports.length || runs === 0 ? [`the engines agree on ${counted(reports.length - runs, 'model')}`] : []),
     ...(runs === 0 ? [] : [`Apalache repeats the recorded answers of ${counted(runs, 'run')} that only it can make`]),

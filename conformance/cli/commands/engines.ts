@@ -1,4 +1,5 @@
 /** `lockstep engines`: installs TLC and Apalache in pinned versions, and says what is there. */
+
 import { resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
@@ -8,8 +9,9 @@ import { InstallError } from '../../engines/tools/download.ts';
 import { enginesFolder, pinnedTools, TOOL_NAMES, type ToolName } from '../../engines/tools/locate.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { shellLine } from '../../text/escape.ts';
-import { bytes } from '../../text/numbers.ts';
-import { EXIT, type Host } from '../shared/host.ts';
+import { bytes } from '../../text/format.ts';
+import { CLEAR, EXIT, type Host } from '../shared/host.ts';
+import { jsonOption } from '../shared/options.ts';
 
 interface InstallFlags {
   readonly from?: string;
@@ -24,8 +26,6 @@ interface Outcome {
   readonly done: Installed['done'] | 'refused';
   readonly message?: string;
 }
-
-const CLEAR = '\r\u001b[2K';
 
 export function registerEngines(program: Command, host: Host): void {
   const engines = program
@@ -42,7 +42,7 @@ export function registerEngines(program: Command, host: Host): void {
     )
     .addArgument(new Argument('[tool]', 'the engine to install').choices([...TOOL_NAMES, 'all']).default('all'))
     .option('--from <file>', 'install from this downloaded file, after the same verification')
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .action(async (tool: ToolName | 'all', flags: InstallFlags) => host.exit(await install(host, tool, flags)));
   engines
     .command('doctor')
@@ -50,7 +50,7 @@ export function registerEngines(program: Command, host: Host): void {
     .description(
       `Prints the versions of the embedded engine, Java, TLC and Apalache. Exits with ${EXIT.usage} if an installed one cannot be used. A missing one is no error.`,
     )
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .action(async (flags: { readonly json?: boolean }) => host.exit(await doctor(host, flags.json === true)));
 }
 

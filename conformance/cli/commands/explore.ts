@@ -5,16 +5,16 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { bindings } from '../../bindings/index.ts';
-import { catalogues } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { isFolder } from '../../engines/files.ts';
-import { readTextFile } from '../../engines/read.ts';
 import { SUBJECT_FILE, subjectOf } from '../../explorer/open/links-node.ts';
 import { type Made, openBrowser, pageFolder, serve } from '../../explorer/open/serve-node.ts';
+import { LOG, logsDocument, logsIn, protocolLink, protocolNames } from '../../explorer/open/subjects-node.ts';
 import { titleOf } from '../../lockstep/binding.ts';
-import { findModel, type Parts, type SpecOptions } from '../../project/spec-files.ts';
+import type { Parts } from '../../project/overrides.ts';
+import { findModel, type SpecOptions } from '../../project/spec-files.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { appended, nameList, naturalNumber, repeated } from '../shared/options.ts';
+import { libraryOption, nameList, naturalNumber, repeated } from '../shared/options.ts';
 
 interface Flags extends SpecOptions, Parts {
   readonly model?: string;
@@ -39,7 +39,7 @@ export function registerExplore(program: Command, host: Host): void {
     .option('--mutant <id>', 'put a known bug into the code of the protocol, such as R1; lockstep mutate lists them')
     .option('--at <state>', 'start in this state, as a report names it', stateOption)
     .option('--config <file>', 'the configuration of SPEC.tla (default: SPEC.cfg beside it)')
-    .option('--library <folder>', 'another folder to search for modules; repeatable', appended, [])
+    .addOption(libraryOption('folder'))
     .option('--init <name>', 'the initial predicate; this and the next six say what the configuration would, as for lockstep check')
     .option('--next <name>', 'the next-state relation')
     .option('--spec <name>', 'a specification with both')
@@ -98,7 +98,7 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   if (link !== undefined) return { link: `${link}${at}`, made: none };
   if (!/\.tla$/.test(subject) && !existsSync(resolve(cwd, `${subject}.tla`)))
     throw usageError(`There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`);
-  return beside(() => subjectDocument(host, subject, flags), at);
+  return beside(() => JSON.stringify(subjectOf(findModel(cwd, host.argv, subject, flags))), at);
 }
 
 export async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
@@ -124,48 +124,4 @@ export async function run(host: Host, subjects: readonly string[], flags: Flags)
   while (!io.interrupted()) await sleep(100);
   close();
   return EXIT.ok;
-}
-
-/**
- * The part of the address that names a protocol, with its model and a bug in its code if they were asked for; undefined where the name is not a protocol's.
- * @throws TlaError (usage) for an unknown model or bug
- */
-export function protocolLink(name: string, model: string | undefined, mutant: string | undefined): string | undefined {
-  const binding = bindings.find((b) => titleOf(b) === name);
-  if (binding === undefined) return undefined;
-  const catalogue = catalogues.find(({ protocol }) => protocol === name);
-  const models = [...new Set([...binding.models, ...(catalogue?.models ?? [])].map((m) => m.name))];
-  const ids = catalogue?.mutants.map(({ id }) => id) ?? [];
-  if (mutant !== undefined && !ids.includes(mutant)) throw usageError(`${name} has no mutant ${mutant}; there are: ${ids.join(', ')}`);
-  if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;
-  const chosen = model ?? models[0] ?? '';
-  if (!models.includes(chosen)) throw usageError(`${name} has no model ${model}; there are: ${models.join(', ')}`);
-  return `#${[name, chosen, ...(mutant === undefined ? [] : [mutant])].map(encodeURIComponent).join('/')}`;
-}
-
-export function protocolNames(): readonly string[] {
-  return bindings.filter((b) => b.relation !== 'refines').map(titleOf);
-}
-
-/** The specification with its configuration and all modules that it reads, as the files are now. @throws TlaError (usage) */
-export function subjectDocument(host: Host, path: string, options: SpecOptions & Parts): string {
-  return JSON.stringify(subjectOf(findModel(host.io.cwd, host.argv, path, options)));
-}
-
-/** How the names of trace logs end. */
-const LOG = '.ndjson';
-
-function logsIn(cwd: string, folder: string): readonly string[] {
-  return readdirSync(resolve(cwd, folder))
-    .filter((name) => name.endsWith(LOG))
-    .sort()
-    .map((name) => join(folder, name));
-}
-
-/** @throws TlaError (usage) where a log cannot be read */
-function logsDocument(cwd: string, paths: readonly string[]): string {
-  const logs = paths.flatMap((path) => (isFolder(cwd, path) ? logsIn(cwd, path) : [path]));
-  const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
-  if (missing !== undefined) throw usageError(`The log ${missing} cannot be read: there is no such file`);
-  return JSON.stringify({ kind: 'logs', files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })) });
 }

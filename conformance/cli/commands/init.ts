@@ -1,7 +1,8 @@
 /** `lockstep init`: a small project that passes, to begin from; or one for a specification that is there, whose code is still to be written. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, projectFrom, writeProject } from '../../init/project.ts';
+import { projectFrom } from '../../init/from-spec.ts';
+import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from '../../init/project.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 
 interface InitFlags {
@@ -13,7 +14,6 @@ export function registerInit(program: Command, host: Host): void {
   const examples = Object.entries(EXAMPLES).map(([name, what]) => `  ${name.padEnd(18)}${what}`);
   program
     .command('init')
-    .summary('write a small project: a specification, its code, and a test that compares them')
     .description(
       [
         'Writes a small project that passes: a specification, its code, a binding that joins them, and a test with vitest.',

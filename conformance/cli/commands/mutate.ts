@@ -1,47 +1,29 @@
 /** `lockstep mutate`: bugs that are put into the code are caught by the lockstep check, and guards deleted from a specification by its own properties. */
-import { readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+
 import type { Command } from 'commander';
-import { catalogues } from '../../bindings/mutants.ts';
+import { catalogues, known } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { locate, StaleMutant } from '../../mutation/edit.ts';
-import { runMutants } from '../../mutation/run-node.ts';
+import { runDeletions } from '../../mutation/deletions-node.ts';
+import { StaleMutant } from '../../mutation/edit.ts';
+import { type MutationResult, type Request, runCatalogued, runGenerated, type Watcher } from '../../mutation/select-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import { type MutantReport, type MutationVerdict, overall } from '../../mutation/verdict.ts';
-import { bindingFileIn, isInLockstep, packageRoot } from '../../project/folder.ts';
-import type { Place } from '../../report/finding.ts';
-import { foundIn, inOrder, type Kept, type Shard } from '../../shards/index.ts';
+import { bindingFileIn, isInLockstep } from '../../project/folder.ts';
+import { foundIn, inOrder, type Kept } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
-import { counted, duration } from '../../text/numbers.ts';
-import { runDeletions } from '../mutants/deletions.ts';
-import {
-  type Deletions,
-  type GeneratedSelection,
-  type Selection,
-  type SelectionFlags,
-  select,
-  selectDeletions,
-  selectGenerated,
-  type Watcher,
-} from '../mutants/select.ts';
+import { counted } from '../../text/format.ts';
 import { readingWidth } from '../print/layout.ts';
 import { deletionsText, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
-import { steadyLine, timeLeft } from '../print/progress.ts';
+import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { positiveInteger } from '../shared/options.ts';
+import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { keepShare, shardOption, tellIdle } from '../shared/shards.ts';
 
-interface MutateFlags {
-  readonly only?: readonly string[];
-  readonly model?: string;
+interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'> {
   readonly generated?: boolean;
   readonly specification?: boolean;
-  readonly since?: string;
-  readonly workers?: number;
-  readonly shard?: Shard;
   readonly json?: boolean;
 }
 
@@ -68,7 +50,7 @@ export function registerMutate(program: Command, host: Host): void {
     .option('--since <revision>', 'with --generated or --specification: mutate only lines changed since this git revision')
     .option('--workers <n>', 'mutants to check at the same time (default: one per processor)', positiveInteger('--workers'))
     .addOption(shardOption())
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .action(async (protocol: string | undefined, flags: MutateFlags) => host.exit(await mutate(host, protocol, flags)));
@@ -88,14 +70,9 @@ const CODES: Readonly<Record<MutationVerdict, number>> = {
   incomplete: EXIT.incomplete,
 };
 
-/** What the answer is made of, where other machines may have other parts of it. */
-interface Found {
+/** The result of a run, or of one shard of it. */
+interface Found extends MutationResult {
   readonly kind: 'known' | 'generated' | 'specification';
-  readonly reports: readonly MutantReport[];
-  /** The generated mutants, and those that no model runs. */
-  readonly generated: readonly Pick<GeneratedSelection, 'all' | 'elsewhere'>[];
-  readonly guards: readonly DeletedGuard[];
-  readonly places: readonly (readonly [id: string, place: Place])[];
   readonly seconds: number;
 }
 
@@ -122,7 +99,7 @@ async function mutate(host: Host, protocol: string | undefined, flags: MutateFla
   const kind = kindOf(flags);
   // The ids of --only name Lockstep's own mutants.
   if (protocol === undefined && flags.only === undefined && !isInLockstep(host.io.cwd)) refuseDefault(host.io.cwd);
-  const found = kind === 'specification' ? await withoutGuards(host, protocol, flags) : await withBugs(host, protocol, kind, flags);
+  const found = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
   if (flags.shard !== undefined) keepShare(host, flags.shard, found);
   if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return tellIdle(host, flags.shard);
   return CODES[tell(host, found, flags)];
@@ -148,7 +125,7 @@ function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { js
   const options = { colors: io.colors, ...widths, seconds, command: shellLine(argv), json: json === true };
   if (kind === 'generated') return generatedText(verdict, reports, generated, options);
   if (kind === 'specification') return deletionsText(verdict, reports, guards, options);
-  if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, seconds, options.command))}\n`;
+  if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, options))}\n`;
   return mutationText(verdict, reports, options);
 }
 
@@ -162,157 +139,48 @@ function tell(host: Host, found: Found, style: Style): MutationVerdict {
   return verdict;
 }
 
-/** Bugs that are put into the code. */
-async function withBugs(host: Host, protocol: string | undefined, kind: Found['kind'], flags: MutateFlags): Promise<Found> {
+/** Runs the mutants, and shows the progress. */
+async function run(host: Host, kind: Found['kind'], request: Request, style: Style): Promise<Found> {
   const { io } = host;
-  let generated: readonly GeneratedSelection[] = [];
-  let selections: readonly Selection[] = kind === 'generated' ? [] : select(protocol, flags);
-  const started = performance.now();
-  const foundBy = (reports: readonly MutantReport[]): Found => {
-    return { kind, reports, generated, guards: [], places: [], seconds: (performance.now() - started) / 1000 };
-  };
+  const seconds = stopwatch();
   const abort = new AbortController();
-  const look = setInterval(() => {
-    if (io.interrupted()) abort.abort();
-  }, LOOK);
+  const poll = setInterval(() => io.interrupted() && abort.abort(), LOOK);
   const reports: MutantReport[] = [];
-  const soFar: MutantReport[] = [];
-  const speak = (): void =>
-    io.lastWords({ stdout: textOf(host, 'incomplete', foundBy(soFar), flags), stderr: '', exitCode: EXIT.incomplete });
-  speak();
-  let total = countOf(selections);
-  let now = 'they are compiled';
-  const left = timeLeft();
-  const line = steadyLine(io, () => {
-    const seconds = (performance.now() - started) / 1000;
-    if (total === 0) return [now, duration(seconds)].join(' · ');
-    const told = left(soFar.length / total, seconds);
-    return [`${soFar.length} of ${counted(total, 'mutant')}`, ...told, now, duration(seconds)].join(' · ');
-  });
+  let guards: readonly DeletedGuard[] = [];
+  let [total, activity] = [0, kind === 'specification' ? '' : 'they are compiled'];
+  const setLastWords = (): void => {
+    const soFar = { kind, reports, generated: [], guards, places: [], seconds: seconds() };
+    io.lastWords({ stdout: textOf(host, 'incomplete', soFar, style), stderr: '', exitCode: EXIT.incomplete });
+  };
+  setLastWords();
+  const noun = kind === 'specification' ? 'guard' : 'mutant';
+  const line = statusLine(io, (left) =>
+    total === 0 ? [activity] : [`${reports.length} of ${counted(total, noun)}`, ...left(reports.length / total), activity],
+  );
   const watcher: Watcher = {
     signal: abort.signal,
+    onSelected(count, selected) {
+      [total, guards] = [count, selected];
+    },
     onProgress(text) {
-      now = text;
+      activity = text;
       line.update();
     },
     onReport(report) {
-      soFar.push(report);
-      now = `${report.id} ${report.verdict}`;
+      reports.push(report);
       line.show();
-      speak();
+      setLastWords();
     },
   };
   try {
-    if (kind === 'generated') {
-      generated = await selectGenerated(protocol, flags, watcher);
-      selections = generated;
-      total = countOf(selections);
-    }
-    for (const selection of selections) reports.push(...selection.decided, ...(await run(selection, flags, watcher)));
+    const program = new URL('./mutate-process.ts', import.meta.url);
+    const runCode = kind === 'generated' ? runGenerated : runCatalogued;
+    const result = await (kind === 'specification' ? runDeletions(request, watcher) : runCode(request, program, watcher));
+    return { ...result, kind, seconds: seconds() };
   } catch (error) {
-    if (error instanceof StaleMutant || error instanceof MutationSetupError) throw usageError(error.message);
-    throw error;
+    throw error instanceof StaleMutant || error instanceof MutationSetupError ? usageError(error.message) : error;
   } finally {
-    clearInterval(look);
+    clearInterval(poll);
     line.end();
-  }
-  const places = reports.flatMap(({ id }) => {
-    const place = placeOf(selections, id);
-    return place === undefined ? [] : [[id, place] as const];
-  });
-  return { ...foundBy(reports), places };
-}
-
-function countOf(selections: readonly Selection[]): number {
-  return selections.reduce((sum, selection) => sum + selection.mutants.length, 0);
-}
-
-/** Where a mutant changes the code. */
-function placeOf(selections: readonly Selection[], id: string): Place | undefined {
-  const mutant = selections.flatMap((s) => s.all ?? s.mutants).find((m) => m.id === id);
-  if (mutant === undefined) return undefined;
-  const file = join(packageRoot(), mutant.file);
-  const text = readFileSync(file, 'utf8');
-  const before = text.slice(0, locate(mutant, mutant, text).start);
-  return { file, line: before.split('\n').length };
-}
-
-function run({ catalogue, mutants, models }: Selection, { workers }: MutateFlags, watcher: Watcher): Promise<readonly MutantReport[]> {
-  return runMutants(catalogue, {
-    root: packageRoot(),
-    program: new URL('../mutant.ts', import.meta.url),
-    models,
-    mutants,
-    signal: watcher.signal,
-    ...(workers === undefined ? {} : { workers }),
-    onProgress: (mutant, p) => watcher.onProgress(`${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`),
-    onReport: (report) => watcher.onReport(report),
-  });
-}
-
-interface Flags extends SelectionFlags {
-  readonly since?: string;
-  readonly json?: boolean;
-  readonly workers?: number;
-}
-
-/** @returns what came of it */
-export async function mutateSpecification(host: Host, protocol: string | undefined, flags: Flags): Promise<MutationVerdict> {
-  return tell(host, await withoutGuards(host, protocol, flags), flags);
-}
-
-/** Guards that are deleted from specifications. */
-async function withoutGuards(host: Host, protocol: string | undefined, flags: Flags): Promise<Found> {
-  const { io } = host;
-  const started = performance.now();
-  const seconds = (): number => (performance.now() - started) / 1000;
-  const selections = await selected(protocol, flags);
-  const guards = selections.flatMap((selection) => selection.guards);
-  const places = guards.map(({ id, file, line }) => [id, { file, line }] as const);
-  const foundBy = (reports: readonly MutantReport[]): Found => ({
-    kind: 'specification',
-    reports,
-    generated: [],
-    guards,
-    places,
-    seconds: seconds(),
-  });
-  const soFar: MutantReport[] = [];
-  const speak = (): void =>
-    io.lastWords({ stdout: textOf(host, 'incomplete', foundBy(soFar), flags), stderr: '', exitCode: EXIT.incomplete });
-  speak();
-  let now = '';
-  const left = timeLeft();
-  const line = steadyLine(io, () => {
-    const told = left(soFar.length / guards.length, seconds());
-    return [`${soFar.length} of ${counted(guards.length, 'guard')}`, ...told, now, duration(seconds())].join(' · ');
-  });
-  try {
-    return foundBy(
-      await runDeletions(selections, {
-        workers: flags.workers ?? availableParallelism(),
-        model: flags.model,
-        interrupted: () => io.interrupted(),
-        onProgress(what, states) {
-          now = `${what}: ${counted(states, 'state')}`;
-          line.update();
-        },
-        onReport(report) {
-          soFar.push(report);
-          speak();
-        },
-      }),
-    );
-  } finally {
-    line.end();
-  }
-}
-
-async function selected(protocol: string | undefined, flags: Flags): Promise<readonly Deletions[]> {
-  try {
-    return await selectDeletions(protocol, flags);
-  } catch (error) {
-    if (error instanceof MutationSetupError) throw usageError(error.message);
-    throw error;
   }
 }

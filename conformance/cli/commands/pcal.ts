@@ -1,35 +1,17 @@
 /** `lockstep pcal`: translates PlusCal algorithms as pcal.trans does, into the files that they stand in. */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { TlaError, usageError } from '../../checker/common/errors.ts';
-import {
-  type AlgorithmWarning,
-  algorithmWarnings,
-  configurationOf,
-  type Translation,
-  translatePlusCal,
-  warningText,
-} from '../../checker/internal.ts';
-import { moduleReader } from '../../engines/embedded/load.ts';
-import { isFile, reason, writeWhole } from '../../engines/files.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { warningText } from '../../checker/internal.ts';
+import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../project/pluscal.ts';
 import { shellLine } from '../../text/escape.ts';
 import { EXIT, type Host } from '../shared/host.ts';
+import { jsonOption } from '../shared/options.ts';
 
 interface PcalFlags {
   readonly check?: boolean;
   readonly json?: boolean;
   /** The others have the names of the Java translator. */
   readonly [option: string]: string | boolean | undefined;
-}
-
-/** What is to be written of one file. */
-interface Work {
-  readonly path: string;
-  readonly before: string;
-  readonly translation: Translation;
-  readonly warnings: readonly AlgorithmWarning[];
-  readonly config: { readonly path: string; readonly before: string | undefined; readonly text: string } | undefined;
 }
 
 /** Options of the Java translator that take a value. */
@@ -58,7 +40,7 @@ export function registerPcal(program: Command, host: Host): void {
     .option('--nocfg', 'leave FILE.cfg as it is')
     .option('--noold', 'keep no FILE.old')
     .option('--check', `write nothing; exit with ${EXIT.divergence} if a translation does not match its algorithm`)
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .allowUnknownOption()
     .addHelpText('after', ['', 'Example:', '  lockstep pcal Spec.tla && lockstep check Spec.tla'].join('\n'))
     .action((words: readonly string[], flags: PcalFlags) => host.exit(pcal(host, words, flags)));
@@ -70,8 +52,8 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
   const { files, options } = sorted(words);
   const all = [...optionsOf(flags), ...options];
   // A mistake in one file leaves all of them as they were.
-  const works = files.map((file) => translated(io.cwd, file, all));
-  if (!check) for (const work of works) write(io.cwd, work);
+  const works = files.map((file) => translateFile(io.cwd, file, all));
+  if (!check) for (const work of works) writeTranslation(io.cwd, work);
   const isStale = check && works.some(isChanged);
   const say = json ? io.err : io.out;
   for (const work of works) {
@@ -115,52 +97,7 @@ function optionsOf({ check: _check, json: _json, doneDisjunct, ...others }: Pcal
   ];
 }
 
-function translated(cwd: string, file: string, options: readonly string[]): Work {
-  const path = file.toLowerCase().endsWith('.tla') ? file : `${file}.tla`;
-  const before = read(cwd, path);
-  const translation = translateOrRefuse(path, before, options);
-  const warnings = algorithmWarnings({ path, text: translation.text }, moduleReader(cwd, []));
-  const configPath = path.replace(/\.tla$/i, '.cfg');
-  const configBefore = isFile(cwd, configPath) ? read(cwd, configPath) : undefined;
-  const config = { path: configPath, before: configBefore, text: configurationOf(translation, configBefore) };
-  return { path, before, translation, warnings, config: translation.options.nocfg ? undefined : config };
-}
-
-/** Input that cannot be translated is wrong usage, for the exit code. @throws TlaError `usage` */
-function translateOrRefuse(path: string, text: string, options: readonly string[]): Translation {
-  try {
-    return translatePlusCal({ path, text }, options);
-  } catch (error) {
-    throw error instanceof TlaError
-      ? new TlaError('usage', error.loc === undefined ? `${path}: ${error.message}` : error.message, error.loc)
-      : error;
-  }
-}
-
-/** What is written again has to be read without loss. */
-function read(cwd: string, path: string): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(readFileSync(resolve(cwd, path)));
-  } catch (error) {
-    const why = error instanceof TypeError ? 'it is not UTF-8' : reason(error);
-    throw usageError(`The file ${path} cannot be read: ${why}`);
-  }
-}
-
-function isChanged({ before, translation }: Work): boolean {
-  return translation.text !== before;
-}
-
-function write(cwd: string, work: Work): void {
-  const { path, before, translation, config } = work;
-  if (isChanged(work)) {
-    if (!translation.options.noold) writeWhole(cwd, path.replace(/\.tla$/i, '.old'), before);
-    writeWhole(cwd, path, translation.text);
-  }
-  if (config !== undefined && config.text !== config.before) writeWhole(cwd, config.path, config.text);
-}
-
-function workText(work: Work, isCheck: boolean): string {
+function workText(work: TranslatedFile, isCheck: boolean): string {
   const { path, translation, config } = work;
   const changed = isCheck ? 'the translation does not match the algorithm' : 'translated';
   const labels = translation.labels.map(({ label, at }) => `  label ${label} was added at line ${at.line}, column ${at.col}\n`);

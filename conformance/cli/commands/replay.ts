@@ -10,11 +10,10 @@ import { ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
 import { anySeed } from '../../engines/random.ts';
 import { titleOf } from '../../lockstep/binding.ts';
 import { type Generating, generateTraces, RUNS, STEPS } from '../../replay/generate-node.ts';
-import { duration } from '../../text/numbers.ts';
 import { engineFailed } from '../print/check.ts';
-import { steadyLine } from '../print/progress.ts';
-import { EXIT, type Host, type Io } from '../shared/host.ts';
-import { positiveInteger } from '../shared/options.ts';
+import { statusLine } from '../print/progress.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { type ConformFlags, conform, defaultArgument } from './conform.ts';
@@ -64,7 +63,7 @@ export function registerReplay(program: Command, host: Host): void {
     .option('--workers <n>', 'traces to replay at the same time (default: one per processor)', positiveInteger('--workers'))
     .option('--coverage', 'print how often each guard of the specification was true and false')
     .option('--verbose', 'also print the bounds of each model, and how often each action was taken')
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .addHelpText('after', HELP)
@@ -88,16 +87,17 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
   const chosen = seed ?? anySeed();
   const repeating = seed === undefined && engine !== 'apalache' ? { ...host, argv: [...host.argv, '--seed', String(chosen)] } : host;
   try {
-    const { remove, ...found } = await generateTraces(
-      await catalogueFor(argument, io.cwd),
-      io.cwd,
-      { ...flags, seed: chosen },
-      {
-        showing: (text, work) => showing(io, text, work),
-        warn: (text) => io.err(`Warning: ${text}\n`),
-        interrupted: () => io.interrupted(),
+    const catalogue = await catalogueFor(argument, io.cwd);
+    const options = { ...flags, seed: chosen };
+    const { remove, ...found } = await generateTraces(catalogue, io.cwd, options, {
+      showing(text, work) {
+        const line = statusLine(io, () => [text]);
+        line.show();
+        return work().finally(line.end);
       },
-    );
+      warn: (text) => io.err(`Warning: ${text}\n`),
+      interrupted: () => io.interrupted(),
+    });
     let code: number | undefined;
     try {
       code = await conform(repeating, argument, { ...common, ...found });
@@ -124,15 +124,4 @@ function bindingIn(cwd: string, [first, ...others]: readonly string[], generates
   if (exists || /[./\\]/.test(first)) return undefined;
   const protocols = [...new Set(bindings.map((b) => b.protocol))].join(', ');
   throw usageError(`${first} is neither a file or folder of traces nor one of the protocols: ${protocols}, all`);
-}
-
-export async function showing<T>(io: Io, text: string, work: () => Promise<T>): Promise<T> {
-  const started = performance.now();
-  const line = steadyLine(io, () => `${text} · ${duration((performance.now() - started) / 1000)}`);
-  line.show();
-  try {
-    return await work();
-  } finally {
-    line.end();
-  }
 }

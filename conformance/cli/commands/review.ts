@@ -1,39 +1,21 @@
 /** `lockstep review`: what a change does to the protocols, before it is merged. */
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { known } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { writeWhole } from '../../engines/files.ts';
-import { workInThreads } from '../../engines/threads.ts';
-import { titleOf } from '../../lockstep/binding.ts';
+import { protocolNames } from '../../explorer/open/subjects-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
-import { BINDING_FILES } from '../../project/folder.ts';
 import { colorsFor } from '../../report/colors.ts';
-import { emptyReview, type ModelJob, type ModelReview } from '../../review/model-node.ts';
-import { slipsOf } from '../../review/mutants-node.ts';
-import { type Apart, apartOf, type Side } from '../../review/places-node.ts';
-import { isCode, type Plan, planned } from '../../review/plan-node.ts';
-import { Repository } from '../../review/versions-node.ts';
+import { type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../review/run-node.ts';
 import { shellLine } from '../../text/escape.ts';
-import { counted, duration } from '../../text/numbers.ts';
-import { steadyLine } from '../print/progress.ts';
-import {
-  KINDS,
-  type Review,
-  type ReviewVerdict,
-  reviewDocument,
-  reviewMarkdown,
-  reviewReport,
-  reviewText,
-  verdictOf,
-} from '../print/review.ts';
-import { EXIT, type Host } from '../shared/host.ts';
-import { naturalNumber, positiveInteger } from '../shared/options.ts';
+import { counted, duration } from '../../text/format.ts';
+import { type SteadyLine, steadyLine, stopwatch } from '../print/progress.ts';
+import { KINDS, reviewDocument, reviewMarkdown, reviewReport, reviewText } from '../print/review.ts';
+import { EXIT, type Host, type Io } from '../shared/host.ts';
+import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
-import { protocolNames } from './explore.ts';
 
 interface ReviewFlags {
   readonly binding?: string;
@@ -76,7 +58,7 @@ export function registerReview(program: Command, host: Host): void {
       naturalNumber('--slips'),
       SLIPS,
     )
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .option('--markdown <file>', 'also write the review to this file, as a comment for a pull request')
     .option(
       '--explorer <address>',
@@ -88,117 +70,6 @@ export function registerReview(program: Command, host: Host): void {
     .action(async (change: string | undefined, flags: ReviewFlags) => host.exit(await review(host, change, flags)));
 }
 
-const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
-
-/** The module that exports the bindings, from the root of the repository. @throws TlaError `usage` */
-function entryOf(repository: Repository, cwd: string, given: string | undefined): string {
-  const found = given ?? BINDINGS.find((name) => existsSync(join(cwd, name)));
-  if (found === undefined || !existsSync(join(cwd, found)))
-    throw usageError(
-      `${given === undefined ? `There is no ${BINDING_FILES.join(', ')} here` : `There is no file ${given}`}: name the module that exports bindings with --binding`,
-    );
-  return repository.fromRoot(found.replaceAll('\\', '/'));
-}
-
-async function review(host: Host, change: string | undefined, flags: ReviewFlags): Promise<number> {
-  const { io } = host;
-  const started = performance.now();
-  const repository = new Repository(io.cwd);
-  const range = repository.range(change);
-  const entry = entryOf(repository, io.cwd, flags.binding);
-  const folder = mkdtempSync(join(tmpdir(), 'lockstep-review-'));
-  try {
-    const plan = await planned(repository, {
-      entry,
-      range,
-      folder,
-      model: flags.model,
-      maxStates: flags.maxStates,
-      until: Date.now() + flags.seconds * 1000,
-      explored: protocolNames(),
-    });
-    const models = await performed(host, plan.jobs, flags);
-    const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
-    const found: Review = {
-      names: range.names,
-      models: [...models, ...uncompared(plan, flags.model)],
-      counterparts: plan.counterparts.map((one) => ({ ...one, code: here(one.code), specification: here(one.specification) })),
-      besides: plan.besides.map((file) => repository.fromHere(file)),
-      ...(await noticed(host, repository, plan, models, folder, flags)),
-      apart: apartIn(plan, models),
-      notes: plan.notes,
-      command: shellLine(host.argv),
-      explorer: flags.explorer,
-      seconds: (performance.now() - started) / 1000,
-    };
-    io.out(flags.json === true ? `${JSON.stringify(reviewDocument(found))}\n` : reviewText(found, colorsFor(io.colors)));
-    host.report(reviewReport(found, flags.exitCode === true));
-    if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
-    return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
-  } catch (error) {
-    if (error instanceof MutationSetupError) throw usageError(error.message);
-    throw error;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-/** Changed bindings without a model to run, so that the review does not call them unchanged. A named model that runs is all that was asked for. */
-function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
-  if (model !== undefined && jobs.length > 0) return [];
-  const unread = `changed, but without ${model === undefined ? 'a default model' : `the model ${model}`}`;
-  return leftOut.map((binding) => ({ ...emptyReview(binding, binding), unread }));
-}
-
-function apartIn({ after, constants, counterparts }: Plan, models: readonly ModelReview[]): readonly Apart[] {
-  return after.bindings.flatMap(({ binding }) => {
-    const own = models.filter((model) => model.binding === titleOf(binding));
-    if (own.length === 0 || binding.relation === 'refines') return [];
-    return apartOf(binding, constants.get(titleOf(binding)) ?? new Set(), after.loaded.home, own, counterparts);
-  });
-}
-
-/** Tries slips in the changed lines, unless the code is wrong as it is: then each of them would seem to be noticed. */
-async function noticed(
-  { io }: Host,
-  repository: Repository,
-  { after, isChanged }: Plan,
-  models: readonly ModelReview[],
-  folder: string,
-  { slips: seconds, workers = availableParallelism() }: ReviewFlags,
-): Promise<Pick<Review, 'slips' | 'moreSlips'>> {
-  if (seconds === 0 || models.some((model) => model.refuted > 0)) return { slips: [], moreSlips: 0 };
-  const bindings = new Map<string, string[]>();
-  for (const { binding, name } of models) bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
-  let now = '';
-  const line = steadyLine(io, () => `small slips in the changed lines · ${now}`);
-  try {
-    const found = await slipsOf({
-      version: after,
-      packages: repository.root,
-      folder,
-      isChanged,
-      isCode: (file) => isCode(after, file),
-      bindings,
-      known: new Map(
-        Object.values(known)
-          .flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving])
-          .map(({ id, reason }) => [id, reason]),
-      ),
-      workers,
-      seconds,
-      interrupted: () => io.interrupted(),
-      onProgress(text) {
-        now = text;
-        line.update();
-      },
-    });
-    return { slips: found.slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })), moreSlips: found.others };
-  } finally {
-    line.end();
-  }
-}
-
 const CODES: Readonly<Record<ReviewVerdict, number>> = {
   unchanged: EXIT.ok,
   changed: EXIT.divergence,
@@ -207,38 +78,62 @@ const CODES: Readonly<Record<ReviewVerdict, number>> = {
   incomplete: EXIT.incomplete,
 };
 
-async function performed({ io }: Host, jobs: readonly ModelJob[], { workers }: ReviewFlags): Promise<readonly ModelReview[]> {
-  const started = performance.now();
-  let [done, now] = [0, ''];
-  const told = new Set<string>();
-  const line = steadyLine(io, () =>
-    [`${done} of ${counted(jobs.length, 'model')}`, now, duration((performance.now() - started) / 1000)]
-      .filter((x) => x !== '')
-      .join(' · '),
-  );
-  try {
-    const found = await workInThreads<ModelJob, number, ModelReview>(jobs, {
-      module: new URL('../../review/model-node.ts', import.meta.url),
-      size: workers ?? availableParallelism(),
-      interrupted: () => io.interrupted(),
-      hear(states, job) {
-        now = `${jobs[job]?.binding}/${jobs[job]?.model} ${counted(states, 'state')}`;
-        line.update();
-      },
-      heed({ name, changes }) {
-        done += 1;
-        // The first model that shows a change says so at once: the others may take a while.
-        for (const { action, kind } of changes) {
-          if (told.has(`${action} ${kind}`)) continue;
-          told.add(`${action} ${kind}`);
-          line.clear();
-          io.err(`${name}: ${action} ${KINDS[kind]}\n`);
-        }
-        line.update();
-      },
-    });
-    return found.flatMap((model) => model ?? []);
-  } finally {
-    line.end();
-  }
+async function review(host: Host, change: string | undefined, flags: ReviewFlags): Promise<number> {
+  const { io } = host;
+  const { binding, model, maxStates, seconds, slips: slipSeconds, workers = availableParallelism() } = flags;
+  const elapsed = stopwatch();
+  const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving]);
+  const own = { explored: protocolNames(), known: new Map(listed.map(({ id, reason }) => [id, reason])) };
+  const request = { cwd: io.cwd, change, binding, model, maxStates, seconds, slipSeconds, workers, ...own };
+  const { watcher, end } = progressOf(io);
+  const result = await runReview(request, watcher)
+    .catch((error: unknown) => {
+      throw error instanceof MutationSetupError ? usageError(error.message) : error;
+    })
+    .finally(end);
+  const found: Review = { ...result, command: shellLine(host.argv), explorer: flags.explorer, seconds: elapsed() };
+  io.out(flags.json === true ? `${JSON.stringify(reviewDocument(found))}\n` : reviewText(found, colorsFor(io.colors)));
+  host.report(reviewReport(found, flags.exitCode === true));
+  if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
+  return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
+}
+
+/** Shows the progress of a review on stderr. */
+function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
+  const seconds = stopwatch();
+  const announced = new Set<string>();
+  let [done, total, activity] = [0, 0, ''];
+  let slipModel: string | undefined;
+  let line: SteadyLine | undefined;
+  const text = (): string =>
+    slipModel === undefined
+      ? [`${done} of ${counted(total, 'model')}`, activity, duration(seconds())].filter((part) => part !== '').join(' · ')
+      : `small slips in the changed lines · ${slipModel}`;
+  const watcher: ReviewWatcher = {
+    onPlanned(models) {
+      total = models;
+      line = steadyLine(io, text);
+    },
+    onModelProgress(name, states) {
+      activity = `${name} ${counted(states, 'state')}`;
+      line?.update();
+    },
+    onModel({ name, changes }) {
+      done += 1;
+      // Each change is announced at once, because the other models may take a while.
+      for (const { action, kind } of changes) {
+        if (announced.has(`${action} ${kind}`)) continue;
+        announced.add(`${action} ${kind}`);
+        line?.clear();
+        io.err(`${name}: ${action} ${KINDS[kind]}\n`);
+      }
+      line?.update();
+    },
+    onSlipProgress(model) {
+      slipModel = model;
+      line?.update();
+    },
+    interrupted: () => io.interrupted(),
+  };
+  return { watcher, end: () => line?.end() };
 }

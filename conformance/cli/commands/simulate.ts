@@ -6,18 +6,28 @@ import type { Command } from 'commander';
 import { EPISODES, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { workInThreads } from '../../engines/threads.ts';
 import { isUserProject } from '../../project/folder.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { type Finding, problemFinding, type Report, seeText } from '../../report/finding.ts';
-import { foundIn, type Kept, type Shard, shareOf } from '../../shards/index.ts';
-import { added, emptyTally, type Failure, minimized, type RunOptions, type Tally } from '../../simulation/index.ts';
-import { type Job, type LogOptions, simulateLogged } from '../../simulation/logs-node.ts';
+import { foundIn, type Kept, type Shard } from '../../shards/index.ts';
+import { emptyTally, type RunOptions, type Tally } from '../../simulation/index.ts';
+import {
+  addTally,
+  jobsOf,
+  type LogOptions,
+  mergeResults,
+  type SimulationResult,
+  type SimulationVerdict,
+  type Story,
+  simulateAll,
+  storyOf,
+  verdictOf,
+} from '../../simulation/seeds-node.ts';
 import { shellLine } from '../../text/escape.ts';
-import { counted, duration, grouped } from '../../text/numbers.ts';
-import { steadyLine, timeLeft } from '../print/progress.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { naturalNumber, positiveInteger } from '../shared/options.ts';
+import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, shardOption, tellIdle } from '../shared/shards.ts';
@@ -41,12 +51,6 @@ const SEEDS = 100;
 const STEPS = 1000;
 /** One seed of so many is held against the specification: that takes about as long as to simulate it. */
 const VALIDATE = 10;
-/** Seeds that a thread simulates before it says how it went. */
-const SHARE = 5;
-/** So much is told of what happened before a run failed. */
-const ACCOUNT = 40;
-/** Where the logs of a run are written that is to be shown. */
-const LOGS = 'failed-run';
 /** More of either only makes a run slower. */
 const MAX_NODES = 9;
 const MAX_GROUPS = 10;
@@ -84,7 +88,7 @@ export function registerSimulate(program: Command, host: Host): void {
     .option('--minimize', 'look for a smaller run with the same failure')
     .option('--workers <n>', 'seeds to simulate at the same time (default: one per processor)', positiveInteger('--workers'))
     .addOption(shardOption())
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .addOption(reporterOption())
     .action(async (protocol: string, flags: Flags) => host.exit(await run(host, protocol, flags)));
 }
@@ -105,7 +109,7 @@ function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Fl
   return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({ protocol, seed: seed ?? 1, steps, nodes, groups, without }));
 }
 
-async function run(host: Host, argument: string, flags: Flags): Promise<number> {
+export async function run(host: Host, argument: string, flags: Flags): Promise<number> {
   const { io } = host;
   const firsts = optionsOf(argument, flags);
   if (argument === 'all' && isUserProject(io.cwd))
@@ -114,35 +118,22 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);
   const total = jobs.reduce((sum, job) => sum + job.seeds, 0);
-  const started = performance.now();
+  const seconds = stopwatch();
   const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
   const resultOf = (complete: boolean, story?: Story): SimulationResult => {
     const all = [...tallies.values()];
-    const seconds = (performance.now() - started) / 1000;
-    return { verdict: verdictOf(all, complete), tallies: all, complete, seconds, command: shellLine(host.argv), story };
+    return { verdict: verdictOf(all, complete), tallies: all, complete, seconds: seconds(), command: shellLine(host.argv), story };
   };
-  const left = timeLeft();
-  const line = steadyLine(io, () => {
-    const sum = (f: (tally: Tally) => number): number => [...tallies.values()].reduce((n, tally) => n + f(tally), 0);
-    const [done, seconds] = [sum((t) => t.seeds), (performance.now() - started) / 1000];
-    const counts = [`${done} of ${counted(total, 'seed')}`, ...left(done / total, seconds)];
-    return [
-      ...counts,
-      counted(
-        sum((t) => t.steps),
-        'step',
-      ),
-      duration(seconds),
-    ].join(' · ');
+  const line = statusLine(io, (left) => {
+    const [done, steps] = [sumOf([...tallies.values()], (t) => t.seeds), sumOf([...tallies.values()], (t) => t.steps)];
+    return [`${done} of ${counted(total, 'seed')}`, ...left(done / total), counted(steps, 'step')];
   });
-  const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), {
-    heard(tally) {
-      tallies.set(tally.protocol, added(tallies.get(tally.protocol) ?? emptyTally(tally.protocol), tally));
-      line.show();
-      io.lastWords({ stdout: textOf(host, resultOf(false), flags), stderr: '', exitCode: EXIT.incomplete });
-    },
-    interrupted: () => io.interrupted(),
-  }).finally(() => line.end());
+  const onTally = (tally: Tally): void => {
+    addTally(tallies, tally);
+    line.show();
+    io.lastWords({ stdout: textOf(host, resultOf(false), flags), stderr: '', exitCode: EXIT.incomplete });
+  };
+  const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), onTally, () => io.interrupted()).finally(line.end);
   const result = resultOf(complete, await storyOf(firsts, [...tallies.values()], flags.minimize === true));
   if (flags.shard !== undefined) keepShare(host, flags.shard, result);
   return flags.shard !== undefined && total === 0 ? tellIdle(host, flags.shard) : tell(host, result, flags);
@@ -160,115 +151,12 @@ function tell(host: Host, result: SimulationResult, flags: { readonly json?: boo
 
 /** The shares of several machines as one run. */
 export function mergeSimulation(host: Host, shares: readonly [Kept, ...Kept[]], flags: { readonly json?: boolean }): number {
-  const found = foundIn<SimulationResult>(shares);
-  const tallies = new Map<string, Tally>();
-  for (const tally of found.flatMap((one) => one.tallies))
-    tallies.set(tally.protocol, added(tallies.get(tally.protocol) ?? emptyTally(tally.protocol), tally));
-  const [all, complete] = [[...tallies.values()], found.every((one) => one.complete)];
-  const stories = found.flatMap(({ story }) => story ?? []);
-  const story = stories.find(({ failure }) => failure.kind === 'safety') ?? stories[0];
-  const seconds = Math.max(...found.map((one) => one.seconds));
-  return tell(host, { verdict: verdictOf(all, complete), tallies: all, complete, seconds, command: shellLine(host.argv), story }, flags);
-}
-
-/** Shares of seeds, all protocols in turn. */
-function jobsOf(firsts: readonly RunOptions[], seeds: number, logs: LogOptions, shard: Shard | undefined): readonly Job[] {
-  const all = Array.from({ length: Math.ceil(seeds / SHARE) }, (_, n) => n * SHARE);
-  const shares = shareOf(all, shard);
-  if (shares.length === 0)
-    throw usageError(`${counted(seeds, 'seed')} are too few for ${shard?.count} machines: each needs at least ${SHARE}`);
-  return shares.flatMap((from) =>
-    firsts.map((options) => ({ options: { ...options, seed: options.seed + from }, seeds: Math.min(SHARE, seeds - from), logs })),
-  );
-}
-
-/** Runs the first seed that failed once more, and listens to what happens. */
-async function storyOf(firsts: readonly RunOptions[], tallies: readonly Tally[], smaller: boolean): Promise<Story | undefined> {
-  const failures = tallies.flatMap(({ protocol, failures: own }) => own.map((failure) => ({ protocol, failure })));
-  const { protocol, failure } = failures.find((f) => f.failure.kind === 'safety') ?? failures[0] ?? {};
-  const first = firsts.find((o) => o.protocol === protocol);
-  if (first === undefined || failure === undefined) return undefined;
-  const logs: LogOptions = { validate: failure.kind === 'divergence' ? 1 : 0 };
-  const failed = { ...first, seed: failure.seed };
-  const options = smaller ? await minimized(failed, (tried) => simulateLogged(tried, logs)) : failed;
-  const said: string[] = [];
-  const say = (text: string): void => {
-    said.push(text);
-    if (said.length > 2 * ACCOUNT) said.splice(0, ACCOUNT);
-  };
-  const { violation, steps } = await simulateLogged({ ...options, say }, logs);
-  const command = commandOf(options, logs);
-  // The explorer shows a run by its logs.
-  const explorer = `${command} --trace ${LOGS}; ${shellLine(['explore', `${LOGS}/${options.protocol}-${options.seed}`, '--open'])}`;
-  return { failure: { ...failure, steps, ...violation }, command, explorer, account: said.slice(-ACCOUNT) };
-}
-
-function commandOf({ protocol, seed, steps, nodes, groups, without = [] }: RunOptions, { validate }: LogOptions): string {
-  const numbers = { seed, steps, nodes, groups, validate };
-  const words = Object.entries(numbers).flatMap(([name, n]) => [`--${name}`, String(n)]);
-  return shellLine(['simulate', protocol, ...words, ...(without.length === 0 ? [] : ['--without', without.join(',')])]);
-}
-
-export interface Listener {
-  /** A job is done. */
-  heard(tally: Tally): void;
-  interrupted(): boolean;
-}
-
-/** Does the jobs, `workers` at a time. @returns false where the user stopped that before the end @throws what a thread has thrown */
-export async function simulateAll(jobs: readonly Job[], workers: number, listener: Listener): Promise<boolean> {
-  const tallies = await workInThreads<Job, never, Tally>(jobs, {
-    module: new URL('../../simulation/logs-node.ts', import.meta.url),
-    size: workers,
-    heed: (tally) => listener.heard(tally),
-    interrupted: () => listener.interrupted(),
-    endsAtOnce: true,
-  });
-  return tallies.every((tally) => tally !== undefined);
-}
-
-export type SimulationVerdict = 'ok' | 'safety' | 'divergent' | 'liveness' | 'incomplete';
-
-/** The run that failed first, told in full. */
-export interface Story {
-  readonly failure: Failure;
-  /** The command that repeats it. */
-  readonly command: string;
-  /** The commands that show it in the explorer. */
-  readonly explorer?: string;
-  /** The last things that happened before it failed. */
-  readonly account: readonly string[];
-}
-
-export interface SimulationResult {
-  readonly verdict: SimulationVerdict;
-  readonly tallies: readonly Tally[];
-  /** Was every seed simulated that was asked for? */
-  readonly complete: boolean;
-  readonly seconds: number;
-  readonly command: string;
-  readonly story: Story | undefined;
-}
-
-/** A safety property counts before all else, and a run that shows nothing is no pass. */
-export function verdictOf(tallies: readonly Tally[], complete: boolean): SimulationVerdict {
-  const failures = tallies.flatMap((t) => t.failures);
-  if (failures.some((f) => f.kind === 'safety')) return 'safety';
-  if (failures.some((f) => f.kind === 'divergence')) return 'divergent';
-  if (failures.length > 0) return 'liveness';
-  const isIdle = tallies.some((t) => t.seeds === 0 || t.seeds === t.idle.length);
-  return complete && tallies.length > 0 && !isIdle ? 'ok' : 'incomplete';
+  return tell(host, mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)), flags);
 }
 
 export function simulationDocument({ verdict, tallies, complete, seconds, command, story }: SimulationResult): unknown {
   const protocols = tallies.map(({ time, ...t }) => ({ ...t, time: Math.round(time) / 1000 }));
-  return { verdict, complete, protocols, seconds: Math.round(seconds * 1000) / 1000, command, failure: story ?? null };
-}
-
-function table(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const cell = (text: string, column: number): string => (column === 0 ? text.padEnd(widths[0] ?? 0) : text.padStart(widths[column] ?? 0));
-  return rows.map((row) => row.map(cell).join('  ').trimEnd());
+  return { verdict, complete, protocols, seconds: roundSeconds(seconds), command, failure: story ?? null };
 }
 
 /** Tables of what was simulated and of what went wrong in it, the first failure, and one line that says what was shown. */
@@ -280,6 +168,7 @@ export function simulationText(result: SimulationResult, withColors: boolean): s
     name,
     ...tallies.map((t) => (typeof value(t) === 'number' ? grouped(Number(value(t))) : String(value(t)))),
   ];
+  const table = (rows: readonly (readonly string[])[]): readonly string[] => alignColumns(rows, (column) => column > 0);
   const runs = table([
     head,
     row('seeds', (t) => t.seeds),
@@ -297,13 +186,8 @@ export function simulationText(result: SimulationResult, withColors: boolean): s
   const kinds = [...new Set(tallies.flatMap((t) => Object.keys(t.faults)))].sort();
   const faults = table([['faults', ...tallies.map((t) => t.protocol)], ...kinds.map((kind) => row(kind, (t) => t.faults[kind] ?? 0))]);
   const bold = ([first = '', ...others]: readonly string[]): readonly string[] => [colors.bold(first), ...others];
-  const parts = [
-    bold(runs),
-    bold(faults),
-    ...(story === undefined ? [] : [storyText(story, withColors)]),
-    [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`],
-  ];
-  return `${parts.map((part) => part.join('\n')).join('\n\n')}\n`;
+  const failure = story === undefined ? [] : storyText(story, withColors);
+  return joinBlocks([bold(runs), bold(faults), failure, [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`]]);
 }
 
 function storyText({ failure, command, explorer, account }: Story, withColors: boolean): readonly string[] {
@@ -318,15 +202,9 @@ function storyText({ failure, command, explorer, account }: Story, withColors: b
 }
 
 export function claim({ verdict, tallies, complete }: SimulationResult): string {
-  const sum = (f: (t: Tally) => number): number => tallies.reduce((n, t) => n + f(t), 0);
-  const bounds = `${counted(
-    sum((t) => t.steps),
-    'step',
-  )} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(
-    sum((t) => t.seeds),
-    'seed',
-  )}`;
-  const validated = sum((t) => t.validated);
+  const [steps, seeds] = [sumOf(tallies, (t) => t.steps), sumOf(tallies, (t) => t.seeds)];
+  const [validated, failed] = [sumOf(tallies, (t) => t.validated), sumOf(tallies, (t) => t.failures.length)];
+  const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;
   switch (verdict) {
     case 'ok':
       return validated === 0
@@ -335,10 +213,7 @@ export function claim({ verdict, tallies, complete }: SimulationResult): string 
     case 'safety':
     case 'divergent':
     case 'liveness':
-      return `Not shown: ${counted(
-        sum((t) => t.failures.length),
-        'seed',
-      )} failed, in ${bounds}.`;
+      return `Not shown: ${counted(failed, 'seed')} failed, in ${bounds}.`;
     case 'incomplete':
       return complete
         ? `Not shown: a protocol elected no leader, answered no client, or had no fault, in ${bounds}.`

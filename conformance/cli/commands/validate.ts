@@ -1,42 +1,20 @@
 /** `lockstep validate`: the logs of running servers are a behaviour of the specification. */
 
 import { availableParallelism } from 'node:os';
-import { join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { foreignFormats, traceSpecifications } from '../../bindings/traces.ts';
-import { usageError } from '../../checker/common/errors.ts';
-import { loadModule } from '../../checker/index.ts';
-import { workInThreads } from '../../engines/threads.ts';
-import { packageRoot } from '../../project/folder.ts';
-import { findSpec } from '../../project/spec-files.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
-import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
+import { type Finding, NO_EXHIBITS, type Place, parsePlace, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { oneLine, shellLine } from '../../text/escape.ts';
-import { counted, duration, grouped } from '../../text/numbers.ts';
-import {
-  findLogs,
-  type GroupJob,
-  type GroupReport,
-  isEmpty,
-  openForeign,
-  openLog,
-  skippedFiles,
-  validateGroup,
-} from '../../validate/files-node.ts';
-import { foreignConstants, processesIn } from '../../validate/foreign.ts';
-import { commonHeader } from '../../validate/log.ts';
+import { counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+import { type GroupReport, type LogsRequest, type LogsResult, validateLogs } from '../../validate/files-node.ts';
 import type { Unexplained, ValidationResult } from '../../validate/result.ts';
-import { Specification } from '../../validate/specification.ts';
-import { type SteadyLine, steadyLine } from '../print/progress.ts';
-import { EXIT, type Host, type Io } from '../shared/host.ts';
-import { appended, threadCount } from '../shared/options.ts';
+import { statusLine, stopwatch } from '../print/progress.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { jsonOption, libraryOption, threadCount } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
-interface ValidateFlags {
-  readonly from?: string;
-  readonly spec?: string;
-  readonly config?: string;
-  readonly library: readonly string[];
+interface ValidateFlags extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library'> {
   readonly workers?: number;
   readonly json?: boolean;
 }
@@ -54,13 +32,13 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option('--spec <file>', 'your own specification (default: that of the protocol named in the logs)')
     .option('--config <file>', 'its configuration (default: SPEC.cfg beside it)')
-    .option('--library <dir>', 'another folder to search for modules; repeatable', appended, [])
+    .addOption(libraryOption())
     .option(
       '--workers <n>',
       'number of threads, which share the groups of the cluster (default: one per processor)',
       threadCount('--workers'),
     )
-    .option('--json', 'print one JSON document on stdout, and everything else on stderr')
+    .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .action(async (logs: readonly string[], flags: ValidateFlags) => host.exit(await validate(host, logs, flags)));
@@ -72,177 +50,41 @@ const CODES: Readonly<Record<ValidationResult['verdict'], number>> = {
   incomplete: EXIT.incomplete,
 };
 
-async function validate(host: Host, paths: readonly string[], flags: ValidateFlags): Promise<number> {
-  const { io } = host;
-  const started = performance.now();
-  const logs = findLogs(io.cwd, paths);
-  const empty = logs.find((path) => isEmpty(io.cwd, path));
-  if (empty !== undefined) return answer(host, flags, nothingIn(empty, flags, host));
-  if (flags.from !== undefined) return validateForeign(host, logs, flags.from, flags);
-  const { protocol, groups, processes } = commonHeader(logs.map((path) => openLog(io.cwd, path, 0)));
-  const spec = flags.spec ?? ownSpecification(io.cwd, protocol);
-  const { config, library } = flags;
-  // Either may be a pipe, which has to be read before the threads start.
-  findSpec(io.cwd, spec, { library, ...(config === undefined ? {} : { config }) });
-  const jobs = groups.map((constants, group) => ({ cwd: io.cwd, logs, spec, config, library, group, constants }));
-  const reports = await validateAll(io, jobs, flags.workers ?? availableParallelism());
-  const seconds = (performance.now() - started) / 1000;
-  const command = shellLine(host.argv);
-  const found = overall(reports);
-  const isShown = found.verdict === 'unexplained' && flags.spec === undefined;
-  const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
-  return answer(host, flags, {
-    ...found,
-    protocol,
-    processes,
-    spec,
-    groups: reports,
-    notes: skippedFiles(io.cwd, paths),
-    seconds,
-    explorer,
-    command,
-  });
-}
-
-/** One log, in which all servers of a cluster of another implementation have written. */
-async function validateForeign(host: Host, logs: readonly string[], format: string, flags: ValidateFlags): Promise<number> {
-  const { io, argv } = host;
-  const started = performance.now();
-  const [log, ...others] = logs;
-  if (log === undefined || others.length > 0) throw usageError('--from takes one log, to which all servers write');
-  const known = foreignFormats[format];
-  const spec = known === undefined ? format : packaged(io.cwd, known);
-  const { config, library } = flags;
-  const files = findSpec(io.cwd, spec, { library, ...(config === undefined ? {} : { config }) });
-  if (loadModule(files.spec, files.read).lookup('TraceNames') === undefined)
-    throw usageError(`${spec} does not define what the lines of a log mean: it lacks TraceNames`);
-  const processes = processesIn(new Specification(files, foreignConstants([])), openForeign(io.cwd, log));
-  const job = { cwd: io.cwd, logs, spec, config, library, group: 0, constants: foreignConstants(processes), foreign: processes };
-  const groups = await validateAll(io, [job], 1);
-  const seconds = (performance.now() - started) / 1000;
-  return answer(host, flags, { ...overall(groups), protocol: format, processes, spec, groups, seconds, command: shellLine(argv) });
-}
-
-/** A server that has written nothing has not started yet. */
-function nothingIn(log: string, { spec = '' }: ValidateFlags, { argv }: Host): ValidateReport {
-  const message = `${log} is empty`;
-  return { verdict: 'incomplete', message, protocol: '', processes: [], spec, groups: [], seconds: 0, command: shellLine(argv) };
-}
-
-function answer(host: Host, flags: ValidateFlags, report: ValidateReport): number {
-  const { io } = host;
-  host.report(validateReport(report));
-  io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
-  return CODES[report.verdict];
-}
-
-/** The specification for the logs of a protocol, as the user would type it. */
-function ownSpecification(cwd: string, protocol: string): string {
-  const path = traceSpecifications[protocol];
-  if (path === undefined) throw usageError(`There is no specification for the logs of ${JSON.stringify(protocol)}; name one with --spec`);
-  return packaged(cwd, path);
-}
-
-/** A file of the package, as the user would type it. */
-function packaged(cwd: string, path: string): string {
-  const full = join(packageRoot(), path);
-  const near = relative(cwd, full);
-  return near.startsWith('..') ? full : near;
-}
-
-/** Milliseconds between two reports of progress. */
-const LOOK = 50;
-
-/** What is shown while the groups are validated. */
-class Board {
-  private readonly events: number[];
-  private readonly line: SteadyLine;
-  private readonly started = performance.now();
-
-  constructor(io: Io, groups: number) {
-    this.events = Array.from({ length: groups }, () => 0);
-    this.line = steadyLine(io, () => this.text());
-  }
-
-  update(job: number, events: number): void {
-    this.events[job] = events;
-    this.line.update();
-  }
-
-  end(): void {
-    this.line.end();
-  }
-
-  private text(): string {
-    const total = this.events.reduce((sum, n) => sum + n, 0);
-    const seconds = (performance.now() - this.started) / 1000;
-    return `${counted(total, 'action')} · ${grouped(total / Math.max(seconds, 0.001))}/s · ${duration(seconds)}`;
-  }
-}
-
-/** Does the jobs, so many at a time. @returns the reports in their order @throws TlaError */
-export async function validateAll(io: Io, jobs: readonly GroupJob[], workers: number): Promise<readonly GroupReport[]> {
-  const board = new Board(io, jobs.length);
-  try {
-    return await (workers > 1 && jobs.length > 1 ? atOnce(io, jobs, workers, board) : inTurn(io, jobs, board));
-  } finally {
-    board.end();
-  }
-}
-
-async function inTurn(io: Io, jobs: readonly GroupJob[], board: Board): Promise<readonly GroupReport[]> {
-  const reports: GroupReport[] = [];
-  for (const [n, job] of jobs.entries()) {
-    let shown = performance.now();
-    const report = await validateGroup(job, (events) => {
-      if (performance.now() - shown >= LOOK) {
-        shown = performance.now();
-        board.update(n, events);
-      }
-      return io.interrupted();
-    });
-    reports.push(report);
-  }
-  return reports;
-}
-
-async function atOnce(io: Io, jobs: readonly GroupJob[], workers: number, board: Board): Promise<readonly GroupReport[]> {
-  const reports = await workInThreads<GroupJob, number, GroupReport>(jobs, {
-    module: new URL('../../validate/files-node.ts', import.meta.url),
-    size: workers,
-    hear: (events, job) => board.update(job, events),
-    interrupted: () => io.interrupted(),
-  });
-  return reports.map((report) => {
-    if (report === undefined) throw new Error('a thread ended before it finished');
-    return report;
-  });
-}
-
-export interface ValidateReport {
-  readonly verdict: ValidationResult['verdict'];
-  /** Why it is incomplete. */
-  readonly message: string | undefined;
-  readonly protocol: string;
-  readonly processes: readonly string[];
-  readonly spec: string;
-  readonly groups: readonly GroupReport[];
-  /** The files that were skipped; each group notes its lines. */
-  readonly notes?: readonly string[];
+interface ValidateReport extends LogsResult {
   readonly seconds: number;
-  /** The command that opens the first line without an explanation in the explorer; undefined where that does not know these logs. */
-  readonly explorer?: string | undefined;
+  /** The command that opens the first unexplained line in the explorer. Undefined if the explorer cannot read these logs. */
+  readonly explorer: string | undefined;
   /** The command that repeats the run. */
   readonly command: string;
 }
 
-/** The verdict on all groups together. */
-export function overall(groups: readonly GroupReport[]): Pick<ValidateReport, 'verdict' | 'message'> {
-  if (groups.some(({ verdict }) => verdict === 'unexplained')) return { verdict: 'unexplained', message: undefined };
-  const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
-  if (incomplete === undefined) return { verdict: 'explained', message: undefined };
-  const of = groups.length === 1 ? '' : `group ${incomplete.group}: `;
-  return { verdict: 'incomplete', message: `${of}${incomplete.message}` };
+async function validate(host: Host, paths: readonly string[], flags: ValidateFlags): Promise<number> {
+  const { io } = host;
+  const seconds = stopwatch();
+  const explained: number[] = [];
+  const line = statusLine(io, () => {
+    const total = sumOf(explained, Number);
+    return [counted(total, 'action'), `${grouped(total / Math.max(seconds(), 0.001))}/s`];
+  });
+  const result = await validateLogs({
+    ...flags,
+    cwd: io.cwd,
+    paths,
+    traceSpecifications,
+    foreignFormats,
+    workers: flags.workers ?? availableParallelism(),
+    onProgress(events, group) {
+      explained[group] = events;
+      line.update();
+    },
+    interrupted: () => io.interrupted(),
+  }).finally(line.end);
+  const isShown = result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
+  const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
+  const report = { ...result, seconds: seconds(), explorer, command: shellLine(host.argv) };
+  host.report(validateReport(report));
+  io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, colorsFor(io.colors)));
+  return CODES[report.verdict];
 }
 
 function eventsOf({ groups }: ValidateReport): number {
@@ -258,8 +100,6 @@ function notesOf({ groups, notes = [] }: ValidateReport): readonly string[] {
   return [...notes, ...new Set(groups.flatMap((group) => group.notes))];
 }
 
-const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
-
 export function validateDocument(report: ValidateReport): unknown {
   const { verdict, message, protocol, processes, spec, groups, seconds, command, explorer } = report;
   const at = firstUnexplained(report);
@@ -268,10 +108,10 @@ export function validateDocument(report: ValidateReport): unknown {
   return {
     verdict,
     events: eventsOf(report),
-    seconds: rounded(seconds),
-    ...(message === undefined ? {} : { message }),
-    ...(at === undefined ? {} : { at }),
-    ...(unknown === undefined ? {} : { unknown }),
+    seconds: roundSeconds(seconds),
+    message,
+    at,
+    unknown,
     ...(notes.length === 0 ? {} : { notes }),
     protocol,
     processes,
@@ -280,12 +120,12 @@ export function validateDocument(report: ValidateReport): unknown {
       group: g.group,
       verdict: g.verdict,
       events: g.events,
-      seconds: rounded(g.seconds),
-      ...(g.message === undefined ? {} : { message: g.message }),
-      ...(g.at === undefined ? {} : { at: g.at }),
+      seconds: roundSeconds(g.seconds),
+      message: g.message,
+      at: g.at,
       actions: Object.fromEntries(g.actions),
     })),
-    ...(explorer === undefined ? {} : { explorer }),
+    explorer,
     command,
   };
 }
@@ -335,15 +175,9 @@ export function validateClaim(report: ValidateReport, colors: Colors): string {
 
 export function validateText(report: ValidateReport, colors: Colors): string {
   const unexplained = report.groups.flatMap(({ at }) => (at === undefined ? [] : [unexplainedText(at, colors)]));
-  const parts = [
-    ...unexplained,
-    actionTable(report, colors),
-    notesOf(report)
-      .map((note) => `Note: ${note}`)
-      .join('\n'),
-    [...seeText(report.explorer), `Repeat: ${report.command}`, validateClaim(report, colors)].join('\n'),
-  ];
-  return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
+  const notes = notesOf(report).map((note) => `Note: ${note}`);
+  const last = [...seeText(report.explorer), `Repeat: ${report.command}`, validateClaim(report, colors)];
+  return joinBlocks([...unexplained, actionTable(report, colors), notes, last]);
 }
 
 export function validateReport(report: ValidateReport): Report {
@@ -373,7 +207,10 @@ function groupFinding(
       message: message ?? 'the check is incomplete',
       places: [unknown === undefined ? { file: spec, line: 1 } : { file: unknown.file, line: unknown.line, role: 'log' }],
     });
-  const places: readonly Place[] = [{ file: at.file, line: at.line, role: 'log' }, ...at.guards.map((g) => placeOf(g.at))];
+  const places: readonly Place[] = [
+    { file: at.file, line: at.line, role: 'log' },
+    ...at.guards.map((g) => ({ ...parsePlace(g.at), role: 'specification' })),
+  ];
   return problemFinding(of, 'failed', {
     rule: 'divergence',
     message: `${at.action}: ${at.message}`,
@@ -381,10 +218,4 @@ function groupFinding(
     details: unexplainedText(at, colorsFor(false)),
     explorer,
   });
-}
-
-/** `file:line:col` */
-function placeOf(text: string): Place {
-  const [, file = text, line, column] = /^(.*):(\d+):(\d+)$/s.exec(text) ?? [];
-  return { file, line: Number(line), column: Number(column), role: 'specification' };
 }

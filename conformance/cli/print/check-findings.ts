@@ -7,6 +7,7 @@ import type { Subject, Wanted } from '../../project/subject.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { coverageTable } from '../../report/coverage.ts';
 import {
+  coverageFinding,
   type Exhibits,
   type Finding,
   NO_EXHIBITS,
@@ -206,10 +207,7 @@ function coverageFindings(
 ): readonly Finding[] {
   if (coverageRequired === false || verdict !== 'ok') return [];
   const coverage = search?.coverage ?? [];
-  const of = { suite, name: 'coverage', seconds: 0 };
-  if (meetsDemand(coverage, coverageRequired)) return [{ ...of, verdict: 'passed' }];
+  const details = (): string => coverageTable(coverage, undefined, colorsFor(false));
   const { full } = summarizeCoverage(coverage);
-  const message = full ? 'some guard never decided alone' : 'some action was never taken, or some guard never true or never false';
-  const details = coverageTable(coverage, undefined, colorsFor(false));
-  return [problemFinding(of, 'failed', { rule: 'coverage', message, places: [{ file: spec, line: 1 }], details })];
+  return [coverageFinding(suite, meetsDemand(coverage, coverageRequired), full, [{ file: spec, line: 1 }], details)];
 }

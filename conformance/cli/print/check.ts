@@ -1,6 +1,6 @@
 /** The answer to a check, whichever engine gave it: for people, and as the JSON document. What an engine does not tell is left out. */
 
-import { type ActionCoverage, type ActionLabel, formatLoc, type Loc, type Trace } from '../../checker/index.ts';
+import { type ActionLabel, formatLoc, type Loc, type Trace } from '../../checker/index.ts';
 import type { CoverageDemand, Reason } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/engine.ts';
 import { type ItfAction, writeItfTrace } from '../../itf/index.ts';
@@ -8,8 +8,8 @@ import type { Subject, Wanted } from '../../project/subject.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { coverageLine, coverageTable } from '../../report/coverage.ts';
 import { seeText } from '../../report/finding.ts';
-import { bytes, counted, duration, grouped } from '../../text/numbers.ts';
-import { type ErrorDocument, EXIT, errorDocument, type Host } from '../shared/host.ts';
+import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../text/format.ts';
+import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import { paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
 
@@ -19,53 +19,7 @@ export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embed
 /** With fewer states, what is allocated at the start hides what a state costs. */
 const MANY = 10_000;
 
-export interface AnswerDocument {
-  readonly verdict: Answer['verdict'];
-  /** Of another engine than our own. */
-  readonly engine?: Answer['engine'];
-  readonly version?: string;
-  readonly generated: number | null;
-  readonly distinct: number | null;
-  readonly depth: number | null;
-  readonly complete: boolean;
-  readonly seconds: number;
-  readonly queue?: number;
-  readonly initial?: number;
-  readonly property?: string;
-  /** Which parts of the property make it false, the outermost first, and for which values. */
-  readonly reasons?: readonly ReasonDocument[];
-  readonly message?: string;
-  readonly error?: ErrorDocument;
-  readonly bound?: number;
-  readonly actions?: Readonly<Record<string, { readonly generated: number; readonly distinct: number }>>;
-  /** With --coverage. */
-  readonly coverage?: { readonly actions: readonly ActionCoverage[] };
-  readonly memory?: NonNullable<Answer['search']>['memory'];
-  readonly collisionProbability?: number;
-  /** In the Informal Trace Format. */
-  /** Temporal properties that hold for want of any behaviour. */
-  readonly vacuous?: readonly string[];
-  readonly trace?: unknown;
-  /** How many random behaviours there were, of how many steps, from which seed. */
-  readonly simulation?: { readonly runs: number | null; readonly depth: number; readonly seed: number };
-  /** The exit code of the engine itself. */
-  readonly exit?: number;
-  /** What opens the last state of the trace in the explorer: an address, or a command. */
-  readonly explorer?: string;
-  /** The command that repeats the run. */
-  readonly command: string;
-}
-
-interface ReasonDocument {
-  readonly formula: string;
-  readonly value: boolean;
-  readonly names: Readonly<Record<string, string>>;
-  readonly file: string;
-  readonly line: number;
-  readonly col: number;
-}
-
-function reasonDocument({ formula, value, names, loc }: Reason): ReasonDocument {
+function reasonDocument({ formula, value, names, loc }: Reason): object {
   const entries = names.map((one): [string, string] => [one.name, one.value]);
   return { formula, value, names: Object.fromEntries(entries), file: loc.source.path, line: loc.line, col: loc.col };
 }
@@ -76,13 +30,9 @@ const MAX_VALUE = 160;
 /** Narrower than this nobody reads a specification. */
 const MIN_COLUMNS = 80;
 
-function shortened(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 3)}...` : text;
-}
-
 /** `votes[p] < 2 is false for p = p1`. */
 export function reasonText({ formula, value, names }: Reason): string {
-  const values = names.map((one) => `${one.name} = ${shortened(one.value, MAX_VALUE)}`).join(', ');
+  const values = names.map((one) => `${one.name} = ${truncate(one.value, MAX_VALUE)}`).join(', ');
   return `${formula} is ${value}${values === '' ? '' : ` for ${values}`}`;
 }
 
@@ -106,27 +56,27 @@ export function reasonLines(reason: Reason, property: Loc | undefined, columns: 
   const lines = loc.source.text.split(/\r?\n/).slice(first - 1, last);
   const shown = lines.flatMap((line, i): readonly string[] => {
     const n = first + i;
-    if (n < loc.line) return [`${String(n).padStart(width)} | ${shortened(line, room)}`];
+    if (n < loc.line) return [`${String(n).padStart(width)} | ${truncate(line, room)}`];
     const from = n === loc.line ? loc.col - 1 : line.search(/\S|$/);
     const to = n === loc.endLine ? loc.endCol - 1 : line.length;
     // Of a line that is too long, what stands before the part is left out, and then what stands behind it.
     const start = line.length <= room ? 0 : Math.min(from, Math.max(0, to - room + 6));
     const [before, after] = [`${start > 0 ? '...' : ''}${line.slice(start, from)}`, line.slice(to)];
-    const part = shortened(line.slice(from, to), room - before.length);
+    const part = truncate(line.slice(from, to), room - before.length);
     const rest = room - before.length - part.length;
-    const text = `${before}${colors.red(part)}${rest > 3 ? shortened(after, rest) : ''}`;
+    const text = `${before}${colors.red(part)}${rest > 3 ? truncate(after, rest) : ''}`;
     return [
       `${String(n).padStart(width)} | ${text}`,
       `${indent}${' '.repeat(before.length)}${colors.red('^'.repeat(Math.max(1, part.length)))}`,
     ];
   });
-  const values = names.map((one) => `${indent}${one.name} = ${shortened(one.value, Math.max(MAX_VALUE, room))}`);
+  const values = names.map((one) => `${indent}${one.name} = ${truncate(one.value, Math.max(MAX_VALUE, room))}`);
   const more = loc.endLine > last ? [`${indent}and ${counted(loc.endLine - last, 'more line')}`] : [];
   return [`${formatLoc(loc)}: this part is ${value}${names.length === 0 ? '' : ', for'}`, ...values, ...shown, ...more];
 }
 
 /** The JSON document. @param steps of a random behaviour, where there are any */
-export function answerDocument(answer: Answer, steps: number | undefined, command: string, explorer?: string): AnswerDocument {
+export function answerDocument(answer: Answer, steps: number | undefined, command: string, explorer?: string): object {
   const { engine, version, verdict, property, message, error, complete, bound, actions, trace, seed, exit, search } = answer;
   return {
     verdict,
@@ -135,23 +85,21 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     distinct: answer.distinct ?? null,
     depth: answer.depth ?? null,
     complete,
-    seconds: Math.round(answer.seconds * 1000) / 1000,
+    seconds: roundSeconds(answer.seconds),
     ...(search === undefined ? {} : { queue: search.queue, initial: search.initial }),
-    ...(property === undefined ? {} : { property }),
+    property,
     ...(answer.reasons === undefined ? {} : { reasons: answer.reasons.map(reasonDocument) }),
-    ...(message === undefined ? {} : { message }),
+    message,
     ...(error === undefined ? {} : { error: errorDocument(error) }),
-    ...(bound === undefined ? {} : { bound }),
-    ...(actions === undefined
-      ? {}
-      : { actions: Object.fromEntries(actions.map((a) => [a.name, { generated: a.generated, distinct: a.distinct }])) }),
+    bound,
+    actions: actions && Object.fromEntries(actions.map((a) => [a.name, { generated: a.generated, distinct: a.distinct }])),
     ...(search?.coverage === undefined ? {} : { coverage: { actions: search.coverage } }),
-    ...(search?.vacuous === undefined ? {} : { vacuous: search.vacuous }),
+    vacuous: search?.vacuous,
     ...(search === undefined ? {} : { memory: search.memory, collisionProbability: search.collisionProbability }),
     ...(trace === undefined ? {} : { trace: traceDocument(answer, trace) }),
     ...(steps === undefined || seed === undefined ? {} : { simulation: { runs: answer.runs ?? null, depth: steps, seed } }),
-    ...(exit === undefined ? {} : { exit }),
-    ...(explorer === undefined ? {} : { explorer }),
+    exit,
+    explorer,
     command,
   };
 }
@@ -195,7 +143,7 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
   // What decides the exit code is said in any case.
   else if (coverage !== undefined && coverageRequired !== false) parts.push(coverageLine(coverage, undefined, colors));
   const last = [...notes, ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]), paragraph(claimText(answer, subject), reading)];
-  return `${[...parts, last.join('\n')].filter((part) => part !== '').join('\n\n')}\n`;
+  return joinBlocks([...parts, last]);
 }
 
 /** Whether no more than assumptions was looked at, as far as our own engine tells. */

@@ -1,10 +1,10 @@
 /** What `lockstep conform` found, for programs and for people. */
 
 import { claim, FEW, total, WORDS } from '../../conform/claim.ts';
-import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task } from '../../conform/result.ts';
+import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task, type TraceReport } from '../../conform/result.ts';
 import type { Colors } from '../../report/colors.ts';
 import { coverageLine, coverageTable } from '../../report/coverage.ts';
-import { counted, duration, grouped } from '../../text/numbers.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../text/format.ts';
 import { paragraph } from './layout.ts';
 
 export function conformDocument(report: ConformReport): unknown {
@@ -21,33 +21,25 @@ export function conformDocument(report: ConformReport): unknown {
       transitions: result.transitions,
       depth: result.depth,
       actions: Object.fromEntries(result.actions),
-      ...(result.sequences === undefined ? {} : { sequences: result.sequences }),
+      sequences: result.sequences,
       ...(result.oneWay === undefined ? {} : { oneWay: true }),
-      seconds: Math.round(result.seconds * 1000) / 1000,
-      ...(result.message === undefined ? {} : { message: result.message }),
-      ...(divergence === undefined ? {} : { divergence }),
-      ...(traces.length === 0
-        ? {}
-        : {
-            traces: traces.map(({ name: file, verdict, steps, message, stateNumber, line, failure }) => ({
-              file,
-              verdict,
-              steps,
-              message: message ?? null,
-              stateNumber,
-              line,
-              ...(failure === undefined ? {} : { failure }),
-            })),
-          }),
+      seconds: roundSeconds(result.seconds),
+      message: result.message,
+      divergence,
+      traces: traces.length === 0 ? undefined : traces.map(traceDocument),
     })),
-    ...(message === undefined ? {} : { message }),
+    message,
     neverTaken: verdict === 'divergent' ? [] : [...report.never, ...(report.outside ?? [])],
-    ...(report.coverage === undefined ? {} : { coverage: report.coverage }),
+    coverage: report.coverage,
     mode: task.mode,
     ...(task.mode === 'simulate' ? { seed: task.seed, walks: task.walks, walkDepth: task.depth } : {}),
     ...(task.mode === 'replay' ? { leftOut: task.leftOut, generated: task.generated } : {}),
     command,
   };
+}
+
+function traceDocument({ name: file, verdict, steps, message, stateNumber, line, failure }: TraceReport): unknown {
+  return { file, verdict, steps, message: message ?? null, stateNumber, line, failure };
 }
 
 /** How much of a run is told that went well; of any other, everything is. */
@@ -79,7 +71,7 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
     verbose && models.length > FEW ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
     `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${paragraph(claim(report, colors), reading)}`,
   ];
-  return `${parts.filter((p) => p !== '').join('\n\n')}\n`;
+  return joinBlocks(parts);
 }
 
 function leftOutText(task: Task): string {
@@ -144,10 +136,8 @@ interface TableRow {
 }
 
 function table(head: readonly string[], rows: readonly TableRow[], colors: Colors): string {
-  const widths = head.map((h, i) => Math.max(h.length, ...rows.map((r) => r.cells[i]?.length ?? 0)));
-  const line = (cells: readonly string[]): string =>
-    cells.map((c, i) => (i < 2 ? c.padEnd(widths[i] ?? 0) : c.padStart(widths[i] ?? 0))).join('  ');
-  return [colors.bold(line(head)), ...rows.map((r) => paint(r.verdict, colors)(line(r.cells)) + r.note)].join('\n');
+  const [title = '', ...lines] = alignColumns([head, ...rows.map((r) => r.cells)], (column) => column >= 2);
+  return [colors.bold(title), ...rows.map((r, i) => paint(r.verdict, colors)(lines[i] ?? '') + r.note)].join('\n');
 }
 
 /** A column of the table of actions: a model, or the models of one binding together. */

@@ -1,68 +1,32 @@
 /** What `lockstep mutate` found, for people, as a document, and for the reporters. */
 import { NO_VALUE } from '../../mutation/forbidden-steps.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
+import type { MutationResult } from '../../mutation/select-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import type { MutantReport, MutationVerdict } from '../../mutation/verdict.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
-import { counted, duration } from '../../text/numbers.ts';
-import type { GeneratedSelection } from '../mutants/select.ts';
+import { counted, duration, joinBlocks, roundSeconds } from '../../text/format.ts';
 import { paragraph } from './layout.ts';
 
-interface MutationDocument {
-  readonly verdict: MutationVerdict;
-  readonly mutants: readonly {
-    readonly id: string;
-    readonly title: string;
-    readonly control: boolean;
-    readonly verdict: MutantReport['verdict'];
-    readonly by: string | null;
-    readonly depth: number | null;
-    readonly models: readonly string[];
-    readonly states: number;
-    readonly violation: { readonly property: string; readonly depth: number } | null;
-    readonly seconds: number;
-    readonly message: string | null;
-    /** Why the mutant is known to survive. */
-    readonly reason?: string;
-    /** What opens the explorer with the bug, where the sides part: an address, or a command. */
-    readonly explorer?: string;
-  }[];
-  readonly seconds: number;
-  /** The command that repeats the run. */
-  readonly command: string;
-}
-
+/** The JSON document. @param extra further fields for the mutant with an id */
 export function mutationDocument(
   verdict: MutationVerdict,
   reports: readonly MutantReport[],
-  seconds: number,
-  command: string,
-): MutationDocument {
-  return {
-    verdict,
-    mutants: reports.map((r) => ({
-      id: r.id,
-      title: r.title,
-      control: r.control,
-      verdict: r.verdict,
-      by: r.by ?? null,
-      depth: r.depth ?? null,
-      models: r.models,
-      states: r.states,
-      violation: r.violation ?? null,
-      seconds: milliseconds(r.seconds),
-      message: r.message ?? null,
-      ...(r.reason === undefined ? {} : { reason: r.reason }),
-      ...(r.explorer === undefined ? {} : { explorer: r.explorer }),
-    })),
-    seconds: milliseconds(seconds),
-    command,
-  };
+  { seconds, command }: Pick<MutationTextOptions, 'seconds' | 'command'>,
+  extra: (id: string) => object | undefined = () => undefined,
+): object {
+  const mutants = reports.map((r) => {
+    const { id, title, control, by = null, depth = null, models, states, violation = null, message = null, reason, explorer } = r;
+    const outcome = { verdict: r.verdict, by, depth, models, states, violation, seconds: roundSeconds(r.seconds), message };
+    return { id, title, control, ...outcome, reason, explorer, ...extra(id) };
+  });
+  return { verdict, mutants, seconds: roundSeconds(seconds), command };
 }
 
-function milliseconds(seconds: number): number {
-  return Math.round(seconds * 1000) / 1000;
+/** The last two lines: the command that repeats the run, and the claim. */
+function closing(claimed: string, { command, seconds, reading }: MutationTextOptions): readonly string[] {
+  return [`Repeat: ${command}`, paragraph(`${claimed} (${duration(seconds)})`, reading)];
 }
 
 interface MutationTextOptions {
@@ -78,15 +42,11 @@ interface MutationTextOptions {
 /** A table, what needs a word more, and one line that says what was shown. */
 export function mutationText(verdict: MutationVerdict, reports: readonly MutantReport[], options: MutationTextOptions): string {
   const colors = colorsFor(options.colors);
-  const { columns = Number.POSITIVE_INFINITY, reading } = options;
+  const { columns = Number.POSITIVE_INFINITY } = options;
   const [head = '', ...rows] = mutationTable(reports, columns);
   const table = [colors.bold(head), ...rows.map((row, i) => paint(reports[i], colors)(row))];
   const words = reports.flatMap((r) => [...remark(r), ...(remark(r).length === 0 ? [] : seeText(r.explorer))]);
-  const last = [`Repeat: ${options.command}`, paragraph(`${claim(verdict, reports)} (${duration(options.seconds)})`, reading)];
-  return `${[table, words, last]
-    .filter((part) => part.length > 0)
-    .map((part) => part.join('\n'))
-    .join('\n\n')}\n`;
+  return joinBlocks([table, words, closing(claim(verdict, reports), options)]);
 }
 
 /** The head and a row for each mutant; where a terminal has no room for all columns, what caught it stands below its bug. */
@@ -152,22 +112,10 @@ function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): stri
   }
 }
 
-/** The document of all mutants, each with its place, and what was left out. */
-interface GeneratedDocument extends Omit<MutationDocument, 'mutants'> {
-  readonly mutants: readonly (MutationDocument['mutants'][number] &
-    Partial<Pick<GeneratedMutant, 'file' | 'line' | 'before' | 'after' | 'why'>>)[];
-  readonly leftOut: {
-    /** Mutants that are no program: they cannot be loaded. */
-    readonly noProgram: number;
-    /** In functions that no model runs. */
-    readonly notRun: readonly { readonly file: string; readonly function: string; readonly mutants: number }[];
-  };
-}
-
 export function generatedText(
   verdict: MutationVerdict,
   all: readonly MutantReport[],
-  selections: readonly Pick<GeneratedSelection, 'all' | 'elsewhere'>[],
+  selections: MutationResult['generated'],
   options: MutationTextOptions & { readonly json: boolean },
 ): string {
   const mutants = new Map(selections.flatMap((s) => s.all).map((m) => [m.id, m]));
@@ -177,41 +125,61 @@ export function generatedText(
     notRun: functionsOf(selections.flatMap((s) => s.elsewhere)),
   };
   if (options.json) {
-    const document = mutationDocument(verdict, reports, options.seconds, options.command);
-    const placed = document.mutants.map((report) => {
-      const mutant = mutants.get(report.id);
-      if (mutant === undefined) return report;
-      const { file, line, before, after, why } = mutant;
-      return { ...report, file, line, before, after, why };
+    const document = mutationDocument(verdict, reports, options, (id) => {
+      const { file, line, before, after, why } = mutants.get(id) ?? {};
+      return { file, line, before, after, why };
     });
-    const whole: GeneratedDocument = { ...document, mutants: placed, leftOut };
-    return `${JSON.stringify(whole)}\n`;
+    return `${JSON.stringify({ ...document, leftOut })}\n`;
   }
-  const colors = colorsFor(options.colors);
-  const told = reports.flatMap((report) => generatedRemark(report, mutants.get(report.id)));
-  const parts = [
-    told.map((lines) => [colors.red(lines[0] ?? ''), ...lines.slice(1)].join('\n')).join('\n'),
-    leftOutText(leftOut),
-    `Repeat: ${options.command}\n${paragraph(`${claim(verdict, reports)} (${duration(options.seconds)})`, options.reading)}`,
+  const remarks = reports.flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
+  return joinBlocks([remarks, leftOutText(leftOut), closing(claim(verdict, reports), options)]);
+}
+
+type Located = { readonly file: string; readonly line: number } | undefined;
+
+/** A red heading, the title of the mutant, and further lines. */
+function remarkLines(
+  label: string,
+  { id, title }: MutantReport,
+  at: Located,
+  colors: Colors,
+  ...more: readonly string[]
+): readonly string[] {
+  return [
+    colors.red(`${label}  ${id}  ${at === undefined ? '' : `${at.file}:${at.line}`}`),
+    ...[title, ...more].map((line) => `  ${line}`),
   ];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-/** What did not come out as it should, and where. */
-function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefined): readonly (readonly string[])[] {
-  const { id, verdict, control, title, by, message, reason } = report;
-  const place = mutant === undefined ? '' : `${mutant.file}:${mutant.line}`;
-  const because = mutant?.control === true ? [`  listed as equivalent: ${mutant.why}`] : [];
-  if (verdict === 'survived' && reason !== undefined) return [[`known survivor  ${id}  ${place}`, `  ${title}`, `  ${reason}`]];
-  if (verdict === 'survived') return [[`survived   ${id}  ${place}`, `  ${title}`, `  ${by ?? ''}`]];
-  if (verdict === 'killed' && reason !== undefined)
-    return [[`killed     ${id}  ${place}`, `  ${title}`, `  by ${by ?? ''}, though the list says that no model shows it: ${reason}`]];
-  if (verdict === 'incomplete') return [[`undecided  ${id}  ${place}`, `  ${title}`, `  ${message ?? 'no known reason'}`]];
-  if (verdict === 'killed' && control) return [[`not equivalent  ${id}  ${place}`, `  ${title}`, `  ${by ?? ''}`, ...because]];
-  return [];
+/** The remark on a mutant that survived or is undecided. */
+function survivorRemark(report: MutantReport, at: Located, colors: Colors): readonly string[] {
+  const { verdict, by = '', message = 'no known reason', reason } = report;
+  if (verdict === 'incomplete') return remarkLines('undecided', report, at, colors, message);
+  if (verdict !== 'survived') return [];
+  return reason === undefined
+    ? remarkLines('survived ', report, at, colors, by)
+    : remarkLines('known survivor', report, at, colors, reason);
 }
 
-function functionsOf(mutants: readonly GeneratedMutant[]): GeneratedDocument['leftOut']['notRun'] {
+/** The remark on a generated mutant whose verdict is unexpected. */
+function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefined, colors: Colors): readonly string[] {
+  const { verdict, control, by = '', reason } = report;
+  if (verdict !== 'killed') return survivorRemark(report, mutant, colors);
+  if (reason !== undefined)
+    return remarkLines('killed   ', report, mutant, colors, `by ${by}, though the list says that no model shows it: ${reason}`);
+  const because = mutant?.control === true ? [`listed as equivalent: ${mutant.why}`] : [];
+  return control ? remarkLines('not equivalent', report, mutant, colors, by, ...because) : [];
+}
+
+/** The generated mutants that were not judged. */
+interface LeftOut {
+  /** The number of mutants that cannot be loaded. */
+  readonly noProgram: number;
+  /** The functions that no model runs. */
+  readonly notRun: readonly { readonly file: string; readonly function: string; readonly mutants: number }[];
+}
+
+function functionsOf(mutants: readonly GeneratedMutant[]): LeftOut['notRun'] {
   const found = new Map<string, { file: string; function: string; mutants: number }>();
   for (const { file, within } of mutants) {
     const key = `${file} ${within}`;
@@ -221,7 +189,7 @@ function functionsOf(mutants: readonly GeneratedMutant[]): GeneratedDocument['le
   return [...found.values()];
 }
 
-function leftOutText({ noProgram, notRun }: GeneratedDocument['leftOut']): string {
+function leftOutText({ noProgram, notRun }: LeftOut): string {
   const files = new Map<string, string[]>();
   for (const { file, function: name } of notRun) files.set(file, [...(files.get(file) ?? []), name]);
   const count = notRun.reduce((sum, f) => sum + f.mutants, 0);
@@ -232,12 +200,6 @@ function leftOutText({ noProgram, notRun }: GeneratedDocument['leftOut']): strin
   ].join('\n');
 }
 
-/** The document of all guards, each with its place. */
-interface DeletionsDocument extends Omit<MutationDocument, 'mutants'> {
-  readonly mutants: readonly (MutationDocument['mutants'][number] &
-    Partial<Pick<DeletedGuard, 'file' | 'line' | 'guard' | 'why' | 'reason'>>)[];
-}
-
 export function deletionsText(
   verdict: MutationVerdict,
   reports: readonly MutantReport[],
@@ -246,34 +208,21 @@ export function deletionsText(
 ): string {
   const byId = new Map(guards.map((guard) => [guard.id, guard]));
   if (options.json) {
-    const document = mutationDocument(verdict, reports, options.seconds, options.command);
-    const mutants = document.mutants.map((report) => {
-      const placed = byId.get(report.id);
-      if (placed === undefined) return report;
-      const { file, line, guard, why, reason } = placed;
-      return { ...report, file, line, guard, ...(why === undefined ? {} : { why }), ...(reason === undefined ? {} : { reason }) };
+    const document = mutationDocument(verdict, reports, options, (id) => {
+      const { file, line, guard, why, reason } = byId.get(id) ?? {};
+      return { file, line, guard, why, ...(reason === undefined ? {} : { reason }) };
     });
-    const whole: DeletionsDocument = { ...document, mutants };
-    return `${JSON.stringify(whole)}\n`;
+    return `${JSON.stringify(document)}\n`;
   }
-  const colors = colorsFor(options.colors);
-  const told = reports
-    .flatMap((report) => guardRemark(report, byId.get(report.id)))
-    .map(([first, ...rest]) => [colors.red(first), ...rest].join('\n'));
-  const last = `Repeat: ${options.command}\n${paragraph(`${deletionsClaim(verdict, reports)} (${duration(options.seconds)})`, options.reading)}`;
-  return `${[told.join('\n'), last].filter((part) => part !== '').join('\n\n')}\n`;
+  const remarks = reports.flatMap((report) => guardRemark(report, byId.get(report.id), colorsFor(options.colors)));
+  return joinBlocks([remarks, closing(deletionsClaim(verdict, reports), options)]);
 }
 
-/** What did not come out as it should, and where. */
-function guardRemark(report: MutantReport, guard: DeletedGuard | undefined): readonly (readonly [string, ...string[]])[] {
-  const { id, verdict, control, title, by, message, reason } = report;
-  const place = guard === undefined ? '' : `${guard.file}:${guard.line}`;
-  if (verdict === 'survived' && reason !== undefined) return [[`known survivor  ${id}  ${place}`, `  ${title}`, `  ${reason}`]];
-  if (verdict === 'survived') return [[`survived   ${id}  ${place}`, `  ${title}`, `  ${by ?? ''}`]];
-  if (verdict === 'incomplete') return [[`undecided  ${id}  ${place}`, `  ${title}`, `  ${message ?? 'no known reason'}`]];
-  if (verdict === 'killed' && (control || reason !== undefined))
-    return [[`noticed    ${id}  ${place}`, `  ${title}`, `  by ${by}, though the list says that nothing does: ${guard?.why ?? reason}`]];
-  return [];
+/** The remark on a deleted guard whose verdict is unexpected. */
+function guardRemark(report: MutantReport, guard: DeletedGuard | undefined, colors: Colors): readonly string[] {
+  const { verdict, control, by, reason } = report;
+  if (verdict !== 'killed' || !(control || reason !== undefined)) return survivorRemark(report, guard, colors);
+  return remarkLines('noticed  ', report, guard, colors, `by ${by}, though the list says that nothing does: ${guard?.why ?? reason}`);
 }
 
 function deletionsClaim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {

@@ -3,7 +3,7 @@
 import type { Progress } from '../../checker/index.ts';
 import type { ModelReport } from '../../conform/result.ts';
 import type { LockstepProgress } from '../../lockstep/result.ts';
-import { counted, duration, grouped } from '../../text/numbers.ts';
+import { counted, duration, grouped, sumOf } from '../../text/format.ts';
 import { CLEAR, type Io } from '../shared/host.ts';
 
 /** Seconds between two updates. */
@@ -206,28 +206,38 @@ export function boardText(rows: readonly Row[], done: number, total: number, sec
   return [`${grouped(done)} of ${counted(total, 'model')} done`, ...left, ...parts, duration(seconds)].join(' · ');
 }
 
-/** A progress line that counts the replayed traces. @param total the number of jobs */
-export function replayLine(io: Io, total: number): SteadyLine & { add(reports: readonly ModelReport[]): void } {
-  const started = performance.now();
+/**
+ * A steady line of several parts, followed by the time since the start. Empty parts are left out.
+ * @param parts is given a function that estimates the time left from the fraction that is done
+ */
+export function statusLine(io: Io, parts: (left: (done: number) => readonly string[]) => readonly string[]): SteadyLine {
+  const seconds = stopwatch();
   const left = timeLeft();
+  return steadyLine(io, () => [...parts((done) => left(done, seconds())), duration(seconds())].filter((part) => part !== '').join(' · '));
+}
+
+/** Returns a function that gives the seconds since this call. */
+export function stopwatch(): () => number {
+  const started = performance.now();
+  return () => (performance.now() - started) / 1000;
+}
+
+/** A line that counts the replayed traces. @param total the number of jobs */
+export function replayLine(io: Io, total: number): SteadyLine & { add(reports: readonly ModelReport[]): void } {
   const sums = { done: 0, traces: 0, steps: 0, failed: 0 };
-  const line = steadyLine(io, () => {
-    const done = sums.done / total;
-    const failed = sums.failed === 0 ? [] : [`${counted(sums.failed, 'trace')} failed`];
-    const seconds = (performance.now() - started) / 1000;
-    const counts = `${counted(sums.traces, 'trace')}, ${counted(sums.steps, 'step')}`;
-    return [`${Math.floor(100 * done)} %`, ...left(done, seconds), counts, ...failed, duration(seconds)].join(' · ');
-  });
-  return {
-    ...line,
-    add(reports) {
-      sums.done += 1;
-      for (const { steps, verdict } of reports.flatMap((report) => report.traces)) {
-        sums.traces += 1;
-        sums.steps += steps;
-        if (verdict !== 'identical') sums.failed += 1;
-      }
-      line.show();
-    },
+  const line = statusLine(io, (left) => [
+    `${Math.floor(100 * (sums.done / total))} %`,
+    ...left(sums.done / total),
+    `${counted(sums.traces, 'trace')}, ${counted(sums.steps, 'step')}`,
+    sums.failed === 0 ? '' : `${counted(sums.failed, 'trace')} failed`,
+  ]);
+  const add = (reports: readonly ModelReport[]): void => {
+    const traces = reports.flatMap((report) => report.traces);
+    sums.done += 1;
+    sums.traces += traces.length;
+    sums.steps += sumOf(traces, (trace) => trace.steps);
+    sums.failed += traces.filter(({ verdict }) => verdict !== 'identical').length;
+    line.show();
   };
+  return { ...line, add };
 }

@@ -5,74 +5,11 @@ import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { seeMarkdown } from '../../report/github.ts';
 import type { Outcome } from '../../review/examples.ts';
-import type { ModelChange, ModelReview } from '../../review/model-node.ts';
-import type { Slip } from '../../review/mutants-node.ts';
-import type { Apart, Counterpart, Side } from '../../review/places-node.ts';
+import type { ModelChange } from '../../review/model-node.ts';
+import type { Counterpart, Side } from '../../review/places-node.ts';
+import { type ActionChange, changesOf, type Review, verdictOf } from '../../review/run-node.ts';
 import { htmlLine, markdownBlock, markdownCode, markdownText } from '../../text/escape.ts';
-import { counted, duration } from '../../text/numbers.ts';
-
-export interface Review {
-  /** What was compared, as the user named it. */
-  readonly names: readonly [before: string, after: string];
-  readonly models: readonly ModelReview[];
-  readonly counterparts: readonly Counterpart[];
-  /** Changed files that no model runs. */
-  readonly besides: readonly string[];
-  readonly slips: readonly Slip[];
-  /** Slips that could be made, too, and were not tried. */
-  readonly moreSlips: number;
-  readonly apart: readonly Apart[];
-  /** What could not be done. */
-  readonly notes: readonly string[];
-  readonly command: string;
-  /** Where the explorer is hosted; undefined: where the environment says. */
-  readonly explorer: string | undefined;
-  readonly seconds: number;
-}
-
-/** Steps of one action that changed in the same way, in all models together. */
-export interface ActionChange extends Omit<ModelChange, 'side'> {
-  readonly sides: readonly ('code' | 'specification')[];
-  readonly models: readonly string[];
-  /** The model of the example. */
-  readonly model: string;
-}
-
-const SIDES = { code: ['code'], specification: ['specification'], both: ['code', 'specification'] } as const;
-
-/** The changes of all models, those first that the specification refutes; the example of each is the nearest. */
-export function changesOf({ models }: Review): readonly ActionChange[] {
-  const found = new Map<string, ActionChange>();
-  for (const { name, changes } of models) {
-    for (const change of changes) {
-      const key = `${change.action} ${change.kind}`;
-      const known = found.get(key);
-      const isNearer = known === undefined || change.example.path.length < known.example.path.length;
-      const nearest = isNearer ? { ...change, model: name } : known;
-      found.set(key, {
-        ...nearest,
-        sides: [...new Set([...(known?.sides ?? []), ...SIDES[change.side]])],
-        models: [...new Set([...(known?.models ?? []), name])],
-        steps: (known?.steps ?? 0) + change.steps,
-        refuted: (known?.refuted ?? 0) + change.refuted,
-      });
-    }
-  }
-  return [...found.values()].sort((a, b) => Number(b.refuted > 0) - Number(a.refuted > 0) || a.example.path.length - b.example.path.length);
-}
-
-/**
- * `unchanged`: both versions take the same steps; `changed`: they do not, and code and specification of the new one agree; `refuted`: these two
- * differ; `violated`: the specification does not keep its own properties; `incomplete`: a limit was reached, or a model could not be run.
- */
-export type ReviewVerdict = 'unchanged' | 'changed' | 'refuted' | 'violated' | 'incomplete';
-
-export function verdictOf({ models }: Review): ReviewVerdict {
-  if (models.some((model) => model.refuted > 0)) return 'refuted';
-  if (models.some((model) => model.violated !== undefined)) return 'violated';
-  if (models.some((model) => model.changes.length > 0)) return 'changed';
-  return models.some((model) => !model.complete) ? 'incomplete' : 'unchanged';
-}
+import { counted, duration, joinBlocks, sumOf } from '../../text/format.ts';
 
 export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',
@@ -99,7 +36,7 @@ export function reviewText(review: Review, colors: Colors): string {
     ...unread(review),
     `${claim(review, colors)} (${duration(review.seconds)})`,
   ];
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+  return joinBlocks(parts);
 }
 
 function headline({ action, kind, sides, refuted }: ActionChange, colors: Colors): string {
@@ -265,7 +202,7 @@ function unread({ models }: Review): readonly string[] {
 export function claim(review: Review, colors: Colors = colorsFor(false)): string {
   const { models, names } = review;
   const compared = models.filter((model) => model.unread === undefined);
-  const [states, transitions] = [sum(compared.map((m) => m.states)), sum(compared.map((m) => m.transitions))];
+  const [states, transitions] = [sumOf(compared, (m) => m.states), sumOf(compared, (m) => m.transitions)];
   const extent = `${counted(compared.length, 'model')}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
   if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
   switch (verdictOf(review)) {
@@ -293,10 +230,6 @@ function broken({ models }: Review): string {
 function actions(review: Review): string {
   const names = [...new Set(changesOf(review).map(({ action }) => action))];
   return names.length === 0 ? 'No step changed' : `${counted(names.length, 'action')} changed (${names.join(', ')})`;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((all, n) => all + n, 0);
 }
 
 /** By what a comment under a pull request is found again. */

@@ -1,6 +1,7 @@
 /** Parsers for the values of options, and the options that several commands have. */
 
 import { availableParallelism } from 'node:os';
+import { Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 
 /** Names given to an option, with commas between them: of operators, also of instances (`V!Safe`); or of features (`no-rows`). */
@@ -56,12 +57,17 @@ function integerFrom(least: number, need: string): (text: string) => number {
   };
 }
 
-/** Collects an option that may be repeated. */
-export function appended(value: string, before: readonly string[]): readonly string[] {
-  return [...before, value];
-}
-
 /** Collects the values of an option that may be repeated; undefined where it is not given. */
 export function repeated(read: (text: string) => string): (text: string, before: readonly string[] | undefined) => readonly string[] {
   return (text, before = []) => [...before, read(text)];
+}
+
+export function jsonOption(): Option {
+  return new Option('--json', 'print one JSON document on stdout, and everything else on stderr');
+}
+
+export function libraryOption(placeholder = 'dir'): Option {
+  return new Option(`--library <${placeholder}>`, 'another folder to search for modules; repeatable')
+    .argParser(repeated(String))
+    .default([]);
 }

@@ -2,7 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { catalogues, known } from '../../../conformance/bindings/mutants.ts';
-import { selectDeletions, withReasons } from '../../../conformance/cli/mutants/select.ts';
+import { selectDeletions } from '../../../conformance/mutation/deletions-node.ts';
+import { withReasons } from '../../../conformance/mutation/select-node.ts';
 import { generateAll } from '../../../conformance/mutation/survey-node.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -26,5 +27,5 @@ it('the lists of mutants are those of protocols that have some', () => {
 });
 
 it('the lists of guards have only such as can be deleted', async () => {
-  expect(await selectDeletions(undefined, {})).not.toEqual([]);
+  expect(await selectDeletions({ catalogues, known })).not.toEqual([]);
 });

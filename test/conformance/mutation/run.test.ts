@@ -34,7 +34,7 @@ const endless: Mutant = {
 function run(mutants: readonly Mutant[], options: Partial<MutationOptions> = {}): Promise<readonly MutantReport[]> {
   return runMutants(paxosMutants, {
     root,
-    program: new URL('../../../conformance/cli/mutant.ts', import.meta.url),
+    program: new URL('../../../conformance/cli/commands/mutate-process.ts', import.meta.url),
     models: () => ['small'],
     mutants,
     signal: new AbortController().signal,

@@ -1,9 +1,11 @@
 /** Guards deleted from a specification: what each verdict takes, and that it is what a check of the changed text says. */
 import { afterEach, describe, expect, it } from 'vitest';
+import * as registry from '../../../conformance/bindings/mutants.ts';
 import { checkModel, loadModel, type Model } from '../../../conformance/checker/index.ts';
-import { selectDeletions, withReasons } from '../../../conformance/cli/mutants/select.ts';
 import { deletionsText } from '../../../conformance/cli/print/mutation.ts';
+import { selectDeletions } from '../../../conformance/mutation/deletions-node.ts';
 import { NotOriginal } from '../../../conformance/mutation/forbidden-steps.ts';
+import { withReasons } from '../../../conformance/mutation/select-node.ts';
 import { type DeletedGuard, deletedGuards, judgeDeletions } from '../../../conformance/mutation/specification.ts';
 import { type MutantReport, overall } from '../../../conformance/mutation/verdict.ts';
 import { Folder } from '../cli/support.ts';
@@ -150,7 +152,7 @@ describe('lockstep mutate --specification', () => {
     folder.run(['mutate', 'paxos', '--specification', '--model', 'small', '--workers', '1', ...more]);
 
   it('names the property that notices, and the place of who survives', async () => {
-    const [selection] = await selectDeletions('paxos', { model: 'small' });
+    const [selection] = await selectDeletions({ ...registry, protocol: 'paxos', model: 'small' });
     const idOf = (title: string): string => selection?.guards.find((g) => g.title === title)?.id ?? expect.unreachable(title);
     const killed = idOf('Phase1b without b > maxBal[a]');
     const idle = idOf('Phase2a without phase[p] = "prepare"');

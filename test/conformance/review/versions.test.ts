@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { titleOf } from '../../../conformance/lockstep/index.ts';
-import { bindingsIn } from '../../../conformance/review/model-node.ts';
+import { bindingsIn } from '../../../conformance/project/catalogue.ts';
 import { Repository, readVersion, writeModules } from '../../../conformance/review/versions-node.ts';
 import { Folder } from '../cli/support.ts';
 

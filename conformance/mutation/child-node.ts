@@ -1,18 +1,15 @@
-/** The process in which mutants are checked, one after another. `lockstep mutate` starts it, sends it jobs, and listens. */
+/** The child process of `run-node.ts`. It receives jobs from its parent, and judges one mutant after another. */
+
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { bindings } from '../bindings/index.ts';
-import { catalogues } from '../bindings/mutants.ts';
 import { KeptProgram, withoutProperties } from '../checker/internal.ts';
-import { endOf, linkInProtocol, linkText, machineFor } from '../explorer/open/links-node.ts';
-import { titleOf } from '../lockstep/binding.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
-import type { AnySubject, Bound } from '../mutation/catalogue.ts';
-import { SWITCH } from '../mutation/schemata.ts';
-import { type Finding, judge } from '../mutation/judge.ts';
-import type { ChildMessage, Job } from '../mutation/run-node.ts';
-import { Shadows, walkWithAll } from '../mutation/shadows.ts';
 import { loadSpec } from '../project/spec-files.ts';
+import type { AnySubject, Bound, Catalogue } from './catalogue.ts';
+import { type Finding, judge } from './judge.ts';
+import type { ChildMessage, Job } from './run-node.ts';
+import { SWITCH } from './schemata.ts';
+import { Shadows, walkWithAll } from './shadows.ts';
 
 /** Milliseconds between two reports of progress. */
 const EVERY = 250;
@@ -44,14 +41,10 @@ function textOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** What opens the explorer with this bug, at the end of a way; undefined where it does not have the bug. */
-function explorerOf({ protocol, id }: Job, model: string, kept: KeptProgram, subject: AnySubject, way: Finding['way']): string | undefined {
-  if (id === undefined || !bindings.some((binding) => titleOf(binding) === protocol && binding.relation !== 'refines')) return undefined;
-  const at = way && kept.run((program) => subject.open(({ mutant }) => endOf(machineFor(program, mutant, true), way)));
-  return linkText(linkInProtocol(protocol, model, id, at));
-}
+/** Makes the link that opens the explorer with the mutant of a job, at the end of a path. */
+export type Linker = (job: Job, model: string, kept: KeptProgram, subject: AnySubject, way: Finding['way']) => string | undefined;
 
-async function work(job: Job): Promise<void> {
+async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Linker): Promise<void> {
   const parent = process.ppid;
   const catalogue = catalogues.flatMap((c): readonly Bound[] => [c, ...(c.others ?? [])]).find((c) => c.protocol === job.protocol);
   if (catalogue === undefined) throw new Error(`there are no mutants of ${job.protocol}`);
@@ -88,12 +81,15 @@ async function work(job: Job): Promise<void> {
   }
 }
 
-process.on('message', async (job: Job) => {
-  try {
-    await work(job);
-  } catch (error) {
-    say({ k: 'failed', message: textOf(error), unloadable: error instanceof Unloadable });
-  }
-  say({ k: 'done' });
-});
-process.on('disconnect', () => process.exit());
+/** Serves the parent until it disconnects. */
+export function serveJobs(catalogues: readonly Catalogue[], explorerOf: Linker): void {
+  process.on('message', async (job: Job) => {
+    try {
+      await work(job, catalogues, explorerOf);
+    } catch (error) {
+      say({ k: 'failed', message: textOf(error), unloadable: error instanceof Unloadable });
+    }
+    say({ k: 'done' });
+  });
+  process.on('disconnect', () => process.exit());
+}

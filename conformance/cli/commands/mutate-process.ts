@@ -1,0 +1,11 @@
+/** The entry point of the processes in which `lockstep mutate` judges the mutants of Lockstep's own protocols. */
+import { catalogues } from '../../bindings/mutants.ts';
+import { endOf, linkInProtocol, linkText, machineFor } from '../../explorer/open/links-node.ts';
+import { protocolNames } from '../../explorer/open/subjects-node.ts';
+import { serveJobs } from '../../mutation/child-node.ts';
+
+serveJobs(catalogues, ({ protocol, id }, model, kept, subject, way) => {
+  if (id === undefined || !protocolNames().includes(protocol)) return undefined;
+  const at = way && kept.run((program) => subject.open(({ mutant }) => endOf(machineFor(program, mutant, true), way)));
+  return linkText(linkInProtocol(protocol, model, id, at));
+});

@@ -1,0 +1,48 @@
+/** Finds the protocols and trace logs that `lockstep explore` opens. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { bindings } from '../../bindings/index.ts';
+import { catalogues } from '../../bindings/mutants.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { isFolder } from '../../engines/files.ts';
+import { readTextFile } from '../../engines/read.ts';
+import { titleOf } from '../../lockstep/binding.ts';
+
+export function protocolNames(): readonly string[] {
+  return bindings.filter((b) => b.relation !== 'refines').map(titleOf);
+}
+
+/**
+ * The part of the address that names a protocol, with its model and a bug in its code if they were asked for; undefined where the name is not a protocol's.
+ * @throws TlaError (usage) for an unknown model or bug
+ */
+export function protocolLink(name: string, model: string | undefined, mutant: string | undefined): string | undefined {
+  const binding = bindings.find((b) => titleOf(b) === name);
+  if (binding === undefined) return undefined;
+  const catalogue = catalogues.find(({ protocol }) => protocol === name);
+  const models = [...new Set([...binding.models, ...(catalogue?.models ?? [])].map((m) => m.name))];
+  const ids = catalogue?.mutants.map(({ id }) => id) ?? [];
+  if (mutant !== undefined && !ids.includes(mutant)) throw usageError(`${name} has no mutant ${mutant}; there are: ${ids.join(', ')}`);
+  if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;
+  const chosen = model ?? models[0] ?? '';
+  if (!models.includes(chosen)) throw usageError(`${name} has no model ${model}; there are: ${models.join(', ')}`);
+  return `#${[name, chosen, ...(mutant === undefined ? [] : [mutant])].map(encodeURIComponent).join('/')}`;
+}
+
+/** How the names of trace logs end. */
+export const LOG = '.ndjson';
+
+export function logsIn(cwd: string, folder: string): readonly string[] {
+  return readdirSync(resolve(cwd, folder))
+    .filter((name) => name.endsWith(LOG))
+    .sort()
+    .map((name) => join(folder, name));
+}
+
+/** @throws TlaError (usage) where a log cannot be read */
+export function logsDocument(cwd: string, paths: readonly string[]): string {
+  const logs = paths.flatMap((path) => (isFolder(cwd, path) ? logsIn(cwd, path) : [path]));
+  const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
+  if (missing !== undefined) throw usageError(`The log ${missing} cannot be read: there is no such file`);
+  return JSON.stringify({ kind: 'logs', files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })) });
+}

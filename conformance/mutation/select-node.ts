@@ -1,0 +1,198 @@
+/** Selects and runs the mutants of the code that `lockstep mutate` asks for: bugs from the catalogues, or generated mutants. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { usageError } from '../checker/common/errors.ts';
+import { packageRoot } from '../project/folder.ts';
+import { type Shard, shareOf } from '../shards/index.ts';
+import { counted } from '../text/format.ts';
+import { type Bound, type Catalogue, type Equivalent, type KnownMutants, type Mutant, modelsFor } from './catalogue.ts';
+import { locate } from './edit.ts';
+import type { GeneratedMutant } from './generate.ts';
+import { runMutants } from './run-node.ts';
+import { changedLines } from './sources-node.ts';
+import type { DeletedGuard } from './specification.ts';
+import { type Asked, type Generated, generateAll, reportOf, survey } from './survey-node.ts';
+import type { MutantReport } from './verdict.ts';
+
+/** The catalogues of all protocols, and the lists of mutants that no model catches. */
+export interface Registry {
+  readonly catalogues: readonly Catalogue[];
+  readonly known: Readonly<Record<string, KnownMutants>>;
+}
+
+/** The options of `lockstep mutate`, and the mutants to choose from. */
+export interface Request extends Registry {
+  readonly protocol?: string | undefined;
+  readonly only?: readonly string[];
+  readonly model?: string;
+  readonly since?: string;
+  readonly shard?: Shard;
+  readonly workers?: number;
+}
+
+export interface MutationResult {
+  readonly reports: readonly MutantReport[];
+  /** For each catalogue, its generated mutants and the ones in functions that no model runs. */
+  readonly generated: readonly { readonly all: readonly GeneratedMutant[]; readonly elsewhere: readonly GeneratedMutant[] }[];
+  readonly guards: readonly DeletedGuard[];
+  readonly places: readonly (readonly [id: string, place: { readonly file: string; readonly line: number }])[];
+}
+
+/** Follows a run. */
+export interface Watcher {
+  readonly signal: AbortSignal;
+  /** @param count the number of reports that will follow */
+  onSelected(count: number, guards: readonly DeletedGuard[]): void;
+  onProgress(text: string): void;
+  onReport(report: MutantReport): void;
+}
+
+/** The catalogues of the requested protocol and of its parts. */
+export function cataloguesOf({ catalogues, protocol = 'all' }: Request): readonly Catalogue[] {
+  const chosen = catalogues.filter((c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`));
+  if (chosen.length === 0)
+    throw usageError(`There are no mutants of ${protocol}; there are of: ${catalogues.map((c) => c.protocol).join(', ')}`);
+  return chosen;
+}
+
+/** Applies `--only`, `--since` and `--shard`. @param unknownText the message for ids in `--only` that do not exist */
+export function chosenOf<T extends Pick<DeletedGuard, 'id' | 'file' | 'line' | 'lastLine'>>(
+  all: readonly T[],
+  { only, since, shard }: Request,
+  unknownText: (ids: string) => string,
+): ReadonlySet<T> {
+  const unknown = only?.filter((id) => !all.some((one) => one.id === id)) ?? [];
+  if (unknown.length > 0) throw usageError(unknownText(unknown.join(', ')));
+  const changed = since === undefined ? undefined : changedLines(packageRoot(), since);
+  const wanted = all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
+  return new Set(shareOf(wanted, shard));
+}
+
+/**
+ * Plants the bugs of the catalogues. Without `--model`, each bug is tried in its own model, then in the small models, then in the default ones.
+ * @param program the process that judges mutants @throws StaleMutant, MutationSetupError, TlaError `usage`
+ */
+export async function runCatalogued(request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+  const { only, model, shard, workers } = request;
+  const chosen = cataloguesOf(request);
+  const ids = chosen.flatMap((c) => c.mutants.map((m) => m.id));
+  const unknown = only?.filter((id) => !ids.includes(id)) ?? [];
+  if (unknown.length > 0) throw usageError(`There is no mutant ${unknown.join(', ')}; there are: ${ids.join(', ')}`);
+  const mine = new Set(shareOf(only ?? ids, shard));
+  const selections = chosen.flatMap((catalogue) => {
+    const mutants = catalogue.mutants.filter((m) => mine.has(m.id));
+    return mutants.length === 0 ? [] : [{ catalogue, mutants, usual: usualModels(catalogue, model) }];
+  });
+  const all = selections.flatMap(({ mutants }) => mutants);
+  watcher.onSelected(all.length, []);
+  const reports: MutantReport[] = [];
+  for (const { catalogue, mutants, usual } of selections) {
+    const found = await runMutants(catalogue, {
+      root: packageRoot(),
+      program,
+      models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
+      mutants,
+      signal: watcher.signal,
+      ...(workers === undefined ? {} : { workers }),
+      onProgress: (mutant, p) => watcher.onProgress(`${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`),
+      onReport(report) {
+        watcher.onProgress(`${report.id} ${report.verdict}`);
+        watcher.onReport(report);
+      },
+    });
+    reports.push(...found);
+  }
+  return { reports, generated: [], guards: [], places: placesOf(all, reports) };
+}
+
+/** Generates mutants from the code, and judges them. @throws MutationSetupError, TlaError `usage` */
+export async function runGenerated(request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+  const { known, model, workers } = request;
+  const made: { readonly catalogue: Catalogue; readonly generated: Generated; readonly asked: readonly Asked[] }[] = [];
+  for (const catalogue of cataloguesOf(request)) {
+    if (catalogue.beside !== undefined) continue;
+    const generated = await generateAll(packageRoot(), catalogue);
+    const { equivalent = [], surviving = [] } = known[catalogue.protocol] ?? {};
+    const mutants = withReasons(generated.mutants, equivalent, surviving, 'mutants of the code');
+    made.push({ catalogue, generated: { ...generated, mutants }, asked: askedOf(catalogue, model) });
+  }
+  const all = made.flatMap(({ generated }) => generated.mutants);
+  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be made from the code as it is now`);
+  const reports: MutantReport[] = [];
+  const surveyed: MutationResult['generated'][number][] = [];
+  for (const { catalogue, generated, asked } of made) {
+    if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
+    const { judged, unseen, elsewhere } = await survey(catalogue, generated, (mutant) => chosen.has(mutant), asked, {
+      root: packageRoot(),
+      program,
+      signal: watcher.signal,
+      ...(workers === undefined ? {} : { workers }),
+      onProgress: (run, p) =>
+        watcher.onProgress(`${run.title} in the model ${p.model} of ${catalogue.protocol}, ${counted(p.states, 'state')}`),
+    });
+    const models = asked.flatMap((a) => a.models);
+    reports.push(...judged, ...unseen.map((mutant) => unseenReport(mutant, models)));
+    surveyed.push({ all: generated.mutants, elsewhere });
+  }
+  return { reports, generated: surveyed, guards: [], places: placesOf(all, reports) };
+}
+
+/** The lines that the reported mutants change. */
+function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]): MutationResult['places'] {
+  return reports.flatMap(({ id }) => {
+    const mutant = mutants.find((m) => m.id === id);
+    if (mutant === undefined) return [];
+    const file = join(packageRoot(), mutant.file);
+    const text = readFileSync(file, 'utf8');
+    return [[id, { file, line: text.slice(0, locate(mutant, mutant, text).start).split('\n').length }] as const];
+  });
+}
+
+/** The model that was asked for, or the small ones and then the default ones. */
+function usualModels({ models, protocol }: Bound, name: string | undefined): readonly string[] {
+  if (name === undefined)
+    return [...models.filter((m) => m.size === 'small'), ...models.filter((m) => m.size === 'default')].map((m) => m.name);
+  if (models.some((m) => m.name === name)) return [name];
+  throw usageError(`${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`);
+}
+
+/** The models of the protocol, and those of other bindings of its code; of one name, the protocol's own come first. */
+function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked[] {
+  const all: readonly Bound[] = [catalogue, ...(catalogue.others ?? [])];
+  if (name === undefined) return all.map((bound) => ({ bound, models: usualModels(bound, undefined) }));
+  const bound = all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue;
+  return [{ bound, models: usualModels(bound, name) }];
+}
+
+/** Of a mutant that no model comes to: it does what the original does. */
+function unseenReport(mutant: GeneratedMutant, models: readonly string[]): MutantReport {
+  const verdict = mutant.control === true ? 'equivalent' : 'survived';
+  return { ...reportOf(mutant), verdict, by: 'no model comes here', depth: undefined, models, states: 0 };
+}
+
+type Known = Pick<DeletedGuard, 'control' | 'why' | 'reason'>;
+
+/**
+ * The mutants, with what is known of them: those that are equivalent are controls, and of others nobody wonders that they survive. `kind`: the
+ * mutants, as a message names them.
+ * @throws TlaError where one of these cannot be made any more
+ */
+export function withReasons<T extends { readonly id: string }>(
+  mutants: readonly T[],
+  equivalent: readonly Equivalent[],
+  surviving: readonly Equivalent[],
+  kind: string,
+): readonly (T & Known)[] {
+  const ids = new Set(mutants.map((m) => m.id));
+  const gone = [...equivalent, ...surviving].map((known) => known.id).filter((id) => !ids.has(id));
+  if (gone.length > 0)
+    throw usageError(`The lists of ${kind} are out of date: from the text as it is now, nobody can make ${gone.join(', ')}`);
+  const reasons = (known: readonly Equivalent[]): ReadonlyMap<string, string> => new Map(known.map(({ id, reason }) => [id, reason]));
+  const [equal, beyond] = [reasons(equivalent), reasons(surviving)];
+  return mutants.map((mutant) => {
+    const [why, reason] = [equal.get(mutant.id), beyond.get(mutant.id)];
+    if (why !== undefined) return { ...mutant, why, control: true };
+    return reason === undefined ? mutant : { ...mutant, reason };
+  });
+}

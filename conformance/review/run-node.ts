@@ -1,0 +1,183 @@
+/** Runs a review: finds the models that a change affects, compares both versions in each, and tries mutants in the changed lines. */
+
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { usageError } from '../checker/common/errors.ts';
+import { workInThreads } from '../engines/threads.ts';
+import { titleOf } from '../lockstep/binding.ts';
+import { BINDING_FILES } from '../project/folder.ts';
+import { emptyReview, type ModelChange, type ModelJob, type ModelReview } from './model-node.ts';
+import { type Slip, type SlipOptions, slipsOf } from './mutants-node.ts';
+import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
+import { isCode, type Plan, type PlanOptions, planned } from './plan-node.ts';
+import { Repository } from './versions-node.ts';
+
+export interface Review {
+  /** What was compared, as the user named it. */
+  readonly names: readonly [before: string, after: string];
+  readonly models: readonly ModelReview[];
+  readonly counterparts: readonly Counterpart[];
+  /** Changed files that no model runs. */
+  readonly besides: readonly string[];
+  readonly slips: readonly Slip[];
+  /** Slips that could be made, too, and were not tried. */
+  readonly moreSlips: number;
+  readonly apart: readonly Apart[];
+  /** What could not be done. */
+  readonly notes: readonly string[];
+  readonly command: string;
+  /** Where the explorer is hosted; undefined: where the environment says. */
+  readonly explorer: string | undefined;
+  readonly seconds: number;
+}
+
+/** Steps of one action that changed in the same way, in all models together. */
+export interface ActionChange extends Omit<ModelChange, 'side'> {
+  readonly sides: readonly ('code' | 'specification')[];
+  readonly models: readonly string[];
+  /** The model of the example. */
+  readonly model: string;
+}
+
+const SIDES = { code: ['code'], specification: ['specification'], both: ['code', 'specification'] } as const;
+
+/** The changes of all models, those first that the specification refutes; the example of each is the nearest. */
+export function changesOf({ models }: Review): readonly ActionChange[] {
+  const found = new Map<string, ActionChange>();
+  for (const { name, changes } of models) {
+    for (const change of changes) {
+      const key = `${change.action} ${change.kind}`;
+      const known = found.get(key);
+      const isNearer = known === undefined || change.example.path.length < known.example.path.length;
+      const nearest = isNearer ? { ...change, model: name } : known;
+      found.set(key, {
+        ...nearest,
+        sides: [...new Set([...(known?.sides ?? []), ...SIDES[change.side]])],
+        models: [...new Set([...(known?.models ?? []), name])],
+        steps: (known?.steps ?? 0) + change.steps,
+        refuted: (known?.refuted ?? 0) + change.refuted,
+      });
+    }
+  }
+  return [...found.values()].sort((a, b) => Number(b.refuted > 0) - Number(a.refuted > 0) || a.example.path.length - b.example.path.length);
+}
+
+/**
+ * `unchanged`: both versions take the same steps; `changed`: they do not, and code and specification of the new one agree; `refuted`: these two
+ * differ; `violated`: the specification does not keep its own properties; `incomplete`: a limit was reached, or a model could not be run.
+ */
+export type ReviewVerdict = 'unchanged' | 'changed' | 'refuted' | 'violated' | 'incomplete';
+
+export function verdictOf({ models }: Review): ReviewVerdict {
+  if (models.some((model) => model.refuted > 0)) return 'refuted';
+  if (models.some((model) => model.violated !== undefined)) return 'violated';
+  if (models.some((model) => model.changes.length > 0)) return 'changed';
+  return models.some((model) => !model.complete) ? 'incomplete' : 'unchanged';
+}
+
+export interface ReviewRequest extends Pick<PlanOptions, 'model' | 'maxStates' | 'explored'>, Pick<SlipOptions, 'known' | 'workers'> {
+  readonly cwd: string;
+  /** `BASE` or `BASE..HEAD`. */
+  readonly change: string | undefined;
+  /** The module that exports the bindings. */
+  readonly binding: string | undefined;
+  /** The time for the models, and the time for the mutants. */
+  readonly seconds: number;
+  readonly slipSeconds: number;
+}
+
+/** Follows a review. Models come first, then mutants. */
+export interface ReviewWatcher {
+  onPlanned(models: number): void;
+  onModelProgress(name: string, states: number): void;
+  onModel(review: ModelReview): void;
+  onSlipProgress(model: string): void;
+  interrupted(): boolean;
+}
+
+/** @throws TlaError, MutationSetupError */
+export async function runReview(request: ReviewRequest, watcher: ReviewWatcher): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {
+  const { cwd, model, maxStates, explored, workers } = request;
+  const repository = new Repository(cwd);
+  const range = repository.range(request.change);
+  const entry = entryOf(repository, cwd, request.binding);
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-review-'));
+  try {
+    const plan = await planned(repository, {
+      entry,
+      range,
+      folder,
+      model,
+      maxStates,
+      explored,
+      until: Date.now() + request.seconds * 1000,
+    });
+    const { jobs } = plan;
+    watcher.onPlanned(jobs.length);
+    const answers = await workInThreads<ModelJob, number, ModelReview>(jobs, {
+      module: new URL('./model-node.ts', import.meta.url),
+      size: workers,
+      interrupted: watcher.interrupted,
+      hear: (states, job) => watcher.onModelProgress(`${jobs[job]?.binding}/${jobs[job]?.model}`, states),
+      heed: watcher.onModel,
+    });
+    const models = answers.flatMap((answer) => answer ?? []);
+    const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
+    const { slips, others } = await trySlips(request, watcher, plan, models, { packages: repository.root, folder });
+    return {
+      names: range.names,
+      models: [...models, ...uncompared(plan, model)],
+      counterparts: plan.counterparts.map((one) => ({ ...one, code: here(one.code), specification: here(one.specification) })),
+      besides: plan.besides.map((file) => repository.fromHere(file)),
+      slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
+      moreSlips: others,
+      apart: apartIn(plan, models),
+      notes: plan.notes,
+    };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Tries mutants in the changed lines, unless the code already differs from the specification, in which case every mutant would seem caught. */
+async function trySlips(
+  { slipSeconds: seconds, workers, known }: ReviewRequest,
+  { interrupted, onSlipProgress: onProgress }: ReviewWatcher,
+  { after: version, isChanged }: Plan,
+  models: readonly ModelReview[],
+  folders: Pick<SlipOptions, 'packages' | 'folder'>,
+): ReturnType<typeof slipsOf> {
+  if (seconds === 0 || models.some((model) => model.refuted > 0)) return { slips: [], others: 0 };
+  const bindings = new Map<string, string[]>();
+  for (const { binding, name } of models) bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
+  const code = { version, isChanged, isCode: (file: string) => isCode(version, file) };
+  return slipsOf({ ...folders, ...code, bindings, known, workers, seconds, interrupted, onProgress });
+}
+
+const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
+
+/** The module that exports the bindings, from the root of the repository. @throws TlaError `usage` */
+function entryOf(repository: Repository, cwd: string, given: string | undefined): string {
+  const found = given ?? BINDINGS.find((name) => existsSync(join(cwd, name)));
+  if (found === undefined || !existsSync(join(cwd, found)))
+    throw usageError(
+      `${given === undefined ? `There is no ${BINDING_FILES.join(', ')} here` : `There is no file ${given}`}: name the module that exports bindings with --binding`,
+    );
+  return repository.fromRoot(found.replaceAll('\\', '/'));
+}
+
+/** Changed bindings without a model to run, so that the review does not call them unchanged. A named model that runs is all that was asked for. */
+function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
+  if (model !== undefined && jobs.length > 0) return [];
+  const unread = `changed, but without ${model === undefined ? 'a default model' : `the model ${model}`}`;
+  return leftOut.map((binding) => ({ ...emptyReview(binding, binding), unread }));
+}
+
+function apartIn({ after, constants, counterparts }: Plan, models: readonly ModelReview[]): readonly Apart[] {
+  return after.bindings.flatMap(({ binding }) => {
+    const own = models.filter((model) => model.binding === titleOf(binding));
+    if (own.length === 0 || binding.relation === 'refines') return [];
+    return apartOf(binding, constants.get(titleOf(binding)) ?? new Set(), after.loaded.home, own, counterparts);
+  });
+}

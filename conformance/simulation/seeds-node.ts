@@ -1,0 +1,242 @@
+/** Simulates many seeds in threads, writes or validates the trace logs of their servers, and repeats the first failure to describe it. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ProtocolName } from '../../src/replica/protocols/index.ts';
+import { traceSpecifications } from '../bindings/traces.ts';
+import { usageError } from '../checker/common/errors.ts';
+import { workInThreads } from '../engines/threads.ts';
+import { packageRoot } from '../project/folder.ts';
+import { findSpec } from '../project/spec-files.ts';
+import { type Shard, shareOf } from '../shards/index.ts';
+import { shellLine } from '../text/escape.ts';
+import { counted } from '../text/format.ts';
+import { ProcessLog } from '../validate/log.ts';
+import type { Unexplained } from '../validate/result.ts';
+import { Specification } from '../validate/specification.ts';
+import { Validator } from '../validate/validator.ts';
+import {
+  added,
+  emptyTally,
+  type Failure,
+  type Found,
+  minimized,
+  type RunOptions,
+  type RunReport,
+  simulate,
+  type Tally,
+  tallyOf,
+} from './index.ts';
+
+/** What is done with the logs. Plain data. */
+export interface LogOptions {
+  /** The specification has to explain the logs of every seed that is a multiple of this; 0: of none. */
+  readonly validate: number;
+  /** A folder for all logs, as an absolute path. */
+  readonly folder?: string;
+}
+
+/** A run, and how many actions of its logs the specification explains; `undefined` where that was not asked for. */
+export interface LoggedReport extends RunReport {
+  readonly explained?: number;
+}
+
+type Logs = ReadonlyMap<string, string[]>;
+
+/** So many runs share a specification that is compiled: it keeps every value that it has met. */
+const SHARED = 100;
+
+const compiled = new Map<string, { readonly specification: Specification; uses: number }>();
+
+/** The specification of a group: groups with the same constants have the same. */
+function specificationOf(protocol: ProtocolName, log: ProcessLog, group: number): Specification {
+  const constants = log.header.groups[group] ?? {};
+  const key = JSON.stringify([protocol, constants]);
+  let found = compiled.get(key);
+  if (found === undefined || found.uses >= SHARED) {
+    const files = findSpec(packageRoot(), traceSpecifications[protocol] ?? '', {});
+    found = { specification: new Specification(files, constants), uses: 0 };
+    compiled.set(key, found);
+  }
+  found.uses += 1;
+  return found.specification;
+}
+
+function unexplained(at: Unexplained): Found {
+  const lines = [
+    `${at.file}:${at.line} ${at.action}: ${at.message}`,
+    ...at.differences.map(
+      (d) => `  ${d.variable}: the log has ${JSON.stringify(d.log ?? 'no change')}, the specification ${d.spec ?? 'nothing'}`,
+    ),
+    ...at.guards.map((guard) => `  false: ${guard.text} (${guard.at})`),
+  ];
+  return { kind: 'divergence', property: 'Explained', message: lines.join('\n') };
+}
+
+/** Looks for a behaviour of the specification that explains the logs, for each group. */
+function validated({ protocol, groups }: RunOptions, logs: Logs): Pick<LoggedReport, 'explained' | 'violation'> {
+  let explained = 0;
+  for (let group = 0; group < groups; group++) {
+    const open = (): readonly ProcessLog[] =>
+      [...logs].map(([server, lines]) => new ProcessLog({ name: `${server}.ndjson`, lines }, group));
+    const [first] = open();
+    if (first === undefined) throw new Error('internal: the servers have written no logs');
+    const { verdict, events, at, message } = new Validator(specificationOf(protocol, first, group), open(), group, {
+      areWhole: true,
+    }).run();
+    explained += events;
+    if (at !== undefined) return { explained, violation: unexplained(at) };
+    if (verdict !== 'explained') throw new Error(`internal: the logs of group ${group} were not judged: ${message}`);
+  }
+  return { explained, violation: undefined };
+}
+
+/** Writes what `lockstep validate` can read: a folder for each run, with a file for each server. */
+function write(folder: string, { protocol, seed }: RunOptions, logs: Logs): void {
+  const run = join(folder, `${protocol}-${seed}`);
+  mkdirSync(run, { recursive: true });
+  for (const [server, lines] of logs) writeFileSync(join(run, `${server}.ndjson`), `${lines.join('\n')}\n`);
+}
+
+/** Seeds of one protocol, one after another. Plain data. */
+export interface Job {
+  /** `seed`: the first one. */
+  readonly options: RunOptions;
+  readonly seeds: number;
+  readonly logs: LogOptions;
+}
+
+/** Simulates seeds in a thread. */
+export async function work({ options, seeds, logs }: Job): Promise<Tally> {
+  let tally = emptyTally(options.protocol);
+  for (let n = 0; n < seeds; n++) {
+    const report = await simulateLogged({ ...options, seed: options.seed + n }, logs);
+    tally = added(tally, tallyOf(options.protocol, report, report.explained));
+  }
+  return tally;
+}
+
+/** Runs one seed. What breaks a property of its own is not held against the specification any more. */
+export async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
+  const isValidated = validate > 0 && options.seed % validate === 0;
+  if (!isValidated && folder === undefined) return simulate(options);
+  const logs = new Map<string, string[]>();
+  const report = simulate({
+    ...options,
+    trace(server, text) {
+      const lines = logs.get(server) ?? [];
+      logs.set(server, lines);
+      lines.push(...text.trimEnd().split('\n'));
+    },
+  });
+  if (folder !== undefined) write(folder, options, logs);
+  if (!isValidated || report.violation !== undefined) return report;
+  return { ...report, ...validated(options, logs) };
+}
+
+/** Seeds that a thread simulates before it says how it went. */
+const SHARE = 5;
+
+/** So much is told of what happened before a run failed. */
+const ACCOUNT = 40;
+
+/** Where the logs of a run are written that is to be shown. */
+const LOGS = 'failed-run';
+
+/** Shares of seeds, all protocols in turn. */
+export function jobsOf(firsts: readonly RunOptions[], seeds: number, logs: LogOptions, shard: Shard | undefined): readonly Job[] {
+  const all = Array.from({ length: Math.ceil(seeds / SHARE) }, (_, n) => n * SHARE);
+  const shares = shareOf(all, shard);
+  if (shares.length === 0)
+    throw usageError(`${counted(seeds, 'seed')} are too few for ${shard?.count} machines: each needs at least ${SHARE}`);
+  return shares.flatMap((from) =>
+    firsts.map((options) => ({ options: { ...options, seed: options.seed + from }, seeds: Math.min(SHARE, seeds - from), logs })),
+  );
+}
+
+/** Runs the first seed that failed once more, and listens to what happens. */
+export async function storyOf(firsts: readonly RunOptions[], tallies: readonly Tally[], smaller: boolean): Promise<Story | undefined> {
+  const failures = tallies.flatMap(({ protocol, failures: own }) => own.map((failure) => ({ protocol, failure })));
+  const { protocol, failure } = failures.find((f) => f.failure.kind === 'safety') ?? failures[0] ?? {};
+  const first = firsts.find((o) => o.protocol === protocol);
+  if (first === undefined || failure === undefined) return undefined;
+  const logs: LogOptions = { validate: failure.kind === 'divergence' ? 1 : 0 };
+  const failed = { ...first, seed: failure.seed };
+  const options = smaller ? await minimized(failed, (tried) => simulateLogged(tried, logs)) : failed;
+  const said: string[] = [];
+  const say = (text: string): void => {
+    said.push(text);
+    if (said.length > 2 * ACCOUNT) said.splice(0, ACCOUNT);
+  };
+  const { violation, steps } = await simulateLogged({ ...options, say }, logs);
+  const command = commandOf(options, logs);
+  // The explorer shows a run by its logs.
+  const explorer = `${command} --trace ${LOGS}; ${shellLine(['explore', `${LOGS}/${options.protocol}-${options.seed}`, '--open'])}`;
+  return { failure: { ...failure, steps, ...violation }, command, explorer, account: said.slice(-ACCOUNT) };
+}
+
+function commandOf({ protocol, seed, steps, nodes, groups, without = [] }: RunOptions, { validate }: LogOptions): string {
+  const numbers = { seed, steps, nodes, groups, validate };
+  const words = Object.entries(numbers).flatMap(([name, n]) => [`--${name}`, String(n)]);
+  return shellLine(['simulate', protocol, ...words, ...(without.length === 0 ? [] : ['--without', without.join(',')])]);
+}
+
+export type SimulationVerdict = 'ok' | 'safety' | 'divergent' | 'liveness' | 'incomplete';
+
+/** The run that failed first, told in full. */
+export interface Story {
+  readonly failure: Failure;
+  /** The command that repeats it. */
+  readonly command: string;
+  /** The commands that show it in the explorer. */
+  readonly explorer?: string;
+  /** The last things that happened before it failed. */
+  readonly account: readonly string[];
+}
+
+export interface SimulationResult {
+  readonly verdict: SimulationVerdict;
+  readonly tallies: readonly Tally[];
+  /** Was every seed simulated that was asked for? */
+  readonly complete: boolean;
+  readonly seconds: number;
+  readonly command: string;
+  readonly story: Story | undefined;
+}
+
+/** A safety property counts before all else, and a run that shows nothing is no pass. */
+export function verdictOf(tallies: readonly Tally[], complete: boolean): SimulationVerdict {
+  const failures = tallies.flatMap((t) => t.failures);
+  if (failures.some((f) => f.kind === 'safety')) return 'safety';
+  if (failures.some((f) => f.kind === 'divergence')) return 'divergent';
+  if (failures.length > 0) return 'liveness';
+  const isIdle = tallies.some((t) => t.seeds === 0 || t.seeds === t.idle.length);
+  return complete && tallies.length > 0 && !isIdle ? 'ok' : 'incomplete';
+}
+
+/** Runs the jobs, `workers` at a time. @returns false if the user stopped the run before its end */
+export async function simulateAll(
+  jobs: readonly Job[],
+  workers: number,
+  heed: (tally: Tally) => void,
+  interrupted: () => boolean,
+): Promise<boolean> {
+  const module = new URL('./seeds-node.ts', import.meta.url);
+  const tallies = await workInThreads<Job, never, Tally>(jobs, { module, size: workers, heed, interrupted, endsAtOnce: true });
+  return tallies.every((tally) => tally !== undefined);
+}
+
+/** Adds a tally to the total of its protocol. */
+export function addTally(totals: Map<string, Tally>, tally: Tally): void {
+  totals.set(tally.protocol, added(totals.get(tally.protocol) ?? emptyTally(tally.protocol), tally));
+}
+
+/** Merges the results of several shards. */
+export function mergeResults(results: readonly SimulationResult[], command: string): SimulationResult {
+  const totals = new Map<string, Tally>();
+  for (const tally of results.flatMap((one) => one.tallies)) addTally(totals, tally);
+  const [tallies, complete] = [[...totals.values()], results.every((one) => one.complete)];
+  const stories = results.flatMap(({ story }) => story ?? []);
+  const story = stories.find(({ failure }) => failure.kind === 'safety') ?? stories[0];
+  const seconds = Math.max(...results.map((one) => one.seconds));
+  return { verdict: verdictOf(tallies, complete), tallies, complete, seconds, command, story };
+}
