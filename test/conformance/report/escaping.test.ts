@@ -202,6 +202,7 @@ describe('the commands', () => {
     }));
 
   const binding = (text: string): string => `import { anyBinding } from '${new URL('../../../conformance/index.ts', import.meta.url).href}';
+import { step } from './code.mjs';
 const keys = [${JSON.stringify(text)}, '${'long'.repeat(30)}'];
 export const m = anyBinding({
   protocol: 'm', spec: 'M.tla', models: [{ name: 'm', config: 'M.cfg', size: 'default' }],
