@@ -1,4 +1,4 @@
-/** A node of a running cluster, as a client of its HTTP; it also writes the rows of a backup there, many at once. */
+/** An HTTP client for a node of a running cluster, and the writer that restores a backup through it with parallel requests. */
 
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { resolve } from 'node:path';
@@ -13,10 +13,10 @@ import { Interrupted } from '../engines/threads.ts';
 import { shellLine } from '../text/escape.ts';
 import { counted, grouped } from '../text/format.ts';
 
-/** Milliseconds between two looks whether the user has enough. */
-const POLL = 50;
+/** The interval, in milliseconds, at which the client checks for an interruption. */
+const POLL_MS = 50;
 
-/** The node has answered, and does not do what it was asked for. */
+/** The node answered with an error status. */
 class RefusedError extends Error {
   readonly status: number;
 
@@ -26,7 +26,7 @@ class RefusedError extends Error {
   }
 }
 
-/** `http://host:port`, also without what stands before the host. @throws TlaError `usage` */
+/** Parses `http://host:port`, in which the scheme is optional. @throws TlaError `usage` */
 function nodeUrl(given: string): URL {
   const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(given) ? given : `http://${given}`;
   const url = URL.canParse(whole) ? new URL(whole) : undefined;
@@ -35,7 +35,7 @@ function nodeUrl(given: string): URL {
   return url;
 }
 
-/** The address of a node, with the password that the user has put into a file: whoever may see what runs here sees all command lines. */
+/** The URL of a node, with the password from a file. A file is safer than an argument, because other users can see command lines. */
 export function nodeAt(cwd: string, given: string, passwordFile: string | undefined): URL {
   const url = nodeUrl(given);
   if (passwordFile === undefined) return url;
@@ -48,7 +48,7 @@ export function nodeAt(cwd: string, given: string, passwordFile: string | undefi
   return url;
 }
 
-/** The command line as a shell reads it, without a password that stands in an address. */
+/** The quoted command line, without any password in a URL. */
 export function commandLine(argv: readonly string[]): string {
   return shellLine(argv.map((word) => word.replace(/^(http:\/\/)?([^/@]*):[^@]*@/i, '$1$2@')));
 }
@@ -58,9 +58,7 @@ async function messageIn(response: IncomingMessage): Promise<string> {
   try {
     const message = read.text(read.peek(JSON.parse(said), 'message'));
     if (message !== undefined) return message;
-  } catch {
-    // No node speaks like that.
-  }
+  } catch {}
   return `unexpected status ${response.statusCode}`;
 }
 
@@ -77,7 +75,7 @@ class NodeClient {
     return this.hasClosed;
   }
 
-  /** @throws RefusedError, or Error where nobody answers */
+  /** @throws RefusedError, or a network error */
   async ask(method: 'GET' | 'POST', path: string, body?: string): Promise<IncomingMessage> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const headers = body === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
@@ -89,14 +87,14 @@ class NodeClient {
     throw new RefusedError(response.statusCode ?? 0, await messageIn(response));
   }
 
-  /** Breaks off what is under way. */
+  /** Aborts the requests in flight. */
   close(): void {
     this.hasClosed = true;
     this.agent.destroy();
   }
 }
 
-/** An error of a node, of its connection or of a file, as the user is told it. */
+/** Converts an error of the node, the connection or a file into a message for the user. */
 function explained(error: unknown, url: URL): unknown {
   if (error instanceof RefusedError && error.status === 401)
     return usageError(`${url.host} refuses: it needs a name and a password (--password-file), or other ones`);
@@ -109,10 +107,10 @@ function explained(error: unknown, url: URL): unknown {
   return 'path' in error ? usageError(`${error.path}: ${reason(error)}`) : usageError(`${url.host} does not answer: ${error.message}`);
 }
 
-/** Works with a node, until that is done or the user has enough. @throws TlaError `usage` with what went wrong */
+/** Runs `work` with a client, and aborts its requests on an interruption. @throws TlaError `usage`, Interrupted */
 export async function withNode<T>(url: URL, interrupted: () => boolean, work: (client: NodeClient) => Promise<T>): Promise<T> {
   const client = new NodeClient(url);
-  const watching = setInterval(() => interrupted() && client.close(), POLL);
+  const watching = setInterval(() => interrupted() && client.close(), POLL_MS);
   try {
     return await work(client);
   } catch (error) {
@@ -123,17 +121,17 @@ export async function withNode<T>(url: URL, interrupted: () => boolean, work: (c
   }
 }
 
-/** So many characters of rows go into a request at least, at first, and at most, or one row that is longer; and so many requests are under way. */
-const ROOM = { least: 10_000, first: 100_000, most: 500_000 } as const;
-const AT_ONCE = 4;
-/** Milliseconds that a request should take: servers ask each other again for what takes a second, and then have more to do. */
+/** The minimum, initial and maximum size of a request, in characters. A request may exceed its size by one row. */
+const REQUEST_SIZE = { least: 10_000, first: 100_000, most: 500_000 } as const;
+const MAX_IN_FLIGHT = 4;
+/** Requests grow if they take less than `QUICK` milliseconds, and shrink above `SLOW`. They must stay short, because servers resend what takes a second. */
 const QUICK = 250;
 const SLOW = 500;
-/** Milliseconds in which a request has to succeed that is made again and again; and between two attempts. */
-const PATIENCE = 60_000;
+/** A request is retried for this many milliseconds, with `PAUSE` between attempts. */
+const RETRY_MS = 60_000;
 const PAUSE = 500;
-/** After so many milliseconds a node has heard what became of requests whose outcome it did not know. */
-const SETTLING = 3000;
+/** The time, in milliseconds, after which a node knows the outcome of requests that were in doubt. */
+const SETTLE_MS = 3000;
 
 /** The rows of one request. */
 interface Batch {
@@ -141,7 +139,7 @@ interface Batch {
   readonly key: string;
   readonly before: number;
   readonly texts: string[];
-  /** How many keys begin in it. */
+  /** The number of keys that begin in this batch. */
   keys: number;
   length: number;
 }
@@ -152,22 +150,22 @@ export class Writer {
   private next: Batch | undefined;
   /** Batches that were sent and not acknowledged, in the order of the file. */
   private readonly unconfirmed: Set<Batch> = new Set();
-  /** How many keys were sent, whole or in part. */
+  /** The number of keys that were sent, completely or in part. */
   private sent = 0;
-  private room: number = ROOM.first;
+  private room: number = REQUEST_SIZE.first;
   private readonly underWay: Set<Promise<void>> = new Set();
   private failure: unknown;
   private isUncertain = false;
 
-  /** @param done told how many keys more are written */
+  /** @param done receives the number of keys in each acknowledged batch */
   constructor(client: NodeClient, done: (keys: number) => void) {
     [this.client, this.done] = [client, done];
   }
 
-  /** Returns when there is room for more. @throws what a request has failed with */
+  /** Queues rows, and returns when there is room for more. @throws the error of a failed request */
   async add(rows: readonly Row[]): Promise<void> {
     for (const row of rows) {
-      // Parts of a structure have to come one after another.
+      // The parts of one structure must be written in order.
       if (!isFirst(row)) await this.drain();
       this.next ??= { key: row.key, before: this.sent - (isFirst(row) ? 0 : 1), texts: [], keys: 0, length: 0 };
       const text = rowText(row);
@@ -178,7 +176,7 @@ export class Writer {
     }
   }
 
-  /** Says which keys a restore that ended early has written. @param all the number of keys in the file */
+  /** Describes which keys a failed restore has written. @param all the number of keys in the file */
   outcome(all: number): string {
     if (this.sent === 0) return 'no key was written';
     const [doubtful = this.next] = this.unconfirmed;
@@ -190,11 +188,11 @@ export class Writer {
     return `${parts.join('; ')}. To finish, run the command again with --overwrite`;
   }
 
-  /** Returns when all is written, and nothing of it can come later. */
+  /** Returns when all rows are written, and no request can still take effect. */
   async finish(): Promise<void> {
     await this.drain();
-    // What was asked for twice may be executed twice, the second time over what a client has written since.
-    if (this.isUncertain) await sleep(SETTLING);
+    // A retried request may run twice, and its second run could overwrite a client's later write.
+    if (this.isUncertain) await sleep(SETTLE_MS);
   }
 
   /** Waits until all rows so far are written. */
@@ -220,13 +218,13 @@ export class Writer {
       })
       .finally(() => this.underWay.delete(sent));
     this.underWay.add(sent);
-    if (this.underWay.size >= AT_ONCE) await Promise.race(this.underWay);
+    if (this.underWay.size >= MAX_IN_FLIGHT) await Promise.race(this.underWay);
     if (this.failure !== undefined) throw this.failure;
   }
 
-  /** Asks until it is done: to write the same once more changes nothing. */
+  /** Retries until the request succeeds, which is safe because writing the same rows again changes nothing. */
   private async send(body: string): Promise<void> {
-    const end = performance.now() + PATIENCE;
+    const end = performance.now() + RETRY_MS;
     for (;;) {
       const begun = performance.now();
       try {
@@ -237,14 +235,14 @@ export class Writer {
       } catch (error) {
         const isFinal = error instanceof RefusedError && error.status < 500;
         if (isFinal || this.client.isClosed || performance.now() >= end) throw error;
-        this.room = ROOM.least;
+        this.room = REQUEST_SIZE.least;
         this.isUncertain ||= !(error instanceof RefusedError) || error.status !== 503;
       }
       await sleep(PAUSE);
     }
   }
   private adapt(milliseconds: number): void {
-    if (milliseconds < QUICK) this.room = Math.min(ROOM.most, this.room * 1.5);
-    else if (milliseconds > SLOW) this.room = Math.max(ROOM.least, this.room / 2);
+    if (milliseconds < QUICK) this.room = Math.min(REQUEST_SIZE.most, this.room * 1.5);
+    else if (milliseconds > SLOW) this.room = Math.max(REQUEST_SIZE.least, this.room / 2);
   }
 }

@@ -1,4 +1,4 @@
-/** Reads the file of a backup, compressed or not, in whatever encoding and with whatever line ends it was saved since. */
+/** Reads and writes backup files, compressed or not. Reading also accepts a file that was saved again with another encoding or other line ends. */
 
 import { once } from 'node:events';
 import { createWriteStream, renameSync, rmSync, statSync } from 'node:fs';
@@ -10,12 +10,12 @@ import { BackupError } from '../../src/node/store/backup/backup.ts';
 import { isPipe, readPieces } from '../engines/read.ts';
 import { hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../text/decode.ts';
 
-/** Characters. It bounds the memory here; `readBackup` has the limit of the format. */
+/** The longest line, in characters. This only bounds the memory, and `readBackup` enforces the limit of the format. */
 const LONGEST_LINE = 2 ** 27;
 
 /**
- * The bytes as `lockstep backup` wrote them, so that their checksum matches: UTF-8, with LF after each line.
- * @param passed is told the part of the file that has been read, from 0 to 1; not for a pipe
+ * Yields the bytes as `lockstep backup` wrote them (UTF-8, with LF after each line), so that the checksum matches.
+ * @param passed receives the fraction of the file that has been read. It is not called for a pipe.
  */
 export async function* contents(path: string, passed: (part: number) => void): AsyncGenerator<Buffer> {
   const decoder = new LineDecoder();
@@ -33,7 +33,7 @@ export async function* contents(path: string, passed: (part: number) => void): A
   }
   const lines = decoder.end();
   const last = lines.at(-1) ?? '';
-  // The closing line may have lost its end. Any other line without one was cut off, which `readBackup` reports.
+  // The closing line may have lost its newline. Any other line without a newline is truncated, and `readBackup` reports that.
   if (last.includes('"sha256"') && last.trimEnd().endsWith('}')) yield encoded(lines);
   else yield Buffer.concat([encoded(lines.slice(0, -1)), Buffer.from(last.trim())]);
 }
@@ -54,7 +54,7 @@ async function* unzipped(path: string, passed: (part: number) => void): AsyncGen
   try {
     yield* source;
   } catch (error) {
-    // The messages of zlib are of no use to whoever has the file.
+    // The messages of zlib would not help the user.
     if (error instanceof Error && 'code' in error && String(error.code).startsWith('Z_'))
       throw new BackupError('it is damaged or truncated');
     throw error;
@@ -63,19 +63,16 @@ async function* unzipped(path: string, passed: (part: number) => void): AsyncGen
   }
 }
 
-/** No text begins with the first byte of gzip's signature. */
+/** The first byte of gzip's signature is enough, because no text begins with it. */
 function isZipped(path: string): boolean {
   const [piece] = readPieces(path);
   return piece?.[0] === 0x1f;
 }
 
-/** The least effort: it takes a fifth of the time, and makes files that are a few hundredths longer. */
+/** The fastest level of gzip takes a fifth of the time, and its files are only a few percent larger. */
 const LEVEL = 1;
 
-/**
- * Writes a file, which has its name when `use` has taken all that there is, and is gone where that fails.
- * @param use takes the same bytes, one piece after another, each of which is written before it is handed over
- */
+/** Writes a stream to a file, and passes it on to `use`. The file gets its name only after `use` succeeds, and is removed otherwise. */
 export async function writeThrough<T>(
   path: string,
   source: AsyncIterable<Buffer>,
@@ -84,7 +81,7 @@ export async function writeThrough<T>(
   const draft = join(dirname(path), `.${basename(path)}.${process.pid}.tmp`);
   const input = path.endsWith('.gz') ? createGzip({ level: LEVEL }) : new PassThrough();
   const written = promisify(pipeline)(input, createWriteStream(draft, { flush: true }));
-  // It may fail while nobody waits for it; whoever waits later hears of it all the same.
+  // This prevents an unhandled rejection. A later `await` still receives the error.
   written.catch(() => {});
   async function* pieces(): AsyncGenerator<Buffer> {
     for await (const piece of source) {

@@ -1,6 +1,6 @@
 /**
- * A command in the thread that hears signals. To start another one, and to load the command there, takes longer than a small check; so this one is used for
- * `check`, whose search stops now and then. Where that does not work, the command begins anew in a thread of its own, and nobody notices but by the clock.
+ * Runs `check` in the main thread, because starting a worker takes longer than a small check. The search pauses regularly so that signals are
+ * handled. If that fails, the command silently restarts in a worker.
  */
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
@@ -8,44 +8,45 @@ import { Script } from 'node:vm';
 import type { InParts } from '../checker/internal.ts';
 import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
 
-/** With no other option does `check` stay with reading, and with one thread. */
-const READING: ReadonlySet<string> = new Set(
+/** With only these options, `check` writes no files and starts no threads, so it is safe to restart. */
+const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
   ['config', 'max-states', 'max-depth', 'no-deadlock', 'seed', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant']
     .concat('library', 'skip-java', 'coverage', 'require-coverage', 'require-decisive', 'json', 'whole-states', 'quiet')
     .map((name) => `--${name}`),
 );
-/** Bytes: with less room for values, they could be used up, which ends a process and not only a thread. */
-const ROOM = 2 ** 30;
+/** The smallest heap for the main thread, in bytes. Running out of memory there would end the whole process. */
+const MIN_HEAP = 2 ** 30;
 
-/** Where a command line runs: in the first thread to its end, there as long as that works, or in a thread of its own. @param room bytes for values */
+/**
+ * Decides where a command runs: `here` in the main thread, `tried` in the main thread with a worker as fallback, or in a worker `thread`.
+ * @param room the heap limit in bytes
+ */
 export function placeFor([name = '-', ...rest]: readonly string[], room: number): 'here' | 'tried' | 'thread' {
-  // Help, and what it is shown for. `init` only writes a few files.
+  // Help needs no worker, and `init` only writes a few files.
   if (name.startsWith('-') || name === 'init' || (rest.length === 1 && (rest[0] === '--help' || rest[0] === '-h'))) return 'here';
-  const reads = rest.every((word) => !word.startsWith('-') || READING.has(word.replace(/=.*/s, '')));
-  return name === 'check' && reads && room >= ROOM ? 'tried' : 'thread';
+  const reads = rest.every((word) => !word.startsWith('-') || RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')));
+  return name === 'check' && reads && room >= MIN_HEAP ? 'tried' : 'thread';
 }
 
-/** What a command does where it runs here. */
 type Run = (argv: readonly string[], io: Io) => Promise<number>;
 export type Terminal = Pick<Io, 'cwd' | 'columns' | 'colors' | 'isRead' | 'live'>;
 type Write = (to: 'stdout' | 'stderr', text: string) => void;
 
-/** The command has to begin anew. */
+/** The command must restart in a worker. */
 export interface Lost {
-  /** So many characters of its output are written already. */
+  /** The number of characters that have already been written to stdout. */
   readonly written: number;
 }
 
-/** Milliseconds between two looks at the signals. To begin a part takes more than one. */
-const TURN = 200;
-/** Milliseconds that may pass without a pause, at least. What takes longer may have no end, and but for Ctrl-C no signal is heard meanwhile. */
-const MOMENT = 5000;
-/** Milliseconds until something is shown of a command that goes on. */
-const SETTLED = 1000;
-/** The part of the memory that may be used here: to run out of it ends a process. */
-const FULL = 0.6;
+/** The time between two pauses for signals, in milliseconds. It is long because resuming the search costs more than a millisecond. */
+const SLICE_MS = 200;
+/** The minimum time limit for one slice of work, in milliseconds. A slice needs a limit, because only Ctrl-C can interrupt it. */
+const MIN_SLICE_LIMIT_MS = 5000;
+/** Output is held back for this many milliseconds, in case the command restarts. */
+const BUFFER_MS = 1000;
+/** The command restarts in a worker when this fraction of the heap is used, because running out of memory here would end the process. */
+const MAX_HEAP_FRACTION = 0.6;
 
-/** Runs a command in this thread. */
 export class FirstThread {
   private readonly write: Write;
   private readonly moment: number;
@@ -56,11 +57,11 @@ export class FirstThread {
   private isLost = false;
   private words: LastWords | undefined;
   private isStopped = false;
-  /** Ctrl-C has ended an evaluation. */
+  /** Whether Ctrl-C has aborted an evaluation. */
   private isCut = false;
 
-  /** @param moment milliseconds that may pass without a pause, at least */
-  constructor(write: Write, moment: number = MOMENT) {
+  /** @param moment the minimum time limit for one slice of work, in milliseconds */
+  constructor(write: Write, moment: number = MIN_SLICE_LIMIT_MS) {
     this.write = write;
     this.moment = moment;
   }
@@ -70,7 +71,6 @@ export class FirstThread {
     this.isStopped = true;
   }
 
-  /** @returns the exit code */
   async run(run: Run, argv: readonly string[], terminal: Terminal): Promise<number | Lost> {
     const self = this;
     const code = await run(argv, {
@@ -85,7 +85,7 @@ export class FirstThread {
         this.words = words;
       },
       overflowed: () => this.lose('too small a stack'),
-      inParts: (parts) => this.goThrough(parts),
+      inParts: (parts) => this.runInSlices(parts),
     });
     if (this.isCut) return this.lastWords(terminal.live && this.isSettled);
     if (this.isLost || code === EXIT.internal) return { written: this.written };
@@ -93,18 +93,18 @@ export class FirstThread {
     return code;
   }
 
-  private async goThrough<T>(parts: InParts<T>): Promise<T> {
+  private async runInSlices<T>(parts: InParts<T>): Promise<T> {
     await heard();
     this.isCut = this.isStopped;
     if (this.isCut) this.lose('stopped');
     for (;;) {
       const limit = Math.max(this.moment, performance.now() - this.began);
-      const part = this.within(limit, () => someOf(parts));
+      const part = this.within(limit, () => runSlice(parts));
       if (part.done === true) return part.value;
       await setImmediate();
-      if (performance.now() - this.began > SETTLED) this.settle();
+      if (performance.now() - this.began > BUFFER_MS) this.settle();
       const { used_heap_size: used, heap_size_limit: room } = getHeapStatistics();
-      if (used > FULL * room) this.lose('too little memory');
+      if (used > MAX_HEAP_FRACTION * room) this.lose('too little memory');
     }
   }
 
@@ -134,7 +134,7 @@ export class FirstThread {
     throw new Error(why);
   }
 
-  /** What is said before it is known that the command ends here is kept. */
+  /** Buffers output until the command is likely to finish in this thread. */
   private say(to: 'stdout' | 'stderr', text: string): void {
     if (this.isLost) return;
     if (!this.isSettled) return void this.kept.push([to, text]);
@@ -149,25 +149,25 @@ export class FirstThread {
   }
 }
 
-/** All signals that have come are told: that happens in the next turn of the loop, which begins after the first of these. */
+/** Waits until pending signals are delivered. That takes a full turn of the event loop, which only begins after the first `setImmediate`. */
 export async function heard(): Promise<void> {
   await setImmediate();
   await setImmediate();
 }
 
-/** Goes on for a while. */
-function someOf<T>(parts: InParts<T>): IteratorResult<undefined, T> {
-  const until = performance.now() + TURN;
+/** Runs the computation for one slice of time. */
+function runSlice<T>(parts: InParts<T>): IteratorResult<undefined, T> {
+  const until = performance.now() + SLICE_MS;
   for (;;) {
     const part = parts.next();
     if (part.done === true || performance.now() >= until) return part;
   }
 }
 
-/** What a script calls. */
+/** The name of the global through which the script calls the function. */
 const CALLED = 'lockstepCalled';
 
-/** Only for scripts there is a limit of time, and an end by Ctrl-C, whatever runs. @throws Error when the time is over, or at Ctrl-C */
+/** Runs a function inside a `vm` script, because only scripts support a timeout and can be aborted by Ctrl-C. @throws Error after the timeout or Ctrl-C */
 export function within<T>(milliseconds: number, part: () => T): T {
   let result: { readonly value: T } | undefined;
   const called = (): void => {

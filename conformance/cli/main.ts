@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The command `lockstep`. It says its version without loading anything else, which would take several times as long. */
+/** The entry point of `lockstep`. It prints the version without loading anything else, which is several times faster. */
 import { packageOf } from '../engines/package.ts';
 
 const argv: readonly string[] = process.argv.slice(2);

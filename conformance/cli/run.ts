@@ -1,7 +1,4 @@
-/**
- * The command, without the process around it: arguments in, text and an exit code out. Tests call it as it is. Each subcommand is loaded when it is
- * needed.
- */
+/** Runs a command line against an `Io` and returns the exit code, without touching the process. Tests call it directly. */
 
 import { Command, CommanderError } from 'commander';
 import { exitCodeOf, TlaError } from '../checker/common/errors.ts';
@@ -37,7 +34,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     },
     out(text) {
       answered = true;
-      // A document takes the place of the text, which is worth reading all the same.
+      // A reporter is using stdout, so the text goes to stderr.
       if (reporting.ownsStdout) safe.err(text);
       else safe.out(text);
     },
@@ -68,7 +65,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-/** `begin` is called before the command is, when its options are known to be right. */
+/** @param begin is called after the options are parsed, and before the command runs */
 async function createProgram(host: Host, begin: () => void): Promise<Command> {
   const { io } = host;
   const program = new Command('lockstep');
@@ -94,15 +91,15 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
 interface Failure {
   readonly code: number;
   readonly document: unknown;
-  /** The same for reporters; undefined where nothing went wrong. */
+  /** The failure for the reporters. Undefined after `--help` and `--version`. */
   readonly problem: ReportedFailure | undefined;
 }
 
-/** Says on stderr what went wrong: one message, never a stack trace. */
+/** Prints an error on stderr. A stack trace is only shown with LOCKSTEP_DEBUG. */
 function explain(error: unknown, argv: readonly string[], io: Io): Failure {
   const colors = colorsFor(io.colors);
   if (error instanceof CommanderError) {
-    // Commander has already written the message, or the help that was asked for.
+    // Commander has already printed its message or the help.
     const code = error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     if (code === EXIT.ok) return { code, document: undefined, problem: undefined };
     const message = error.message.replace(/^error: /, '');
@@ -139,16 +136,15 @@ function reportText(argv: readonly string[]): string {
   ].join('\n');
 }
 
-/** Adds a command to the program. */
 type Register = (program: Command, host: Host) => void;
 
 interface Entry {
   readonly name: string;
-  /** What it does, in a line of the program's help. */
+  /** The description in the main help. */
   readonly summary: string;
-  /** A command line that somebody who has read no more could begin with. */
+  /** A typical first command line. */
   readonly example: string;
-  /** Each command is loaded when it is needed: a server should not wait for the model checker, and the program's help for neither. */
+  /** Commands are loaded on demand, so that a server or the help does not wait for the model checker to load. */
   load(): Promise<Register>;
 }
 
@@ -157,7 +153,7 @@ interface Group {
   readonly entries: readonly Entry[];
 }
 
-/** In the order of the help. */
+/** The commands, in the order of the help. */
 const GROUPS: readonly Group[] = [
   {
     title: 'Check a specification:',
@@ -309,7 +305,7 @@ const GROUPS: readonly Group[] = [
   },
 ];
 
-/** Adds the command that the command line begins with; where it begins otherwise, what the program's help says of each of them. */
+/** Adds the command that the command line names. If it names none, adds a summary of each command for the main help. */
 export async function addCommands(program: Command, host: Host): Promise<void> {
   const [first, second] = host.argv;
   const wanted = first === 'help' ? second : first;
@@ -320,11 +316,11 @@ export async function addCommands(program: Command, host: Host): Promise<void> {
     program.commandsGroup(title);
     for (const { name, summary, example } of entries) program.command(name).summary(`${summary}\n${colors.cyan(`$ ${example}`)}`);
   }
-  // The command `help`, in the last group.
+  // This puts `help` into the last group.
   program.helpCommand(true);
 }
 
-/** Adds all commands, with all that they take. */
+/** Adds all commands with all their options. */
 export async function addAllCommands(program: Command, host: Host): Promise<void> {
   for (const { entries } of GROUPS) for (const entry of entries) await add(program, host, entry);
 }

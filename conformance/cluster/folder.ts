@@ -1,4 +1,4 @@
-/** The folder of a cluster: one for each node, what the cluster is, and which node is in which place. So it is found again as it was. */
+/** The data folder of a cluster. It contains a folder for each node, and `cluster.json`, which records the settings and the members for the next start. */
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { type ProtocolName, protocolName } from '../../src/replica/protocols/ind
 import { usageError } from '../checker/common/errors.ts';
 import { readTextFile } from '../engines/read.ts';
 
-/** What cannot change while there is data. */
+/** The settings that cannot change once there is data. */
 interface Shape {
   readonly nodes: number;
   readonly protocol: ProtocolName;
@@ -33,16 +33,14 @@ function shapeIn(path: string): Shape {
     const known = protocolName(String(protocol));
     if (Number.isInteger(nodes) && Number.isInteger(groups) && known !== undefined)
       return { nodes: Number(nodes), protocol: known, groups: Number(groups) };
-  } catch {
-    // It is no JSON; the same error.
-  }
+  } catch {}
   throw usageError(`${join(path, FILE)} does not describe the cluster in this folder`);
 }
 
 /**
- * Makes the folder, or finds the cluster in it.
- * @param wanted what was asked for; the rest is as it was, or as it is by default
- * @throws TlaError of the class `usage` where the folder has something else in it, or another cluster
+ * Creates the folder, or opens the cluster in it.
+ * @param wanted the requested settings. The others keep their recorded or default values.
+ * @throws TlaError `usage` if the folder contains other files or a different cluster
  */
 export function openFolder(path: string | undefined, wanted: Partial<Shape>): Folder {
   const isTemporary = path === undefined;
@@ -64,23 +62,23 @@ export function openFolder(path: string | undefined, wanted: Partial<Shape>): Fo
   return { path: folder, isTemporary, shape };
 }
 
-/** What is kept of it, beside the shape of the cluster. */
-interface Kept {
-  /** Those that are there, by their places. */
+/** The members, as `cluster.json` records them. */
+interface Membership {
+  /** The current nodes, in the order of their ports. */
   readonly names: readonly string[];
-  /** How many there have been. */
+  /** The number of nodes that have ever existed. */
   readonly count: number;
-  /** Those that are to have a vote, and those that are to have none any more. */
+  /** The nodes that will become voters. `leaving` lists the voters that will be removed. */
   readonly joining: readonly string[];
   readonly leaving: readonly string[];
-  /** Those that never had a vote, so that nothing is lost with their folders. */
+  /** The nodes that have never been voters, so that they may safely start with an empty folder. */
   readonly fresh: readonly string[];
 }
 
 const nameOf = (_: unknown, n: number): string => `n${n + 1}`;
 const without = (names: readonly string[], name: string): readonly string[] => names.filter((other) => other !== name);
 
-function keptIn(x: unknown, nodes: number): Kept {
+function membershipIn(x: unknown, nodes: number): Membership {
   const { index, list, peek, text } = read;
   const names = (field: string): readonly string[] => list(text)(peek(x, field)) ?? [];
   const now = names('names');
@@ -98,24 +96,24 @@ export class Roster {
   /** The names that the cluster began with. */
   readonly members: readonly string[];
   private readonly folder: Folder;
-  private kept: Kept;
+  private kept: Membership;
 
   constructor(folder: Folder) {
     this.folder = folder;
     this.members = Array.from({ length: folder.shape.nodes }, nameOf);
-    this.kept = keptIn(JSON.parse(readTextFile(join(folder.path, FILE))), folder.shape.nodes);
+    this.kept = membershipIn(JSON.parse(readTextFile(join(folder.path, FILE))), folder.shape.nodes);
   }
 
-  get now(): Kept {
+  get now(): Membership {
     return this.kept;
   }
 
-  /** Those that have left, too: the others still know them. */
+  /** All nodes, including removed ones, because the others still know them. */
   get all(): readonly string[] {
     return Array.from({ length: this.kept.count }, nameOf);
   }
 
-  /** @returns the name of the one that comes */
+  /** @returns the name of the new node */
   replace(old: string): string {
     const { names, count, joining, leaving, fresh } = this.kept;
     const next = nameOf(undefined, count);
@@ -129,17 +127,17 @@ export class Roster {
     return next;
   }
 
-  /** It is about to get a vote: from now on its folder must not be lost. */
+  /** Records that a node is about to become a voter. From now on its folder must not be lost. */
   votes(name: string): void {
     if (this.kept.fresh.includes(name)) this.keep({ ...this.kept, fresh: without(this.kept.fresh, name) });
   }
 
-  /** All have come and gone. */
+  /** Records that all changes of members are complete. */
   settled(): void {
     this.keep({ ...this.kept, joining: [], leaving: [] });
   }
 
-  private keep(kept: Kept): void {
+  private keep(kept: Membership): void {
     const { path, shape } = this.folder;
     this.kept = kept;
     writeFileSync(join(path, FILE), `${JSON.stringify({ ...shape, ...kept })}\n`);

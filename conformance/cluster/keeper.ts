@@ -1,7 +1,6 @@
 /**
- * The keeper of a cluster's nodes: a process between `lockstep cluster` and them. The command may be killed at any moment, and then nobody in
- * it can clean up; the keeper hears that its channel is closed, kills the nodes, also those that are paused, removes the folder if it was a
- * temporary one, and ends. It is started by `nodes.ts` alone.
+ * The process that supervises the nodes for `lockstep cluster`. The command cannot clean up if it is killed, so the keeper does. When its
+ * channel to the command closes, it kills all nodes, even paused ones, removes a temporary folder, and exits.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, rmSync } from 'node:fs';
@@ -12,7 +11,7 @@ const [temporary] = process.argv.slice(2);
 const nodes = new Map<string, ChildProcess>();
 
 function say(message: FromKeeper): void {
-  // The channel may close between the test and the sending: then nobody listens any more, which is no error of ours.
+  // The channel may close just after the test. The callback ignores that error, because nobody is listening then.
   if (process.connected) process.send?.(message, () => {});
 }
 
@@ -39,12 +38,12 @@ async function end(): Promise<void> {
   process.exit(0);
 }
 
-// Ctrl-C in a terminal reaches the whole group; when the nodes end is decided by the command.
+// Ctrl-C may reach this process too, but only the command decides when the nodes stop.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 process.on('disconnect', () => void end());
 process.on('message', (message: ToKeeper) => {
   if (message.k === 'start') start(message);
   else nodes.get(message.name)?.kill(message.signal);
 });
-// Whoever started the keeper may be gone before the keeper could hear of it.
+// The parent may have exited before the listener for `disconnect` was added.
 if (!process.connected) void end();

@@ -1,4 +1,4 @@
-/** The nodes of a cluster as programs: how they are started, where they listen, and how one takes the place of another. */
+/** Starts and stops the processes of a cluster's nodes, chooses their ports, and replaces a node with a new one. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { request } from 'node:http';
 import { createServer } from 'node:net';
@@ -7,14 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { usageError } from '../checker/common/errors.ts';
 import { nodeArgs } from '../engines/threads.ts';
 import type { Folder, Roster } from './folder.ts';
-import type { Life, Place, Row } from './watch.ts';
+import type { Place, ProcessState, Row } from './watch.ts';
 
-/** A program that runs for as long as the cluster does. */
+/** The information needed to start a node. */
 export interface Launch {
   readonly name: string;
-  /** The arguments of Node. */
+  /** The arguments for Node.js. */
   readonly args: readonly string[];
-  /** The file that its output is appended to. */
+  /** The file to which the node's output is appended. */
   readonly log: string;
 }
 
@@ -26,14 +26,14 @@ export type FromKeeper =
   | { readonly k: 'started'; readonly name: string; readonly pid: number }
   | { readonly k: 'ended'; readonly name: string; readonly how: string };
 
-/** Milliseconds in which nodes end that were asked to. */
-const PATIENCE = 5000;
+/** The time, in milliseconds, that nodes get to stop after SIGTERM. */
+const STOP_TIMEOUT_MS = 5000;
 
 export class Nodes {
   private readonly keeper: ChildProcess;
   private readonly gone: Promise<void>;
   private readonly launches: Map<string, Launch>;
-  private readonly lives: Map<string, Life> = new Map();
+  private readonly lives: Map<string, ProcessState> = new Map();
   private isEnding = false;
 
   /** @param temporary a folder to remove when all nodes have ended */
@@ -55,11 +55,11 @@ export class Nodes {
     for (const name of this.launches.keys()) this.start(name);
   }
 
-  life(name: string): Life {
+  life(name: string): ProcessState {
     return this.lives.get(name) ?? { is: 'down', why: 'not started' };
   }
 
-  /** Starts a node, or lets one go on that is paused. */
+  /** Starts a node, or resumes it if it is paused. */
   start(name: string): void {
     const launch = this.launches.get(name);
     const life = this.life(name);
@@ -70,7 +70,7 @@ export class Nodes {
     }
   }
 
-  /** Starts a node with these arguments; one that runs ends first, in its own way. */
+  /** Starts a node with new arguments. A running node is stopped gracefully first. */
   async relaunch(launch: Launch): Promise<void> {
     const { name } = launch;
     this.launches.set(name, launch);
@@ -80,7 +80,7 @@ export class Nodes {
     if (!this.isEnding) this.start(name);
   }
 
-  /** As a crash does. */
+  /** Kills a node without warning, like a crash. */
   kill(name: string): void {
     this.signal(name, 'SIGKILL');
   }
@@ -89,7 +89,7 @@ export class Nodes {
     this.signal(name, 'SIGSTOP');
   }
 
-  /** Ends all of them in their own way, or, if that takes too long, by force. */
+  /** Stops all nodes gracefully, and kills those that take too long. */
   async stop(): Promise<void> {
     this.isEnding = true;
     const names = [...this.launches.keys()];
@@ -97,7 +97,7 @@ export class Nodes {
       this.signal(name, 'SIGCONT');
       this.signal(name, 'SIGTERM');
     }
-    const end = performance.now() + PATIENCE;
+    const end = performance.now() + STOP_TIMEOUT_MS;
     while (performance.now() < end && names.some((name) => this.life(name).is === 'running')) await sleep(20);
     if (this.keeper.connected) this.keeper.disconnect();
     await this.gone;
@@ -115,7 +115,7 @@ export class Nodes {
   }
 }
 
-/** Takes a port for a moment; 0: any. @returns its number; `undefined`: it is taken */
+/** Binds a port and releases it again. 0 selects any free port. @returns the port, or undefined if it is in use */
 async function tryPort(port: number): Promise<number | undefined> {
   const server = createServer();
   const found = await new Promise<number | undefined>((resolve) => {
@@ -129,15 +129,15 @@ async function tryPort(port: number): Promise<number | undefined> {
   return found;
 }
 
-/** Chooses ports that nobody has, and none of them twice. */
+/** Chooses free ports, and never the same port twice. */
 export class Ports {
   private readonly chosen: Set<number> = new Set();
 
   /**
-   * Ports one after another.
-   * @param option who asked for them
-   * @param first 0: any ports
-   * @throws TlaError of the class `usage` where one of them is taken
+   * Chooses consecutive ports.
+   * @param option the option to name in an error
+   * @param first the first port, or 0 for any free ports
+   * @throws TlaError `usage` if one of the ports is in use
    */
   async from(option: string, first: number, count: number): Promise<readonly number[]> {
     if (first === 0) return this.any(count);
@@ -164,10 +164,10 @@ export class Ports {
   }
 }
 
-/** A node may take so long to serve again before the next one is started again. */
+/** In a rolling restart, the longest wait for a node to serve again. */
 const SERVES_AGAIN_MS = 30_000;
 
-/** Asks a node for a change of the members. What becomes of it shows in what the node says of itself. */
+/** Requests a change of members. The response is ignored, because the result shows in the node's status. */
 function ask(port: number, change: object): void {
   const headers = { 'content-type': 'application/json' };
   const sent = request({ host: '127.0.0.1', port, path: '/members', method: 'POST', headers, agent: false }, (response) =>
@@ -184,7 +184,7 @@ export class Members {
   private readonly trace: string | undefined;
   private readonly program: readonly string[];
   private readonly more: readonly string[];
-  /** Where the nodes find each other. */
+  /** The port on which each node listens for the others. */
   private peers: ReadonlyMap<string, number>;
   private current: readonly Place[];
 
@@ -224,8 +224,8 @@ export class Members {
   }
 
   /**
-   * Puts a new node in the place of another one. The others have to be told of it, so each is started again, one after the other.
-   * @param serves does a node serve that was started at that time?
+   * Replaces a node with a new one. The other nodes need its address, so they are restarted one at a time.
+   * @param serves whether a node has been seen serving since a given time
    */
   async replace(nodes: Nodes, old: string, serves: (name: string, since: number) => boolean): Promise<void> {
     nodes.kill(old);
@@ -242,7 +242,7 @@ export class Members {
     for (const place of this.current) if (nodes.life(place.name).is === 'down') await nodes.relaunch(this.launch(place));
   }
 
-  /** Takes the next step for those that come and go: the new ones learn, and then they have the votes of those before them, all at once. */
+  /** Advances a pending replacement. New nodes are added as learners first, and then one change of voters swaps them for the old nodes. */
   settle(rows: readonly Row[]): void {
     const { joining, leaving } = this.roster.now;
     if (joining.length + leaving.length === 0) return;

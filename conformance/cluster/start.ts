@@ -7,10 +7,10 @@ import { usageError } from '../checker/common/errors.ts';
 import { type Folder, openFolder, Roster } from './folder.ts';
 import { Members, Nodes, Ports } from './nodes.ts';
 
-/** More nodes than that on one machine show nothing. */
+/** More nodes on one machine would demonstrate nothing new. */
 const MAX_NODES = 9;
 
-/** @throws TlaError `usage` where there is no such node, or there are too few others */
+/** @throws TlaError `usage` if there is no such node, or if the other nodes are not a majority */
 function replaceIn(roster: Roster, name: string): void {
   const { names } = roster.now;
   if (!names.includes(name)) throw usageError(`--replace ${name}: the nodes are ${names.join(', ')}`);
@@ -45,7 +45,7 @@ export async function startCluster(cwd: string, options: ClusterOptions, program
   const wanted = { ...(nodes && { nodes }), ...(protocol && { protocol }), ...(groups && { groups }) };
   const folder = openFolder(data === undefined ? undefined : resolve(cwd, data), wanted);
   try {
-    // It may be inside the data folder, which has to be opened first.
+    // The trace folder may be inside the data folder, so it is created after that folder is opened.
     if (trace !== undefined) mkdirSync(trace, { recursive: true });
     const count = folder.shape.nodes;
     const ports = new Ports();
@@ -58,7 +58,7 @@ export async function startCluster(cwd: string, options: ClusterOptions, program
     const launches = members.places.map((place) => members.launch(place));
     return { folder, members, nodes: new Nodes(launches, folder.isTemporary ? folder.path : undefined) };
   } catch (error) {
-    // From here on the keeper of the nodes removes it.
+    // The keeper would remove a temporary folder, but it has not started.
     if (folder.isTemporary) rmSync(folder.path, { recursive: true, force: true });
     throw error;
   }

@@ -1,16 +1,16 @@
-/** What the nodes of a cluster say of themselves, over HTTP, and what that comes to. */
+/** Polls the status of a cluster's nodes over HTTP, and derives their lag, throughput and latency. */
 import { get as httpGet } from 'node:http';
 import { read } from '../../src/core/index.ts';
 import { quantile } from '../../src/node/store/http/latency.ts';
 
 const { index, list, peek, text } = read;
 
-/** What is known of a process. */
-export type Life =
+/** The state of a node's process. */
+export type ProcessState =
   | { readonly is: 'running'; readonly pid: number | undefined; readonly isPaused: boolean }
   | { readonly is: 'down'; readonly why: string };
 
-/** A node, and where it is reached. */
+/** A node and its ports for clients. */
 export interface Place {
   readonly name: string;
   readonly resp: number;
@@ -26,27 +26,27 @@ interface Group {
   readonly applied: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** Those that voted before, as long as a change of several voters is not through; otherwise nobody. */
+  /** The old voters while a joint configuration is in effect. Otherwise it is empty. */
   readonly outgoing: readonly string[];
 }
 
-/** What a node has said. */
-export interface Said {
+/** A node's answer to `GET /status`. */
+export interface Status {
   readonly groups: readonly Group[];
-  /** Operations of clients since its start, by how long they took; see src/node/store/http/latency.ts. */
+  /** A histogram of the latencies of client operations since the node started. See src/node/store/http/latency.ts. */
   readonly counts: readonly number[];
-  /** When it was asked, in milliseconds. */
+  /** The time of the answer, in milliseconds. */
   readonly at: number;
 }
 
-/** A node as it is shown. */
+/** One row of the cluster's table. */
 export interface Row extends Place {
-  readonly life: Life;
-  /** `undefined`: it does not answer. */
-  readonly said: Said | undefined;
-  /** Entries that are committed somewhere and not applied here. */
+  readonly life: ProcessState;
+  /** Undefined if the node does not answer. */
+  readonly said: Status | undefined;
+  /** The number of entries that are committed on some node, but not yet applied on this one. */
   readonly lag: number;
-  /** Operations of clients a second, lately, and the time in seconds in which 99 of 100 were done. */
+  /** Client operations per second since the last poll. `p99` is their 99th percentile latency, in seconds. */
   readonly rate: number;
   readonly p99: number | undefined;
 }
@@ -63,7 +63,7 @@ function groupOf(x: unknown): Group | undefined {
   return { role, term, leader: text(peek(x, 'leader')), commit, applied, voters, learners, outgoing };
 }
 
-/** What is at a path of a node; `undefined` where nothing comes in time. */
+/** The body of a GET request, or undefined after an error or a timeout. */
 function get(port: number, path: string, milliseconds: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const request = httpGet({ host: '127.0.0.1', port, path, agent: false }, (response) => {
@@ -83,9 +83,9 @@ function get(port: number, path: string, milliseconds: number): Promise<string |
   });
 }
 
-async function ask(port: number, milliseconds: number): Promise<Said | undefined> {
+async function ask(port: number, milliseconds: number): Promise<Status | undefined> {
   const text = await get(port, '/status', milliseconds);
-  // It starts, is paused, or is gone.
+  // The node is starting, paused or down.
   if (text === undefined) return undefined;
   try {
     const status: unknown = JSON.parse(text);
@@ -97,19 +97,19 @@ async function ask(port: number, milliseconds: number): Promise<Said | undefined
   }
 }
 
-function rowOf(place: Place, life: Life, said: Said | undefined, before: Said | undefined, commits: readonly number[]): Row {
+function rowOf(place: Place, life: ProcessState, said: Status | undefined, before: Status | undefined, commits: readonly number[]): Row {
   const lag = said?.groups.reduce((sum, g, n) => sum + Math.max(0, (commits[n] ?? 0) - g.applied), 0) ?? 0;
   const seconds = said === undefined || before === undefined ? 0 : (said.at - before.at) / 1000;
-  // A node that was started again counts from 0.
+  // A restarted node counts from 0 again, so a difference can be negative.
   const lately = said?.counts.map((count, n) => Math.max(0, count - (before?.counts[n] ?? 0))) ?? [];
   const rate = seconds === 0 ? 0 : lately.reduce((a, b) => a + b, 0) / seconds;
   return { ...place, life, said, lag, rate, p99: seconds === 0 ? undefined : quantile(lately, 0.99) };
 }
 
-/** Asks all nodes. @param before what they were at the last time */
+/** Polls all nodes. @param before the rows of the previous poll */
 export async function look(
   places: readonly Place[],
-  life: (name: string) => Life,
+  life: (name: string) => ProcessState,
   before: readonly Row[],
   milliseconds: number,
 ): Promise<readonly Row[]> {
@@ -124,12 +124,12 @@ export async function look(
   return places.map((place, n) => rowOf(place, life(place.name), said[n], before[n]?.said, commits));
 }
 
-/** Does the node know a leader of every group? */
+/** Whether a node knows the leader of every group. */
 export function isServing({ said }: Row): boolean {
   return said?.groups.every((g) => g.leader !== undefined) === true;
 }
 
-/** Do all nodes serve that have not ended, and are they a majority? */
+/** Whether all running nodes serve, and are a majority. */
 export function isReady(rows: readonly Row[]): boolean {
   const serving = rows.filter(isServing).length;
   return 2 * serving > rows.length && serving === rows.filter(({ life }) => life.is === 'running').length;

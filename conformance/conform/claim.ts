@@ -4,10 +4,9 @@ import type { Colors } from '../report/colors.ts';
 import { counted, grouped, sumOf } from '../text/format.ts';
 import type { ConformReport, ModelReport, Task } from './result.ts';
 
-/** What a verdict without a difference says. */
+/** The word for a successful check of each relation. */
 export const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
 
-/** The last line: what was proved, and within which bounds. */
 export function claim(report: ConformReport, colors: Colors): string {
   const { verdict, models, message } = report;
   const bounds = boundsOf(models);
@@ -34,20 +33,20 @@ export function claim(report: ConformReport, colors: Colors): string {
   return [...shown, bounds].join(' ');
 }
 
-/** Of so many models the last line repeats names and bounds. */
-export const FEW = 4;
+/** With up to this many models, the claim lists each name and its bounds. */
+export const MAX_LISTED_MODELS = 4;
 
-/** The bounds of a few models; of many, how they are to be seen. */
+/** Lists the bounds of a few models. For many models, it names the option that prints them. */
 function boundsOf(models: readonly ModelReport[]): string {
   const [first] = models;
   if (models.length === 1) return first?.bounds ?? '';
-  if (models.length <= FEW) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
+  if (models.length <= MAX_LISTED_MODELS) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
   return `--verbose prints the bounds of each model. To check one model, add --model ${first?.name ?? ''}`;
 }
 
-/** The names of a few models; of many, how many of each protocol. */
+/** Lists the names of a few models. For many models, it counts them by binding. */
 function namesOf(models: readonly ModelReport[]): string {
-  if (models.length <= FEW) return models.map((m) => m.name).join(', ');
+  if (models.length <= MAX_LISTED_MODELS) return models.map((m) => m.name).join(', ');
   const titles = [...new Set(models.map((m) => m.binding))];
   return titles.map((title) => `${title} (${counted(models.filter((m) => m.binding === title).length, 'model')})`).join(', ');
 }
@@ -56,7 +55,7 @@ export function total(models: readonly ModelReport[], f: (r: ModelReport['result
   return grouped(models.reduce((s, m) => s + f(m.result), 0));
 }
 
-/** What was shown of models that are compared in the same way, as the first of them is. */
+/** The claim for models that are all compared in the same way as the first argument. */
 function shownText({ relation, result: { oneWay } }: ModelReport, models: readonly ModelReport[], task: Task): string {
   const names = namesOf(models);
   const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];

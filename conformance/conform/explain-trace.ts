@@ -1,4 +1,4 @@
-/** The report of one trace: which step is refused, by which guards, and which constants may be the reason. */
+/** Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants that may be the cause. */
 
 import type { Tagged } from '../../src/core/index.ts';
 import { formatLoc, type Model } from '../checker/index.ts';
@@ -18,7 +18,7 @@ import { codePlace } from '../report/index.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './result.ts';
 import { type Context, explain, explorerOf, reportModel, reportOf, styleFor } from './run.ts';
 
-/** @param inFull whether to explain a failure, which takes time */
+/** The report of one trace on one model. @param inFull whether to explain a failure, which takes time */
 export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: Replayed, inFull: boolean): ModelReport {
   const { on } = replayed;
   const { selected, spec, model } = on.about;
@@ -71,7 +71,10 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
   return { lines, constants, ...(specGuard && { specGuard }), ...(code.guard && { codeGuard: code.guard }) };
 }
 
-/** The constants that could make the step fail: those of its false guard, else of its action, else of the initial state or of all steps. */
+/**
+ * The constants that could make the step fail. They come from its false guard or its action. If the step is unknown, they come from the
+ * initial predicate or the whole model.
+ */
 function constantsOfStep(model: Model, { state, step, action }: ReplayFailure, guard: string | undefined): readonly string[] {
   const definition = step && model.module.lookup(step.action.name);
   if (definition?.k === 'op' && definition.body !== undefined) return constantsIn(model, definition.body, guard);
@@ -80,7 +83,7 @@ function constantsOfStep(model: Model, { state, step, action }: ReplayFailure, g
   return action === undefined || model.module.lookup(action.replace(/\(.*/s, '')) !== undefined ? all : [];
 }
 
-/** Says where the trace may come from. */
+/** Hints about the configuration that may have produced the trace. */
 function originText({ on, tried, fitsBug }: Replayed, constants: readonly string[]): readonly string[] {
   const { config, changes, selected } = on.about;
   if (changes.length > 0)
@@ -94,10 +97,10 @@ function originText({ on, tried, fitsBug }: Replayed, constants: readonly string
   return [...search, `The constants that matter there: ${constants.join(', ')}. ${advice}`];
 }
 
-/** The code may have an action for each message in flight. Only this many are run in the debugger. */
+/** The code may have an action for each message in flight, but at most this many are run in the debugger. */
 const MAX_ATTEMPTS = 8;
 
-/** Where the code has a step, and the guard that refuses it. Of several attempts, the one that passes the most guards counts. */
+/** Locates a step in the code, and the guard that refuses it. If several actions match, the one that passes the most guards is reported. */
 function inCode(
   { catalogue, cwd }: Context,
   on: ReplayModel,
@@ -106,7 +109,7 @@ function inCode(
   enabled = false,
 ): { readonly place: string; readonly guard?: Guard | undefined } {
   return on.about.selected.binding.open(<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
-    // New code, because code that has run may remember its answers.
+    // A fresh instance of the code is needed, because an instance that has run may have cached its results.
     const sides = new Sides(on.program(), binding);
     const from = stateOf<S>(state);
     const actions = [...sides.code.actions(from)].filter((action) => sides.labelFor(action, from).text === step);

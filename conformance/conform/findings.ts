@@ -1,4 +1,4 @@
-/** What `lockstep conform` found, for the reporters: a check for each model, and for what all models of a binding have to show together. */
+/** Converts the result of `lockstep conform` into findings: one for each model, and one for each requirement on all models of a binding together. */
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../checker/internal.ts';
 import { colorsFor } from '../report/colors.ts';
@@ -18,7 +18,7 @@ import {
 import { claim } from './claim.ts';
 import { type ConformReport, detailsOf, type ModelReport } from './result.ts';
 
-/** `coverageRequired`: is a run that did not see all actions and guards a failure? */
+/** @param coverageRequired the coverage below which the run fails */
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
@@ -76,7 +76,6 @@ function modelFinding(model: ModelReport): Finding {
   }
 }
 
-/** A trace in a format that cannot be read was not replayed. */
 function unreadFindings({ task }: ConformReport): readonly Finding[] {
   const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
   return unread.map(({ path, reason }) =>
@@ -84,26 +83,26 @@ function unreadFindings({ task }: ConformReport): readonly Finding[] {
   );
 }
 
-/** For what is wrong with no line more than with another. */
+/** The first line of the specification, as the location of a problem that has no better one. */
 function specOf(model: ModelReport | undefined): readonly Place[] {
   return model === undefined || model.spec === '' ? [] : [{ file: model.spec, line: 1 }];
 }
 
-/** The code first: it is what changes more often. */
+/** The code comes first, because it changes more often than the specification. */
 function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: readonly Place[]): readonly Place[] {
   const place = (text: string | null, role: string): readonly Place[] => (text === null ? [] : [{ ...parsePlace(text), role }]);
   const places = [...place(codeSource, 'code'), ...place(specSource, 'specification')];
   return places.length > 0 ? places : otherwise;
 }
 
-/** @param whole the specification, for what no action has done */
+/** @param whole the location to use for the initial state */
 function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
   const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
   const taken = path.map((label, i): TraceStep => ({ label: label ?? 'a step of the code alone', place: at(pathSources[i]) }));
   return [{ label: 'initial state', place: whole }, ...taken, ...(step === null ? [] : [{ label: step, place: at(specSource) }])];
 }
 
-/** Actions that no model took were not compared; where a model has a problem of its own, it says enough. */
+/** Reports the actions that no model took, unless a model of the binding has failed already. */
 function actionFindings({ models, never, outside = [], task }: ConformReport, binding: string): readonly Finding[] {
   if (task.mode === 'replay' || models.some((m) => m.binding === binding && m.result.verdict !== 'identical')) return [];
   // A named model is not required to take every action.

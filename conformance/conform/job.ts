@@ -1,7 +1,4 @@
-/**
- * One job of `lockstep conform`: a model is compared, or traces are replayed on it, in the thread of the command or in one of its own. What it is given
- * and what comes of it are plain data.
- */
+/** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
 
 import type { Counted } from '../checker/internal.ts';
 import { unreadParts } from '../lockstep/fit.ts';
@@ -15,39 +12,37 @@ import { replayFiles } from './replay-job.ts';
 import type { ModelReport, Search, Task } from './result.ts';
 import { emptyReport, explain, INTERRUPTED, OUT_OF_MEMORY, reportOf, runModel, stopped, type TraceDraft, type Watcher } from './run.ts';
 
-/** What is to be done: one of the models that the arguments of the command select, or some of the traces. */
+/** One of the selected models, or some of the traces. */
 export interface Job {
   /** The protocol or the file, as the user named it. */
   readonly argument: string;
-  /** `--model`. */
   readonly model: string | undefined;
-  /** The position among the selected models. All jobs of a replay have the number of their run instead, so that they share loaded models. */
+  /** The position among the selected models. In a replay it is the number of the run instead, so that its jobs share loaded models. */
   readonly index: number;
-  /** `paxos/default`, of that model. */
+  /** The name of the model, such as `paxos/default`. */
   readonly name: string;
   readonly task: Task;
-  /** Count the guards of the specification's actions. */
+  /** Whether and how the guards of the specification are counted. */
   readonly coverage: Counted;
   readonly cwd: string;
   readonly colors: boolean;
 }
 
-/** What came of it. */
+/** The result of a job. */
 export interface Outcome {
   /** One report for a search. A replay has one for each model that its traces fit. */
   readonly reports: readonly ModelReport[];
   readonly trace: TraceDraft | undefined;
-  /** The user did not wait for the end: not all traces were replayed. */
+  /** Whether the user interrupted the job. */
   readonly cut: boolean;
 }
 
-/** The outcome of a job whose thread had no room left. */
+/** The outcome of a job whose thread ran out of memory. */
 export function outOfMemoryOutcome(job: Job, soFar: ModelReport | undefined): Outcome {
   const { result, ...report } = soFar ?? emptyReport(job.name, OUT_OF_MEMORY);
   return { reports: [{ ...report, result: { ...result, message: OUT_OF_MEMORY } }], trace: undefined, cut: false };
 }
 
-/** Does a job. @throws TlaError */
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
   if (task.mode === 'replay') return { ...(await replayFiles({ ...job, task }, watcher)), trace: undefined };

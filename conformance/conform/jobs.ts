@@ -71,7 +71,7 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
   }
 }
 
-/** The jobs in the order in which they are best begun: what takes longest must not be what is left at the end. */
+/** The positions of the jobs, largest model first, so that the run does not end with one long job on a single thread. */
 export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
   const [first] = jobs;
   const order = jobs.map((_, i) => i);
@@ -80,7 +80,7 @@ export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readon
   return order.sort((a, b) => (states[b] ?? 0) - (states[a] ?? 0));
 }
 
-/** Writes the traces of the divergences: the first one where it was asked for, the others in folders of their own. */
+/** Writes a trace for each divergence. The first goes to `traceOut` if that is given, and the others go to temporary folders. */
 function withTraces(cwd: string, outcomes: readonly (Outcome | undefined)[], traceOut: string | undefined): readonly ModelReport[] {
   let named = traceOut;
   const all = outcomes.flatMap((outcome) => outcome?.reports.map((report) => ({ report, trace: outcome.trace })) ?? []);
@@ -91,21 +91,21 @@ function withTraces(cwd: string, outcomes: readonly (Outcome | undefined)[], tra
     named = undefined;
     writeWhole(cwd, file, trace.text);
     const replay = shellLine([...trace.replay, file]);
-    // Below the places in the sources, if there are any.
+    // The trace line follows the source locations directly, or a blank line if there are none.
     const gap = divergence.specSource === null && divergence.codeSource === null ? '\n\n' : '\n';
     const details = `${report.details.trimEnd()}${gap}trace: ${file}\nreplay: ${replay}\n`;
     return { ...report, details, divergence: { ...divergence, trace: file, replay } };
   });
 }
 
-/** Files of one job. It must not depend on how many threads there are, or the report would. */
-const CHUNK = 50;
+/** The number of files in a replay job. It is independent of the number of threads, so that the report is too. */
+const FILES_PER_JOB = 50;
 
 let runs = 0;
 
 /** The number of jobs into which a replay is split. */
 export function replayJobCount({ files }: Replaying): number {
-  return Math.ceil(files.length / CHUNK);
+  return Math.ceil(files.length / FILES_PER_JOB);
 }
 
 /** Replays all files of a task in at most `workers` threads. @returns a report for each model that a trace fits @throws TlaError */
@@ -119,7 +119,7 @@ export async function replayAll(
   const { task } = job;
   const parts = Array.from({ length: replayJobCount(task) }, (_, i) => ({
     ...job,
-    task: { ...task, files: task.files.slice(i * CHUNK, (i + 1) * CHUNK), leftOut: [] },
+    task: { ...task, files: task.files.slice(i * FILES_PER_JOB, (i + 1) * FILES_PER_JOB), leftOut: [] },
   }));
   const outcomes: (Outcome | undefined)[] = parts.map(() => undefined);
   const warned = new Set<string>();
@@ -143,7 +143,7 @@ export async function replayAll(
   return merged(job, outcomes);
 }
 
-/** If a part has not ended, any model might have had more traces, so none of them passes. */
+/** Merges the reports of a replay's jobs. No model passes while a job is unfinished, because that job may have traces for it. */
 function merged({ name }: Job, parts: readonly (Outcome | undefined)[]): readonly ModelReport[] {
   const reports = byModel(parts.flatMap((part) => part?.reports ?? []));
   if (parts.every((part) => part?.cut === false)) return reports;

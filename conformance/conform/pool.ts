@@ -1,4 +1,4 @@
-/** Checks models at the same time, in several threads. */
+/** Runs jobs in this thread or in a pool of threads. */
 
 import type { Worker } from 'node:worker_threads';
 import { Interrupted, type PackedError, type PoolStart, startThread, unpackError } from '../engines/threads.ts';
@@ -18,8 +18,8 @@ interface Listener {
   interrupted(): boolean;
 }
 
-/** Milliseconds between two looks at whether the user wants to stop. */
-const LOOK = 50;
+/** The interval, in milliseconds, at which the pool checks for an interruption. */
+const POLL_MS = 50;
 
 /**
  * Runs the jobs, `workers` at a time. Threads start them in the given order, but the result is the same as if they ran in the order of the list:
@@ -55,7 +55,7 @@ class Pool {
   private readonly waiting: number[];
   private readonly workers: number;
   private readonly listener: Listener;
-  /** The threads, each with the job that it does: a thread goes from one job to the next, as its code is compiled by then. */
+  /** Each thread with its current job. Threads are reused, because their code is already compiled. */
   private readonly threads: Map<Worker, number | undefined> = new Map();
   private readonly outcomes: (Outcome | undefined)[];
   private readonly soFar: (ModelReport | undefined)[];
@@ -76,7 +76,7 @@ class Pool {
   async run(): Promise<readonly (Outcome | undefined)[]> {
     const look = setInterval(() => {
       if (this.listener.interrupted()) this.interrupt();
-    }, LOOK);
+    }, POLL_MS);
     try {
       await new Promise<void>((resolve) => {
         this.end = resolve;
@@ -89,19 +89,19 @@ class Pool {
     return this.outcomes;
   }
 
-  /** Nothing more is begun; what runs ends with what it has. */
+  /** Starts no more jobs, and tells the running jobs to return partial results. */
   private interrupt(): void {
     this.waiting.length = 0;
     Atomics.store(this.stop, 0, 1);
   }
 
   private fill(): void {
-    while (this.threads.size < this.workers && this.waiting.length > 0) this.give(this.thread());
+    while (this.threads.size < this.workers && this.waiting.length > 0) this.assignNext(this.thread());
     if (this.threads.size === 0) this.end();
   }
 
-  /** Gives a thread its next job, or ends it: a binding may have left a timer behind, which would keep it alive. */
-  private give(thread: Worker): void {
+  /** Gives a thread its next job. If there is none, it terminates the thread, because a timer of the binding could keep the thread alive. */
+  private assignNext(thread: Worker): void {
     const index = this.waiting.shift();
     const job = index === undefined ? undefined : this.jobs[index];
     this.threads.set(thread, index);
@@ -118,11 +118,11 @@ class Pool {
     });
     thread.on('message', (message: ThreadMessage) => {
       const job = this.threads.get(thread);
-      if (job !== undefined) this.hear(thread, job, message);
+      if (job !== undefined) this.onMessage(thread, job, message);
     });
     thread.on('error', (error: unknown) => {
       const job = this.threads.get(thread);
-      if (job !== undefined) this.broken(thread, job, error);
+      if (job !== undefined) this.onCrash(thread, job, error);
     });
     thread.on('exit', (code) => {
       const job = this.threads.get(thread);
@@ -136,7 +136,7 @@ class Pool {
     return thread;
   }
 
-  private hear(thread: Worker, job: number, message: ThreadMessage): void {
+  private onMessage(thread: Worker, job: number, message: ThreadMessage): void {
     switch (message.k) {
       case 'warning':
         return this.listener.warn(job, message.text);
@@ -150,11 +150,11 @@ class Pool {
         this.fail(job, unpackError(message.error));
     }
     this.listener.ended(job, this.outcomes[job]);
-    this.give(thread);
+    this.assignNext(thread);
   }
 
-  /** A thread that ended with an error: it is gone. */
-  private broken(thread: Worker, index: number, error: unknown): void {
+  /** Handles a thread that died of an error. */
+  private onCrash(thread: Worker, index: number, error: unknown): void {
     const job = this.jobs[index];
     if (isOutOfMemory(error) && job !== undefined) {
       this.listener.outOfMemory();
@@ -164,7 +164,7 @@ class Pool {
     this.listener.ended(index, this.outcomes[index]);
   }
 
-  /** What stands after the job in the list would not have been begun; what stands before it may have an error of its own. */
+  /** Cancels the jobs that come later in the list. Earlier jobs continue, because the error of an earlier job takes precedence. */
   private fail(index: number, error: Error): void {
     if (this.failed !== undefined && this.failed.job <= index) return;
     this.failed = { job: index, error };
@@ -185,12 +185,11 @@ function isOutOfMemory(error: unknown): boolean {
 }
 
 /**
- * States of the code are objects that live for two levels of the search. With the usual 16 MB the collector copies most of them before they
- * die, which takes a tenth of the time.
+ * The size of the young generation. States of the code live for two levels of the search, so with the default of 16 MB the garbage collector
+ * copies most of them, which takes a tenth of the time.
  */
 const YOUNG_MB = 192;
 
-/** What it says. */
 export type ThreadMessage =
   | { readonly k: 'warning'; readonly text: string }
   | { readonly k: 'progress'; readonly progress: LockstepProgress | undefined; readonly soFar: ModelReport }

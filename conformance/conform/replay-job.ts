@@ -1,4 +1,4 @@
-/** Replays some files, in the thread of the command or in another one. */
+/** Replays the files of one job. */
 
 import type { Counted } from '../checker/internal.ts';
 import { readTraceFile } from '../engines/trace-files.ts';
@@ -19,25 +19,24 @@ interface ReplayJob {
   readonly coverage: Counted;
   readonly cwd: string;
   readonly colors: boolean;
-  /** Identifies the run of the command. Files may have changed between two runs in one process. */
+  /** Identifies the run. A new run loads the models again, because their files may have changed. */
   readonly index: number;
 }
 
-/** Models are loaded again when their values take more bytes than this: traces bring values of their own. */
+/** Traces add values to the models, so the models are loaded again when their values exceed this many bytes. */
 const MAX_BYTES = 2 ** 29;
 
-/** What there is to tell between two traces; what came of them is told at the end. */
-const BETWEEN: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
+/** The progress that is reported between two traces. It is empty, because results are reported at the end of the job. */
+const NO_PROGRESS: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
 
 let last: { readonly index: number; readonly catalogue: Catalogue; readonly session: Session } | undefined;
 
-/** @returns a report for each model that a trace fits, and whether the user ended the job @throws TlaError */
 export async function replayFiles(
   job: ReplayJob,
   watcher: Watcher,
 ): Promise<{ readonly reports: readonly ModelReport[]; readonly cut: boolean }> {
   const { argument, cwd, colors, task, model, coverage, index } = job;
-  // Guards are counted for each job, so such a job needs new programs.
+  // Guards are counted per job, so a job that counts them needs fresh programs.
   if (last?.index !== index || coverage !== false || last.session.bytes() > MAX_BYTES) {
     const catalogue = await catalogueFor(argument, cwd);
     last = {
@@ -52,7 +51,7 @@ export async function replayFiles(
   const replayAll = (): undefined => {
     for (const file of task.files) {
       for (const trace of readTraceFile(cwd, file)) {
-        watcher.progress(BETWEEN, () => emptyReport(job.name, INTERRUPTED));
+        watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
         for (const replayed of session.replay(trace)) {
           const { name } = replayed.on.about.selected;
           const failed = reports.filter((r) => r.name === name && r.result.verdict !== 'identical');

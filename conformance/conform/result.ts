@@ -12,11 +12,11 @@ import type { Changes, DivergenceDocument } from '../report/documents.ts';
 import type { SpaceTime } from '../report/index.ts';
 import { counted } from '../text/format.ts';
 
-/** What is to be done with a model. */
+/** The kind of check to run on a model. */
 export type Task =
   | { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }
   | { readonly mode: 'simulate'; readonly walks: number; readonly depth: number; readonly seed: number }
-  /** The traces of these files, which are read where they are replayed. */
+  /** Replays the traces in some files. The thread that replays a file also reads it. */
   | Replaying;
 
 export interface Replaying {
@@ -24,70 +24,69 @@ export interface Replaying {
   readonly files: readonly string[];
   /** The entries of folders that are not replayed. */
   readonly leftOut: readonly LeftOut[];
-  /** `--config`. */
   readonly config: string | undefined;
   /** The model checker that wrote the traces for this run. */
   readonly generated?: TraceOrigin | undefined;
 }
 
-/** What is to be done with the states of a model, however they are chosen. */
+/** A task that explores the model itself, and needs no traces. */
 export type Search = Exclude<Task, { readonly mode: 'replay' }>;
 
 export interface TraceFailureDocument {
-  /** The position of the state that cannot be reached, from 0, and the step to it, if the trace names one. */
+  /** The index of the unreachable state, from 0. `action` is the step to it, if the trace names one. */
   readonly state: number;
   readonly action: string | null;
-  /** The enabled step that comes nearest; null where there is none. */
+  /** The enabled step whose result is closest to that state, or null if no step is enabled. */
   readonly nearest: string | null;
-  /** What the trace says of the state, and where the nearest step leads. */
+  /** The differences between the state in the trace and the result of the nearest step. */
   readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly nearest: string | null }[];
-  /** What the step changes according to the trace, and what the nearest step changes. */
+  /** The changes that the trace records for the step, and the changes that the nearest step makes. */
   readonly changes: { readonly trace: Changes | null; readonly nearest: Changes | null };
   /** The step of the specification that the trace takes there, if it is known. */
   readonly step?: string;
   /** The guards that refuse this step. Both are absent if the step is enabled and leads to another state. */
   readonly specGuard?: Guard;
   readonly codeGuard?: Guard;
-  /** The model's constants that the step depends on, as `N = 3`. */
+  /** The constants that the step depends on, in the form `N = 3`. */
   readonly constants?: readonly string[];
-  /** What opens the last reachable state in the explorer: a URL, or a command. */
+  /** A URL or a command that opens the last reachable state in the explorer. */
   readonly explorer?: string;
 }
 
 export type ConformVerdict = LockstepResult['verdict'];
 
-/** One model with its outcome, as plain data: it may come from another thread. */
+/** The result for one model. */
 export interface ModelReport {
-  /** `paxos/default`. */
+  /** For example, `paxos/default`. */
   readonly name: string;
   /** The specification, as the user would type it. */
   readonly spec: string;
-  /** The binding's title; its models complete one another. */
+  /** The title of the binding. Coverage is judged over all models of a binding. */
   readonly binding: string;
   readonly relation: Relation;
   readonly result: Omit<LockstepResult, 'divergence'>;
-  /** Within which bounds the model was checked, in a sentence. */
+  /** A sentence that lists the bounds of the model. */
   readonly bounds: string;
   readonly traces: readonly TraceReport[];
-  /** Details of a divergence, for the document. */
+  /** The divergence as `--json` prints it. */
   readonly divergence: DivergenceDocument | undefined;
-  /** The report of what went wrong, as text. */
+  /** The text report of the divergence, or an empty string. */
   readonly details: string;
-  /** The way to a divergence, and the step on which the sides differ, as a diagram. */
+  /** A diagram of the path to the divergence, including the step on which the sides differ. */
   readonly way?: SpaceTime | undefined;
 }
 
-/** What came of one trace. */
+/** The result for one trace. */
 export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
   readonly failure: TraceFailureDocument | undefined;
-  /** The report of a failure, as text. Empty after the first few failures of a model. */
+  /** The text report of a failure. Only the first few failures of a model have one. */
   readonly details: string;
 }
 
 /** This many failed traces of a model are explained. */
 export const EXPLAINED = 10;
 
-/** What went wrong in a model: its first failed traces, and the divergence of the two sides. */
+/** The text report of a model: its first failed traces, then its divergence. */
 export function detailsOf({ traces, details }: ModelReport): string {
   const failed = traces.filter(({ verdict }) => verdict !== 'identical');
   const shown = failed.slice(0, EXPLAINED).map((trace) => trace.details);
@@ -97,30 +96,30 @@ export function detailsOf({ traces, details }: ModelReport): string {
     .join('\n');
 }
 
-/** All that was run, with the verdict. */
+/** The result of a whole run. */
 export interface ConformReport {
   readonly verdict: ConformVerdict;
-  /** Why it is incomplete. */
+  /** The reason for a verdict other than `identical`. */
   readonly message: string | undefined;
   readonly models: readonly ModelReport[];
   readonly task: Task;
-  /** Actions that were not taken in any model, as `paxos: Learn`. */
+  /** The actions that no model took, in the form `paxos: Learn`. */
   readonly never: readonly string[];
-  /** Actions that a named model does not take; the verdict is about its other actions. */
+  /** The actions that the model in `--model` does not take. They do not count against the verdict. */
   readonly outside?: readonly string[];
-  /** What was seen of the actions and guards of each protocol, if they were counted. */
+  /** The coverage of each protocol, if it was counted. */
   readonly coverage: readonly ProtocolCoverage[] | undefined;
   /** The command that repeats the run. */
   readonly command: string;
 }
 
-/** The verdict on all models together: what was not reached was not compared. */
+/** The verdict for all models together. A run that skipped an action or a trace is incomplete. */
 export function overallVerdict(
   models: readonly ModelReport[],
   never: readonly string[],
   task?: Task,
 ): { verdict: ConformVerdict; message: string | undefined } {
-  // A difference of the two sides counts more than a trace that is wrong.
+  // A divergence between code and specification takes precedence over a trace that both refuse.
   const divergent = models.find((m) => m.divergence !== undefined) ?? models.find((m) => m.result.verdict === 'divergent');
   if (divergent !== undefined)
     return {
@@ -147,7 +146,7 @@ export function neverTaken(models: readonly ModelReport[]): readonly string[] {
   return out;
 }
 
-/** One report for each model, in the order in which the models first appear. */
+/** Merges the reports for each model. Models keep the order in which they first appear. */
 export function byModel(reports: readonly ModelReport[]): readonly ModelReport[] {
   const groups = new Map<string, [ModelReport, ...ModelReport[]]>();
   for (const report of reports) {
@@ -155,11 +154,11 @@ export function byModel(reports: readonly ModelReport[]): readonly ModelReport[]
     if (group === undefined) groups.set(report.name, [report]);
     else group.push(report);
   }
-  return [...groups.values()].map(together);
+  return [...groups.values()].map(mergeReports);
 }
 
-/** A divergence of the two sides counts more than a trace that is wrong. */
-function together(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
+/** A divergence between code and specification takes precedence over a trace that both refuse. */
+function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
   const [first] = reports;
   if (reports.length === 1) return first;
   const worst =

@@ -1,4 +1,4 @@
-/** Runs one model in the way that was asked for, ends with what it has when it is stopped, and explains what went wrong. */
+/** Runs the search or the walks on one model, and explains a divergence. An interrupted run returns a partial result. */
 import type { Tagged } from '../../src/core/index.ts';
 import { type Model, TlaError } from '../checker/index.ts';
 import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../checker/internal.ts';
@@ -28,33 +28,33 @@ import {
 } from '../report/index.ts';
 import type { ModelReport, Search, Task } from './result.ts';
 
-/** The message of a result that the user did not wait for. */
+/** The message of a result when the user has stopped the run. */
 export const INTERRUPTED = 'interrupted';
-/** The message of a result that there was no room for. */
+/** The message of a result when memory has run out. */
 export const OUT_OF_MEMORY = 'out of memory';
 
-/** Hears how a job gets on. */
+/** Receives the warnings and the progress of a job. */
 export interface Watcher {
   warn(text: string): void;
-  /** `soFar`: the report if the job ended here. @throws Interrupted where the user does not want to wait any more */
+  /** @param soFar makes the report to use if the job ends now @throws Interrupted if the user has asked to stop */
   progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
 }
 
-/** Hears how a run gets on. */
+/** Receives the warnings and the progress of a search. */
 interface Listener {
-  /** Called with what was reached so far, now and then. @throws Interrupted where the user does not want to wait any more */
+  /** @throws Interrupted if the user has asked to stop */
   progress(p: LockstepProgress): void;
-  /** Called with what may be wrong with the binding, though it made no difference. */
+  /** Reports a likely mistake in the binding that did not cause a divergence. */
   warn(text: string): void;
 }
 
 /**
- * With more states than this it pays to take the values of the specification apart: the faster steps make up for the search that learns how, and for
- * a translation of every state of the code.
+ * Above this many states, it is faster to split the specification's values into slots. Splitting needs a trial search to learn the layout and
+ * a conversion of every state of the code, which small models do not repay.
  */
 const MANY_STATES = 30_000;
 
-/** Runs one model. Limits of the machine give an incomplete result. @throws TlaError */
+/** Runs one model. The result is incomplete if memory runs out. @param states an estimate of the model's size @throws TlaError */
 export function runModel<S, A extends Tagged, V extends string>(
   model: Model,
   binding: Binding<S, A, V>,
@@ -83,7 +83,7 @@ export function runModel<S, A extends Tagged, V extends string>(
   return found === undefined ? result : { ...result, coverage: found };
 }
 
-/** Runs; where the user or the machine ends it, there is another result, by the message that says why. @throws TlaError */
+/** Calls `run`. After an interruption or when memory runs out, it returns `ended(message)` instead. @throws TlaError */
 export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
   try {
     return run();
@@ -96,7 +96,7 @@ export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
   }
 }
 
-/** What is known of a model whose check was ended from outside. */
+/** The partial result of a check that was stopped. */
 export function stopped(why: string, last: LockstepProgress | undefined): LockstepResult {
   const { states, transitions, depth, seconds } = last ?? { states: 0, transitions: 0, depth: 0, seconds: 0 };
   return {
@@ -112,13 +112,13 @@ export function stopped(why: string, last: LockstepProgress | undefined): Lockst
   };
 }
 
-/** The report of a job that ended before it had read a model. */
+/** The report of a job that ended before it had loaded its model. */
 export function emptyReport(name: string, why: string): ModelReport {
   const nothing = { spec: '', relation: 'identical', bounds: '', traces: [], divergence: undefined, details: '' } as const;
   return { name, binding: name, ...nothing, result: stopped(why, undefined) };
 }
 
-/** The report without an explanation. Only plain data is taken over: a divergence holds a state of the code. */
+/** The report without an explanation. It drops the divergence, which contains a state of the code and so is not plain data. */
 export function reportOf(
   { name, binding }: Selected,
   spec: string,
@@ -129,7 +129,7 @@ export function reportOf(
   return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds: boundsText(model) };
 }
 
-/** What an explanation needs to know of the run. */
+/** The context that is needed to explain a divergence. */
 export interface Context {
   readonly cwd: string;
   readonly colors: boolean;
@@ -141,10 +141,10 @@ export interface Context {
   readonly task: Task;
 }
 
-/** A trace that is still to be written: to which file is decided when it is known which other models have one. */
+/** A trace that is not yet written. Its file is chosen at the end of the run, because only the first divergence goes to `--trace-out`. */
 export interface TraceDraft {
   readonly text: string;
-  /** The command that replays it, but for the name of the file at the end. */
+  /** The command that replays the trace, without the file name at its end. */
   readonly replay: readonly string[];
 }
 
@@ -155,13 +155,13 @@ interface Explanation {
   readonly way?: SpaceTime;
 }
 
-/** Explains a result; of one without a divergence there is nothing to explain. */
+/** Explains the divergence of a result. The explanation is empty if there is no divergence. */
 export function explain(context: Context, { divergence }: LockstepResult, codeGuard?: string): Explanation {
   const { task } = context;
   if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
   const code = codeOf(context, divergence);
   const explorer = explorerOf(context, divergence.path);
-  const guards = refusing(context.model, divergence);
+  const guards = refusingGuards(context.model, divergence);
   const places = { code, notes: seeText(explorer), guards, codeGuard, shortest: task.mode === 'exhaustive' };
   return {
     details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
@@ -176,17 +176,17 @@ export function explain(context: Context, { divergence }: LockstepResult, codeGu
   };
 }
 
-/** The guards of the specification that are false where the code takes a step, and it does not. */
-function refusing(model: Model, { kind, path, step, spec }: Divergence): readonly string[] {
+/** The false guards of the specification, for a step that only the code takes. */
+function refusingGuards(model: Model, { kind, path, step, spec }: Divergence): readonly string[] {
   const last = path.at(-1);
   if ((kind !== 'code-only' && kind !== 'code-failed') || spec.length > 0 || last === undefined || step?.action === undefined) return [];
   return falseGuards(model, last.values, step.action).map(guardText);
 }
 
-/** What opens the end of a path in the explorer; undefined where it cannot follow it. */
+/** A link that opens the last state of a path in the explorer, or undefined if the explorer cannot follow the path. */
 export function explorerOf({ selected, catalogue, model, cwd }: Context, path: readonly PathStep[]): string | undefined {
   const { binding, model: bound } = selected;
-  // A link names one of the binding's models.
+  // A link can only name one of the binding's own models.
   if (!binding.models.includes(bound)) return undefined;
   const title = titleOf(binding);
   const isOwn = catalogue.root === packageRoot() && binding.relation !== 'refines';
@@ -209,7 +209,7 @@ export function styleFor(enabled: boolean): ReportStyle {
   return { heading: colors.bold, label: colors.cyan, minor: colors.dim };
 }
 
-/** The path, and the step after it on which the two sides differ: where it leads in the specification, or else in the code. */
+/** A diagram of the path and the diverging step. It shows the specification's result of that step, or the code's if only the code takes it. */
 function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): SpaceTime {
   const { heap, variables } = reportModel(model);
   const moments = path.map(({ label, action, values }) => ({ label: label ?? 'a step of the code alone', action, values }));

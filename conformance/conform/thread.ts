@@ -1,26 +1,26 @@
-/** A thread in which models are checked, one after another: `lockstep conform` gives it jobs, and listens. */
+/** The entry point of a thread in the pool. It receives one job after another, and sends back progress and outcomes. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Interrupted, type PoolStart, packError } from '../engines/threads.ts';
 import { type Job, perform } from './job.ts';
 import type { ThreadMessage } from './pool.ts';
 
 /** Milliseconds between two reports of progress. */
-const EVERY = 200;
+const PROGRESS_MS = 200;
 
-const say = (message: ThreadMessage): void => parentPort?.postMessage(message);
+const send = (message: ThreadMessage): void => parentPort?.postMessage(message);
 
 const { stop }: PoolStart = workerData;
 
 async function work(job: Job): Promise<ThreadMessage> {
   let spoken = Number.NEGATIVE_INFINITY;
   const outcome = await perform(job, {
-    warn: (text) => say({ k: 'warning', text }),
+    warn: (text) => send({ k: 'warning', text }),
     progress(p, soFar) {
       if (Atomics.load(stop, 0) !== 0 && p !== undefined) throw new Interrupted();
       const now = performance.now();
-      if (now - spoken < EVERY) return;
+      if (now - spoken < PROGRESS_MS) return;
       spoken = now;
-      say({ k: 'progress', progress: p, soFar: soFar() });
+      send({ k: 'progress', progress: p, soFar: soFar() });
     },
   });
   return { k: 'done', outcome };
@@ -29,5 +29,5 @@ async function work(job: Job): Promise<ThreadMessage> {
 parentPort?.on('message', (job: Job) => {
   void work(job)
     .catch((error: unknown): ThreadMessage => ({ k: 'failed', error: packError(error) }))
-    .then(say);
+    .then(send);
 });

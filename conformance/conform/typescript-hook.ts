@@ -1,4 +1,4 @@
-/** A module hook that compiles a user's TypeScript where Node cannot load it (before 22.18). */
+/** A module hook that compiles a user's TypeScript on versions of Node that cannot load it (before 22.18). */
 import { readFileSync } from 'node:fs';
 import type { LoadHook } from 'node:module';
 import { fileURLToPath } from 'node:url';

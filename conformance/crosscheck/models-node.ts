@@ -1,4 +1,4 @@
-/** The models that `lockstep crosscheck` runs: those of the manifests beside our specifications, or specifications of the user's. */
+/** Selects the models and the engines for `lockstep crosscheck`. Models come from Lockstep's manifests or from the user's specifications. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -15,11 +15,11 @@ import type { Subject } from './run.ts';
 export const SIZES = ['small', 'default', 'large', 'all'] as const;
 export type Size = (typeof SIZES)[number];
 
-/** The other sizes of a manifest are for other checks: too large to be explored. */
+/** The sizes that can be explored completely. Larger models serve other checks. */
 const EXPLORED: readonly string[] = ['small', 'default', 'large'];
 
 interface ModelOptions extends SpecOptions {
-  /** Undefined: small and default. */
+  /** By default, the small and default models are selected. */
   readonly size?: Size;
 }
 
@@ -70,7 +70,7 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
   return [...explored, ...symbolicModels(protocol, folder, manifest, wanted).map((subject) => ({ ...subject, libraries }))];
 }
 
-/** A specification of the user's; what its folder's manifest records of it counts, and what Apalache needs for it. */
+/** A user's specification. If its folder has a manifest, the recorded result and the features for Apalache come from there. */
 function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const files = findSpec(cwd, path, options);
   for (const source of [files.spec, files.config]) refusePipe(cwd, source);
@@ -90,7 +90,7 @@ function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   };
 }
 
-/** The arguments of `lockstep` that have one engine say again what it said of a model, from the current folder. */
+/** The arguments of `lockstep` that repeat one engine's check of a model. */
 export function repeatArguments(
   cwd: string,
   { spec, config, run }: Subject,
@@ -102,17 +102,17 @@ export function repeatArguments(
   return ['crosscheck', shown(spec), '--config', shown(config), '--engines', engine, ...options];
 }
 
-/** How large a run is, by the seconds of one processor that it took. */
+/** The most processor seconds that a small run, and a default run, of Apalache may take. */
 const SMALL = 20;
 const DEFAULT = 60;
 
-/** The runs of these sizes that a manifest has. Those that are not whole are left to the tests of manifests. */
+/** The Apalache runs of these sizes in a manifest. Incomplete entries are skipped, because the tests of the manifests report them. */
 function symbolicModels(protocol: string, folder: string, manifest: JsonNode, sizes: readonly string[]): readonly Subject[] {
   return itemsOf(manifest, 'apalache').flatMap((entry) => {
     const [name, module] = [textOf(entry, 'name'), textOf(entry, 'module')];
     const run = runOf(entry);
     if (name === undefined || module === undefined || run === undefined || !sizes.includes(sizeOf(entry))) return [];
-    // There is no configuration; its place is where one would be.
+    // These runs need no configuration, so its path is only a placeholder.
     const [spec, config] = [join(folder, `${module}.tla`), join(folder, `${module}.cfg`)];
     return [{ name: `${protocol}/apalache/${name}`, spec, config, libraries: [], run }];
   });
@@ -155,15 +155,15 @@ function checkArguments(spec: string, { byName, length, deadlock }: Run): readon
   ];
 }
 
-/** An engine that could not be asked. */
+/** An engine that is not available. */
 export interface Absent {
   readonly name: EngineName;
   readonly why: string;
-  /** It is there, but does not work. */
+  /** Whether the engine is installed but broken. */
   readonly failed: boolean;
 }
 
-/** Opens the engines that were asked for. One that does not answer is as good as absent, and fails the run. */
+/** Opens the named engines, or all of them. A broken engine is reported as absent, with `failed` set. */
 export async function openEngines(
   wanted: readonly EngineName[] | undefined,
 ): Promise<{ readonly engines: readonly Engine[]; readonly absent: readonly Absent[] }> {

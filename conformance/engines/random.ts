@@ -1,11 +1,11 @@
-/** Random behaviours on the command line: how long they are, and where their seed is from. Apart from host.ts, as it brings the engine with it. */
+/** The defaults for random behaviours. */
 import { randomInt } from 'node:crypto';
 import { MAX_SEED } from '../checker/index.ts';
 
-/** Steps of a behaviour, unless something else is said. */
+/** The default number of steps in a behaviour. */
 export const DEPTH = 100;
 
-/** A seed that nobody chose. */
+/** A random seed. */
 export function anySeed(): number {
   return randomInt(MAX_SEED + 1);
 }

@@ -26,7 +26,7 @@ import { commonFiles, npmSettings, ownOrigin, type ProjectFile } from './project
 
 interface FromProject {
   readonly files: readonly ProjectFile[];
-  /** Files of every project that are there already, and stay as they are. */
+  /** The common files that already exist, and are left unchanged. */
   readonly kept: readonly string[];
   readonly notes: readonly string[];
   readonly title: string;
@@ -34,15 +34,15 @@ interface FromProject {
   readonly install: string;
 }
 
-/** So many initial states are written down. */
-const MOST_INITIAL = 4;
+/** The skeleton lists the initial states only if there are at most this many. */
+const MAX_INITIAL = 4;
 
-/** A set that is larger is no set of parameters. */
-const LARGEST = 1000;
+/** Larger sets are not considered as the domain of a parameter. */
+const MAX_SET_SIZE = 1000;
 
-/** @param folder of the project @throws TlaError */
+/** @param folder the folder of the project @throws TlaError */
 export async function projectFrom(cwd: string, path: string, folder: string): Promise<FromProject> {
-  const brought = await bring(cwd, path);
+  const brought = await loadUserSpec(cwd, path);
   const { specFolder, files: specFiles } = placed(cwd, brought, folder);
   const spec = `${specFolder === '' ? '' : `${specFolder}/`}${brought.name}.tla`;
   const input = skeletonOf(brought, spec);
@@ -67,7 +67,7 @@ export async function projectFrom(cwd: string, path: string, folder: string): Pr
   };
 }
 
-/** @param kept the files that would have been written, had the project not had its own */
+/** The `npm install` command. It adds the settings and packages from the files that were not written. @param kept the common files that already existed */
 function installing(kept: readonly ProjectFile[], project: string): string {
   const manifest = kept.find(({ path }) => path === 'package.json');
   const settings = kept.some(({ path }) => path === '.npmrc') ? npmSettings(ownOrigin(project)) : [];
@@ -77,7 +77,7 @@ function installing(kept: readonly ProjectFile[], project: string): string {
   return [install, '--save-dev', ...Object.entries(needed).map(([name, version]) => `${name}@${version}`)].join(' ');
 }
 
-/** Files that are in the folder of the project stay where they are; others are copied into `spec`. */
+/** Files that are already inside the project stay in place. Other files are copied into `spec`. */
 function placed(
   cwd: string,
   { name, modules, configs }: Specification,
@@ -118,11 +118,11 @@ function modelName(file: string, module: string, i: number): string {
   return i === 0 ? 'default' : own.replace(new RegExp(`^${module}_`), '');
 }
 
-/** The initial states, if they are few. */
+/** The initial states, or an empty list if there are too many. */
 function initialOf(model: Model): readonly (readonly number[])[] {
   const found = withProgram(withoutProperties(model), initialStatesOf);
   const distinct = [...new Map(found.map((values) => [values.join(), values])).values()];
-  return distinct.length > MOST_INITIAL ? [] : distinct;
+  return distinct.length > MAX_INITIAL ? [] : distinct;
 }
 
 /** Finds the constant, or else the constant definition, whose elements are the values of a parameter. */
@@ -135,7 +135,7 @@ function constantsOf(model: Model): SkeletonInput['constantOf'] {
   const sets = names.flatMap(({ name }) => {
     try {
       const value = constantValue(model, name);
-      if (!heap.isSet(value) || heap.sizeBound(value) > LARGEST) return [];
+      if (!heap.isSet(value) || heap.sizeBound(value) > MAX_SET_SIZE) return [];
       const set = heap.norm(value);
       return [{ name, members: new Set(Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i))) }];
     } catch (error) {
@@ -146,7 +146,7 @@ function constantsOf(model: Model): SkeletonInput['constantOf'] {
   return (values) => sets.find(({ members }) => members.size === values.size && [...values].every((v) => members.has(v)))?.name;
 }
 
-/** Where the specification has an action, and what there is to know of it. */
+/** The comment for an action in the skeleton: its location, and hints for implementing it. */
 function aboutAction(model: Model, action: string, spec: string): string {
   const defined = model.module.lookup(action);
   if (defined?.k !== 'op') return `${spec}.`;
@@ -159,7 +159,7 @@ function aboutAction(model: Model, action: string, spec: string): string {
   return `${place}\n * It finds ${chosen.join(', ')} for itself. Where that leaves a choice, the code's action needs a field for it: list each choice in binding.ts.\n`;
 }
 
-/** What is bound by an \\E around next values. */
+/** The variables that an action binds with an existential quantifier around a primed expression. */
 function choices(op: OpSym): readonly string[] {
   const names: string[] = [];
   const visit = (x: X): void => {
@@ -171,8 +171,8 @@ function choices(op: OpSym): readonly string[] {
 }
 
 /** A configuration that fits the specification. */
-interface Brought {
-  /** Its name in the project. */
+interface UserConfig {
+  /** The file name in the project. */
   readonly file: string;
   readonly text: string;
   readonly model: Model;
@@ -180,22 +180,22 @@ interface Brought {
 
 interface Specification {
   readonly name: string;
-  /** The files of the specification, by the names that they must have; the first one is its own. */
+  /** The source of each module, by module name. The root module comes first. */
   readonly modules: ReadonlyMap<string, Source>;
-  /** The one to begin with is the first. */
-  readonly configs: readonly Brought[];
+  /** The default configuration comes first. */
+  readonly configs: readonly UserConfig[];
   readonly learned: Learned;
-  /** What whoever brought it has to know, in sentences. */
+  /** Notes to print for the user. */
   readonly notes: readonly string[];
 }
 
-/** So many states show what the values look like. */
+/** The number of states from which the types are inferred. */
 const MAX_STATES = 20_000;
 
-/** So many show whether a guess makes sense. */
-const FEW = 300;
+/** The number of states that are explored to test a guessed configuration. */
+const TRIAL_STATES = 300;
 
-/** Values that are tried for a constant that has none, the likeliest first. */
+/** The values to try for a constant, most likely first. */
 function guessesFor(constant: string): readonly string[] {
   const letter = constant.toLowerCase().slice(0, 1);
   const [set, itself] = [`{${letter}1, ${letter}2}`, constant];
@@ -203,16 +203,16 @@ function guessesFor(constant: string): readonly string[] {
   return [...(isNothing ? [itself, set] : [set, itself]), '2', '{1, 2}', 'TRUE'];
 }
 
-const MOST_GUESSES = 200;
+const MAX_GUESSES = 200;
 
 const GUESSED = '\\* The values of the constants are a guess. Choose your own, small enough to explore all states.';
 
-/** @throws TlaError where the specification has an error, or nothing can be said of it without a configuration */
-async function bring(cwd: string, path: string): Promise<Specification> {
+/** Loads the user's specification and its configurations. @throws TlaError if the specification has an error, or if no configuration can be found or guessed */
+async function loadUserSpec(cwd: string, path: string): Promise<Specification> {
   const { spec, read } = findModule(cwd, path, {});
   const name = /^\s*-{4,}\s*MODULE\s+(\w+)/m.exec(spec.text)?.[1] ?? basename(spec.path, '.tla');
   const modules = new Map([[name, spec]]);
-  // The file may be called otherwise here; in the project it is called as its module.
+  // In the project the file is named after its module, whatever its name is now.
   const root: Source = { path: join(dirname(spec.path), `${name}.tla`), text: spec.text };
   const load = async (config: Source): Promise<Model> => {
     const { model } = await makeModel(cwd, root, config, (module, from) => {
@@ -232,8 +232,8 @@ async function bring(cwd: string, path: string): Promise<Specification> {
 
 type Load = (config: Source) => Promise<Model>;
 
-/** The configurations beside the specification that are not of another one: that of its own name first. */
-async function configsOf(cwd: string, spec: Source, name: string, load: Load, notes: string[]): Promise<Brought[]> {
+/** The configurations in the specification's folder, except those named after another module. The one with the specification's name comes first. */
+async function configsOf(cwd: string, spec: Source, name: string, load: Load, notes: string[]): Promise<UserConfig[]> {
   const folder = dirname(spec.path);
   const files = readdirSync(resolve(cwd, folder)).sort();
   const stems = files.filter((f) => f.endsWith('.tla')).map((f) => basename(f, '.tla'));
@@ -242,7 +242,7 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
     stems.filter((stem) => config === `${stem}.cfg` || config.startsWith(`${stem}_`)).sort((a, b) => b.length - a.length)[0];
   const candidates = configsIn(cwd, folder).filter((f) => [own, undefined].includes(owner(basename(f))));
   candidates.sort((a, b) => Number(b === `${own}.cfg`) - Number(a === `${own}.cfg`));
-  const found: Brought[] = [];
+  const found: UserConfig[] = [];
   for (const file of candidates) {
     const path = join(folder, file);
     const text = readText(cwd, path, 'The configuration');
@@ -252,7 +252,7 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
       found.push({ file: file === `${own}.cfg` ? `${name}.cfg` : basename(file), text, model });
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
-      // What is wrong with the specification itself is no matter of its configurations.
+      // These errors are in the specification itself, so no other configuration would help.
       if (error.errorClass === 'parse' || error.errorClass === 'unsupported') throw error;
       notes.push(`${path} was left out: ${error.message}`);
     }
@@ -260,15 +260,15 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
   return found;
 }
 
-/** A configuration for a specification that has none: what it leaves open is tried until the specification can take steps. */
-async function guessed(module: ResolvedModule, load: Load, notes: string[]): Promise<Brought> {
+/** Guesses a configuration by trying values for the constants until the specification can take a step. */
+async function guessed(module: ResolvedModule, load: Load, notes: string[]): Promise<UserConfig> {
   const file = `${module.name}.cfg`;
   const behaviour = behaviourOf(module);
   const constants = module.constants.map((c) => c.name);
   const guesses = constants.map(guessesFor);
   const total = Math.min(
     guesses.reduce((product, g) => product * g.length, 1),
-    MOST_GUESSES,
+    MAX_GUESSES,
   );
   for (let n = 0; n < total && behaviour !== undefined; n++) {
     const values = constants.map(
@@ -290,7 +290,7 @@ async function guessed(module: ResolvedModule, load: Load, notes: string[]): Pro
   );
 }
 
-/** What the configuration has to name; undefined where the names do not tell. */
+/** The INIT and NEXT lines, or the SPECIFICATION line, guessed from the definitions. Undefined if none fits. */
 function behaviourOf(module: ResolvedModule): string | undefined {
   if (module.lookup('Init') !== undefined && module.lookup('Next') !== undefined) return 'INIT Init\nNEXT Next';
   const formulas = module.definitions
@@ -300,11 +300,11 @@ function behaviourOf(module: ResolvedModule): string | undefined {
   return name === undefined ? undefined : `SPECIFICATION ${name}`;
 }
 
-/** The model, if it can take a step. */
+/** Loads a model, and returns it if it can take a step. */
 async function runs(load: Load, config: Source): Promise<Model | undefined> {
   try {
     const model = await load(config);
-    return (learn(model, { maxStates: FEW, partial: true }).states ?? 0) > 1 ? model : undefined;
+    return (learn(model, { maxStates: TRIAL_STATES, partial: true }).states ?? 0) > 1 ? model : undefined;
   } catch (error) {
     if (error instanceof TlaError) return undefined;
     throw error;

@@ -8,7 +8,7 @@ import { packageOf } from '../engines/package.ts';
 import { readTextFile } from '../engines/read.ts';
 import { packageRoot } from '../project/folder.ts';
 
-/** The examples, each a folder of templates. */
+/** The examples. Each has a folder of templates. */
 export const EXAMPLES = {
   counter: 'a counter with a limit: the smallest there is',
   'two-phase-commit': 'two-phase commit: several processes and a network',
@@ -22,21 +22,21 @@ export type Example = keyof typeof EXAMPLES;
 /** The example that is a program to run. The others only have tests. */
 export const APPLICATION: Example = 'replicated-list';
 
-/** The templates are read where they stand in the package, in the sources and in what is installed. */
+/** The path of the templates from the root of the package. It is the same in a clone and in an installed package. */
 const TEMPLATES = 'conformance/init/templates';
 
-/** A file that is to be written: its path in the project, and its text. */
+/** A file to write, with its path in the project. */
 export interface ProjectFile {
   readonly path: string;
   readonly text: string;
 }
 
-/** The files of a project. @param project its folder */
+/** The files of an example. @param project the folder of the project */
 export function filesOf(example: Example, project: string): readonly ProjectFile[] {
   return partsOf(['common', example], project);
 }
 
-/** The files that every project has. @param project its folder */
+/** The files that every project has. @param project the folder of the project */
 export function commonFiles(project: string): readonly ProjectFile[] {
   return partsOf(['common'], project);
 }
@@ -55,7 +55,7 @@ function partsOf(parts: readonly string[], project: string): readonly ProjectFil
   const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {
     return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from its address only with this setting.\n${setting}\n` };
   });
-  // No template, as a package cannot hold a file of this name.
+  // `.gitignore` cannot be a template, because npm leaves it out of packages.
   return [{ path: '.gitignore', text: isApplication ? 'node_modules\ndata\n' : 'node_modules\n' }, ...allowed, ...files];
 }
 
@@ -65,7 +65,7 @@ export function ownOrigin(project: string): string {
   return originFor(packageRoot(), { name: OWN, version: packageOf().version }, project);
 }
 
-/** The settings that let npm 12 install a dependency from this origin; older versions need none, and accept them. */
+/** The settings that let npm 12 install a dependency from this origin. Older versions accept them, but do not need them. */
 export function npmSettings(origin: string): readonly string[] {
   if (/^(git(\+\w+)?|github|gitlab|bitbucket|gist):|^git@|^[\w-]+\/[\w.-]+(#|$)|^https?:.*\.git(#|$)/.test(origin))
     return ['allow-git=root'];
@@ -73,8 +73,9 @@ export function npmSettings(origin: string): readonly string[] {
 }
 
 /**
- * The manifest with the name of the project, and with this package, from where it was installed: the templates are tested with no other.
- * @param isApplication the project is a program that needs this package when it runs, and tsx because Node 20 cannot run TypeScript
+ * Fills in the project's name and its dependency on this package. The dependency points to this very installation, because the templates are
+ * tested with no other version.
+ * @param isApplication whether the project needs this package at run time, and tsx because Node 20 cannot run TypeScript
  */
 function manifestText(text: string, project: string, isApplication: boolean): string {
   const manifest: Manifest = JSON.parse(text);
@@ -89,7 +90,7 @@ function manifestText(text: string, project: string, isApplication: boolean): st
   return `${JSON.stringify({ ...manifest, name: packageName(project), ...changes }, undefined, 2)}\n`;
 }
 
-/** A name that npm accepts, from that of a folder. */
+/** Derives a valid npm package name from a folder's name. */
 export function packageName(folder: string): string {
   const name = basename(folder)
     .toLowerCase()
@@ -98,7 +99,7 @@ export function packageName(folder: string): string {
   return name === '' ? 'example' : name;
 }
 
-/** Writes the files, all or none, and never in the place of others. @param shown the folder as the user named it @throws TlaError `usage` */
+/** Writes all files or none, and never overwrites a file. @param shown the folder as the user named it @throws TlaError `usage` */
 export function writeProject(folder: string, shown: string, files: readonly ProjectFile[]): void {
   if (existsSync(folder) && !statSync(folder).isDirectory())
     throw usageError(`The project cannot be written to ${shown}: it is a file. Nothing was written`);
@@ -113,7 +114,7 @@ export function writeProject(folder: string, shown: string, files: readonly Proj
       const file = join(folder, path);
       const first = mkdirSync(dirname(file), { recursive: true });
       if (first !== undefined) made.push(resolve(first));
-      // Not even a file that came into being since the look above.
+      // The flag also protects a file that was created after the check above.
       writeFileSync(file, text, { flag: 'wx' });
       made.push(file);
     }
@@ -127,12 +128,13 @@ interface Manifest {
   readonly [kind: string]: Readonly<Record<string, string>> | undefined;
 }
 
-/** What npm calls a version, a range or a tag has neither; addresses and paths have one of them. */
+/** URLs and paths contain a colon or a slash, and versions, ranges and tags do not. */
 const isOfRegistry = (wanted: string): boolean => !/[:/]/.test(wanted);
 
 /**
- * What a project writes into its `package.json` to have the same package.
- * @param installed the folder of the package @param project the folder of the project, which need not be there yet
+ * The dependency specifier that gives a project the same package as the installed one.
+ * @param installed the folder of the package
+ * @param project the folder of the project, which need not exist yet
  */
 export function originFor(
   installed: string,
@@ -141,7 +143,7 @@ export function originFor(
 ): string {
   const user = basename(dirname(installed)) === 'node_modules' ? dirname(dirname(installed)) : undefined;
   const wanted = user === undefined ? undefined : wantedBy(user, name);
-  // A clone, or the folder of all that is installed for every project: nobody has written down where that came from.
+  // The origin of a clone or a global installation is not recorded, so the project refers to its folder.
   if (user === undefined || wanted === undefined) return fileAddress(installed, project);
   if (isOfRegistry(wanted)) return version;
   const path = /^(?:file:|(?=[./]))(.+)$/.exec(wanted)?.[1];
@@ -157,7 +159,7 @@ function wantedBy(user: string, name: string): string | undefined {
     .find((text) => text !== undefined);
 }
 
-/** npm reads a path from the folder of the project, after all links. */
+/** npm resolves a `file:` path from the project's real folder, after following symbolic links. */
 function fileAddress(target: string, project: string): string {
   return `file:${relative(realFolder(project), target).replaceAll('\\', '/')}`;
 }

@@ -12,14 +12,14 @@ import { SWITCH } from './schemata.ts';
 import { Shadows, walkWithAll } from './shadows.ts';
 
 /** Milliseconds between two reports of progress. */
-const EVERY = 250;
+const PROGRESS_MS = 250;
 
-/** Speaks to the process that started this one; what it is about to lose with it, is lost. */
-function say(message: ChildMessage): void {
+/** Sends a message to the parent process. */
+function sendToParent(message: ChildMessage): void {
   process.send?.(message);
 }
 
-/** The specification's side of each model that was checked, by its configuration: compiled once, and optimized by now. */
+/** The compiled specification of each model, by configuration. Later mutants reuse it, after V8 has optimized it. */
 const programs = new Map<string, KeptProgram>();
 
 async function programOf(catalogue: Bound, { protocol, root }: Job, name: string): Promise<KeptProgram> {
@@ -56,7 +56,7 @@ async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Link
     .catch((error: unknown) => {
       throw new Unloadable(textOf(error));
     });
-  // The modules are in memory now. So early, almost nothing can happen that leaves the folder behind.
+  // The modules are in memory, so their folder is removed now. A later crash then leaves nothing behind.
   rmSync(job.folder, { recursive: true, force: true });
   const story = job.story === undefined ? undefined : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
   for (const name of job.models) {
@@ -64,11 +64,11 @@ async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Link
     let spoken = 0;
     const options = {
       onProgress({ states, depth }: LockstepProgress): void {
-        // Nobody is left to report to: the process that started this one was killed.
+        // The parent was killed, so nobody would receive the result.
         if (process.ppid !== parent) process.exit(1);
-        if (performance.now() - spoken < EVERY) return;
+        if (performance.now() - spoken < PROGRESS_MS) return;
         spoken = performance.now();
-        say({ k: 'progress', progress: { model: name, states, depth } });
+        sendToParent({ k: 'progress', progress: { model: name, states, depth } });
       },
     };
     const finding =
@@ -76,7 +76,7 @@ async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Link
         ? judge(program, subject, { ...options, breaks: job.breaks, ...(story === undefined ? {} : { story }) })
         : walkWithAll(program, subject, shadows, options);
     const { way, ...told } = 'way' in finding ? finding : { ...finding, way: undefined };
-    say({ k: 'finding', finding: { ...told, model: name, explorer: explorerOf(job, name, program, subject, way) } });
+    sendToParent({ k: 'finding', finding: { ...told, model: name, explorer: explorerOf(job, name, program, subject, way) } });
     if (finding.verdict !== 'identical') return;
   }
 }
@@ -87,9 +87,9 @@ export function serveJobs(catalogues: readonly Catalogue[], explorerOf: Linker):
     try {
       await work(job, catalogues, explorerOf);
     } catch (error) {
-      say({ k: 'failed', message: textOf(error), unloadable: error instanceof Unloadable });
+      sendToParent({ k: 'failed', message: textOf(error), unloadable: error instanceof Unloadable });
     }
-    say({ k: 'done' });
+    sendToParent({ k: 'done' });
   });
   process.on('disconnect', () => process.exit());
 }

@@ -149,7 +149,7 @@ function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]):
   });
 }
 
-/** The model that was asked for, or the small ones and then the default ones. */
+/** The named model, or else the small models followed by the default ones. */
 function usualModels({ models, protocol }: Bound, name: string | undefined): readonly string[] {
   if (name === undefined)
     return [...models.filter((m) => m.size === 'small'), ...models.filter((m) => m.size === 'default')].map((m) => m.name);
@@ -157,7 +157,7 @@ function usualModels({ models, protocol }: Bound, name: string | undefined): rea
   throw usageError(`${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`);
 }
 
-/** The models of the protocol, and those of other bindings of its code; of one name, the protocol's own come first. */
+/** The models of a protocol, and of the other bindings of its code. If both have a model with the given name, the protocol's own is used. */
 function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked[] {
   const all: readonly Bound[] = [catalogue, ...(catalogue.others ?? [])];
   if (name === undefined) return all.map((bound) => ({ bound, models: usualModels(bound, undefined) }));
@@ -165,7 +165,7 @@ function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked
   return [{ bound, models: usualModels(bound, name) }];
 }
 
-/** Of a mutant that no model comes to: it does what the original does. */
+/** The report of a mutant that no model reaches, and that therefore behaves like the original. */
 function unseenReport(mutant: GeneratedMutant, models: readonly string[]): MutantReport {
   const verdict = mutant.control === true ? 'equivalent' : 'survived';
   return { ...reportOf(mutant), verdict, by: 'no model comes here', depth: undefined, models, states: 0 };
@@ -174,9 +174,9 @@ function unseenReport(mutant: GeneratedMutant, models: readonly string[]): Mutan
 type Known = Pick<DeletedGuard, 'control' | 'why' | 'reason'>;
 
 /**
- * The mutants, with what is known of them: those that are equivalent are controls, and of others nobody wonders that they survive. `kind`: the
- * mutants, as a message names them.
- * @throws TlaError where one of these cannot be made any more
+ * Annotates mutants from the recorded lists: an equivalent mutant becomes a control, and a known survivor gets its reason.
+ * @param kind the name of the mutants in an error message
+ * @throws TlaError if a listed mutant no longer exists
  */
 export function withReasons<T extends { readonly id: string }>(
   mutants: readonly T[],

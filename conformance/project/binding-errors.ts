@@ -1,4 +1,4 @@
-/** Finds the lines of a user's file that an error of its binding is about. */
+/** Locates the errors of a binding in the user's source file. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,23 +13,23 @@ interface Place {
   readonly line: number;
 }
 
-/** An error of a binding, with the places in its file where they can be found; any other error as it is. */
+/** Adds source locations to a `BindingError`, if its file can be found. Other errors are returned unchanged. */
 export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): unknown {
   if (!(error instanceof BindingError)) return error;
   const place = placeOf(binding.madeAt);
   return place === undefined ? error : error.located(locatorFor(place, cwd));
 }
 
-/** What makes bindings, in the sources; all that is built stands in one folder. */
-const MAKING = /conformance[\\/](lockstep[\\/]binding|vitest[\\/]\w+)\.[jt]s$/;
+/** Matches the source files of this package that create bindings. Built files are recognised by their folder instead. */
+const BINDING_FACTORIES = /conformance[\\/](lockstep[\\/]binding|vitest[\\/]\w+)\.[jt]s$/;
 
-/** The first place of a stack that is not in this package. */
+/** The first stack frame outside this package. */
 function placeOf(stack: string | undefined): Place | undefined {
   for (const frame of stack?.split('\n') ?? []) {
     const [, path, line] = /(?:at |\()((?:file:\/\/)?(?:\/|[A-Za-z]:[\\/])[^()]*):(\d+):\d+\)?$/.exec(frame.trim()) ?? [];
     if (path === undefined) continue;
     const file = path.startsWith('file:') ? fileURLToPath(path) : path;
-    if (MAKING.test(file) || file.startsWith(join(packageRoot(), 'dist'))) continue;
+    if (BINDING_FACTORIES.test(file) || file.startsWith(join(packageRoot(), 'dist'))) continue;
     return existsSync(file) ? { file, line: Number(line) } : undefined;
   }
   return undefined;
@@ -41,7 +41,7 @@ function locatorFor({ file, line }: Place, cwd: string): Locate {
   return ({ at }) => `${typedPath(cwd, file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
 }
 
-/** Follows the names, one after the other, as far as they stand in the text: a table may be made elsewhere. */
+/** Finds the offset of a path of names, such as `actions`, `Add`. It stops at the first missing name, because a table may be defined elsewhere. */
 function found(text: string, start: number, names: readonly string[]): number {
   let from = start + 1;
   for (const name of names) {

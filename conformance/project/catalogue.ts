@@ -1,4 +1,4 @@
-/** What there is to check: the bindings of this package, or those of a file of the user's. */
+/** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.t
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 
-/** Bindings, and the folder that their files are named from. */
+/** Bindings, and the folder that their paths are relative to. */
 export interface Catalogue {
   readonly bindings: readonly AnyBinding[];
   readonly root: string;
@@ -16,13 +16,13 @@ export interface Catalogue {
 
 /** One model of one binding. */
 export interface Selected {
-  /** `paxos/default`; `raft/step/default` where the binding is one of several. */
+  /** For example, `paxos/default`, or `raft/step/default` if the protocol has several bindings. */
   readonly name: string;
   readonly binding: AnyBinding;
   readonly model: BoundModel;
 }
 
-/** The models to check: those that are named, alone or with their binding, or for each binding the default ones. */
+/** Selects the models with a short or full name. Without a name, it selects each binding's default models, or its models for walks if `walking` is set. */
 export function selectModels(catalogue: Catalogue, name: string | undefined, walking: boolean): readonly Selected[] {
   const all = modelsOf(catalogue);
   const selected = catalogue.bindings.flatMap((binding) => {
@@ -42,30 +42,30 @@ export function modelsOf(catalogue: Catalogue): readonly Selected[] {
   );
 }
 
-/** What to say after --model to have this model alone, where the catalogue has more than one of its name. */
+/** The value of `--model` that selects only this model: its short name if that is unique, and otherwise its full name. */
 export function unambiguous(catalogue: Catalogue, { model, name }: Selected): string {
   return modelsOf(catalogue).filter((s) => s.model.name === model.name).length > 1 ? name : model.name;
 }
 
-/** How many states a model is expected to have: by the manifest beside the specification, or else by the model's size. */
+/** The number of states that the manifest records for a model, or a guess from the model's size. */
 export function expectedStates(catalogue: Catalogue, { binding, model }: Selected): number {
   const guess = { small: 1e4, default: 1e5, large: 1e6, walks: 1e6 }[model.size] ?? 1e5;
   return recordOf(join(catalogue.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
 }
 
-/** The specification of a binding and a model's configuration, as paths from the current folder. */
+/** The paths of a model's specification and configuration, as the user would type them. */
 export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): { readonly spec: string; readonly config: string } {
   const { binding, model } = selected;
   const spec = shownPath(catalogue, binding.spec, cwd);
   return { spec, config: join(dirname(spec), model.config) };
 }
 
-/** A file that a binding names, as the user would type it: from the current folder, or in full where it is not below. */
+/** The path of a binding's file, as the user would type it. */
 export function shownPath(catalogue: Catalogue, file: string, cwd: string): string {
   return typedPath(cwd, join(catalogue.root, file));
 }
 
-/** Reads a file that a binding names; undefined where there is none. */
+/** Returns a function that reads a binding's files. The function returns undefined for a missing file. */
 export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
   return (file) => {
     const path = join(catalogue.root, file);

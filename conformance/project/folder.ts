@@ -1,4 +1,4 @@
-/** Decides whose code a command without an argument is about: the user's project, or Lockstep itself. */
+/** Recognises whether a folder is a user's project or part of Lockstep itself, and finds the root of this package. */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -32,12 +32,12 @@ export function isLockstepRoot(folder: string): boolean {
     const { name }: { readonly name?: unknown } = JSON.parse(readTextFile(join(folder, 'package.json')));
     return name === 'lockstep-consensus';
   } catch {
-    // A missing or malformed manifest is not ours.
+    // A missing or malformed package.json is not Lockstep's.
     return false;
   }
 }
 
-/** The folder of this package, above the sources and above the build. */
+/** The root folder of this package, whether it runs from the sources or from the build. */
 export function packageRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!isLockstepRoot(folder)) {

@@ -23,7 +23,7 @@ export function recordedStates(cwd: string, config: string): number | undefined 
   return record?.isOk === true ? record.distinct : undefined;
 }
 
-/** The folders that the `manifest.json` of the specification's folder names under "library". @throws TlaError `usage` */
+/** The folders that a manifest lists under "library". @throws TlaError `usage` */
 export function manifestLibraries(cwd: string, folder: string): readonly string[] {
   const path = join(folder, 'manifest.json');
   if (!isFile(cwd, path)) return [];
@@ -57,7 +57,7 @@ interface Entry {
 
 const VERDICTS: readonly Expected['verdict'][] = ['ok', 'assumption', 'deadlock', 'safety', 'liveness'];
 
-/** The models of a manifest that are whole enough to be run. */
+/** The models of a manifest. Entries that lack a required field are skipped. */
 export function entriesOf(manifest: JsonNode): readonly Entry[] {
   return itemsOf(manifest, 'models').flatMap((node) => {
     const [name, module, config, size] = ['name', 'module', 'config', 'size'].map((key) => textOf(node, key));
@@ -106,13 +106,13 @@ export function isTrue(node: JsonNode, key: string): boolean {
   return found?.kind === 'boolean' && found.value;
 }
 
-/** What is known of a model from before. */
+/** The recorded result of a model. */
 export interface Expected {
   readonly verdict: Answer['verdict'];
   readonly property?: string;
   readonly generated?: number;
   readonly distinct?: number;
   readonly depth?: number;
-  /** States of the counterexample. */
+  /** The number of states in the counterexample. */
   readonly trace?: number;
 }

@@ -4,7 +4,7 @@ import type { Model, Source } from '../checker/index.ts';
 import { type Config, cfgTokens, levelOfOperator, parseConfig, type ResolvedModule } from '../checker/internal.ts';
 import { nearest, suggestion } from '../lockstep/misfit.ts';
 
-/** Options that say what a configuration says. */
+/** The options that override parts of a configuration. */
 export interface Parts {
   readonly init?: string;
   readonly next?: string;
@@ -12,17 +12,17 @@ export interface Parts {
   readonly inv?: readonly string[];
   readonly invariant?: readonly string[];
   readonly property?: readonly string[];
-  /** `N=3`, `C <- Op`. */
+  /** For example, `N=3` or `C <- Op`. */
   readonly constant?: readonly string[];
 }
 
-export function saysAnything({ init, next, spec, inv, invariant, property, constant }: Parts): boolean {
+export function hasOverrides({ init, next, spec, inv, invariant, property, constant }: Parts): boolean {
   return [init, next, spec, inv, invariant, property, constant].some((part) => part !== undefined);
 }
 
-/** The text without what is said anew, which is added below it: what else it says stays in its place. */
-export function amendedText(config: Source, parts: Parts, isThere: boolean): Source {
-  if (!saysAnything(parts)) return config;
+/** Blanks out the overridden parts of a configuration, and appends the overrides. The rest keeps its lines and columns for error messages. */
+export function withOverrides(config: Source, parts: Parts, isThere: boolean): Source {
+  if (!hasOverrides(parts)) return config;
   const said = parseConfig(config);
   const behaviour = behaviourOf(said, parts, isThere);
   const constants = (parts.constant ?? []).map(constantOf);
@@ -39,14 +39,14 @@ export function amendedText(config: Source, parts: Parts, isThere: boolean): Sou
     return (/^INVARIANTS?$/.test(keyword) && replaced.has('INVARIANT')) || (/^PROPERT(Y|IES)$/.test(keyword) && replaced.has('PROPERTY'));
   };
   const added = lines.map(([keyword, text]) => `${keyword} ${text} \\* on the command line\n`).join('');
-  const rest = without(config, said, drops, new Set(constants.map(({ name }) => name)));
-  // Errors name the place: without a file, it is the command line.
+  const rest = blankOut(config, said, drops, new Set(constants.map(({ name }) => name)));
+  // Errors print this path as their location.
   return isThere ? { ...config, text: `${rest.replace(/\n?$/, '\n')}${added}` } : { path: 'the command line', text: added };
 }
 
 type Line = readonly [keyword: string, text: string];
 
-/** What behaviours there are; nothing where the configuration goes on to say it. @throws TlaError `usage` */
+/** The INIT, NEXT or SPECIFICATION lines to append. The list is empty if the configuration's own lines stay. @throws TlaError `usage` */
 function behaviourOf(said: Config, { init, next, spec }: Parts, isThere: boolean): readonly Line[] {
   if (spec !== undefined) {
     if (init !== undefined || next !== undefined)
@@ -64,9 +64,9 @@ function behaviourOf(said: Config, { init, next, spec }: Parts, isThere: boolean
   ];
 }
 
-/** A constant as the configuration would have it. @throws TlaError `usage` */
+/** Converts a value of `--constant` to the syntax of a configuration. @throws TlaError `usage` */
 export function constantOf(given: string): { readonly name: string; readonly text: string } {
-  // With blanks, as `=-` and the like are symbols of their own.
+  // The spaces are needed because the lexer would read `=-` as one symbol.
   const text = given.replace(/^([^=<]*)=/, '$1 = ');
   const wrong = (why: string): TlaError =>
     usageError(`--constant needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`);
@@ -82,12 +82,12 @@ export function constantOf(given: string): { readonly name: string; readonly tex
   return { name: one.name, text };
 }
 
-/** What a section of a configuration begins with. */
+/** The keywords that begin a section of a configuration. */
 const KEYWORD =
   /^(INIT|NEXT|SPECIFICATION|VIEW|ALIAS|SYMMETRY|_PERIODIC|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|(ACTION_)?CONSTRAINTS?|POSTCONDITIONS?|CHECK_DEADLOCK)$/;
 
-/** The text with blanks in the place of sections and constants, so that the others keep their places. */
-export function without(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
+/** Overwrites the dropped sections and constants with spaces, so that all other text keeps its position. */
+export function blankOut(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
   const lines = config.text.split('\n');
   const starts = lines.map((_, i) => lines.slice(0, i).reduce((sum, line) => sum + line.length + 1, 0));
   const offset = ({ line, col }: { readonly line: number; readonly col: number }): number => (starts[line - 1] ?? 0) + col - 1;
@@ -105,12 +105,12 @@ export function without(config: Source, said: Config, drops: (keyword: string) =
   }, config.text);
 }
 
-/** The definitions that a configuration can give a value. */
+/** The definitions to which a configuration can assign a value. */
 function constantDefinitions({ allDefinitions }: ResolvedModule): readonly string[] {
   return allDefinitions.filter((op) => op.params.length === 0 && levelOfOperator(op) === 0).map(({ name }) => name);
 }
 
-/** @param text the value of `--constant`, as the configuration would have it @throws TlaError `usage` */
+/** Rejects `--constant` for a name that does not exist. @param text the result of `constantOf` @throws TlaError `usage` */
 export function refuseUnknownConstant(module: ResolvedModule, text: string): void {
   const constants = module.constants.map(({ name }) => name);
   for (const { name, module: within = module.name } of parseConfig({ path: '--constant', text: `CONSTANT ${text}` }).assignments) {
@@ -125,8 +125,8 @@ export function refuseUnknownConstant(module: ResolvedModule, text: string): voi
 }
 
 /**
- * Like TLC, the engine ignores a configuration's value for an unknown name, with a warning: published models have such leftovers. A name that
- * resembles a definition without a value is a typo instead, and the override that was meant would be lost.
+ * Like TLC, the engine only warns when a configuration assigns an unknown name, because published models have such leftovers. This function
+ * rejects a name that resembles an unassigned definition, because it is probably a typo.
  * @throws TlaError `config`
  */
 export function refuseMisspelledOverrides({ module, warnings }: Model, config: Source): void {

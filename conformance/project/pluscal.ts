@@ -6,7 +6,7 @@ import { type AlgorithmWarning, algorithmWarnings, configurationOf, type Transla
 import { moduleReader } from '../engines/embedded/load.ts';
 import { isFile, reason, writeWhole } from '../engines/files.ts';
 
-/** What is to be written of one file. */
+/** A translated file, before it is written. */
 export interface TranslatedFile {
   readonly path: string;
   readonly before: string;
@@ -26,7 +26,7 @@ export function translateFile(cwd: string, file: string, options: readonly strin
   return { path, before, translation, warnings, config: translation.options.nocfg ? undefined : config };
 }
 
-/** Input that cannot be translated is wrong usage, for the exit code. @throws TlaError `usage` */
+/** Reports input that cannot be translated as a usage error, which sets the exit code. @throws TlaError `usage` */
 function translateOrRefuse(path: string, text: string, options: readonly string[]): Translation {
   try {
     return translatePlusCal({ path, text }, options);
@@ -37,7 +37,7 @@ function translateOrRefuse(path: string, text: string, options: readonly string[
   }
 }
 
-/** What is written again has to be read without loss. */
+/** Decodes strictly, because the file is written back and must not lose bytes. */
 function read(cwd: string, path: string): string {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(readFileSync(resolve(cwd, path)));

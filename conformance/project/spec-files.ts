@@ -1,4 +1,4 @@
-/** The files that a command line names: a specification with its configuration, which options amend or replace, and what is to be written. */
+/** Finds and loads the specification that a command line names, with its configuration and its libraries. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,9 +14,9 @@ import { isPipe, readText } from '../engines/read.ts';
 import { shellLine } from '../text/escape.ts';
 import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
-import { amendedText, constantOf, type Parts, refuseUnknownConstant, saysAnything } from './overrides.ts';
+import { constantOf, hasOverrides, type Parts, refuseUnknownConstant, withOverrides } from './overrides.ts';
 
-/** Where the command found what it works on. Paths are as the user would type them. */
+/** A specification and its configuration. Paths are as the user would type them. */
 export interface SpecFiles extends ModuleFiles {
   readonly config: Source;
 }
@@ -24,13 +24,13 @@ export interface SpecFiles extends ModuleFiles {
 interface ModuleFiles {
   readonly spec: Source;
   readonly read: ModuleReader;
-  /** The folders in which modules are looked up after that of the specification. */
+  /** The folders that are searched for modules after the specification's own folder. */
   readonly libraries: readonly string[];
 }
 
 export interface SpecOptions {
   readonly config?: string | undefined;
-  /** Where none is named there need be none: then it is empty. */
+  /** Use an empty configuration if none is named and the default file is missing. */
   readonly configOptional?: boolean;
   readonly library?: readonly string[] | undefined;
 }
@@ -41,7 +41,7 @@ export function findSpec(cwd: string, path: string, options: SpecOptions): SpecF
   return { ...files, config: findConfig(cwd, files.spec.path, options) };
 }
 
-/** Finds the specification and its library folders, for what needs no configuration. @throws TlaError `usage` */
+/** Finds the specification and its library folders, but no configuration. @throws TlaError `usage` */
 export function findModule(cwd: string, path: string, options: SpecOptions): ModuleFiles {
   const specPath = withSuffix(cwd, path, '.tla');
   const spec: Source = { path: specPath, text: readText(cwd, specPath, 'The specification') };
@@ -53,7 +53,7 @@ export function findModule(cwd: string, path: string, options: SpecOptions): Mod
   return { spec, read: moduleReader(cwd, [folder, ...libraries]), libraries };
 }
 
-/** TLC takes names of files without the suffix, and so do we. */
+/** The suffix of a file name is optional, as in TLC. */
 function withSuffix(cwd: string, path: string, suffix: string): string {
   return path.endsWith(suffix) || isFile(cwd, path) ? path : `${path}${suffix}`;
 }
@@ -76,7 +76,7 @@ function findConfig(cwd: string, specPath: string, { config: given, configOption
   return { path, text: readText(cwd, path, 'The configuration') };
 }
 
-/** A configuration in the file of the specification, after its modules, as in those that TLC writes of a trace. */
+/** The configuration that follows the modules in a .tla file, as in the trace files that TLC writes. */
 export function configWithin(cwd: string, path: string): Source | undefined {
   return isFile(cwd, path) ? configInModuleFile({ path, text: readText(cwd, path, 'The specification') }) : undefined;
 }
@@ -91,35 +91,35 @@ export async function loadSpec(
   return { files, ...(await makeModel(cwd, files.spec, files.config, files.read)) };
 }
 
-/** Finds a specification and its configuration, with what the command line says besides. @throws TlaError `usage` */
+/** Finds a specification and its configuration, and applies the overrides from the command line. @throws TlaError `usage` */
 export function findModel(cwd: string, argv: readonly string[], spec: string, options: SpecOptions & Parts): SpecFiles {
   const files = findModule(cwd, spec, options);
   const beside = files.spec.path.replace(/(\.tla)?$/, '.cfg');
   const isThere = options.config !== undefined || isFile(cwd, beside) || configWithin(cwd, files.spec.path) !== undefined;
-  if (!isThere && !saysAnything(options) && options.configOptional !== true) throw noConfiguration(cwd, argv, files, beside);
+  if (!isThere && !hasOverrides(options) && options.configOptional !== true) throw noConfiguration(cwd, argv, files, beside);
   const found = findSpec(cwd, spec, { ...options, configOptional: true });
-  // The engine reports a specification that cannot be read.
+  // If the specification does not parse, the engine reports that later.
   const module = options.constant === undefined ? undefined : orUndefined(() => loadModule(files.spec, files.read));
   if (module !== undefined) for (const given of options.constant ?? []) refuseUnknownConstant(module, constantOf(given).text);
-  return { ...found, config: amendedText(found.config, options, isThere) };
+  return { ...found, config: withOverrides(found.config, options, isThere) };
 }
 
-/** TLC and Apalache open files by their names, and would find a pipe empty. @throws TlaError `usage` */
+/** Rejects a pipe, because TLC and Apalache would open it again and find it empty. @throws TlaError `usage` */
 export function refusePipe(cwd: string, { path }: Source): void {
   if (isPipe(resolve(cwd, path))) throw usageError(`${path} is a pipe, which TLC and Apalache cannot read; save it as a file`);
 }
 
-/** Writes a configuration from the command line or a pipe to a file, for engines that read one. @returns the files, and what removes them */
+/** External engines need a file, so this writes a configuration from options or from a pipe to a temporary one. `remove` deletes it. */
 export function configurationFile(cwd: string, files: SpecFiles, parts: Parts): { readonly files: SpecFiles; remove(): void } {
   refusePipe(cwd, files.spec);
-  if (!saysAnything(parts) && !isPipe(resolve(cwd, files.config.path))) return { files, remove() {} };
+  if (!hasOverrides(parts) && !isPipe(resolve(cwd, files.config.path))) return { files, remove() {} };
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const path = join(folder, `${basename(files.spec.path, '.tla')}.cfg`);
   writeFileSync(path, files.config.text);
   return { files: { ...files, config: { ...files.config, path } }, remove: () => rmSync(folder, { recursive: true, force: true }) };
 }
 
-/** Says what there is instead of a configuration: others, or operators that look like what one would name. */
+/** The error for a missing configuration. It suggests other configurations, or options that work without one. */
 function noConfiguration(cwd: string, argv: readonly string[], files: ModuleFiles, path: string): TlaError {
   const head = `The configuration ${path} cannot be read: there is no such file; name another one with --config`;
   const name = basename(files.spec.path, '.tla');
@@ -140,7 +140,7 @@ function noConfiguration(cwd: string, argv: readonly string[], files: ModuleFile
   );
 }
 
-/** The options that name what looks like a specification, or like its parts, and like invariants. */
+/** Guesses `--spec`, `--init`, `--next` and `--invariant` from the names and levels of the definitions. */
 function suggested(module: ResolvedModule): readonly string[] {
   const find = (level: number, usual: string, pattern: RegExp): string | undefined => {
     const known = module.lookup(usual);
@@ -156,7 +156,7 @@ function suggested(module: ResolvedModule): readonly string[] {
   return behaviour.length === 0 || invariant === undefined ? behaviour : [...behaviour, '--invariant', invariant];
 }
 
-/** The error with the place in its file shown as the user would type it. */
+/** Rewrites the path in an error's location as the user would type it. */
 export function withShownPlace(cwd: string, error: TlaError): TlaError {
   if (error.loc === undefined) return error;
   return new TlaError(error.errorClass, error.message, shownPlace(cwd, error.loc), error.feature);
@@ -166,5 +166,5 @@ export function shownPlace(cwd: string, loc: Loc): Loc {
   return { ...loc, source: { ...loc.source, path: typedPath(cwd, loc.source.path) } };
 }
 
-/** A replay only takes steps, so these sections may name what the specification lacks. */
+/** Clears the properties of a configuration. A run that only takes steps does not need them, and they may name missing definitions. */
 export const NO_PROPERTIES = { invariants: [], properties: [], postconditions: [], possible: [], alias: undefined } as const;

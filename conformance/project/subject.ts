@@ -1,50 +1,46 @@
-/**
- * What a check is about, for everything that is said of its answer. Our own engine has read the whole model; of another one's only the configuration is
- * known.
- */
+/** Describes the model of a check, for its reports. The embedded engine provides the whole model, and for other engines only the configuration is known. */
 import { orUndefined } from '../checker/common/errors.ts';
 import { type Loc, loadModule, type Model } from '../checker/index.ts';
 import { type Config, hasBehaviour, type ResolvedModule } from '../checker/internal.ts';
 import { truncate } from '../text/format.ts';
 import type { SpecFiles } from './spec-files.ts';
 
-/** What is to hold, and where behaviours come from, by names. */
+/** The names of the formulas to check, and of the initial predicate and the next-state relation. */
 export interface Wanted {
-  /** Undefined: a configuration does not name them. */
+  /** Undefined for other engines, because a configuration does not list assumptions. */
   readonly assumptions: readonly string[] | undefined;
   readonly invariants: readonly string[];
   readonly properties: readonly string[];
   readonly postconditions: readonly string[];
   readonly init: string | undefined;
   readonly next: string | undefined;
-  /** Whether there are behaviours at all, and not only assumptions. */
+  /** False if the model has only assumptions to evaluate. */
   readonly behaves: boolean;
 }
 
 export interface Subject {
-  /** The name of the module. */
   readonly module: string;
   /** The paths of the specification and of the configuration, as the user would type them. */
   readonly spec: string;
   readonly config: string;
-  /** Undefined: the configuration cannot be read here. */
+  /** Undefined if Lockstep cannot parse the configuration. */
   readonly wanted: Wanted | undefined;
   /** Whether a state without successor is an error. */
   readonly deadlock: boolean;
-  /** Steps of a random behaviour, where there are any. */
+  /** The length of each random behaviour. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
   /** The constants and constraints that make the model smaller than the specification, as a sentence. */
   readonly bounds: string | undefined;
-  /** Where a name is defined, as far as that is known here. */
+  /** The location of a definition, if it can be found. */
   definitionOf(name: string | undefined): Loc | undefined;
-  /** Where a formula stands that the model has under a name, though the module may define no such name. */
+  /** The location of the initial predicate, the next-state relation or an assumption. Its name may be generated, and then has no definition. */
   formulaOf(name: string | undefined): Loc | undefined;
 }
 
-/** What the command line says of it. */
+/** The settings that come from the command line. */
 type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
 
-/** The subject of our own engine. @param files what was read, as the user would type it */
+/** The subject of a check by the embedded engine. */
 export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'>, { steps, deadlock }: Asked): Subject {
   const { module, init, next, assumes } = model;
   return {
@@ -68,9 +64,9 @@ export function subjectOf(model: Model, files: Pick<SpecFiles, 'spec' | 'config'
   };
 }
 
-/** The subject of another engine. @param config undefined where it cannot be read here, which says nothing of what the other engine does */
+/** The subject of a check by TLC or Apalache. @param config undefined if Lockstep cannot parse it, although the other engine may */
 export function namedSubject(module: string, files: SpecFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
-  // The module is read where somebody asks for a place in it.
+  // The module is only loaded when a location is needed.
   let known: { readonly module: ResolvedModule | undefined } | undefined;
   const definitions = (): ResolvedModule | undefined => {
     known ??= { module: orUndefined(() => loadModule(files.spec, files.read)) };
@@ -97,22 +93,22 @@ export function namedSubject(module: string, files: SpecFiles, config: Config | 
   };
 }
 
-/** Where a name is defined: the actions of an instance have the names that they have in its module. */
+/** Finds a definition. It also searches instantiated modules, because their actions are reported under their own names. */
 function definitionIn(module: ResolvedModule | undefined, name: string | undefined): Loc | undefined {
   if (module === undefined || name === undefined) return undefined;
   const inside = module.modules.map((instance) => module.definitionIn(instance, name)).find((symbol) => symbol !== undefined);
   return (module.lookup(name) ?? inside)?.loc;
 }
 
-/** Longer values are cut: the line names bounds, it does not repeat the configuration. */
+/** Longer values are truncated, to keep the list of bounds short. */
 const VALUE_LENGTH = 60;
 
-/** `Bounds: N = 3, constraint Few.` */
+/** A sentence such as `Bounds: N = 3, constraint Few.` */
 export function boundsText(model: Model): string {
   const { heap } = model;
   const values = [...model.values].flatMap(([symbol, value]) => {
     const text = heap.toText(value);
-    // `a1 = a1` names a model value; it bounds nothing.
+    // `a1 = a1` only declares a model value, so it is not a bound.
     return text === symbol.name ? [] : [`${symbol.name} = ${truncate(text, VALUE_LENGTH)}`];
   });
   const replaced = [...model.replaced].map(([symbol, by]) => `${symbol.name} <- ${by.name}`);
@@ -121,7 +117,7 @@ export function boundsText(model: Model): string {
     return all.length === 0 ? [] : [`${what}${all.length === 1 ? '' : 's'} ${all.join(', ')}`];
   };
   const bounds = [
-    // A definition may have its value under several names of the modules that use it.
+    // A definition may appear once for each module that uses it.
     ...new Set(values),
     ...replaced,
     ...named('constraint', model.constraints),

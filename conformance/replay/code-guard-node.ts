@@ -69,7 +69,7 @@ export function guardAt(file: string, source: string, name: string, nth: number)
   return { file, line: source.slice(0, start + from).split('\n').length, text: isBlock ? `${statement} }` : statement };
 }
 
-/** Where the `if` begins whose first statement is at an offset. */
+/** The offset of the `if` whose first statement begins at `at`. */
 function ifBefore(code: string, at: number): number | undefined {
   const close = code.slice(0, at).search(/\)\s*\{?\s*$/);
   let depth = 0;

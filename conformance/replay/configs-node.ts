@@ -1,6 +1,6 @@
 /**
- * Reads any configuration for a binding. The code is always compared with the binding's own specification: the configuration supplies the constants,
- * and whatever else it replaces, such as an action with a broken one, is set aside as a change.
+ * Reads any configuration for a binding. The code is always compared with the binding's own specification, so only the constants of the
+ * configuration are used. Other replacements, such as a broken action, are recorded as changes.
  */
 
 import { readdirSync } from 'node:fs';
@@ -29,7 +29,6 @@ export class Configs {
   private readonly paths: Map<ResolvedModule, string> = new Map();
   private readonly extensions: Map<string, readonly ResolvedModule[]> = new Map();
 
-  /** @throws TlaError */
   static async open(catalogue: Catalogue, first: Selected, cwd: string): Promise<Configs> {
     const { spec, config } = pathsOf(catalogue, first, cwd);
     const { model, files } = await loadSpec(cwd, spec, { config });
@@ -69,7 +68,7 @@ export class Configs {
     });
   }
 
-  /** The definition that an operator replaces, according to a configuration or else to any other beside the specification. */
+  /** The definition that an operator replaces in this configuration, or else in any other configuration of the specification. */
   replacedBy(operator: string, config: string): string | undefined {
     const replacements = (path: string): Config['replacements'] => orUndefined(() => this.read(path))?.replacements ?? [];
     return [config, ...this.beside()].flatMap(replacements).find(({ by }) => by === operator)?.name;
@@ -94,7 +93,7 @@ export class Configs {
     return names;
   });
 
-  /** @param root the module that the configuration is written for, if it was found */
+  /** The model of a configuration that the binding does not list. @param root the module that the configuration is written for, if it was found */
   private unlisted(config: string, root: ResolvedModule | undefined): Configured {
     const { binding } = this.first;
     const module = root ?? this.base.module;

@@ -1,4 +1,4 @@
-/** Has a model checker generate the behaviours that `lockstep replay` then replays. */
+/** Runs a model checker to generate behaviours for `lockstep replay`. */
 
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -59,7 +59,7 @@ interface Source {
   readonly model?: string;
 }
 
-/** @throws TlaError, EngineFailure */
+/** Generates traces for one model of each protocol. @throws TlaError, EngineFailure */
 export async function generateTraces(
   catalogue: Catalogue,
   cwd: string,
@@ -106,7 +106,7 @@ function refuseUsed(cwd: string, folder: string): void {
     throw usageError(`--trace-out needs a new or empty folder, but ${folder} is not empty`);
 }
 
-/** One model for each protocol: the one that is named, else the model for random walks (for Apalache, a small one), else the first default model. */
+/** Chooses one model for each protocol: the named model, else the model for random walks (a small one for Apalache), else the first default model. */
 async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config, engine }: Generating): Promise<readonly Source[]> {
   const small = engine === 'apalache' && model === undefined ? modelsOf(catalogue).filter((one) => one.model.size === 'small') : [];
   const all = [...small, ...selectModels(catalogue, model, engine !== 'apalache')].sort(

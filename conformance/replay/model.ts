@@ -32,7 +32,7 @@ export function once<T>(make: () => T): () => T {
   };
 }
 
-/** Values are not taken apart in it, so no value can fail to fit its layout. */
+/** Compiles a program that keeps each variable as one value, so that any value in a trace fits its layout. */
 function plainProgram(model: Model, coverage: Counted = false): Program {
   return KeptProgram.ofValues(withoutProperties(model), { coverage }).run((program) => program);
 }
@@ -45,7 +45,7 @@ function follower(model: Model, stepping: () => Program): (trace: RecordedTrace)
 export class ReplayModel {
   readonly about: Configured;
   readonly program: () => Program;
-  /** Follows a trace in the binding's specification, and in the changed one. */
+  /** Follows a trace in the binding's specification. `followChanged` does the same in the changed specification. */
   readonly follow: (trace: RecordedTrace) => Fit;
   readonly followChanged: ((trace: RecordedTrace) => Fit) | undefined;
   private readonly compared: () => Program;
@@ -72,13 +72,12 @@ export class ReplayModel {
     return trace.decode(this.reading);
   }
 
-  /** @throws TlaError */
   replay(trace: NamedTrace): ReplayResult {
     this.about.model.run.restore();
     return this.replayer().run([trace]);
   }
 
-  /** What the guards were in all replays so far, if they are counted. */
+  /** The coverage of all replays so far, if it is counted. */
   coverage(): readonly ActionCoverage[] | undefined {
     return this.compared().coverage();
   }

@@ -15,7 +15,7 @@ import { settingOf } from './guards.ts';
 import type { NamedTrace, ReplayResult } from './index.ts';
 import { type Configured, once, ReplayModel } from './model.ts';
 
-/** What the user said about the model. */
+/** The options that select the models. */
 export interface Wanted {
   readonly catalogue: Catalogue;
   readonly cwd: string;
@@ -34,7 +34,7 @@ export interface Replayed {
   readonly fitsBug?: string | undefined;
 }
 
-/** The models of one binding. The second list is only read if no model of the first one fits. */
+/** The models of one binding. `others` is only loaded if no model in `listed` fits. */
 interface Candidates {
   readonly configs: Configs;
   readonly listed: () => readonly ReplayModel[];
@@ -53,7 +53,6 @@ export class Session {
   private readonly loaded: ReplayModel[] = [];
   private readonly warn: (text: string) => void;
 
-  /** @throws TlaError */
   static async open(wanted: Wanted, warn: (text: string) => void): Promise<Session> {
     const { catalogue, model, config, cwd } = wanted;
     if (model !== undefined && config !== undefined) throw usageError('--model and --config both name the model; use one of them');
@@ -79,7 +78,7 @@ export class Session {
   /** Replays a trace with each binding that has its variables. @throws TlaError */
   replay(file: TraceInFile): readonly Replayed[] {
     const { bindings } = this;
-    // With only one binding, the replay says which variables differ.
+    // A single binding is always tried, so that the replay can report which variables differ.
     const fitting = bindings.length === 1 ? bindings : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
     if (fitting.length === 0)
       throw usageError(`No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`);
@@ -148,12 +147,12 @@ export class Session {
   }
 }
 
-/** The first model that fits gives its name to the report. */
+/** Default models come first, because the report is named after the first model that fits. */
 function defaultsFirst(models: readonly Selected[]): readonly Selected[] {
   return models.toSorted((a, b) => Number(b.model.size === 'default') - Number(a.model.size === 'default'));
 }
 
-/** A trace of single steps of the specification says nothing of code that takes several at once, unless that is what was asked for. */
+/** Traces contain single steps, so a binding whose code takes several steps at once is only used if its protocol has no other selected binding. */
 export function isReplayed({ protocol, relation }: AnyBinding, selected: readonly Selected[]): boolean {
   return relation !== 'refines' || selected.every(({ binding }) => binding.protocol !== protocol || binding.relation === 'refines');
 }
@@ -164,7 +163,7 @@ function hasVariables({ module }: Model, { vars, extras }: OpenTrace): boolean {
   return names.every((name) => vars.includes(name)) && vars.every((name) => names.includes(name) || extras.includes(name));
 }
 
-/** The trace in the values of each model that can read it. */
+/** Decodes the trace for each model that can read its values. */
 function decodedFor(models: readonly ReplayModel[], file: TraceInFile): readonly Decoded[] {
   return models.flatMap((on) => {
     const trace = orUndefined(() => on.decode(file.trace));
@@ -172,19 +171,19 @@ function decodedFor(models: readonly ReplayModel[], file: TraceInFile): readonly
   });
 }
 
-/** Code need not agree with a model beyond its constraints, so such a model only counts if no other fits. */
+/** The models that can follow the whole trace. A model whose constraints the trace exceeds is a last resort, because the code may differ there. */
 function fittingOf(models: readonly Decoded[]): readonly Decoded[] {
   const whole = models.filter(({ match }) => match().isWhole);
   const within = whole.filter(({ match }) => match().isWithin);
   return within.length > 0 ? within : whole.slice(0, 1);
 }
 
-/** A trace never passes in such a model unless the user names it: the trace may show exactly the bug that the model is about. */
+/** Whether a model describes a known bug. Such a model is never chosen automatically, because a trace that shows the bug would pass in it. */
 function isBug({ about }: ReplayModel): boolean {
   return /(^|[^a-z])bug|Bug/.test(basename(about.config)) || about.changes.some((change) => change.includes(' <- '));
 }
 
-/** The reader's error for the first model. For an unknown model value, it also says which constants lack the value. */
+/** The first error in decoding the trace. For an unknown model value, it adds the constants that lack the value. */
 function unreadable(models: readonly ReplayModel[], file: TraceInFile, fitsBug: string | undefined): unknown {
   try {
     for (const on of models) on.decode(file.trace);

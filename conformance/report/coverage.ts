@@ -1,19 +1,19 @@
-/** Which actions were taken and how their guards were seen, for people and for programs. */
+/** Merges and prints coverage: how often each action was taken, and how often each guard was true and false. */
 import { type ActionCoverage, type CoverageSummary, type GuardCoverage, mergeCoverage, summarizeCoverage } from '../checker/index.ts';
 import { counted, grouped, truncate } from '../text/format.ts';
 import type { Colors } from './colors.ts';
 
-/** Longer texts of guards are cut off. */
+/** Longer guards are truncated. */
 const TEXT_WIDTH = 60;
 
 interface Row {
   readonly cells: readonly [place: string, text: string, yes: string, no: string];
-  /** What is to be said of it loudly. */
+  /** A warning at the end of the row, or an empty string. */
   readonly mark: string;
   readonly head: boolean;
 }
 
-/** The table of all actions and guards, and a line that says how much was seen. `name`: of what, if it has to be said. */
+/** The table of all actions and guards, followed by the summary line. @param name the protocol, if the summary should name it */
 export function coverageTable(actions: readonly ActionCoverage[], name: string | undefined, colors: Colors): string {
   const rows = actions.flatMap(rowsOf);
   const title = ['action, guard', '', 'true', 'false'];
@@ -48,12 +48,12 @@ function markOf(g: GuardCoverage): string {
   return g.decides === 'never' ? 'never decides alone' : g.decides === 'error' ? 'only protects what follows from failing' : '';
 }
 
-/** `line:col` of a place. */
+/** The `line:col` part of a location. */
 function afterFile(place: string): string {
   return place.replace(/^.*?(\d+:\d+)$/, '$1');
 }
 
-/** `coverage raft: 23 actions fired of 23, 87 guards, 87 seen both true and false`. */
+/** For example, `coverage raft: 23 actions fired of 23, 87 guards, 87 both true and false`. */
 export function coverageLine(actions: readonly ActionCoverage[], name: string | undefined, colors: Colors): string {
   const summary = summarizeCoverage(actions);
   const { fired, guards, both, idle, full } = summary;
@@ -72,26 +72,26 @@ function missing({ actions, fired, guards, both }: CoverageSummary): string {
   return `; ${parts.join(', ')}`;
 }
 
-/** What all the models of a protocol saw together; where its parts have specifications of their own, those of a part. */
+/** The combined coverage of a protocol's models. Parts with their own specification are counted separately. */
 export interface ProtocolCoverage {
-  /** `raft`, or `storage/log-file`. */
+  /** For example, `raft` or `storage/log-file`. */
   readonly protocol: string;
-  /** Did every action fire, and was every guard seen both true and false? */
+  /** Whether every action fired, and every guard was both true and false. */
   readonly full: boolean;
   readonly actions: readonly ActionCoverage[];
 }
 
-/** What is known of a model that was checked. */
+/** The fields of a model's report that coverage needs. */
 interface CoveredModel {
-  /** `raft`, or `raft/step`. */
+  /** For example, `raft` or `raft/step`. */
   readonly binding: string;
   readonly spec: string;
   readonly result: { readonly coverage?: readonly ActionCoverage[] };
 }
 
 /**
- * Puts together what the models of each protocol saw: a guard is seen if it is in one of them. Actions of different specifications are not
- * the same, whatever their names are. But one that calls an action of another specification has its guards, too, and those may have been seen there.
+ * Merges the coverage of each protocol's models. Different specifications are kept apart, even if their actions have the same names. The
+ * exception is an action that calls an action of another specification: it also gets the counts of the called action's guards.
  */
 export function protocolCoverage(models: readonly CoveredModel[]): readonly ProtocolCoverage[] {
   const protocolOf = (binding: string): string => binding.replace(/\/.*/, '');
@@ -113,7 +113,7 @@ export function protocolCoverage(models: readonly CoveredModel[]): readonly Prot
   });
 }
 
-/** The actions, with what others saw of the guards of actions that these call. */
+/** For each guard inside a called action, adds the counts from the specification that defines the action. */
 function withCalled(actions: readonly ActionCoverage[], others: readonly ActionCoverage[]): readonly ActionCoverage[] {
   const keyOf = ({ at, kind }: GuardCoverage, via: readonly string[] = []): string => [...via, at, kind].join(' ');
   const seen = new Map(others.flatMap((action) => action.guards.map((guard) => [keyOf(guard, guard.via), guard] as const)));

@@ -1,4 +1,4 @@
-/** A divergence, and a trace that cannot be replayed, as `--json` prints them: with everything that the text report shows. */
+/** A divergence as `--json` prints it. It contains everything that the text report shows. */
 
 import { formatLoc, type Model } from '../checker/index.ts';
 import type { Divergence } from '../lockstep/result.ts';
@@ -7,32 +7,32 @@ import { stateDifferences } from './index.ts';
 /** The variables of a state, with values in TLA+ notation. */
 type StateDocument = Readonly<Record<string, string>>;
 
-/** What a step changes. A set has an entry for each element that it gains (`before` is null) or loses (`after` is null). */
+/** The changes that a step makes. A set has an entry for each element that it gains (`before` is null) or loses (`after` is null). */
 export type Changes = readonly { readonly path: string; readonly before: string | null; readonly after: string | null }[];
 
 export interface DivergenceDocument {
   readonly kind: string;
   readonly message: string;
-  /** The labels from an initial state to the state where the sides differ. */
+  /** The labels of the steps from an initial state to the state where the sides differ. */
   readonly path: readonly (string | null)[];
-  /** Where the specification defines the action of each of them. */
+  /** For each step of the path, the location of its action in the specification. */
   readonly pathSources: readonly (string | null)[];
-  /** What each of them changes. */
+  /** For each step of the path, the changes that it makes. */
   readonly pathChanges: readonly Changes[];
-  /** The state at the end of the path; null where the initial states differ. */
+  /** The state at the end of the path, or null if the initial states differ. */
   readonly state: StateDocument | null;
   readonly step: string | null;
-  /** Where the step leads on each side; null for a side that does not take it. */
+  /** The next state on each side, or null for a side that does not take the step. */
   readonly next: { readonly spec: StateDocument | null; readonly code: StateDocument | null };
-  /** How many states each side can reach by the step; `next` has the two nearest. */
+  /** The number of states that the step can lead to on each side. `next` contains the two that are most alike. */
   readonly outcomes: { readonly spec: number; readonly code: number };
-  /** The steps of the specification that it was said to be, the number of the one that is not possible, and what those before it change. */
+  /** The specification steps that the binding claims for the code's step, the position of the impossible one, and the changes made before it. */
   readonly sequence?: { readonly steps: readonly string[]; readonly at: number; readonly outcomes: number; readonly changes: Changes };
-  /** The step of the specification that the code left out, the steps that it took, and what these change. */
+  /** The specification step that the code skipped, the steps that it took, and their changes. */
   readonly omitted?: { readonly step: string; readonly taken: readonly string[]; readonly changes: Changes };
   /** The rule of the binding that the code breaks. */
   readonly rule?: string;
-  /** The definition in which the difference arises, with the results of both sides, and where the specification has it. */
+  /** The helper definition in which the difference arises, with the result on each side and its location in the specification. */
   readonly helper?: { readonly name: string; readonly call: string; readonly spec: string; readonly code: string; readonly source: string };
   /** How the sides differ after the step. A side that does not take the step stays in `state`. */
   readonly differences: readonly { readonly path: string; readonly spec: string | null; readonly code: string | null }[];
@@ -41,11 +41,11 @@ export interface DivergenceDocument {
   /** The file with the trace. */
   readonly trace: string | null;
   readonly replay: string | null;
-  /** The guards of the specification that keep it from a step which the code takes, each with its place. */
+  /** The false guards of the specification, with their locations, if only the code takes the step. */
   readonly guards?: readonly string[];
-  /** The guard of the code that refuses a step of the specification, with its place. Only a replay looks for it. */
+  /** The guard of the code that refuses a step of the specification, with its location. It is only set in a replay. */
   readonly codeGuard?: string;
-  /** What opens the state in the explorer: a URL, or a command. */
+  /** A URL or a command that opens the state in the explorer. */
   readonly explorer?: string;
 }
 
@@ -62,7 +62,7 @@ function stateOf({ heap, module }: Model, values: Values): StateDocument | null 
   return values === undefined ? null : Object.fromEntries(values.map((value, i) => [module.variables[i]?.name, heap.toText(value)]));
 }
 
-/** @param codeSource where the code has the action */
+/** @param codeSource the location of the action in the code */
 export function divergenceDocument(model: Model, divergence: Divergence, codeSource: string | undefined): DivergenceDocument {
   const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
   const here = path.at(-1)?.values;
@@ -92,7 +92,7 @@ export function divergenceDocument(model: Model, divergence: Divergence, codeSou
   };
 }
 
-/** Where the specification defines an action. */
+/** The location of an action in the specification. */
 function definitionOf(model: Model, action: string | undefined): string | null {
   const symbol = action === undefined ? undefined : model.module.lookup(action);
   return symbol === undefined ? null : formatLoc(symbol.loc);

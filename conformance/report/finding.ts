@@ -1,26 +1,25 @@
-/** What a run found, in the one form that every reporter prints: JUnit, GitHub's workflow commands, SARIF, and the page of `--report`. */
+/** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
 
 import type { Loc } from '../checker/index.ts';
 import type { MutantReport } from '../mutation/verdict.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './index.ts';
 
-/** A place in a file. Lines and columns count from 1. */
+/** A location in a file. Lines and columns count from 1. */
 export interface Place {
-  /** From the folder of the run, or in full where it is not below. */
+  /** Relative to the current folder, or absolute if the file is outside it. */
   readonly file: string;
   readonly line?: number;
   readonly column?: number;
-  /** What stands there, where a problem has several places: `code`, `specification`. */
+  /** Tells the locations of one problem apart, such as `code` and `specification`. */
   readonly role?: string;
 }
 
-/** A place in a source. */
 export function placeAt({ source, line, col }: Loc): Place {
   return { file: source.path, line, column: col };
 }
 
-/** The kinds of problems, by the names that programs read, each with what it says of what was checked. */
+/** The kinds of problems, by id, each with a description. */
 export const RULES = {
   assumption: 'An assumption of the specification, or a postcondition of the run, is false.',
   deadlock: 'Deadlock: a reachable state has no successor.',
@@ -43,66 +42,65 @@ export const RULES = {
 
 export type RuleId = keyof typeof RULES;
 
-/** One step on the way to a problem. */
+/** One step of the path to a problem. */
 export interface TraceStep {
   readonly label: string;
   /** Where the action is defined. */
   readonly place: Place | undefined;
 }
 
-/** Why a check did not pass. */
+/** The reason why a check did not pass. */
 export interface Problem {
   readonly rule: RuleId;
   readonly message: string;
-  /** Where to look, the first one first. */
+  /** The most relevant location comes first. */
   readonly places: readonly Place[];
   readonly trace: readonly TraceStep[];
   /** The whole report, as plain text. */
   readonly details: string;
-  /** What opens the state in the explorer: an address, or a command. */
+  /** A URL or a command that opens the state in the explorer. */
   readonly explorer?: string | undefined;
 }
 
-/** How a text says what opens a state in the explorer. */
+/** The line of a text report that links to the explorer, if there is a link. */
 export function seeText(explorer: string | undefined): readonly string[] {
   return explorer === undefined ? [] : [`See it: ${explorer}`];
 }
 
-/** Is it an address, and no command? */
+/** Whether a link to the explorer is a URL, as opposed to a command. */
 export function isAddress(explorer: string): boolean {
   return /^https?:/.test(explorer);
 }
 
 /**
- * The outcome of one check. `failed`: it does not hold. `error`: nobody knows whether it holds, as the run could not go on, or ended
- * before it finished. `undecided`: nor is it known, but only because another check of the same suite failed first, or because the engine that was
- * asked does not look at it. `noted`: worth a look, and no failure.
+ * The outcome of one check. `failed` means that it does not hold. `error` means that the run ended before deciding it. `undecided` means that
+ * another check of the suite failed first, or that the engine does not support it. `noted` is a remark and not a failure.
  */
 type Outcome =
   | { readonly verdict: 'passed' }
   | { readonly verdict: 'undecided'; readonly message: string }
   | { readonly verdict: 'failed' | 'error' | 'noted'; readonly problem: Problem };
 
-/** One check: an invariant, a model of the code, a mutant. */
+/** One check, such as an invariant, a model or a mutant. */
 export type Finding = Outcome & {
-  /** What it is a part of: a model of a specification, a binding. */
+  /** The model or the binding that the check belongs to. */
   readonly suite: string;
   readonly name: string;
   readonly seconds: number;
 };
 
-/** All that a command found. */
+/** All findings of a command. */
 export interface Report {
   readonly findings: readonly Finding[];
-  /** One line: what was shown, and within which bounds. */
+  /** One line that states the result and its bounds. */
   readonly claim: string;
   /** The command that repeats the run. */
   readonly command: string;
-  /** What `--report` shows besides; made where it is asked for. */
+  /** Computes the extra content of `--report` on demand. */
   readonly exhibits?: () => Exhibits;
 }
 
-/** Several reports as one. */
+/** Merges several reports. */
 export function joined(reports: readonly Report[]): Report {
   return {
     findings: reports.flatMap(({ findings }) => findings),
@@ -111,16 +109,14 @@ export function joined(reports: readonly Report[]): Report {
   };
 }
 
-/** A report with what is known at the end of the run. */
+/** A report with the facts that are only known when the run ends. */
 export interface Run extends Report {
-  /** `lockstep check`. */
+  /** For example, `lockstep check`. */
   readonly title: string;
-  /** Of this package. */
   readonly version: string;
   readonly exitCode: number;
 }
 
-/** A finding of a problem. */
 export function problemFinding(
   of: Pick<Finding, 'suite' | 'name' | 'seconds'>,
   verdict: 'failed' | 'error' | 'noted',
@@ -129,16 +125,16 @@ export function problemFinding(
   return { ...of, verdict, problem: { places: [], trace: [], details: '', ...problem } };
 }
 
-/** A problem with the names of the checks that have it: a limit that is reached leaves all of them open, and is one problem. */
+/** A problem and the checks that it affects. For example, reaching one limit leaves all invariants undecided. */
 export interface SharedProblem {
   readonly suite: string;
   readonly names: readonly string[];
   readonly problem: Problem;
-  /** It is no failure. */
+  /** Whether the problem is only a remark. */
   readonly isNoted: boolean;
 }
 
-/** The problems of a run, in its order; equal ones of one suite once. */
+/** The problems of a run, in order. Equal problems in one suite are merged. */
 export function problemsOf({ findings }: Report): readonly SharedProblem[] {
   const found = new Map<string, SharedProblem>();
   for (const finding of findings) {
@@ -156,36 +152,36 @@ export function problemsOf({ findings }: Report): readonly SharedProblem[] {
   return [...found.values()];
 }
 
-/** `incomplete`, the rule of a problem; otherwise the verdict. */
+/** The rule of a finding's problem, or its verdict if it has no problem. */
 export function wordOf(finding: Finding): string {
   return 'problem' in finding ? finding.problem.rule : finding.verdict;
 }
 
-/** A model that was searched, or some logs that were explained. */
+/** A model as the page shows it. */
 export interface ModelExhibit {
   readonly name: string;
-  /** What it is a model of: models of one protocol are shown beside each other. */
+  /** The protocol or module. The page groups models by it. */
   readonly of: string;
   readonly verdict: string;
-  /** Is the verdict the one that is wanted? */
+  /** Whether the verdict is a success. */
   readonly good: boolean;
   readonly states: number;
   readonly steps: number;
   readonly depth: number;
   readonly seconds: number;
-  /** The constants and constraints that bound it, in a sentence. */
+  /** A sentence that lists the constants and constraints. */
   readonly bounds: string;
-  /** How many states each level has; empty where that was not counted. */
+  /** The number of states at each depth. Empty if they were not counted. */
   readonly levels: readonly number[];
 }
 
-/** How often actions were taken, where their guards were not counted. */
+/** How often each action was taken. It is shown when guards were not counted. */
 export interface ActionsExhibit {
   readonly of: string;
   readonly actions: readonly { readonly name: string; readonly count: number }[];
 }
 
-/** The way to a problem. */
+/** The path to a problem. */
 interface WayExhibit {
   readonly title: string;
   readonly way: SpaceTime;
@@ -199,10 +195,9 @@ export interface Exhibits {
   readonly ways: readonly WayExhibit[];
 }
 
-/** Of a run that ended before it had anything to show. */
 export const NO_EXHIBITS: Exhibits = { models: [], coverage: [], actions: [], mutants: [], ways: [] };
 
-/** `src/paxos/actions.ts:42`, `spec/paxos/Paxos.tla:10:3`, or a file alone. */
+/** Parses `src/paxos/actions.ts:42`, `spec/paxos/Paxos.tla:10:3`, or a plain path. */
 export function parsePlace(text: string): Place {
   const [, file, line, column] = /^(.*?)(?::(\d+))?(?::(\d+))?$/s.exec(text) ?? [];
   return {

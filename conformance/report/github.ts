@@ -5,12 +5,12 @@
 import { annotationProperty, annotationText, htmlLine, htmlText, markdownCode, markdownLink, markdownText } from '../text/escape.ts';
 import { type Finding, isAddress, type Place, problemsOf, type Run, type SharedProblem, seeText, wordOf } from './finding.ts';
 
-/** So many steps of a trace are named in an annotation. */
+/** An annotation lists at most this many steps of a trace. */
 const STEPS = 30;
-/** So much of a report goes into the summary: the summaries of a step may be 1 MiB. */
+/** The maximum length of one report in the summary. GitHub limits a step's summary to 1 MiB. */
 const DETAILS = 20_000;
 
-/** The workflow commands, one a line: an error for each problem, a notice for each other place of it, or one notice that all is well. */
+/** Renders an error for each problem, and a notice for each of its other locations. A run without problems gets one notice. */
 export function github(run: Run): string {
   const problems = problemsOf(run);
   const lines =
@@ -82,18 +82,18 @@ export function githubSummary(run: Run): string {
   ].join('\n');
 }
 
-/** A link where there is an address, and otherwise the command. */
+/** A Markdown link for a URL, or inline code for a command. */
 export function seeMarkdown(explorer: string): string {
   return isAddress(explorer) ? markdownLink('See it in the explorer', explorer) : `See it in the explorer: ${markdownCode(explorer)}`;
 }
 
 interface RunVerdict {
   readonly word: 'passed' | 'noted' | 'failed' | 'incomplete';
-  /** The class of the style for it. */
+  /** The CSS class for the verdict. */
   readonly tone: 'good' | 'bad' | 'open';
 }
 
-/** What ended before it finished is no failure of what was checked, and no success. */
+/** A run that only ended early is incomplete, which is neither a pass nor a failure. */
 export function verdictOf(problems: readonly SharedProblem[]): RunVerdict {
   if (problems.length === 0) return { word: 'passed', tone: 'good' };
   if (problems.every((p) => p.isNoted)) return { word: 'noted', tone: 'open' };

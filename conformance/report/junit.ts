@@ -1,8 +1,8 @@
-/** A run as JUnit XML, which continuous integration servers read: a test suite for each model, a test case for each check. */
+/** A run as JUnit XML for CI servers, with a test suite for each model and a test case for each check. */
 import { xmlAttribute, xmlText } from '../text/escape.ts';
 import { type Finding, type Run, seeText } from './finding.ts';
 
-/** The document. What could not be decided is an error; nothing is skipped without a reason. */
+/** A check that ended early is an error. A skipped check always has a reason. */
 export function junit(run: Run): string {
   const suites = [...new Set(run.findings.map((f) => f.suite))];
   const lines = [
@@ -42,7 +42,7 @@ function counts(findings: readonly Finding[]): Readonly<Record<string, string>> 
 
 function caseText(finding: Finding): string {
   const { suite, name } = finding;
-  // Readers of JUnit take what stands before a dot for a Java package.
+  // JUnit readers would treat the text before a dot as a Java package.
   const common = { name, classname: suite.replaceAll('.', '_'), time: seconds(finding.seconds) };
   switch (finding.verdict) {
     case 'passed':

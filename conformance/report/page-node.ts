@@ -1,4 +1,4 @@
-/** The report of a run: one page of HTML that needs no network and no script, and the same in few lines of Markdown for the summary of a job. */
+/** The files of `--report`: an HTML page that needs no network or script, and a short Markdown summary for a CI job. */
 
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
@@ -22,7 +22,6 @@ import {
 import { githubSummary, verdictOf } from './github.ts';
 import type { SpaceTime, SpaceTimeStep } from './index.ts';
 
-/** The page. */
 export function page(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
   const verdict = verdictOf(problemsOf(run));
@@ -56,12 +55,12 @@ function section(title: string, body: readonly Html[]): Html {
   return shown.length === 0 ? NOTHING : html`<section><h2>${title}</h2>\n${shown}</section>\n`;
 }
 
-/** A table that can be scrolled where there is no room for it. */
+/** A table that scrolls if the page is too narrow. */
 function table(label: string, head: Html, rows: readonly Html[]): Html {
   return html`<div class="wide" tabindex="0" role="group" aria-label="${label}"><table><thead><tr>${head}</tr></thead><tbody>\n${rows}</tbody></table></div>\n`;
 }
 
-/** A report of so many lines is seen at once; a longer one is opened by whoever wants it. */
+/** Reports with more lines than this are collapsed. */
 const SHORT = 25;
 
 function report(details: string): Html {
@@ -70,14 +69,14 @@ function report(details: string): Html {
   return details.trimEnd().split('\n').length > SHORT ? html`<details>${text}</details>\n` : html`<details open>${text}</details>\n`;
 }
 
-/** What opens the state in the explorer. */
+/** A link or a command that opens the state in the explorer. */
 function see(explorer: string | undefined): Html {
   if (explorer === undefined) return NOTHING;
   if (isAddress(explorer)) return html`<p><a href="${explorer}">See it in the explorer</a></p>\n`;
   return html`<p>See it in the explorer:</p><pre tabindex="0">${explorer}</pre>\n`;
 }
 
-/** What went wrong, each with its report, and the ways there. */
+/** The section with each problem's report, and diagrams of the paths to them. */
 function problems(run: Run, { ways }: Exhibits): Html {
   const found = problemsOf(run).map(
     ({ suite, names, problem }) =>
@@ -91,7 +90,7 @@ ${see(problem.explorer)}${report(stripVTControlCharacters(problem.details))}`,
   return section(isNoted ? 'Worth a look' : 'What went wrong', [...found, ...drawn]);
 }
 
-/** What was searched, and within which bounds. */
+/** The table of models and their bounds. */
 function bounds({ models }: Exhibits): Html {
   const rows = models.map(
     (
@@ -107,7 +106,7 @@ function coverage({ coverage: counted, actions }: Exhibits): Html {
   return section('Actions and guards', [...counted.map(guards), ...actions.filter((a) => a.actions.length > 0).map(counts)]);
 }
 
-/** The guards of one specification: open where one was never seen both ways. */
+/** The guards of one specification. The table is expanded if coverage is not full. */
 function guards({ protocol, full, actions }: ProtocolCoverage): Html {
   const head = html`<th scope="col">action, guard</th><th scope="col" class="n">true</th><th scope="col" class="n">false</th><th scope="col">never seen</th>`;
   const summary = coverageLine(actions, protocol, colorsFor(false));
@@ -153,7 +152,6 @@ function checks(run: Run): Html {
   return section('All checks', [html`<details><summary>${counted(run.findings.length, 'check')}</summary>\n${all}</details>\n`]);
 }
 
-/** The summary. */
 export function summary(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
   return [githubSummary(run).trimEnd(), '', ...models(exhibits), ...exhibits.coverage.flatMap(unseen), ...score(exhibits)].join('\n');
@@ -168,7 +166,7 @@ function models({ models: all }: Exhibits): readonly string[] {
   return ['| model | verdict | states | steps | depth | bounds |', '|---|---|--:|--:|--:|---|', ...rows, ''];
 }
 
-/** How much was seen, and all that was not. */
+/** The coverage line, and a list of the actions and guards that were not covered. */
 function unseen({ protocol, actions }: ProtocolCoverage): readonly string[] {
   const items = actions.flatMap(({ name, fired, guards }) => [
     ...(fired === 0 ? [`- ${markdownText(name)} was never taken`] : []),
@@ -189,12 +187,12 @@ function score({ mutants }: Exhibits): readonly string[] {
   return mutants.length === 0 ? [] : [markdownText(scoreText(mutants)), ''];
 }
 
-/** Did a mutant come out as it should: a bug caught, a control not? */
+/** Whether a mutant has the expected verdict: a bug is killed, and a control is equivalent. */
 function isWanted({ verdict, control }: MutantReport): boolean {
   return verdict === (control ? 'equivalent' : 'killed');
 }
 
-/** `44 of 45 bugs were caught; 2 of 2 controls were taken for what they are`. */
+/** For example, `44 of 45 bugs caught; 2 of 2 controls (harmless changes) found identical`. */
 function scoreText(mutants: readonly MutantReport[]): string {
   const score = (control: boolean): readonly [number, number] => {
     const own = mutants.filter((m) => m.control === control);
@@ -218,10 +216,10 @@ ${rows}</tbody></table></div></section>\n`;
 
 const WIDTH = 260;
 const HEIGHT = 110;
-/** Below the plot, for its axis. */
+/** The space for the axis labels below the plot. */
 const FOOT = 18;
 
-/** How many states a model has at each depth. */
+/** Plots the number of states at each depth. */
 function levelsPlot({ name, levels }: ModelExhibit): Html {
   const most = Math.max(...levels);
   const at = levels.indexOf(most) + 1;
@@ -237,7 +235,7 @@ function levelsPlot({ name, levels }: ModelExhibit): Html {
 `;
 }
 
-/** Models of one protocol beside each other: how the number of states grows with the bounds. The scale is logarithmic. */
+/** Plots the number of states in each model of a protocol, on a logarithmic scale. */
 function growthPlot(of: string, models: readonly ModelExhibit[]): Html {
   const known = models.filter((m) => m.states > 0).sort((a, b) => a.states - b.states);
   if (known.length < 2) return NOTHING;
@@ -252,14 +250,14 @@ ${rows}</tbody></table></div>
 `;
 }
 
-/** Pixels: between two lines of processes, before the first one, and of a line of text. */
+/** In pixels: the distance between two process lanes, the left margin, and the line height. */
 const LANE = 72;
 const LEFT = 36;
 const LINE = 17;
-/** So many steps, and lines of changes for each, are drawn; the report as text has all of them. */
+/** The diagram shows at most this many steps, and this many changes per step. The text report is complete. */
 const STEPS = 100;
 const CHANGES = 4;
-/** Characters of a line. */
+/** The maximum number of characters in a line. */
 const LENGTH = 90;
 
 interface Row {
@@ -315,25 +313,23 @@ function rowsOf(way: SpaceTime, steps: readonly SpaceTimeStep[]): readonly Row[]
   return rows;
 }
 
-/** Markup, told from text by its type: whatever a user wrote becomes markup through `text` alone. */
+/** Markup has its own type, so that a user's string can only enter the page through `text`, which escapes it. */
 interface Html {
   readonly html: string;
 }
 
-/** A text as it is. */
 function text(value: string | number): Html {
   return { html: htmlText(String(value)).replaceAll('"', '&quot;').replaceAll("'", '&#39;') };
 }
 
 type Part = Html | string | number | readonly Html[];
 
-/** Markup with values in it; what is no markup is escaped. */
+/** A template tag for markup. It escapes every value that is not already `Html`. */
 function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Html {
   const shown = parts.map((part) => (typeof part === 'object' ? ('html' in part ? part.html : join(part).html) : text(part).html));
   return { html: strings.map((s, i) => `${s}${shown[i] ?? ''}`).join('') };
 }
 
-/** Pieces one after another. */
 function join(parts: readonly Html[]): Html {
   return { html: parts.map((p) => p.html).join('') };
 }

@@ -9,20 +9,20 @@ import { pathToFileURL } from 'node:url';
 import { terminalText } from '../text/escape.ts';
 import { isAddress, type Place, problemsOf, RULES, type RuleId, type Run, type SharedProblem, type TraceStep } from './finding.ts';
 
-/** The usual name for the folder that files are named from. */
+/** The conventional name for the root of relative paths. */
 const ROOT = '%SRCROOT%';
 
 const ruleIds: readonly string[] = Object.keys(RULES);
 
-/** What says nothing of the specification or the code, but of the run alone, is no result. */
-const OF_THE_RUN: readonly RuleId[] = ['usage', 'engine', 'internal'];
-/** What kept the run from an answer is told of the run as well. */
-const NO_ANSWER: readonly RuleId[] = [...OF_THE_RUN, 'incomplete', 'parse', 'config', 'evaluation', 'unsupported'];
+/** These problems concern the run and not the user's files, so they are never results. */
+const RUN_PROBLEMS: readonly RuleId[] = ['usage', 'engine', 'internal'];
+/** These problems prevent a verdict. They are reported as notifications of the run. */
+const NO_VERDICT: readonly RuleId[] = [...RUN_PROBLEMS, 'incomplete', 'parse', 'config', 'evaluation', 'unsupported'];
 
-/** The document: one run, with a result for each problem of the specification or the code. */
+/** Renders one run, with a result for each problem in the specification or the code. */
 export function sarif(run: Run): string {
   const problems = problemsOf(run);
-  const unanswered = problems.filter((p) => NO_ANSWER.includes(p.problem.rule));
+  const unanswered = problems.filter((p) => NO_VERDICT.includes(p.problem.rule));
   const document = {
     $schema: 'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json',
     version: '2.1.0',
@@ -56,12 +56,12 @@ export function sarif(run: Run): string {
   return terminalText(`${JSON.stringify(document, undefined, 2)}\n`);
 }
 
-/** What has no answer is a result where it has a place, which code scanning needs; what has an answer is one in any case. */
+/** A violation is always a result. A problem that prevents a verdict is a result only if it has a location, because code scanning needs one. */
 function isResult({ problem: { rule, places } }: SharedProblem): boolean {
-  return !OF_THE_RUN.includes(rule) && (places.length > 0 || !NO_ANSWER.includes(rule));
+  return !RUN_PROBLEMS.includes(rule) && (places.length > 0 || !NO_VERDICT.includes(rule));
 }
 
-/** In a message, `[text](target)` would be a link. */
+/** Escapes brackets, because SARIF would read `[text](target)` as a link. */
 function messageOf(text: string): unknown {
   return { text: text.includes('](') ? text.replace(/[\\[\]]/g, '\\$&') : text };
 }
@@ -88,19 +88,19 @@ function result({ suite, names, problem, isNoted }: SharedProblem): unknown {
     message: messageOf(`${suite}: ${names.join(', ')}: ${message}`),
     locations: first === undefined ? [] : [location(first)],
     ...(others.length === 0 ? {} : { relatedLocations: others.map((place, i) => ({ id: i + 1, ...location(place, place.role) })) }),
-    // Code scanning refuses a step without a file, and a result without a place is of no use to it.
+    // Code scanning rejects a step without a file, so a result without a location gets no code flow.
     ...(trace.length === 0 || first === undefined
       ? {}
       : { codeFlows: [{ threadFlows: [{ locations: trace.map((step, i) => flowLocation(step, i, { file: first.file, line: 1 })) }] }] }),
-    // What stays the same when lines move and values change: which check of which model has which kind of problem.
-    // GitHub reads only `primaryLocationLineHash`. Its default, a hash of the line, is the same for two models that violate one invariant.
+    // The fingerprint covers the rule, the model and the check, so it is stable when lines move or values change. GitHub reads only
+    // `primaryLocationLineHash`, whose default would be the same for two models that violate one invariant.
     partialFingerprints: { 'lockstepCheck/v1': identity, primaryLocationLineHash: `${identity.slice(0, 16)}:1` },
     ...(explorer === undefined || !isAddress(explorer) ? {} : { hostedViewerUri: explorer }),
     ...(Object.keys(properties).length === 0 ? {} : { properties }),
   };
 }
 
-/** @param otherwise for a step that has no place of its own */
+/** @param otherwise the location for a step that has none */
 function flowLocation({ label, place }: TraceStep, index: number, otherwise: Place): unknown {
   return { location: { ...location(place ?? otherwise), message: messageOf(label) }, executionOrder: index + 1 };
 }

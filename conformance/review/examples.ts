@@ -1,4 +1,4 @@
-/** Examples of steps that changed, for people: a shortest way there, what the step does in each version, and the way to it in the explorer. */
+/** Builds the example for a changed step: a shortest path to it, its effect in each version, and its position in the explorer. */
 
 import type { ActionLabel, Heap } from '../checker/index.ts';
 import { type At, atOf } from '../explorer/open/links-node.ts';
@@ -8,32 +8,32 @@ import { type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferen
 import { differenceLines } from '../report/text.ts';
 import { type Example, type Graph, type Labels, partsOfStep, REFUSED } from './graph.ts';
 
-/** A step of a path, with what it changes. */
+/** A step of a path, and the changes that it makes. */
 export interface ShownStep {
   readonly label: string;
   readonly changes: readonly string[];
 }
 
-/** What a step changes; `refused`: it cannot be taken; `same`: it does nothing that it does not do in the other version. */
+/** The changes that a step makes in one version. `refused` means that the step is disabled, and `same` that the other version has all of its results too. */
 export type Outcome = readonly string[] | 'refused' | 'same';
 
 export interface ShownExample {
   readonly path: readonly ShownStep[];
   readonly step: string;
-  /** What it does in each version. */
+  /** The effect of the step in each version. */
   readonly before: Outcome;
   readonly after: Outcome;
-  /** The way there with the step, as a diagram. */
+  /** A diagram of the path and the step. */
   readonly way: SpaceTime;
 }
 
-/** What examples of one model are told with. */
-export interface Telling {
+/** The names and values that are needed to print the examples of one model. */
+export interface ExampleContext {
   readonly model: ReportModel;
   readonly labels: Labels;
 }
 
-/** The action that a step is, by its text: who takes it is its first parameter. */
+/** Parses a label such as `Vote(a1, 2)`. The diagram uses the first parameter as the process that takes the step. */
 function actionFor(heap: Heap, text: string): ActionLabel | undefined {
   const [, name, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
   return name === undefined
@@ -41,7 +41,7 @@ function actionFor(heap: Heap, text: string): ActionLabel | undefined {
     : { name, parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })) };
 }
 
-export function shownExample({ model, labels }: Telling, graph: Graph, { label, from, before, after }: Example): ShownExample {
+export function shownExample({ model, labels }: ExampleContext, graph: Graph, { label, from, before, after }: Example): ShownExample {
   const { heap, variables } = model;
   const valuesOf = (state: number): readonly number[] => variables.map((_, i) => heap.fnValue(state, i));
   const changes = (a: number, b: number): readonly string[] =>
@@ -72,8 +72,11 @@ export function shownExample({ model, labels }: Telling, graph: Graph, { label, 
   };
 }
 
-/** A change of the initial states: one that is lost, and one that is new. */
-export function shownInitial({ model: { heap, variables } }: Telling, { before, after }: Pick<Example, 'before' | 'after'>): ShownExample {
+/** The example for changed initial states: one state that was removed, and one that was added. */
+export function shownInitial(
+  { model: { heap, variables } }: ExampleContext,
+  { before, after }: Pick<Example, 'before' | 'after'>,
+): ShownExample {
   const only = (own: readonly number[], other: readonly number[]): Outcome => {
     const others = new Set(other);
     const state = own.find((one) => !others.has(one));
@@ -82,7 +85,11 @@ export function shownInitial({ model: { heap, variables } }: Telling, { before, 
   return { path: [], step: 'Init', before: only(before, after), after: only(after, before), way: spaceTime(heap, variables, []) };
 }
 
-/** The way to a state of a graph in a machine of the explorer. @param identity what a state of the machine is in the graph @returns undefined where the machine cannot follow it */
+/**
+ * Finds a state of the graph in the explorer's machine.
+ * @param identity maps a state of the machine to its id in the graph
+ * @returns undefined if the machine cannot follow the path
+ */
 export function wayTo<T extends State>(machine: Machine<T>, graph: Graph, to: number, identity: (state: T) => number): At | undefined {
   const states = graph.path(to).map((n) => graph.states[n]);
   const ways = waysThrough(machine, states.length, (state, n) => identity(state) === states[n]);

@@ -1,4 +1,4 @@
-/** One model of `lockstep review`: what both versions can do in it, and where they differ. What it is given and what comes of it are plain data. */
+/** Explores one model in both versions, and finds the steps that differ. Jobs and results are plain data, because this runs in a thread. */
 
 import { dirname, join, posix } from 'node:path';
 import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
@@ -13,7 +13,7 @@ import { callText, Sides } from '../lockstep/sides.ts';
 import { bindingsIn } from '../project/catalogue.ts';
 import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
-import { type ShownExample, shownExample, shownInitial, type Telling, wayTo } from './examples.ts';
+import { type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples.ts';
 import {
   actionOf,
   type ChangeKind,
@@ -30,67 +30,67 @@ import {
 
 /** A version whose modules are ready to be loaded. */
 export interface LoadedVersion {
-  /** The address of the module that exports its bindings. */
+  /** The URL of the module that exports the bindings. */
   readonly url: string;
-  /** The folder from which they name files. */
+  /** The folder that the bindings' paths are relative to. */
   readonly home: string;
 }
 
 export interface ModelJob {
-  /** The folder from which the binding names files, as the user would type it. */
+  /** The folder that the binding's paths are relative to, as the user would type it. */
   readonly folder: string;
   readonly before: LoadedVersion;
   readonly after: LoadedVersion;
-  /** `raft/step`. */
+  /** The title, such as `raft/step`. */
   readonly binding: string;
   readonly model: string;
-  /** What differs between the versions, and so has to be compared. */
+  /** The sides that differ between the versions. */
   readonly compares: { readonly code: boolean; readonly spec: boolean };
   readonly maxStates: number;
-  /** When it has to end, in milliseconds since 1970. */
+  /** The deadline, in milliseconds since 1970. */
   readonly until: number;
-  /** Does the explorer have the protocol itself? */
+  /** Whether the protocol is built into the explorer. */
   readonly isExplored: boolean;
 }
 
 /** Steps of one action that changed in the same way in one model. */
 export interface ModelChange {
-  /** `both`: code and specification of each version do the same. */
+  /** `both` means that code and specification agree in each version, so both changed alike. */
   readonly side: 'code' | 'specification' | 'both';
   readonly action: string;
   readonly kind: ChangeKind;
   readonly steps: number;
-  /** How many of these steps of the code the specification of the same version does not take so. */
+  /** The number of these code steps that the specification of the same version does not allow. */
   readonly refuted: number;
   readonly example: ShownExample;
-  /** Where the explorer opens the state from which the step leads. */
+  /** Opens the state before the step in the explorer. */
   readonly link: StateLink | undefined;
 }
 
 export interface ModelReview {
-  /** `raft/small`. */
+  /** For example, `raft/small`. */
   readonly name: string;
   readonly binding: string;
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
-  /** Was everything explored that can be reached? */
+  /** Whether all reachable states were explored. */
   readonly complete: boolean;
   readonly changes: readonly ModelChange[];
   /** The actions that the version under review takes. */
   readonly taken: readonly string[];
-  /** What the specification under review does not keep, where its steps have changed; undefined: nothing, or nobody asked. */
+  /** A property that the new specification violates. It is only checked if the specification's steps have changed. */
   readonly violated: Violated | undefined;
-  /** States in which code and specification of the version under review differ. */
+  /** The number of states in which the new code and the new specification differ. */
   readonly refuted: number;
-  /** The first of these, where no change of the code shows it. */
+  /** The first such difference, unless one of `changes` already shows it. */
   readonly difference: DivergenceDocument | undefined;
   readonly seconds: number;
-  /** Why nothing was compared. */
+  /** The reason why the model was not compared. */
   readonly unread: string | undefined;
 }
 
-/** A property that does not hold, and a shortest way there. */
+/** A violated property, and a shortest path to the violation. */
 export interface Violated {
   readonly property: string;
   readonly path: readonly string[];
@@ -112,7 +112,7 @@ export function emptyReview(name: string, binding: string): ModelReview {
   };
 }
 
-/** Compares two versions in one model, in a thread. @throws TlaError where the version under review cannot be read */
+/** Compares two versions in one model, in a thread. @throws TlaError if the new version cannot be loaded */
 export async function work(job: ModelJob, { mention, isStopped }: Workplace<number>): Promise<ModelReview> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
@@ -131,17 +131,17 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
   try {
     const found = new Versions(job, ...boundAlike(job, before, after, bound.config), onProgress).compare();
     const isSpecChanged = found.changes.some(({ side }) => side !== 'code');
-    const maxStates = Math.max(FEW, TIMES * found.states);
+    const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
     const config = join(dirname(after.spec), bound.config);
     const violated = isSpecChanged ? await violatedIn(job.after.home, after.spec, config, maxStates, onProgress) : undefined;
     return { ...nothing, ...found, violated, seconds: seconds(), unread: undefined };
   } catch (error) {
-    if (error instanceof Earlier) return unread(`the earlier version does not run: ${error.message}`);
+    if (error instanceof OldVersionError) return unread(`the earlier version does not run: ${error.message}`);
     throw error;
   }
 }
 
-/** The first invariant or property of steps that the specification violates. What needs behaviours without end is left to `check`. */
+/** The first invariant or action property that the specification violates. Liveness is left to `lockstep check`. */
 async function violatedIn(
   home: string,
   spec: string,
@@ -161,14 +161,14 @@ async function violatedIn(
   return { property: property ?? '', path };
 }
 
-/** The version before cannot be read by the engine of today, or within the bounds of today. */
-class Earlier extends Error {}
+/** The old version cannot be loaded or run with the current engine and bounds. */
+class OldVersionError extends Error {}
 
-function earlier<T>(read: () => T): T {
+function inOldVersion<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new Earlier(error instanceof Error ? error.message : String(error));
+    throw new OldVersionError(error instanceof Error ? error.message : String(error));
   }
 }
 
@@ -177,9 +177,7 @@ export async function bindingOf({ url }: LoadedVersion, title: string): Promise<
   return bindingsIn(exported).find((binding) => titleOf(binding) === title);
 }
 
-// Both versions within the same bounds.
-
-/** What a specification is made of, and the configuration that bounds it. */
+/** A specification and its configuration. */
 interface Parts {
   readonly root: Source;
   readonly read: ModuleReader;
@@ -191,8 +189,9 @@ function modelOf({ root, read, config }: Parts, heap: Heap): Model {
 }
 
 /**
- * Both versions within the bounds of today; or, where the older specification does not know these, within the bounds of then.
- * @throws TlaError where the version under review cannot be read @throws Earlier
+ * Builds both versions with the new bounds, or with the old bounds if the old specification cannot use the new ones.
+ * @throws TlaError if the new version cannot be loaded
+ * @throws OldVersionError
  */
 function boundAlike(job: ModelJob, before: AnyBinding, after: AnyBinding, config: string): readonly [before: Bound, after: Bound] {
   const heap = new Heap();
@@ -201,22 +200,22 @@ function boundAlike(job: ModelJob, before: AnyBinding, after: AnyBinding, config
     { binding: before, model: modelOf(old, heap) },
     { binding: after, model: modelOf(own, heap) },
   ];
-  // What is wrong with it is told as it is.
+  // An error in the new version is thrown here, so that it is not blamed on the old version.
   modelOf(now, new Heap());
   const known = before.models.find(({ name }) => name === job.model) ?? { config };
-  const old = earlier(() => partsOf(job.before.home, before.spec, join(dirname(before.spec), known.config)));
+  const old = inOldVersion(() => partsOf(job.before.home, before.spec, join(dirname(before.spec), known.config)));
   const today = { ...now.config, ...constantsOf(now.config, old) };
-  // A module that only bounds a model may stand over the older specification, too.
+  // A root module that declares no variables only adds bounds, so it can also extend the old specification.
   const isFrame = loadModule(now.root, now.read).variables.every(({ loc }) => loc.source.path !== now.root.path);
   const ways: readonly (() => readonly [Bound, Bound])[] = [
     () => made({ ...old, config: today }, now),
     ...(isFrame ? [() => made({ ...old, root: now.root, config: today }, now)] : []),
     () => made(old, { ...now, config: { ...old.config, ...constantsOf(old.config, now) } }),
   ];
-  return earlier(() => firstOf(ways));
+  return inOldVersion(() => firstOf(ways));
 }
 
-/** The first that comes to an end; the error of the first one, if none does. */
+/** Returns the result of the first function that succeeds. If all fail, it throws the first error. */
 function firstOf<T>([first, ...others]: readonly (() => T)[]): T {
   if (first === undefined) throw new Error('internal: there is no way');
   try {
@@ -226,7 +225,7 @@ function firstOf<T>([first, ...others]: readonly (() => T)[]): T {
       try {
         return other();
       } catch {
-        // The first one says most.
+        // Only the first error is reported.
       }
     }
     throw error;
@@ -243,7 +242,7 @@ function partsOf(home: string, spec: string, config: string): Parts {
   };
 }
 
-/** The constants of a configuration, with those of another version that only its specification has. */
+/** The constants of a configuration, plus the constants that only the other version sets. */
 function constantsOf({ assignments, replacements }: Config, other: Parts): Pick<Config, 'assignments' | 'replacements'> {
   const known = new Set([...assignments, ...replacements].map(({ name }) => name));
   const isNew = ({ name }: { readonly name: string }): boolean => !known.has(name);
@@ -253,26 +252,26 @@ function constantsOf({ assignments, replacements }: Config, other: Parts): Pick<
   };
 }
 
-/** One version: what it is bound by, and its specification within the bounds of the model. */
+/** The binding and the model of one version. */
 interface Bound {
   readonly binding: AnyBinding;
   readonly model: Model;
 }
 
-/** So many states are explored in any case, and so many times those that there were before. */
-const FEW = 10_000;
-const TIMES = 5;
+/** The new version is explored up to `MAX_GROWTH` the states of the old one, but at least up to `MIN_STATE_LIMIT` states. */
+const MIN_STATE_LIMIT = 10_000;
+const MAX_GROWTH = 5;
 
-/** Runs two versions in one model. Their values are made in one heap, so that equal ones are the same number. */
+/** Explores two versions of one model. They share a heap, so that equal values have the same id. */
 class Versions {
   private readonly labels: Labels = new Labels();
   private readonly job: ModelJob;
   private readonly before: Bound;
   private readonly after: Bound;
   private readonly onProgress: (states: number) => boolean;
-  /** A version that has many more states than the one before may have no end of them. */
+  /** The limit on states. It shrinks once the old version is explored, because the new version may have infinitely many states. */
   private limit: number;
-  /** The variables that both have. */
+  /** The variables that both versions have. */
   private readonly variables: readonly string[];
   private readonly programs: Map<Model, KeptProgram> = new Map();
 
@@ -311,7 +310,7 @@ class Versions {
     };
   }
 
-  /** The code under review, and what is compared with what. The version before comes first: it has an end. */
+  /** Explores the graphs, and pairs them for comparison. The old version comes first, because its size limits the new one. */
   private explored(startsApart: boolean): {
     readonly own: Graph;
     readonly pairs: readonly (readonly [side: ModelChange['side'], before: Graph, after: Graph])[];
@@ -319,16 +318,16 @@ class Versions {
     const { code, spec } = this.job.compares;
     const { before, after } = this;
     const isSame = before.binding.relation !== 'refines' && after.binding.relation !== 'refines';
-    const old = code ? earlier(() => this.code(before, spec && isSame)) : undefined;
-    const said = spec && old?.refuted.size !== 0 ? earlier(() => this.specification(before)) : undefined;
-    this.limit = Math.min(this.limit, Math.max(FEW, TIMES * Math.max(old?.states.length ?? 0, said?.states.length ?? 0)));
+    const old = code ? inOldVersion(() => this.code(before, spec && isSame)) : undefined;
+    const said = spec && old?.refuted.size !== 0 ? inOldVersion(() => this.specification(before)) : undefined;
+    this.limit = Math.min(this.limit, Math.max(MIN_STATE_LIMIT, MAX_GROWTH * Math.max(old?.states.length ?? 0, said?.states.length ?? 0)));
     const own = this.code(after, true);
-    // Where the code of each version does just what its specification does, one comparison is both.
+    // If code and specification agree in both versions, one comparison covers both sides.
     if (old !== undefined && spec && isSame && old.refuted.size === 0 && own.refuted.size === 0 && !startsApart)
       return { own, pairs: [['both', old, own]] };
     const pairs: (readonly [side: ModelChange['side'], before: Graph, after: Graph])[] = [];
     if (old !== undefined) pairs.push(['code', old, own]);
-    if (spec) pairs.push(['specification', said ?? earlier(() => this.specification(before)), this.specification(after)]);
+    if (spec) pairs.push(['specification', said ?? inOldVersion(() => this.specification(before)), this.specification(after)]);
     return { own, pairs };
   }
 
@@ -337,7 +336,7 @@ class Versions {
     return [...new Set([...labels].map((label) => actionOf(this.labels.texts[label] ?? '')))];
   }
 
-  private telling(): Telling {
+  private telling(): ExampleContext {
     const { variables, labels } = this;
     return { model: { heap: this.after.model.heap, variables }, labels };
   }
@@ -360,7 +359,7 @@ class Versions {
     return known;
   }
 
-  /** Where the explorer opens a state of the version under review. */
+  /** A link to a state of the new version. */
   private link(graph: Graph, to: number): StateLink | undefined {
     const { job, after } = this;
     const identity = identityOf(after.model.heap, this.options(after.model).variables);
@@ -381,7 +380,7 @@ class Versions {
     return { variables: this.variables.map((name) => names.indexOf(name)), maxStates: this.limit, onProgress: this.onProgress };
   }
 
-  /** The first difference between code and specification of the version under review, as `conform` reports it. */
+  /** The first difference between the new code and the new specification, as `conform` reports it. */
   private firstDifference(): DivergenceDocument | undefined {
     const { binding, model } = this.after;
     const { divergence } = this.programOf(this.after).run((program) =>

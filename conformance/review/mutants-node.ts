@@ -1,4 +1,7 @@
-/** Would anybody notice? Small slips in the lines that a change has touched, and for each the model that shows it. */
+/**
+ * Tests whether the models would catch a mistake in the changed lines. It generates mutants there (called slips in the output), and finds a
+ * model that kills each.
+ */
 import { dirname, join } from 'node:path';
 import type { Tagged } from '../../src/core/index.ts';
 import { KeptProgram, withoutProperties } from '../checker/internal.ts';
@@ -15,43 +18,43 @@ import { loadSpec } from '../project/spec-files.ts';
 import { bindingOf, type LoadedVersion } from './model-node.ts';
 import { type Version, writeModules } from './versions-node.ts';
 
-/** What came of one slip. */
+/** The result for one mutant. */
 export interface Slip {
   readonly id: string;
   readonly title: string;
   readonly file: string;
   readonly line: number;
-  /** The model that shows it. */
+  /** The model that kills the mutant. */
   readonly model: string | undefined;
-  /** How it shows there; or why no model shows it, if that is known. */
+  /** The difference that kills the mutant, or the recorded reason why it survives. */
   readonly by: string | undefined;
-  /** Does any model come there? */
+  /** Whether any model executes the mutated code. */
   readonly isMet: boolean;
-  /** There was no time to try all models. */
+  /** Whether the time ran out before all models were tried. */
   readonly isOpen: boolean;
 }
 
 interface SlipJob {
   readonly version: LoadedVersion;
   readonly binding: string;
-  /** The smallest first. */
+  /** The smallest model comes first. */
   readonly models: readonly string[];
   readonly sites: readonly number[];
   readonly ofMemory: readonly number[];
-  /** The numbers of the mutants that are tried. */
+  /** The numbers of the mutants to try. */
   readonly mutants: readonly number[];
   readonly seconds: number;
 }
 
-/** By the number of the mutant. */
+/** A thread's result for one mutant. */
 interface Shown extends Pick<Slip, 'model' | 'by' | 'isMet' | 'isOpen'> {
   readonly mutant: number;
 }
 
-/** The time is over. */
-class Late extends Error {}
+/** Thrown when the time is up. */
+class TimeUp extends Error {}
 
-/** Tries mutants in a thread, one after the other, each until a model shows it. */
+/** Tries mutants in a thread. Each mutant runs in one model after another, until a model kills it. */
 export async function work(
   { version, binding: title, models, seconds, ...together }: SlipJob,
   { mention, isStopped }: Workplace<string>,
@@ -69,17 +72,17 @@ export async function work(
     const { model } = await loadSpec(version.home, binding.spec, { config: join(dirname(binding.spec), config) });
     const kept = KeptProgram.ofValues(withoutProperties(model));
     const onProgress = (_: LockstepProgress): void => {
-      if (performance.now() > end || isStopped()) throw new Late();
+      if (performance.now() > end || isStopped()) throw new TimeUp();
     };
     const run = (mutant: number): string | undefined =>
       binding.open((typed) =>
         shadows.as(mutant, () => {
-          const { divergence } = kept.run((program) => lockstep(program, patient(typed, shadows), { onProgress }));
+          const { divergence } = kept.run((program) => lockstep(program, withFreshBudget(typed, shadows), { onProgress }));
           return divergence && differenceText(divergence);
         }),
       );
     try {
-      // As it is, the code says which mutants the model comes to.
+      // A run of the original code records which mutants this model reaches.
       run(-1);
       for (const mutant of shadows.met()) met.add(mutant);
       for (const mutant of [...left].filter((one) => met.has(one))) {
@@ -90,7 +93,7 @@ export async function work(
         left.delete(mutant);
       }
     } catch (error) {
-      if (!(error instanceof Late)) throw error;
+      if (!(error instanceof TimeUp)) throw error;
       break;
     }
   }
@@ -98,8 +101,8 @@ export async function work(
   return [...found, ...[...left].map((mutant) => ({ mutant, model: undefined, by: undefined, isMet: met.has(mutant), isOpen }))];
 }
 
-/** The binding, by which each step of the code may take as long as any other. */
-function patient<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>, shadows: Shadows): Binding<S, A, V> {
+/** Wraps a binding so that each step starts with a fresh budget of loop iterations. */
+function withFreshBudget<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>, shadows: Shadows): Binding<S, A, V> {
   return {
     ...binding,
     code(constant) {
@@ -113,18 +116,18 @@ function patient<S, A extends Tagged, V extends string>(binding: Binding<S, A, V
   };
 }
 
-/** An error of the check is noticed like any other difference. */
+/** A mutant that makes the check throw counts as killed. */
 function attempt(run: () => string | undefined): string | undefined {
   try {
     return run();
   } catch (error) {
-    if (error instanceof Late) throw error;
+    if (error instanceof TimeUp) throw error;
     return error instanceof Error ? error.message : String(error);
   }
 }
 
-/** So many slips are tried at the most: nobody reads more. */
-const MOST = 60;
+/** The maximum number of mutants. A longer list would not be read. */
+const MAX_SLIPS = 60;
 
 export interface SlipOptions {
   readonly version: Version & { readonly loaded: LoadedVersion };
@@ -132,20 +135,20 @@ export interface SlipOptions {
   readonly packages: string;
   readonly folder: string;
   readonly isChanged: Changed;
-  /** The bindings that run the changed lines, each with its models; the smallest first. */
+  /** The bindings that run the changed lines, each with its models, smallest first. */
   readonly bindings: ReadonlyMap<string, readonly string[]>;
-  /** Is this a file of the code, and not of what binds it? */
+  /** Whether a file belongs to the implementation, as opposed to the binding. */
   readonly isCode: (file: string) => boolean;
   /** The mutants that are known to survive, by id, each with the reason. */
   readonly known: ReadonlyMap<string, string>;
   readonly workers: number;
-  /** How long slips are tried. */
+  /** The time limit for all mutants. */
   readonly seconds: number;
   interrupted(): boolean;
   onProgress(text: string): void;
 }
 
-/** Makes the slips of the changed lines, and tries them. @returns those that some model comes to, and how many more there were */
+/** Generates mutants in the changed lines, and tries them. @returns their results, and the number of mutants beyond the maximum */
 export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: readonly Slip[]; readonly others: number }> {
   const { version, isChanged, isCode, bindings, workers, folder } = options;
   const compiler = await loadCompiler().catch(() => undefined);
@@ -154,7 +157,7 @@ export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: r
     .filter(([path]) => isCode(path))
     .flatMap(([path, text]) => mutantsOf(compiler, path, text))
     .filter(({ file, line, lastLine }) => isChanged(file, line, lastLine));
-  const mutants = spreadOut(all, MOST);
+  const mutants = spreadOut(all, MAX_SLIPS);
   if (mutants.length === 0 || bindings.size === 0) return { slips: [], others: 0 };
   const { copy, sites, ofMemory } = schemataOf(compiler, version, mutants);
   const texts = new Map([...version.texts, ...[copy, ...copy.also].map(({ file, replace }) => [file, replace] as const)]);
@@ -182,7 +185,7 @@ export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: r
   return { slips: mutants.map((mutant, n) => slipOf(mutant, found.get(n), options.known)), others: all.length - mutants.length };
 }
 
-/** Some of a list, from all of its parts. */
+/** Picks at most `most` items, evenly spaced. */
 function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
   return all.length <= most ? all : all.filter((_, i) => Math.floor((i * most) / all.length) !== Math.floor(((i - 1) * most) / all.length));
 }

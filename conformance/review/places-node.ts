@@ -1,4 +1,4 @@
-/** Where a change stands: each function beside the definition of the specification that it is the code of, and what both say that they are from. */
+/** Locates a change. It pairs each changed function with the specification's definition of the same name, and finds the part of the paper that both cite. */
 
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
@@ -12,30 +12,30 @@ import { findSpec } from '../project/spec-files.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { ModelReview } from './model-node.ts';
 
-/** One side of a counterpart. */
+/** The function or the definition in a counterpart. */
 export interface Side {
-  /** From the root of the repository; where it is gone, as it was. */
+  /** The path from the root of the repository. For a removed declaration, it is the old path. */
   readonly file: string;
   readonly line: number;
   readonly change: 'changed' | 'added' | 'removed' | 'unchanged';
 }
 
-/** A function and the definition of its name, at least one of which has changed. */
+/** A function and the definition with the same name. At least one of them has changed. */
 export interface Counterpart {
   readonly name: string;
   readonly code: Side | undefined;
   readonly specification: Side | undefined;
-  /** Of a function without a definition of its name: those with one that call it. */
+  /** For a helper without a definition, the definitions whose code calls it. */
   readonly usedBy: readonly string[];
-  /** The definition as it is, without comments. */
+  /** The lines of the definition, without comments. */
   readonly definition: readonly string[];
-  /** The sentence of the specification that names what both are from: a section, a figure. */
+  /** The sentence in the specification's comment that cites a section or figure of the paper. */
   readonly source: string | undefined;
-  /** What a table beside the specification says of the lines that have changed. */
+  /** The rules in the specification's README that link to the changed lines. */
   readonly rules: readonly string[];
 }
 
-/** What is at a place, before and after. */
+/** A declaration or definition in one version. `meaning` is its normalised text, for comparison. */
 interface Piece {
   readonly file: string;
   readonly line: number;
@@ -47,20 +47,24 @@ interface Piece {
 
 type Pieces = ReadonlyMap<string, Piece>;
 
-/** What a specification defines. */
+/** The definitions of a specification. */
 export interface Definitions {
   readonly pieces: Pieces;
-  /** What the definitions say that decide which steps there are, by module and name: several modules may have one of the same name. */
+  /** The normalised text of each definition that affects the steps. The key is the module and the name, because names may repeat across modules. */
   readonly steps: ReadonlyMap<string, string>;
-  /** The constants that decide which steps there are, and not only how far they are followed. */
+  /** The constants that the steps depend on. Constants that only occur in constraints are left out. */
   readonly constants: ReadonlySet<string>;
-  /** All files that it reads, from the root of the repository. */
+  /** The files of the specification, relative to the root of the repository. */
   readonly files: ReadonlySet<string>;
 }
 
 const NOTHING: Definitions = { pieces: new Map(), steps: new Map(), constants: new Set(), files: new Set() };
 
-/** @param path of a configuration @param folder that of `home` in the repository @returns nothing for a specification that cannot be read */
+/**
+ * Reads the definitions of a specification. The result is empty if it cannot be loaded.
+ * @param path the configuration
+ * @param folder the path of `home` within the repository
+ */
 export function definitionsOf(home: string, spec: string, path: string, folder: string): Definitions {
   let module: ResolvedModule;
   let config: Config;
@@ -80,7 +84,7 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
   const behaviour = neededBy(module, namesOf([specification, init, next]));
   return {
     constants: constantsIn(behaviour),
-    // Of one name, that which steps need is meant.
+    // If a name is defined twice, the definition that the steps use wins, because it comes last.
     pieces: new Map(all.map((definition) => [definition.name, pieceOf(definition, folder)])),
     steps: new Map([...steps].filter(isWritten).map((one) => [`${one.module} ${one.name}`, pieceOf(one, folder).meaning])),
     files: new Set(all.map(({ loc }) => posix.join(folder, loc.source.path))),
@@ -97,7 +101,7 @@ function constantsIn(definitions: Iterable<OpSym>): ReadonlySet<string> {
   return found;
 }
 
-/** The definitions of these names, and all that they use. */
+/** The definitions with these names, and all definitions that they use. */
 function neededBy(module: ResolvedModule, names: readonly string[]): ReadonlySet<OpSym> {
   const found = new Set<OpSym>();
   const follow = (x: X): void => {
@@ -116,7 +120,7 @@ function neededBy(module: ResolvedModule, names: readonly string[]): ReadonlySet
   return found;
 }
 
-/** Has it a text of its own? What the engine computes itself has none. */
+/** Whether an operator is defined in TLA+, and not built into the engine. */
 function isWritten({ body, native }: OpSym): boolean {
   return body !== undefined && native === undefined;
 }
@@ -131,7 +135,7 @@ function pieceOf({ loc, body }: OpSym, folder: string): Piece {
   return { file: posix.join(folder, path), line: loc.line, endLine, meaning, comment: comment.join(' '), text };
 }
 
-/** The declarations of a version by their names; those that modules have each for itself are one. */
+/** The declarations of a version, by name. Declarations with the same name in several modules are merged. */
 export function piecesOf(declarations: Iterable<Declaration>): Pieces {
   const found = new Map<string, Piece>();
   for (const { comment, ...declaration } of declarations) {
@@ -143,7 +147,7 @@ export function piecesOf(declarations: Iterable<Declaration>): Pieces {
   return found;
 }
 
-/** What changed on either side, with what is on the other one. */
+/** Pairs each changed function or definition with its namesake on the other side. */
 export function counterparts(
   code: readonly [before: Pieces, after: Pieces],
   specification: readonly [before: Pieces, after: Pieces],
@@ -179,10 +183,10 @@ function sideOf(name: string, [before, after]: readonly [Pieces, Pieces]): Side 
   return { file: piece.file, line: piece.line, change };
 }
 
-/** How comments name the parts of a paper. */
+/** Matches a citation such as "Figure 2" or "section 5.4". */
 const CITED = /\b(?:figure|fig\.|section|thesis|chapter|algorithm|theorem|lemma|rule|§)\s*\d+(?:\.\d+)*/gi;
 
-/** The first sentence of a comment that names a part of a paper which the other one names, too. */
+/** The first sentence of the specification's comment that shares a citation with the code's comment. */
 function sourceOf(specification = '', code = ''): string | undefined {
   const cited = new Set((code.match(CITED) ?? []).map((one) => one.toLowerCase()));
   return specification
@@ -191,10 +195,10 @@ function sourceOf(specification = '', code = ''): string | undefined {
     .find((sentence) => sentence.match(CITED)?.some((one) => cited.has(one.toLowerCase())));
 }
 
-/** As documents here link to lines: `Definition` [`what stands there`](file#L12). */
+/** Matches the links to source lines in a README: `Definition` [`quoted code`](file#L12). */
 const LINK = /`(\w+)` \[`[^`]+`\]\(([^()#\s]+)#L(\d+)\)/g;
 
-/** The first cells of rows in the README beside a specification whose links lead to lines that have changed. */
+/** Finds the table rows in a specification's README that link to changed lines, and returns their first cells. */
 function rulesOf(root: string, spec: string, name: string, isChanged: Changed): readonly string[] {
   const folder = dirname(spec);
   const readme = join(root, folder, 'README.md');
@@ -211,18 +215,16 @@ function rulesOf(root: string, spec: string, name: string, isChanged: Changed): 
   });
 }
 
-// What no model combines: constants that switch something on, which a change touches, and which never are on together.
-
-/** A feature that the change touches, and those that no model has beside it. */
+/** A feature that the change touches, and the features that no model combines with it. A feature is a constant that only some models switch on. */
 export interface Apart {
   readonly binding: string;
   readonly feature: string;
-  /** Why it is touched: the definition that asks for it, or the action that there is only with it. */
+  /** The changed definition that mentions the feature, or the changed action that needs it. */
   readonly by: string;
   readonly never: readonly string[];
 }
 
-/** Which constants each model has switched on, by its name. */
+/** The constants that each model switches on, by the model's name. */
 type Switched = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** `FALSE`, `{}` and `0` switch something off. */
@@ -232,7 +234,11 @@ function isOff(value: CfgValue): boolean {
   );
 }
 
-/** @param asked constants that decide which steps there are @param reviewed the models of this binding that were run */
+/**
+ * Finds the touched features that are never combined with some other feature.
+ * @param asked the constants that the steps depend on
+ * @param reviewed the models of this binding that were run
+ */
 export function apartOf(
   binding: AnyBinding,
   asked: ReadonlySet<string>,
@@ -258,7 +264,7 @@ export function apartOf(
   });
 }
 
-/** What of the change is about a feature: a definition that names it, or an action that no model takes without it. */
+/** The changed definition that mentions a feature, or the changed action that only models with the feature take. */
 function touchedBy(
   feature: string,
   on: Switched,

@@ -1,4 +1,4 @@
-/** What `lockstep review` has to look at: both versions, ready to be run, and the bindings that can notice the change. */
+/** Plans a review. It prepares both versions for loading, and finds the bindings that the change affects. */
 import { join, posix } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.ts';
@@ -12,7 +12,7 @@ import { type Range, type Repository, readVersion, type Version, writeModules } 
 /** A version whose modules can be loaded. */
 export type Ready = Version & { readonly loaded: LoadedVersion; readonly bindings: readonly Exported[] };
 
-/** A binding, and where its module exports it: under a name, alone or in a list. */
+/** A binding and its export: the name, and the index if the export is a list. */
 interface Exported {
   readonly binding: AnyBinding;
   readonly name: string;
@@ -20,27 +20,27 @@ interface Exported {
 }
 
 export interface Plan {
-  /** What could not be done. */
+  /** Notes about the parts of the review that had to be skipped. */
   readonly notes: readonly string[];
   /** The titles of changed bindings that have none of the selected models. */
   readonly leftOut: readonly string[];
   readonly after: Ready;
 
-  /** The smallest models first. */
+  /** The smallest model of each binding comes first. */
   readonly jobs: readonly ModelJob[];
   readonly counterparts: readonly Counterpart[];
-  /** The constants that decide which steps there are, by the title of a binding. */
+  /** The constants that the steps depend on, by the title of the binding. */
   readonly constants: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Files that have changed, and that no binding runs. */
+  /** The changed files that no binding runs. */
   readonly besides: readonly string[];
   readonly isChanged: Changed;
 }
 
 export interface PlanOptions {
-  /** From the root of the repository. */
+  /** The module that exports the bindings, relative to the root of the repository. */
   readonly entry: string;
   readonly range: Range;
-  /** For what is written, as long as the run takes. */
+  /** A temporary folder that exists until the review ends. */
   readonly folder: string;
   readonly model: string | undefined;
   readonly maxStates: number;
@@ -49,7 +49,7 @@ export interface PlanOptions {
   readonly explored: readonly string[];
 }
 
-/** @throws TlaError `usage` where a version has no bindings */
+/** @throws TlaError `usage` if a version has no bindings */
 export async function planned(repository: Repository, options: PlanOptions): Promise<Plan> {
   const { range, model } = options;
   const before = await versionOf(repository, range.base, range.names[0], options);
@@ -63,8 +63,8 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   const found = after.bindings.map((exported) => ({ exported, ...changes.of(exported) }));
   const read = new Set(found.flatMap(({ files }) => [...files]));
   const isRun = (path: string): boolean => read.has(path) || after.texts.has(path) || before.texts.has(path);
-  // A specification is compared once: by the binding that speaks of each of its steps, if there is one.
-  const isSpoken = ({ spec }: AnyBinding): boolean =>
+  // Each specification is compared only once, preferably by a binding that matches it step for step.
+  const hasStepBinding = ({ spec }: AnyBinding): boolean =>
     after.bindings.some(({ binding }) => binding.spec === spec && binding.relation !== 'refines');
   const without =
     'Without the package typescript, review follows changes only by file, and cannot say whether a model would catch slips in them';
@@ -76,7 +76,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     leftOut,
     after,
     jobs: found.flatMap(({ exported: { binding }, compares: { code, spec } }) => {
-      const isCompared = binding.relation !== 'refines' || !isSpoken(binding);
+      const isCompared = binding.relation !== 'refines' || !hasStepBinding(binding);
       return code || spec
         ? jobsFor(binding, { code, spec: spec && isCompared }, before, after, options, repository.fromHere(after.home))
         : [];
@@ -88,7 +88,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   };
 }
 
-/** Makes a version ready to be run: its modules, and its specifications with what they read. @throws TlaError `usage` where it has no bindings */
+/** Writes out the modules and specifications of a version, and loads its bindings. @throws TlaError `usage` if it has no bindings */
 async function versionOf(repository: Repository, commit: string | undefined, name: string, { entry, folder }: PlanOptions): Promise<Ready> {
   const tree = repository.tree(commit);
   const version = readVersion(tree, entry);
@@ -125,19 +125,18 @@ function placeIn(exported: Readonly<Record<string, unknown>>, binding: AnyBindin
   throw new Error('internal: a binding that was exported is exported nowhere');
 }
 
-/** Of one binding. */
 interface BindingChange {
   readonly compares: ModelJob['compares'];
   readonly counterparts: readonly Counterpart[];
   readonly constants: Definitions['constants'];
-  /** The files of its specification. */
+  /** The files of the binding's specification. */
   readonly files: ReadonlySet<string>;
 }
 
 /** The declarations that a binding runs, by file and name. */
 type Needed = ReadonlyMap<string, Declaration>;
 
-/** Follows a change to the bindings. */
+/** Determines how a change affects each binding. */
 class Changes {
   private readonly versions: readonly [before: Ready, after: Ready];
   private readonly declarations: readonly [before: Declarations, after: Declarations];
@@ -154,7 +153,7 @@ class Changes {
 
   of({ binding, name, element }: Exported): BindingChange {
     const code = this.sides((version, declarations) => {
-      // Lists may have been longer or shorter: a binding is found again by its title.
+      // The binding is looked up by its title, because its index in a list may have changed.
       const known = version.bindings.find((one) => titleOf(one.binding) === titleOf(binding)) ?? { name, element };
       return declarations.neededBy(declarations.rootsOf(version.entry, known.name, known.element));
     });
@@ -200,12 +199,12 @@ class Changes {
   }
 }
 
-/** A binding says what corresponds to what; it has no counterpart itself, and slips in it say nothing of the code. */
+/** Whether a file belongs to the implementation. Binding files are excluded, because they have no counterparts and their mutants say nothing about the code. */
 export function isCode({ entry, home }: Version, file: string): boolean {
   return file !== entry && (home !== '' || !file.startsWith('conformance/'));
 }
 
-/** Bindings of one protocol have most of their code in common. */
+/** Removes duplicates, which arise because the bindings of one protocol share most of their code. */
 function distinct(all: readonly Counterpart[]): readonly Counterpart[] {
   const keyOf = ({ name, code, specification }: Counterpart): string => `${name} ${code?.file} ${specification?.file}`;
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];

@@ -14,20 +14,20 @@ import { isCode, type Plan, type PlanOptions, planned } from './plan-node.ts';
 import { Repository } from './versions-node.ts';
 
 export interface Review {
-  /** What was compared, as the user named it. */
+  /** The two versions, as the user named them. */
   readonly names: readonly [before: string, after: string];
   readonly models: readonly ModelReview[];
   readonly counterparts: readonly Counterpart[];
   /** Changed files that no model runs. */
   readonly besides: readonly string[];
   readonly slips: readonly Slip[];
-  /** Slips that could be made, too, and were not tried. */
+  /** The number of further mutants that were not tried. */
   readonly moreSlips: number;
   readonly apart: readonly Apart[];
-  /** What could not be done. */
+  /** Notes about the parts of the review that had to be skipped. */
   readonly notes: readonly string[];
   readonly command: string;
-  /** Where the explorer is hosted; undefined: where the environment says. */
+  /** The URL of a hosted explorer. If it is undefined, LOCKSTEP_EXPLORER applies. */
   readonly explorer: string | undefined;
   readonly seconds: number;
 }
@@ -42,7 +42,7 @@ export interface ActionChange extends Omit<ModelChange, 'side'> {
 
 const SIDES = { code: ['code'], specification: ['specification'], both: ['code', 'specification'] } as const;
 
-/** The changes of all models, those first that the specification refutes; the example of each is the nearest. */
+/** Merges the changes of all models, and keeps the shortest example of each. Changes that the specification refutes come first. */
 export function changesOf({ models }: Review): readonly ActionChange[] {
   const found = new Map<string, ActionChange>();
   for (const { name, changes } of models) {
@@ -64,8 +64,9 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
 }
 
 /**
- * `unchanged`: both versions take the same steps; `changed`: they do not, and code and specification of the new one agree; `refuted`: these two
- * differ; `violated`: the specification does not keep its own properties; `incomplete`: a limit was reached, or a model could not be run.
+ * `unchanged` means that both versions take the same steps. `changed` means that they differ, but the new code matches the new specification.
+ * `refuted` means that the new code does not match it. `violated` means that the specification violates a property. `incomplete` means that a
+ * limit was reached or a model could not run.
  */
 export type ReviewVerdict = 'unchanged' | 'changed' | 'refuted' | 'violated' | 'incomplete';
 
@@ -82,7 +83,7 @@ export interface ReviewRequest extends Pick<PlanOptions, 'model' | 'maxStates' |
   readonly change: string | undefined;
   /** The module that exports the bindings. */
   readonly binding: string | undefined;
-  /** The time for the models, and the time for the mutants. */
+  /** The time limit for the models. `slipSeconds` is the limit for the mutants. */
   readonly seconds: number;
   readonly slipSeconds: number;
 }
@@ -96,7 +97,6 @@ export interface ReviewWatcher {
   interrupted(): boolean;
 }
 
-/** @throws TlaError, MutationSetupError */
 export async function runReview(request: ReviewRequest, watcher: ReviewWatcher): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {
   const { cwd, model, maxStates, explored, workers } = request;
   const repository = new Repository(cwd);
@@ -157,7 +157,7 @@ async function trySlips(
 
 const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];
 
-/** The module that exports the bindings, from the root of the repository. @throws TlaError `usage` */
+/** The module that exports the bindings, relative to the root of the repository. @throws TlaError `usage` */
 function entryOf(repository: Repository, cwd: string, given: string | undefined): string {
   const found = given ?? BINDINGS.find((name) => existsSync(join(cwd, name)));
   if (found === undefined || !existsSync(join(cwd, found)))
@@ -167,7 +167,10 @@ function entryOf(repository: Repository, cwd: string, given: string | undefined)
   return repository.fromRoot(found.replaceAll('\\', '/'));
 }
 
-/** Changed bindings without a model to run, so that the review does not call them unchanged. A named model that runs is all that was asked for. */
+/**
+ * Entries for the changed bindings that have no model to run, so that the review does not call them unchanged. They are omitted if `--model`
+ * selected a model that ran.
+ */
 function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
   if (model !== undefined && jobs.length > 0) return [];
   const unread = `changed, but without ${model === undefined ? 'a default model' : `the model ${model}`}`;

@@ -1,6 +1,6 @@
 /**
- * One run on several machines. Each does its share of the work (`--shard 2/4`), and keeps what it found in a file. `lockstep merge` tells the files of
- * all of them as one run.
+ * Splits a run among several machines. Each machine does its share (`--shard 2/4`) and saves the result in a file. `lockstep merge` reads the
+ * files and reports them as one run.
  */
 
 import { createHash } from 'node:crypto';
@@ -13,40 +13,40 @@ import { packageOf } from '../engines/package.ts';
 import { anySeed } from '../engines/random.ts';
 import { readData } from '../engines/read.ts';
 
-/** Which machine this is, from 1, and how many there are. */
+/** The number of this machine, from 1, and the number of machines. */
 export interface Shard {
   readonly index: number;
   readonly count: number;
 }
 
-/** Where the machines keep what they found. */
+/** The folder for the files. */
 export const SHARDS = 'lockstep-shards';
 
 const FORMAT = 1;
 
-/** What one machine found. */
-export interface Kept {
+/** The saved result of one machine. */
+export interface SavedShare {
   readonly format: number;
   readonly version: string;
-  /** The command line, but for what may differ from machine to machine. */
+  /** The command line, without the options that may differ between machines. */
   readonly argv: readonly string[];
   readonly shard: Shard;
-  /** What the command makes its answer of, as JSON. */
+  /** The command's own result, as JSON. */
   readonly found: string;
 }
 
-/** Every n-th of them: neighbours are alike, and take as long as each other. */
+/** Takes every n-th item. Neighbouring items tend to take equally long, so this balances the machines. */
 export function shareOf<T>(all: readonly T[], shard: Shard | undefined): readonly T[] {
   return shard === undefined ? all : all.filter((_, i) => i % shard.count === shard.index - 1);
 }
 
-/** What was shared out, in its order again. */
+/** Interleaves the shares, which restores the order from before `shareOf`. */
 export function inOrder<T>(shares: readonly (readonly T[])[]): readonly T[] {
   const longest = Math.max(...shares.map((share) => share.length));
   return Array.from({ length: longest }, (_, i) => shares.flatMap((share) => share.slice(i, i + 1))).flat();
 }
 
-/** So many random runs, and a seed that no other machine has. @throws TlaError `usage` */
+/** This machine's number of random runs, and a seed derived from its index. @throws TlaError `usage` */
 export function randomShare(
   runs: number,
   seed: number | undefined,
@@ -59,19 +59,20 @@ export function randomShare(
   return { runs: Math.floor((runs + count - index) / count), seed: bytes.readUIntBE(0, 6) % (MAX_SEED + 1) };
 }
 
-/** Options with a value, and one without, that may differ from machine to machine. */
-const OWN = /^--(shard|reporter|report|workers)(=|$)/;
+/** The options with a value that may differ between machines. */
+const PER_MACHINE = /^--(shard|reporter|report|workers)(=|$)/;
 
 function common(argv: readonly string[]): readonly string[] {
   return argv.filter(
-    (word, i) => !OWN.test(word) && word !== '--json' && !(OWN.test(argv[i - 1] ?? '') && argv[i - 1]?.includes('=') === false),
+    (word, i) =>
+      !PER_MACHINE.test(word) && word !== '--json' && !(PER_MACHINE.test(argv[i - 1] ?? '') && argv[i - 1]?.includes('=') === false),
   );
 }
 
-/** Keeps what this machine found. @throws TlaError `usage` where the file cannot be written */
+/** Saves this machine's result. @returns the path of the file @throws TlaError `usage` if the file cannot be written */
 export function writeShare(cwd: string, argv: readonly string[], shard: Shard, found: unknown): string {
   const text = JSON.stringify(found, (_, value: unknown) => (value instanceof Map ? { map: [...value] } : value));
-  const kept: Kept = { format: FORMAT, version: packageOf().version, argv: common(argv), shard, found: text };
+  const kept: SavedShare = { format: FORMAT, version: packageOf().version, argv: common(argv), shard, found: text };
   const run = createHash('sha256').update(JSON.stringify(kept.argv)).digest('hex').slice(0, 8);
   const file = join(SHARDS, `${argv[0]}-${run}-${shard.index}-of-${shard.count}.json`);
   makeFolder(cwd, SHARDS);
@@ -79,9 +80,9 @@ export function writeShare(cwd: string, argv: readonly string[], shard: Shard, f
   return file;
 }
 
-/** The runs whose shares are in a folder, each with all of its shares in their order. @throws TlaError `usage` where one is missing, or of another version */
-export function readShares(cwd: string, folder: string): readonly (readonly [Kept, ...Kept[]])[] {
-  const runs = new Map<string, Kept[]>();
+/** Reads the shares in a folder, grouped by run and sorted by index. @throws TlaError `usage` if a share is missing or from another version */
+export function readShares(cwd: string, folder: string): readonly (readonly [SavedShare, ...SavedShare[]])[] {
+  const runs = new Map<string, SavedShare[]>();
   for (const name of namesIn(cwd, folder)) {
     const kept = keptIn(join(folder, name), readData(cwd, join(folder, name), 'The share'));
     const key = JSON.stringify([kept.argv, kept.shard.count]);
@@ -108,9 +109,9 @@ function namesIn(cwd: string, folder: string): readonly string[] {
   throw usageError(`There is no share of a run in ${folder}; --shard writes them there`);
 }
 
-function keptIn(file: string, text: string): Kept {
+function keptIn(file: string, text: string): SavedShare {
   const version = packageOf().version;
-  let kept: Partial<Kept> | undefined;
+  let kept: Partial<SavedShare> | undefined;
   try {
     kept = JSON.parse(text);
   } catch {
@@ -123,8 +124,8 @@ function keptIn(file: string, text: string): Kept {
   return { format, version, argv, shard, found };
 }
 
-/** What each machine has kept. */
-export function foundIn<T>(shares: readonly Kept[]): readonly T[] {
+/** Parses the result in each share. */
+export function foundIn<T>(shares: readonly SavedShare[]): readonly T[] {
   const revived = (_: string, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
     typeof value === 'object' && value?.map !== undefined && Object.hasOwn(value, 'map') && Object.keys(value).length === 1
       ? new Map(value.map)

@@ -27,32 +27,32 @@ import {
   tallyOf,
 } from './index.ts';
 
-/** What is done with the logs. Plain data. */
+/** The options for the trace logs. */
 export interface LogOptions {
-  /** The specification has to explain the logs of every seed that is a multiple of this; 0: of none. */
+  /** The logs are validated for every seed that is a multiple of this number. 0 turns validation off. */
   readonly validate: number;
   /** A folder for all logs, as an absolute path. */
   readonly folder?: string;
 }
 
-/** A run, and how many actions of its logs the specification explains; `undefined` where that was not asked for. */
+/** The report of a run. `explained` is the number of validated actions, if the logs were validated. */
 export interface LoggedReport extends RunReport {
   readonly explained?: number;
 }
 
 type Logs = ReadonlyMap<string, string[]>;
 
-/** So many runs share a specification that is compiled: it keeps every value that it has met. */
-const SHARED = 100;
+/** A compiled specification is discarded after this many runs, because it keeps every value that it has seen. */
+const MAX_USES = 100;
 
 const compiled = new Map<string, { readonly specification: Specification; uses: number }>();
 
-/** The specification of a group: groups with the same constants have the same. */
+/** The specification for a group. Groups with equal constants share one. */
 function specificationOf(protocol: ProtocolName, log: ProcessLog, group: number): Specification {
   const constants = log.header.groups[group] ?? {};
   const key = JSON.stringify([protocol, constants]);
   let found = compiled.get(key);
-  if (found === undefined || found.uses >= SHARED) {
+  if (found === undefined || found.uses >= MAX_USES) {
     const files = findSpec(packageRoot(), traceSpecifications[protocol] ?? '', {});
     found = { specification: new Specification(files, constants), uses: 0 };
     compiled.set(key, found);
@@ -72,7 +72,7 @@ function unexplained(at: Unexplained): Found {
   return { kind: 'divergence', property: 'Explained', message: lines.join('\n') };
 }
 
-/** Looks for a behaviour of the specification that explains the logs, for each group. */
+/** Validates the logs of each group against the specification. */
 function validated({ protocol, groups }: RunOptions, logs: Logs): Pick<LoggedReport, 'explained' | 'violation'> {
   let explained = 0;
   for (let group = 0; group < groups; group++) {
@@ -90,16 +90,16 @@ function validated({ protocol, groups }: RunOptions, logs: Logs): Pick<LoggedRep
   return { explained, violation: undefined };
 }
 
-/** Writes what `lockstep validate` can read: a folder for each run, with a file for each server. */
+/** Writes the logs for `lockstep validate`, with a folder for each run and a file for each server. */
 function write(folder: string, { protocol, seed }: RunOptions, logs: Logs): void {
   const run = join(folder, `${protocol}-${seed}`);
   mkdirSync(run, { recursive: true });
   for (const [server, lines] of logs) writeFileSync(join(run, `${server}.ndjson`), `${lines.join('\n')}\n`);
 }
 
-/** Seeds of one protocol, one after another. Plain data. */
+/** A range of consecutive seeds for one protocol. */
 export interface Job {
-  /** `seed`: the first one. */
+  /** `options.seed` is the first seed. */
   readonly options: RunOptions;
   readonly seeds: number;
   readonly logs: LogOptions;
@@ -115,7 +115,7 @@ export async function work({ options, seeds, logs }: Job): Promise<Tally> {
   return tally;
 }
 
-/** Runs one seed. What breaks a property of its own is not held against the specification any more. */
+/** Simulates one seed. The logs are not validated if the run has already violated a property. */
 export async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
   const isValidated = validate > 0 && options.seed % validate === 0;
   if (!isValidated && folder === undefined) return simulate(options);
@@ -133,27 +133,27 @@ export async function simulateLogged(options: RunOptions, { validate, folder }: 
   return { ...report, ...validated(options, logs) };
 }
 
-/** Seeds that a thread simulates before it says how it went. */
-const SHARE = 5;
+/** The number of seeds in a job. */
+const SEEDS_PER_JOB = 5;
 
-/** So much is told of what happened before a run failed. */
-const ACCOUNT = 40;
+/** The number of events that are shown before a failure. */
+const SHOWN_EVENTS = 40;
 
-/** Where the logs of a run are written that is to be shown. */
+/** The folder that the suggested command uses for the logs of a failed run. */
 const LOGS = 'failed-run';
 
-/** Shares of seeds, all protocols in turn. */
+/** Splits the seeds into jobs, alternating between the protocols. */
 export function jobsOf(firsts: readonly RunOptions[], seeds: number, logs: LogOptions, shard: Shard | undefined): readonly Job[] {
-  const all = Array.from({ length: Math.ceil(seeds / SHARE) }, (_, n) => n * SHARE);
+  const all = Array.from({ length: Math.ceil(seeds / SEEDS_PER_JOB) }, (_, n) => n * SEEDS_PER_JOB);
   const shares = shareOf(all, shard);
   if (shares.length === 0)
-    throw usageError(`${counted(seeds, 'seed')} are too few for ${shard?.count} machines: each needs at least ${SHARE}`);
+    throw usageError(`${counted(seeds, 'seed')} are too few for ${shard?.count} machines: each needs at least ${SEEDS_PER_JOB}`);
   return shares.flatMap((from) =>
-    firsts.map((options) => ({ options: { ...options, seed: options.seed + from }, seeds: Math.min(SHARE, seeds - from), logs })),
+    firsts.map((options) => ({ options: { ...options, seed: options.seed + from }, seeds: Math.min(SEEDS_PER_JOB, seeds - from), logs })),
   );
 }
 
-/** Runs the first seed that failed once more, and listens to what happens. */
+/** Repeats the first failed seed, and records its events. Safety failures take precedence. */
 export async function storyOf(firsts: readonly RunOptions[], tallies: readonly Tally[], smaller: boolean): Promise<Story | undefined> {
   const failures = tallies.flatMap(({ protocol, failures: own }) => own.map((failure) => ({ protocol, failure })));
   const { protocol, failure } = failures.find((f) => f.failure.kind === 'safety') ?? failures[0] ?? {};
@@ -165,13 +165,13 @@ export async function storyOf(firsts: readonly RunOptions[], tallies: readonly T
   const said: string[] = [];
   const say = (text: string): void => {
     said.push(text);
-    if (said.length > 2 * ACCOUNT) said.splice(0, ACCOUNT);
+    if (said.length > 2 * SHOWN_EVENTS) said.splice(0, SHOWN_EVENTS);
   };
   const { violation, steps } = await simulateLogged({ ...options, say }, logs);
   const command = commandOf(options, logs);
-  // The explorer shows a run by its logs.
+  // The explorer needs the logs of the run, so the first command writes them.
   const explorer = `${command} --trace ${LOGS}; ${shellLine(['explore', `${LOGS}/${options.protocol}-${options.seed}`, '--open'])}`;
-  return { failure: { ...failure, steps, ...violation }, command, explorer, account: said.slice(-ACCOUNT) };
+  return { failure: { ...failure, steps, ...violation }, command, explorer, account: said.slice(-SHOWN_EVENTS) };
 }
 
 function commandOf({ protocol, seed, steps, nodes, groups, without = [] }: RunOptions, { validate }: LogOptions): string {
@@ -182,28 +182,28 @@ function commandOf({ protocol, seed, steps, nodes, groups, without = [] }: RunOp
 
 export type SimulationVerdict = 'ok' | 'safety' | 'divergent' | 'liveness' | 'incomplete';
 
-/** The run that failed first, told in full. */
+/** The details of the first failed run. */
 export interface Story {
   readonly failure: Failure;
-  /** The command that repeats it. */
+  /** The command that repeats the failed run. */
   readonly command: string;
-  /** The commands that show it in the explorer. */
+  /** The commands that open the run in the explorer. */
   readonly explorer?: string;
-  /** The last things that happened before it failed. */
+  /** The last events before the failure. */
   readonly account: readonly string[];
 }
 
 export interface SimulationResult {
   readonly verdict: SimulationVerdict;
   readonly tallies: readonly Tally[];
-  /** Was every seed simulated that was asked for? */
+  /** Whether all requested seeds were simulated. */
   readonly complete: boolean;
   readonly seconds: number;
   readonly command: string;
   readonly story: Story | undefined;
 }
 
-/** A safety property counts before all else, and a run that shows nothing is no pass. */
+/** Safety failures take precedence. A protocol whose runs were all idle makes the result incomplete. */
 export function verdictOf(tallies: readonly Tally[], complete: boolean): SimulationVerdict {
   const failures = tallies.flatMap((t) => t.failures);
   if (failures.some((f) => f.kind === 'safety')) return 'safety';

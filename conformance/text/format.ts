@@ -1,16 +1,16 @@
 /** Formats numbers, tables and long strings for people. */
 
-/** 1234567 as "1,234,567". */
+/** Formats 1234567 as "1,234,567". */
 export function grouped(n: number): string {
   return String(Math.round(n)).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** "1 state", "2 states". */
+/** For example, "1 state" or "2 states". */
 export function counted(n: number, singular: string, plural: string = `${singular}s`): string {
   return `${grouped(n)} ${n === 1 ? singular : plural}`;
 }
 
-/** Seconds with as many digits as matter: "0.04 s", "12.3 s", "3 min 20 s". */
+/** For example, "0.04 s", "12.3 s" or "3 min 20 s". */
 export function duration(seconds: number): string {
   if (seconds < 10) return `${seconds.toFixed(2)} s`;
   if (seconds < 120) return `${seconds.toFixed(1)} s`;

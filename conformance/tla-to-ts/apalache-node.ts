@@ -14,13 +14,13 @@ export interface TypesQuestion {
   readonly library: readonly string[];
   /** The next-state relation. */
   readonly next: string;
-  /** Of Apalache: `no-rows`. */
+  /** Features of Apalache, such as `no-rows`. */
   readonly features: readonly string[];
-  /** The command, for the header. */
+  /** The command to print in the header of the file. */
   readonly command: string;
 }
 
-/** The text of the types. Constants need no values, so there is no configuration. @throws TlaError EngineFailure */
+/** Returns the TypeScript source of the types. No configuration is needed, because constants need no values. @throws TlaError, EngineFailure */
 export async function askApalache(cwd: string, question: TypesQuestion, interrupted: () => boolean): Promise<string> {
   const { spec, library, next, features, command } = question;
   const files = findModule(cwd, spec, { library });

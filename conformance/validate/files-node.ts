@@ -15,10 +15,10 @@ import type { ValidationResult } from './result.ts';
 import { Specification } from './specification.ts';
 import { Validator } from './validator.ts';
 
-/** How the files in a folder are called that are taken for logs. */
+/** In a folder, the files with this suffix are the logs. */
 const SUFFIX = '.ndjson';
 
-/** A note for each file in a folder that looks like a log, and is not taken for one: a rotated or compressed log, for example. */
+/** A note for each file in a folder that looks like a log but is skipped, such as a rotated or compressed log. */
 export function skippedFiles(cwd: string, paths: readonly string[]): readonly string[] {
   return paths
     .filter((path) => isFolder(cwd, path))
@@ -27,7 +27,7 @@ export function skippedFiles(cwd: string, paths: readonly string[]): readonly st
     .map((file) => `${file} is skipped, because its name does not end with ${SUFFIX}`);
 }
 
-/** The files: a folder stands for the logs in it. @throws TlaError `usage` */
+/** Replaces each folder with the logs in it. @throws TlaError `usage` */
 export function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
   return paths.flatMap((path) => {
     if (!isFolder(cwd, path)) return [path];
@@ -37,18 +37,17 @@ export function findLogs(cwd: string, paths: readonly string[]): readonly string
   });
 }
 
-/** Does a file contain only white space? This is the first read, so it keeps a pipe for the threads. @throws TlaError `usage` */
+/** Whether a file contains only white space. As the first read of a pipe, this also saves its contents for the threads. @throws TlaError `usage` */
 export function isEmpty(cwd: string, path: string): boolean {
   for (const line of linesOf(cwd, path)) if (line.trim() !== '') return false;
   return true;
 }
 
-/** The log of one process, as far as it is about a group. @throws TlaError `usage` */
+/** Opens the log of one process, and reads only one group from it. @throws TlaError `usage` */
 export function openLog(cwd: string, path: string, group: number, onNote?: LogSource['onNote']): ProcessLog {
   return new ProcessLog({ name: path, lines: linesOf(cwd, path), onNote }, group);
 }
 
-/** @throws TlaError `usage` where the file cannot be read */
 function* linesOf(cwd: string, path: string): Generator<string, void, void> {
   try {
     yield* readLines(resolve(cwd, path));
@@ -57,7 +56,6 @@ function* linesOf(cwd: string, path: string): Generator<string, void, void> {
   }
 }
 
-/** Plain data. */
 export interface GroupJob {
   readonly cwd: string;
   readonly logs: readonly string[];
@@ -66,15 +64,14 @@ export interface GroupJob {
   readonly library: readonly string[];
   readonly group: number;
   readonly constants: Fields;
-  /** The log is the only one, of another format, and these processes write in it. */
+  /** For a log in a foreign format, the processes that write to it. */
   readonly foreign?: readonly string[];
 }
 
-/** Plain data. */
 export interface GroupReport extends ValidationResult {
   readonly group: number;
   readonly seconds: number;
-  /** The lines that were skipped, and why. */
+  /** A note for each skipped line, with the reason. */
   readonly notes: readonly string[];
 }
 
@@ -98,7 +95,7 @@ export async function work(job: GroupJob, { mention, isStopped }: Omit<Workplace
   return { ...result, group, notes, seconds: (performance.now() - started) / 1000 };
 }
 
-/** One of a log in which all processes write. */
+/** A validator for a single log to which all processes write. */
 function foreignValidator(
   specification: Specification,
   cwd: string,
@@ -110,24 +107,24 @@ function foreignValidator(
   return new Validator(specification, logs, 0, { areWhole: true, foreign: openForeign(cwd, path, onNote), foreignName: path, onNote });
 }
 
-/** The lines of a log of another format. @throws TlaError `usage` */
+/** The lines of a log in a foreign format. @throws TlaError `usage` */
 export function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ForeignLine, void, void> {
   return foreignLines({ name: path, lines: linesOf(cwd, path), onNote });
 }
 
 export interface LogsResult {
   readonly verdict: ValidationResult['verdict'];
-  /** Why it is incomplete. */
+  /** The reason why the result is incomplete. */
   readonly message: string | undefined;
   readonly protocol: string;
   readonly processes: readonly string[];
   readonly spec: string;
   readonly groups: readonly GroupReport[];
-  /** The files that were skipped; each group notes its lines. */
+  /** A note for each skipped file. Skipped lines are noted in their group. */
   readonly notes?: readonly string[];
 }
 
-/** The verdict on all groups together. */
+/** The verdict for all groups together. */
 export function overall(groups: readonly GroupReport[]): Pick<LogsResult, 'verdict' | 'message'> {
   if (groups.some(({ verdict }) => verdict === 'unexplained')) return { verdict: 'unexplained', message: undefined };
   const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
@@ -154,7 +151,6 @@ export interface LogsRequest {
   interrupted(): boolean;
 }
 
-/** @throws TlaError */
 export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   const { cwd, paths, from, config, library } = request;
   const logs = findLogs(cwd, paths);

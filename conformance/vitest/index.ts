@@ -1,6 +1,6 @@
 /**
- * The lockstep check as an assertion, for vitest and for whatever else takes a thrown error for a failure. It compares in the thread of the
- * test, which a runner cannot interrupt: for models that take longer than a minute there is `lockstep conform`.
+ * The lockstep check as an assertion, for vitest and any other runner that treats a thrown error as a failure. The check runs in the test's
+ * thread, where a runner cannot interrupt it. Use `lockstep conform` for models that take longer than a minute.
  */
 
 import type { Tagged } from '../../src/core/index.ts';
@@ -21,39 +21,38 @@ export { type LeftOut, readTraces, type TraceInFile } from '../engines/trace-fil
 export type { Guard } from '../replay/guards.ts';
 export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTests, type TracesReplayed } from './replay.ts';
 
-/** What is to be compared, and what is asked for besides. */
+/** The options of `expectLockstep`. */
 export interface ExpectOptions {
-  /** The name of one model; without it, the models whose size is `default`. */
+  /** The name of one model. By default, all models of size `default` are checked. */
   readonly model?: string;
-  /** The folder from which the binding names its files; without it, the folder in which the tests are run. */
+  /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
   readonly root?: string;
   /**
-   * What must have been tried. `actions`, unless something else is said: every action was taken. `guards`: also, every guard of the
-   * specification was seen both true and false. `none`: for a model that is known to leave something out.
+   * The required coverage. `actions` (the default) requires that every action is taken. `guards` also requires that every guard of the
+   * specification is seen both true and false. `none` is for a model that is known to leave something out.
    */
   readonly coverage?: 'actions' | 'guards' | 'none';
-  /** Fail beyond this many states. */
+  /** The check fails if the model has more states than this. */
   readonly maxStates?: number;
-  /** So many random walks in place of all reachable states, for a model that is too large. */
+  /** Takes this many random walks instead of exploring all states. Use it for a model that is too large. */
   readonly walks?: number;
-  /** Steps of a walk. */
+  /** The number of steps in each walk. */
   readonly depth?: number;
-  /** The same seed, the same walks; without it, others each time, and a failure names it. */
+  /** The seed of the walks. The default is a random seed, which a failure prints. */
   readonly seed?: number;
 }
 
-/** What was compared without a difference, in all models together. */
+/** The totals of a successful check, over all models. */
 export interface Compared {
   readonly states: number;
   readonly transitions: number;
-  /** What was shown, and within which bounds, in a sentence. */
+  /** A sentence that states the result and its bounds. */
   readonly claim: string;
 }
 
 /**
- * Expects that code and specification take the same steps, in every state that a model can reach. Otherwise it throws an error that says what
- * `lockstep conform` would print: a shortest path, what differs there, and both places in the sources. What was not compared is no success:
- * a limit that was reached is an error, too.
+ * Expects that code and specification take the same steps in every reachable state of a model. Otherwise it throws an error with the report of
+ * `lockstep conform`: a shortest path, the difference, and the locations in both sources. It also throws if a limit ends the check early.
  */
 export async function expectLockstep<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
@@ -96,10 +95,10 @@ function taskOf({ walks, maxStates, depth = DEPTH, seed = anySeed() }: ExpectOpt
   return walks === undefined ? { mode: 'exhaustive', maxStates } : { mode: 'simulate', walks, depth, seed };
 }
 
-/** What is wrong, with the whole report of each problem; undefined if nothing is. */
+/** The full reports of all problems, or undefined if there are none. */
 function problemText(report: ConformReport): string | undefined {
   const { task, verdict } = report;
-  // What a difference kept the check from reaching is no news.
+  // A divergence ends the search early, so missing coverage is not reported with it.
   const problems = problemsOf(conformReport(report, verdict !== 'divergent'));
   if (problems.length === 0) return undefined;
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
@@ -110,7 +109,7 @@ function problemText(report: ConformReport): string | undefined {
   return [...texts, ...(task.mode === 'simulate' ? [`To repeat the walks, use the seed ${task.seed}.`] : [])].join('\n\n');
 }
 
-/** An error in what was brought. The usual one is a file that is looked for in the wrong folder. */
+/** Renders an error in the user's files. A missing file gets a hint, because the usual cause is a wrong root folder. */
 function explained(error: TlaError, { root }: ExpectOptions): string {
   const text = error.render();
   if (root !== undefined || !/cannot be read: there is no such file/.test(text)) return text;

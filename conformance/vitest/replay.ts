@@ -28,7 +28,7 @@ export interface ReplayOptions {
   readonly model?: string;
   /** The `.cfg` file that the traces were made with. */
   readonly config?: string | URL;
-  /** The folder from which your binding names its files. The default is the folder where the tests run. */
+  /** The folder that the binding's paths are relative to. The default is the folder where the tests run. */
   readonly root?: string;
 }
 
@@ -41,7 +41,7 @@ export interface TracesReplayed {
 
 /** The step of a trace that neither the specification nor the code takes. */
 export interface Refusal {
-  /** The state that is not reached: its number, from 1 as in TLC, and its line in the file. */
+  /** The number of the unreachable state, counted from 1 as in TLC. `line` is its line in the file. */
   readonly stateNumber: number;
   readonly line: number | undefined;
   /** The step as the specification calls it, such as `Phase2b(a1, 1, v1)`. Undefined if the trace does not tell which step it is. */
@@ -51,7 +51,7 @@ export interface Refusal {
   readonly codeGuard: Guard | undefined;
   /** How the state of the trace differs from the state that the step leads to. */
   readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly code: string | null }[];
-  /** What `lockstep replay` prints. */
+  /** The report that `lockstep replay` would print. */
   readonly report: string;
 }
 
@@ -128,7 +128,7 @@ export function replayTests<S, A extends Tagged, V extends string>(
   const replayer = once(() => replayerFor(binding, options));
   const define = (name: string, body: () => Promise<void>, skip = false): unknown =>
     test(name, { timeout: TIMEOUT, skip }, () => plainErrors(body));
-  /** An error while the files are read must fail a test, and not keep the others from running. */
+  /** An error in reading a file becomes a failing test, so that the other tests still run. */
   const reading = (name: string, read: () => void): void => {
     try {
       read();
@@ -164,7 +164,7 @@ async function replayerFor<S, A extends Tagged, V extends string>(
     session.replay(trace).map((replayed) => traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true));
 }
 
-/** Lockstep's own bindings name their files from the package, wherever the tests run. */
+/** The paths in Lockstep's own bindings are relative to the package, wherever the tests run. */
 export function catalogueOf<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
   root: string | undefined,

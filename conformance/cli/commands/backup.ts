@@ -41,7 +41,7 @@ export function registerBackup(program: Command, host: Host): void {
     .action(async (url: string, flags: BackupFlags) => host.exit(await backup(host, nodeAt(host.io.cwd, url, flags.passwordFile), flags)));
 }
 
-/** As a name of a file: `20261221-170501`, of the time everywhere. */
+/** The current time in UTC for a file name, such as `20261221-170501`. */
 function stamp(): string {
   return new Date().toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
 }
@@ -104,7 +104,7 @@ export function registerRestore(program: Command, host: Host): void {
     );
 }
 
-/** Reads all of the file, and does nothing with it. @throws TlaError `usage` where it is no backup, or not as it was written */
+/** Verifies the whole file. @throws TlaError `usage` if it is not a backup, or is damaged */
 async function check(io: Io, file: string): Promise<Head> {
   const line = liveLine(io);
   try {

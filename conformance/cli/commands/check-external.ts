@@ -1,4 +1,4 @@
-/** What commands have to do with an engine that is a program of its own: how `check` asks it, and what is said when it fails or refuses a specification. */
+/** Converts the options of `lockstep check` into a task for TLC or Apalache. */
 
 import { basename, dirname, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/common/errors.ts';
@@ -16,15 +16,15 @@ import { ENGINE_TITLES } from '../print/check.ts';
 import type { Host } from '../shared/host.ts';
 import type { CheckFlags, Task } from './check-task.ts';
 
-/** What Apalache is asked for by name; with any of these it needs no configuration. */
+/** The options that Apalache takes directly. With any of them, it needs no configuration. */
 const BY_NAME = ['cinit', 'init', 'next', 'inv', 'features'] as const satisfies readonly (keyof ByName)[];
 
 /** Finds the model and opens the engine. @throws TlaError `usage`; EngineFailure */
-export async function outerTask(host: Host, spec: string, given: CheckFlags): Promise<Task> {
+export async function externalTask(host: Host, spec: string, given: CheckFlags): Promise<Task> {
   const symbolic = given.engine === 'apalache';
   const { invariant, inv = invariant } = given;
   const flags = inv === undefined ? given : { ...given, inv: [...new Set([...inv, ...(invariant ?? [])])] };
-  // Apalache is told some of it by name; the rest, and all of it for TLC, is in a file.
+  // Overrides go into a configuration file, except for those that Apalache takes as options.
   const { spec: specification, property, constant, config, library } = flags;
   const parts: Parts = {
     ...(symbolic ? {} : byNameOf(flags)),
@@ -57,7 +57,7 @@ export async function outerTask(host: Host, spec: string, given: CheckFlags): Pr
   }
 }
 
-/** The places in the answer, shown as the user would type them. */
+/** Rewrites the paths in an answer as the user would type them. */
 function withShownPlaces({ io }: Host, { error, reasons, ...answer }: Answer): Answer {
   const shown = reasons?.map((reason) => ({ ...reason, loc: shownPlace(io.cwd, reason.loc) }));
   return { ...answer, error: error && withShownPlace(io.cwd, error), ...(shown === undefined ? {} : { reasons: shown }) };
@@ -73,7 +73,7 @@ function byNameOf({ cinit, init, next, inv, features }: ByName): ByName {
   };
 }
 
-/** What this engine cannot do. @throws TlaError `usage` */
+/** Rejects options that the engine does not support. @throws TlaError `usage` */
 function refuseBeyond({ name, capabilities }: Engine, flags: CheckFlags): void {
   const title = ENGINE_TITLES[name];
   if (flags.length !== undefined && capabilities.check === 'exhaustive')

@@ -1,4 +1,4 @@
-/** A check as it was asked for: which engine, which question, and what is said of it. Here the embedded engine is asked; outer-engine.ts asks the others. */
+/** Converts the options of `lockstep check` into a task for the embedded engine. check-external.ts does the same for TLC and Apalache. */
 
 import { resolve } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
@@ -21,9 +21,9 @@ import type { Host } from '../shared/host.ts';
 /** The options of `lockstep check`. */
 export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly engine: EngineName;
-  /** With Apalache: steps of the longest behaviour. */
+  /** For Apalache, the maximum number of steps in a behaviour. */
   readonly length?: number;
-  /** With another engine: seconds. */
+  /** For TLC and Apalache, the time limit in seconds. */
   readonly timeLimit?: number;
   readonly maxStates?: number;
   readonly maxDepth?: number;
@@ -31,7 +31,7 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly memory?: number;
   readonly checkpoint?: string;
   readonly resume?: boolean;
-  /** False with `--no-deadlock`; otherwise the configuration decides. */
+  /** False with `--no-deadlock`. Otherwise the configuration decides. */
   readonly deadlock: boolean;
   readonly simulate?: number;
   readonly shard?: Shard;
@@ -40,9 +40,9 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly traceOut?: string;
   /** The specification may write files and start programs. */
   readonly allowIo?: boolean;
-  /** Definitions in TLA+ count where a Java class stands beside their module. */
+  /** Use a module's TLA+ definitions even if a Java class beside it would override them in TLC. */
   readonly skipJava?: boolean;
-  /** Which of TLC's polynomials makes the fingerprints that operators show. */
+  /** The index of TLC's fingerprint polynomial, for operators that return fingerprints. */
   readonly polynomial?: number;
   readonly coverage?: boolean;
   readonly requireCoverage?: boolean;
@@ -58,21 +58,20 @@ export interface Task {
   readonly engine: Engine;
   readonly question: Question;
   readonly subject: Subject;
-  /** What the specification and the configuration are read from. */
   readonly files: SpecFiles;
   /** The command that repeats the run, with the seed that was chosen. */
   readonly command: string;
-  /** What is to be said before the search begins. */
+  /** Warnings to print before the search begins. */
   readonly warnings?: readonly string[];
-  /** How many states there are, where that is recorded. */
+  /** The recorded number of states, if known. */
   readonly states?: number | undefined;
-  /** Takes away what was made for the engine. */
+  /** Removes the temporary files of the task. */
   close(): void;
 }
 
 type Refusal = readonly [given: boolean, message: string];
 
-/** Refuses options that do not go together, or not with this engine. @throws TlaError `usage` */
+/** Rejects options that conflict with each other or with the engine. @throws TlaError `usage` */
 export function refuseOptions(flags: CheckFlags): void {
   const { engine, simulate, checkpoint, memory } = flags;
   const bounds = flags.maxStates !== undefined || flags.maxDepth !== undefined;
@@ -155,13 +154,13 @@ export async function embeddedTask(host: Host, spec: string, flags: CheckFlags):
   };
 }
 
-/** The command line that repeats the run. @param matters whether the seed does */
+/** The command line that repeats the run. @param matters whether the result depends on the seed */
 export function commandLine({ argv }: Host, seed: number, matters: boolean): string {
   const chosen = matters && !argv.some((word) => /^--seed(=|$)/.test(word));
   return shellLine(chosen ? [...argv, '--seed', String(seed)] : argv);
 }
 
-/** Options that this model does not go together with. */
+/** Warnings about options that have no effect on this model. */
 function withoutEffect(model: Model, { workers, memory, checkpoint, simulate }: CheckFlags): readonly string[] {
   if (simulate !== undefined) {
     const why = workers > 1 ? whyInOrder(model) : undefined;
@@ -172,7 +171,7 @@ function withoutEffect(model: Model, { workers, memory, checkpoint, simulate }: 
   return [`--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${why}`];
 }
 
-/** Says why the check takes longer than the configuration lets expect. */
+/** Warns that liveness needs a second search, without SYMMETRY or VIEW. */
 function allStatesNeeded(model: Model): readonly string[] {
   if (!joinsStates(model)) return [];
   const names = [model.symmetry && `SYMMETRY ${model.symmetry.name}`, model.view && `VIEW ${model.view.name}`].filter(

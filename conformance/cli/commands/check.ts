@@ -1,4 +1,4 @@
-/** `lockstep check`: the specification satisfies what its configuration names. */
+/** `lockstep check` model-checks a specification against the properties in its configuration. */
 
 import { basename } from 'node:path';
 import { type Command, Option } from 'commander';
@@ -12,7 +12,7 @@ import { stackOverflow } from '../../engines/threads.ts';
 import { writeItfTrace } from '../../itf/index.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { joined, type Report } from '../../report/finding.ts';
-import { foundIn, type Kept } from '../../shards/index.ts';
+import { foundIn, type SavedShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import { counted } from '../../text/format.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
@@ -86,7 +86,7 @@ export function registerCheck(program: Command, host: Host): void {
   refuseTlcOptions(host, command.options);
 }
 
-/** One way for all engines: the task is made, the engine asked, and its answer told. */
+/** All engines take the same path: build the task, run the engine, and print its answer. */
 async function check(host: Host, spec: string, given: CheckFlags): Promise<number> {
   const { io } = host;
   refuseOptions(given);
@@ -98,13 +98,13 @@ async function check(host: Host, spec: string, given: CheckFlags): Promise<numbe
       if (flags.simulate === undefined) checkOutput(io.cwd, flags.traceOut);
       else checkFolder(io.cwd, flags.traceOut);
     }
-    // Nothing of the other engines is loaded unless one of them is asked for.
-    task = own ? await embeddedTask(host, spec, flags) : await (await import('./check-external.ts')).outerTask(host, spec, flags);
+    // The code for TLC and Apalache is only loaded when it is needed.
+    task = own ? await embeddedTask(host, spec, flags) : await (await import('./check-external.ts')).externalTask(host, spec, flags);
     for (const warning of task.warnings ?? []) io.err(`Warning: ${warning}\n`);
     const answer = await ask(host, task, flags);
-    // What our own engine cannot read, or evaluate to an end, is an error of the command.
+    // If the embedded engine fails before the search starts, that is an error of the command.
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
-    return tell(host, task, answer, flags, await explorerOf(task, answer, flags));
+    return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags));
   } catch (error) {
     if (error instanceof TlaError && stackOverflow(error.cause)) io.overflowed?.();
     if (error instanceof EngineFailure && own) throw error.cause;
@@ -128,22 +128,22 @@ async function ask(host: Host, task: Task, flags: CheckFlags): Promise<Answer> {
   const { engine, question } = task;
   const line = progressLine(io, flags.quiet !== true, task.states);
   let spoken = 0;
-  // The embedded engine does not let go of its thread: what is said when it is ended by force has to be known before.
-  const speak = (progress: Progress | undefined): void => {
+  // The embedded engine blocks its thread, so the output for a forced stop has to be prepared in advance.
+  const setLastWords = (progress: Progress | undefined): void => {
     if (engine.name !== 'embedded') return;
     const stdout = textOf(host, task, stoppedAnswer(engine.version, 'interrupted', progress), flags, []);
-    // It takes a while to save a large search; who does not want to wait stops a second time.
+    // Saving a large search takes a while. A second Ctrl-C skips it.
     const patience = flags.checkpoint === undefined ? {} : { patience: 10 * 60_000 };
     io.lastWords({ stdout, stderr: '', exitCode: EXIT.incomplete, ...patience });
   };
-  speak(undefined);
+  setLastWords(undefined);
   const search = (): Promise<Answer> =>
     engine.check({
       ...question,
       onProgress(progress) {
         if (progress.seconds - spoken > 1) {
           spoken = progress.seconds;
-          speak(progress);
+          setLastWords(progress);
         }
         line.update(progress);
       },
@@ -158,7 +158,7 @@ async function ask(host: Host, task: Task, flags: CheckFlags): Promise<Answer> {
     });
   try {
     const answer = await search();
-    // Nothing is saved of a search that draws by chance.
+    // A search with random choices writes no checkpoint, so the folder may not exist.
     const saved = answer.message === 'interrupted' && flags.checkpoint !== undefined && isFolder(io.cwd, flags.checkpoint);
     return saved ? { ...answer, message: `interrupted; --resume continues the search saved in ${flags.checkpoint}` } : answer;
   } finally {
@@ -166,7 +166,7 @@ async function ask(host: Host, task: Task, flags: CheckFlags): Promise<Answer> {
   }
 }
 
-/** What a machine found in its share of the random behaviours. */
+/** The result of one shard of the random behaviours. */
 interface Found {
   readonly exit: number;
   readonly text: string;
@@ -174,8 +174,8 @@ interface Found {
   readonly report: Report;
 }
 
-/** The shares of several machines: the first violation, or what each of them has shown. */
-export function mergeBehaviours(host: Host, shares: readonly [Kept, ...Kept[]], { json }: { readonly json?: boolean }): number {
+/** Merges shards. It prints the first violation, or else the result of each shard. */
+export function mergeBehaviours(host: Host, shares: readonly [SavedShare, ...SavedShare[]], { json }: { readonly json?: boolean }): number {
   const found = foundIn<Found>(shares);
   const bad = found.find(({ exit }) => exit !== EXIT.ok && exit !== EXIT.incomplete) ?? found.find(({ exit }) => exit !== EXIT.ok);
   const shown = bad === undefined ? found : [bad];
@@ -186,7 +186,7 @@ export function mergeBehaviours(host: Host, shares: readonly [Kept, ...Kept[]], 
   return bad?.exit ?? EXIT.ok;
 }
 
-/** What opens the end of a counterexample in the explorer. */
+/** A link that opens the last state of a counterexample in the explorer. */
 async function explorerOf({ files }: Task, { trace }: Answer, flags: CheckFlags): Promise<string | undefined> {
   if (trace === undefined) return undefined;
   const { linkText, linkToTrace } = await import('../../explorer/open/links-node.ts');
@@ -194,8 +194,8 @@ async function explorerOf({ files }: Task, { trace }: Answer, flags: CheckFlags)
   return link && linkText(link);
 }
 
-/** Says what was found, in all forms that were asked for. @returns the exit code */
-function tell(host: Host, task: Task, found: Answer, flags: CheckFlags, explorer: string | undefined): number {
+/** Prints the answer in all requested forms. @returns the exit code */
+function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, explorer: string | undefined): number {
   const { io } = host;
   const { engine, subject, command } = task;
   const coverageRequired = demandOf(flags);
@@ -246,17 +246,17 @@ function textOf(
   });
 }
 
-/** Without what was counted for the report alone. */
+/** Drops coverage that was only counted for `--report`. */
 function withoutCoverage(answer: Answer): Answer {
   if (answer.search?.coverage === undefined) return answer;
   const { coverage: _, ...search } = answer.search;
   return { ...answer, search };
 }
 
-/** Writes the trace where there is one; random behaviours the engine has written itself. @returns what to tell the user about it */
+/** Writes a counterexample to `--trace-out`. The engine writes random behaviours itself. @returns notes for the user */
 function writeTrace(cwd: string, { trace, kept, search }: Answer, { traceOut, simulate }: CheckFlags): readonly string[] {
   if (traceOut === undefined) return [];
-  // Our own engine keeps none when it is interrupted.
+  // An interrupted embedded engine saves no behaviours, and leaves `kept` undefined.
   if (simulate !== undefined && (kept !== undefined || search === undefined)) {
     if (kept === 0) return [`Nothing was written to ${traceOut}: there is no behaviour${search === undefined ? ' of so many steps' : ''}`];
     const what = kept === undefined ? 'The behaviours were' : counted(kept, 'behaviour');

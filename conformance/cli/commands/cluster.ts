@@ -1,7 +1,4 @@
-/**
- * `lockstep cluster`: several nodes on this machine, as processes, from their start to their end. A terminal shows a table that is drawn anew, and hears
- * keys; elsewhere there is a line for each change.
- */
+/** `lockstep cluster` runs several nodes on this machine. On a terminal it redraws a table and reads keys, and elsewhere it prints a line for each change. */
 
 import { execFileSync } from 'node:child_process';
 import { openSync, readFileSync } from 'node:fs';
@@ -62,9 +59,9 @@ async function run(host: Host, flags: Flags): Promise<number> {
   }
 }
 
-/** Milliseconds between two looks at the nodes. */
-const EVERY = 500;
-/** In what a node says that has no folder any more (src/node/server/start.ts). */
+/** The interval between two polls of the nodes, in milliseconds. */
+const POLL_MS = 500;
+/** Part of the message of a node that has lost its folder (src/node/server/start.ts). */
 const LOST = 'has lost what it knew';
 const CTRL_C = '\u0003';
 
@@ -81,14 +78,14 @@ export class Session {
   private isServing = false;
   private isLeaving = false;
   private isReplacing = false;
-  /** The key that was pressed before: k, p, r or x, which a number follows. */
+  /** The pending command key (k, p, r or x), which waits for the number of a node. */
   private verb = '';
 
   constructor(io: Io, { nodes, members, folder }: Cluster, json: boolean) {
     [this.io, this.nodes, this.members, this.folder, this.json] = [io, nodes, members, folder, json];
   }
 
-  /** Watches the nodes until the user has enough, or none is left. @returns the exit code */
+  /** Watches the nodes until the user quits, or until all of them have failed to start. @returns the exit code */
   async run(): Promise<number> {
     const { io } = this;
     io.lastWords({ stdout: '', stderr: 'the nodes were killed\n', exitCode: EXIT.internal, patience: 15_000 });
@@ -96,12 +93,12 @@ export class Session {
     const { protocol } = this.folder.shape;
     io.err(`${counted(this.members.places.length, 'node')} with ${protocol}; data and messages of the nodes are in ${this.folder.path}\n`);
     for (;;) {
-      const rows = await look(this.members.places, (name) => this.nodes.life(name), this.rows, EVERY);
+      const rows = await look(this.members.places, (name) => this.nodes.life(name), this.rows, POLL_MS);
       this.show(rows);
       this.rows = rows;
       this.members.settle(rows);
       if (!this.isServing && isReady(rows)) this.serve();
-      const end = performance.now() + EVERY;
+      const end = performance.now() + POLL_MS;
       while (performance.now() < end) {
         if (this.isLeaving || io.interrupted()) return EXIT.ok;
         await sleep(50);
@@ -110,7 +107,7 @@ export class Session {
     }
   }
 
-  /** Ends the nodes; says what became of the data. */
+  /** Stops the nodes, and prints whether their data was kept. */
   async end(): Promise<void> {
     this.keys?.close();
     await this.nodes.stop();
@@ -172,7 +169,7 @@ export class Session {
     }
   }
 
-  /** One at a time: while a node is away, the others are needed. */
+  /** Only one node is replaced at a time, because the others are needed for a majority. */
   private async replace(name: string): Promise<void> {
     if (this.isReplacing) return;
     this.isReplacing = true;
@@ -182,13 +179,13 @@ export class Session {
     this.isReplacing = false;
   }
 
-  /** All nodes have ended before they served: they have said why. */
+  /** Prints the error of each node, after all of them have failed to start. */
   private failed(): number {
     for (const { name } of this.members.places) this.io.err(`${name}: ${this.lastWords(name)}\n`);
     return EXIT.internal;
   }
 
-  /** With what a node ended: what follows the last line with a time, or else the last lines. */
+  /** The error with which a node exited: the text after its last timestamped line, or else the end of its log. */
   private lastWords(name: string): string {
     const said = readFileSync(join(this.folder.path, `${name}.log`), 'utf8').trimEnd();
     const lines = said.split('\n');
@@ -204,7 +201,7 @@ function milliseconds(seconds: number | undefined): string {
   return seconds === Number.POSITIVE_INFINITY ? '> 10 s' : `< ${seconds * 1000} ms`;
 }
 
-/** What a node is: its role, or why it has none. */
+/** The role of a node, or the reason why it has none. */
 function roleOf({ life, said }: Row): string {
   if (life.is === 'down') return `down: ${life.why}`;
   if (life.isPaused) return 'paused';
@@ -237,7 +234,7 @@ function table(rows: readonly Row[], columns: number, hasColors: boolean): reado
   });
 }
 
-/** What has happened since the last look. */
+/** A line for each event since the last poll. */
 function changes(before: readonly Row[], rows: readonly Row[]): readonly string[] {
   const lines: string[] = [];
   for (const [n, { name, life, said }] of rows.entries()) {
@@ -257,9 +254,9 @@ interface Keys {
   close(): void;
 }
 
-/** Is this process in the foreground of its terminal? One in the background that changes the terminal is stopped by the system. */
+/** Whether this process is in the foreground. The system stops a background process that changes the terminal's settings. */
 function isInForeground(): boolean {
-  // After the name of the program, which may contain anything: state, parent, group, session, terminal, and the group in its foreground.
+  // The program's name may contain anything, so the fields start after it: state, parent, group, session, terminal, foreground group.
   const fields = (text: string): readonly string[] =>
     text
       .slice(text.lastIndexOf(')') + 1)
@@ -273,10 +270,7 @@ function isInForeground(): boolean {
   return group === foreground;
 }
 
-/**
- * Hears keys, also in a thread that has no standard input. Ctrl-C is then a key like any other.
- * @returns `undefined` where there is no terminal to read from
- */
+/** Reads keys from /dev/tty, because a worker thread has no stdin. Ctrl-C then arrives as an ordinary key. @returns undefined if there is no terminal */
 function openKeys(hear: (key: string) => void): Keys | undefined {
   if (process.platform === 'win32') return undefined;
   try {

@@ -1,4 +1,4 @@
-/** `lockstep codegen`: the TypeScript types of a specification, from a model of it or from Apalache's type checker. */
+/** `lockstep codegen` writes TypeScript types for a specification, from a model or from Apalache's type checker. */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -26,7 +26,7 @@ interface CodegenFlags extends SpecOptions {
   readonly features?: readonly string[];
 }
 
-/** Enough for any model that is meant to show the shapes only. */
+/** The default limit on states. A model that only has to show the shapes of values needs far fewer. */
 const DEFAULT_LIMIT = 1_000_000;
 
 export function registerCodegen(program: Command, host: Host): void {
@@ -78,7 +78,7 @@ async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<n
   return EXIT.ok;
 }
 
-/** What goes with one of the engines only. @throws TlaError `usage` */
+/** Rejects the options of the other engine. @throws TlaError `usage` */
 function refuseOptions({ engine, config, maxStates, next, features }: CodegenFlags): void {
   const options: readonly (readonly [option: string, given: boolean, engine: CodegenFlags['engine']])[] = [
     ['--config', config !== undefined, 'embedded'],
@@ -89,7 +89,6 @@ function refuseOptions({ engine, config, maxStates, next, features }: CodegenFla
   for (const [option, given, only] of options) if (given && engine !== only) throw usageError(`${option} goes with --engine ${only} only`);
 }
 
-/** The text of the file. */
 async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: string): Promise<string> {
   const { io } = host;
   const { engine, library = [], next = 'Next', features = [], maxStates = DEFAULT_LIMIT } = flags;
@@ -109,7 +108,7 @@ async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: s
   }
 }
 
-/** The command that writes the file, always spelled the same, as it stands in the header of the file. */
+/** The command in a canonical form, for the header of the generated file. */
 function commandFor(spec: string, flags: CodegenFlags): string {
   const { engine, config, library, out, maxStates = DEFAULT_LIMIT, next, features } = flags;
   return shellLine([

@@ -1,11 +1,10 @@
 /**
- * `lockstep completion`: what a shell needs to complete commands, options and names. The program itself answers at every Tab, by the definitions that it
- * parses its command line with.
+ * `lockstep completion` prints scripts for shell completion. At every Tab, the script calls this program, which answers from its own
+ * definitions of the commands.
  */
 import { Argument, Command, Option } from 'commander';
 import { EXIT, type Host } from '../shared/host.ts';
 
-/** @param define adds the commands that a command line is about */
 export function registerCompletion(program: Command, host: Host, define: Definitions): void {
   program
     .command('completion')
@@ -31,10 +30,10 @@ export function registerCompletion(program: Command, host: Host, define: Definit
     });
 }
 
-/** Adds the commands that the command line of the host is about. */
+/** Adds the command that the host's command line names. */
 export type Definitions = (program: Command, host: Host) => Promise<void>;
 
-/** @param words those after the program's name; the last one is completed, and may be empty @returns lines for the scripts */
+/** The completions, as lines for the scripts. @param words the words after the program's name. The last one is being completed, and may be empty. */
 export async function candidates(host: Host, define: Definitions, words: readonly string[]): Promise<readonly string[]> {
   const [first = '', ...others] = words;
   const program = new Command('lockstep');
@@ -44,7 +43,7 @@ export async function candidates(host: Host, define: Definitions, words: readonl
   return command === undefined ? [] : within(command, first, others);
 }
 
-/** `value<tab>what it is`; of a longer text the first line. */
+/** Formats `value<tab>description`, with only the first line of the description. */
 function line(value: string, text: string): string {
   return `${value}\t${text.replace(/\n[\s\S]*/, '')}`;
 }
@@ -56,7 +55,7 @@ async function within(command: Command, path: string, words: readonly string[]):
   const operands: string[] = [];
   let open: Option | undefined;
   for (const word of words.slice(0, -1)) {
-    // Bash has `--option=value` as three words.
+    // Bash splits `--option=value` into three words.
     if (word === '=') continue;
     const takes = command.options.find((option) => option.long === word && (option.required || option.optional));
     if (takes === undefined && open === undefined && !word.startsWith('-')) operands.push(word);
@@ -82,10 +81,10 @@ async function valuesOf(taker: Argument | Option, path: string, operands: readon
   return [...(names ?? []).map((name) => line(name, '')), ...(files === undefined ? [] : [files])];
 }
 
-/** What stands before the word that is completed, without options and without the command itself. */
+/** The arguments before the word that is being completed, without the command and its options. */
 type Operands = readonly string[];
 
-/** By the command and its argument or option. Each list is the program's own, and is loaded when it is asked for. */
+/** The names to offer, by command and argument or option. Each list is loaded on demand. */
 export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readonly string[]>>> = {
   'conform protocol': async () => ['all', ...(await protocols())],
   'conform --model': ([protocol]) => models(protocol),
@@ -118,7 +117,7 @@ async function catalogues(protocol?: string): Promise<typeof import('../../bindi
   return protocol === undefined || protocol === 'all' ? found : found.filter((c) => c.protocol.startsWith(protocol));
 }
 
-/** Files that an argument or an option takes, as the scripts understand it: `:file tla`, `:file`, `:dir`; undefined where it takes none. */
+/** Tells the scripts to complete paths, with `:file tla`, `:file` or `:dir`. Undefined if the argument or option is not a path. */
 export function filesFor(taker: Argument | Option): string | undefined {
   const placeholder = 'flags' in taker ? (/[<[](.*)[>\]]/.exec(taker.flags)?.[1] ?? '') : taker.name();
   const name = 'flags' in taker ? taker.long : placeholder;
@@ -128,7 +127,7 @@ export function filesFor(taker: Argument | Option): string | undefined {
   return /^(file|logs|protocol)\b/.test(placeholder) ? ':file' : undefined;
 }
 
-/** The text as it stands here; `%{` is written for `${`, which would be a place for a value. */
+/** A template tag for shell scripts. It keeps backslashes, and turns `%{` into `${`, which JavaScript would interpolate. */
 function script({ raw }: TemplateStringsArray): string {
   return raw.join('').replaceAll('%{', '${');
 }
@@ -198,5 +197,5 @@ complete -c lockstep -f -a '(__lockstep_complete)'
 export type Shell = 'bash' | 'zsh' | 'fish';
 export const SCRIPTS: Readonly<Record<Shell, string>> = { bash: BASH, zsh: ZSH, fish: FISH };
 
-/** Stands between the words that a script sends. */
+/** Separates the words that a script sends. */
 export const BETWEEN = '\u001f';

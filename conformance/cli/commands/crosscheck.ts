@@ -1,4 +1,4 @@
-/** `lockstep crosscheck`: every engine that is there says the same of every model. */
+/** `lockstep crosscheck` checks that all installed engines give the same answer for each model. */
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 import type { Difference, Field, Outcome } from '../../crosscheck/compare.ts';
@@ -76,7 +76,7 @@ export async function run(host: Host, names: readonly string[], flags: Crosschec
     throw usageError("Name the specification to check: lockstep crosscheck SPEC.tla. To check Lockstep's own: lockstep crosscheck all");
   const named = modelsNamed(io.cwd, names, flags);
   const { engines, absent } = await openEngines(flags.engines);
-  // What Apalache alone can be asked is left out without it; that it is not there is said.
+  // Runs that need Apalache are skipped without it. Its absence is reported below.
   const symbolic = engines.some(({ name }) => name === 'apalache');
   const subjects = named.filter(({ run }) => symbolic || run === undefined);
   if (flags.json !== true) for (const { name, why } of absent) io.err(`${name} is not available: ${why}\n`);
@@ -96,8 +96,8 @@ export async function run(host: Host, names: readonly string[], flags: Crosschec
     repeat: (subject, engine) => repeatCommand(io.cwd, subject, engine, flags),
   });
   const text = (s: Summary): string => (flags.json === true ? `${JSON.stringify(crosscheckDocument(s))}\n` : crosscheckText(s, io.colors));
-  const speak = (): void => io.lastWords({ stdout: text(summary(soFar, 'incomplete')), stderr: '', exitCode: EXIT.incomplete });
-  speak();
+  const setLastWords = (): void => io.lastWords({ stdout: text(summary(soFar, 'incomplete')), stderr: '', exitCode: EXIT.incomplete });
+  setLastWords();
   let [head, rest] = ['', ''];
   const line = statusLine(io, (left) => [head, ...left(partDone(subjects, soFar.length)), rest]);
   const reports = await crosscheck(subjects, engines, {
@@ -118,7 +118,7 @@ export async function run(host: Host, names: readonly string[], flags: Crosschec
       soFar.push(report);
       line.clear();
       if (!io.live) io.err(`${report.subject.name}: ${report.verdict}\n`);
-      speak();
+      setLastWords();
     },
   }).finally(() => line.end());
   const lacking = flags.engines !== undefined && absent.length > 0;
@@ -135,7 +135,7 @@ function exitCode(verdict: CrosscheckVerdict, reports: readonly Report[], absent
   return verdict === 'agree' ? EXIT.ok : EXIT.incomplete;
 }
 
-/** The command that has one engine say again what it said of one model. */
+/** The command that repeats one engine's check of one model. */
 function repeatCommand(cwd: string, subject: Subject, engine: EngineName, flags: CrosscheckFlags): string {
   const { library, workers, bound } = flags;
   const options = [
@@ -146,7 +146,7 @@ function repeatCommand(cwd: string, subject: Subject, engine: EngineName, flags:
   return shellLine(repeatArguments(cwd, subject, engine, options));
 }
 
-/** The part of the recorded states that was looked at; 0 where some models have no record. */
+/** The fraction of the recorded states that is explored, or 0 if some model has no record. */
 function partDone(subjects: readonly Subject[], done: number): number {
   const states = subjects.map(({ expected }) => expected?.distinct ?? Number.NaN);
   const sum = (some: readonly number[]): number => some.reduce((total, n) => total + n, 0);
@@ -158,7 +158,7 @@ export interface Summary {
   readonly reports: readonly Report[];
   readonly engines: readonly Engine[];
   readonly absent: readonly Absent[];
-  /** Models that were to be run. */
+  /** The number of selected models. */
   readonly planned: number;
   readonly workers: number;
   readonly bound: number;
@@ -167,7 +167,6 @@ export interface Summary {
   readonly repeat: (subject: Subject, engine: EngineName) => string;
 }
 
-/** The one JSON document. */
 export function crosscheckDocument(summary: Summary): unknown {
   const { verdict, reports, engines, absent, planned, workers, bound, seconds, command, repeat } = summary;
   return {
@@ -214,7 +213,7 @@ function outcomeDocument(outcome: Outcome): unknown {
   };
 }
 
-/** A table, what needs a word more, and one line that says what was compared. */
+/** The text report: a table, remarks on failures and differences, and the claim. */
 export function crosscheckText(summary: Summary, color: boolean): string {
   const colors = colorsFor(color);
   const { reports, engines, command } = summary;
@@ -244,7 +243,7 @@ const FIELD_WORDS: Readonly<Record<Field, string>> = {
   graph: 'the graph of states and steps',
 };
 
-/** Verdict, distinct states, depth, time. */
+/** The cells for one engine: verdict, distinct states, depth and time. */
 function cells(outcome: Outcome | undefined): readonly string[] {
   if (outcome === undefined) return ['', '', '', ''];
   if (outcome.kind !== 'answer') return [outcome.kind, '', '', ''];
@@ -267,7 +266,7 @@ function remarks({ subject, outcomes, differences, graph }: Report, { repeat }: 
   ];
 }
 
-/** What the engines say of their own answers. */
+/** A line for each engine that did not run, failed or did not finish. */
 function answersOf(subject: Subject, outcomes: Report['outcomes']): readonly string[] {
   return ENGINE_NAMES.flatMap((name) => {
     const outcome = outcomes[name];

@@ -1,4 +1,4 @@
-/** `lockstep engines`: installs TLC and Apalache in pinned versions, and says what is there. */
+/** `lockstep engines` installs pinned versions of TLC and Apalache, and checks the installed ones. */
 
 import { resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
@@ -18,7 +18,7 @@ interface InstallFlags {
   readonly json?: boolean;
 }
 
-/** What became of one tool. */
+/** The result of installing one tool. */
 interface Outcome {
   readonly name: ToolName;
   readonly version: string;
@@ -110,7 +110,7 @@ async function doctor(host: Host, json: boolean): Promise<number> {
 
 const TITLES: Readonly<Record<Finding['name'], string>> = { embedded: 'embedded engine', java: 'Java', tlc: 'TLC', apalache: 'Apalache' };
 
-/** A paragraph for each part, and a line on the whole. */
+/** A paragraph for each tool, and a summary line. */
 export function doctorText(findings: readonly Finding[], color: boolean): string {
   const colors = colorsFor(color);
   const paint = { works: colors.green, missing: colors.yellow, broken: colors.red };
@@ -146,7 +146,7 @@ function claim(findings: readonly Finding[]): string {
   return `${broken === '' ? `Works: ${titled('works')}.` : `Broken: ${broken}.`}${rest}`;
 }
 
-/** How far a download has come. */
+/** The progress of a download. */
 export function downloadText(title: string, received: number, total: number | undefined): string {
   return `${title}: ${bytes(received)}${total === undefined ? '' : ` of ${bytes(total)}`}`;
 }

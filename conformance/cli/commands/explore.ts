@@ -1,4 +1,4 @@
-/** `lockstep explore`: a page to step through a protocol or a specification, served on this machine or written to a folder. */
+/** `lockstep explore` serves a page for stepping through a protocol or a specification, or writes that page to a folder. */
 
 import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -25,7 +25,7 @@ interface Flags extends SpecOptions, Parts {
   readonly out?: string;
 }
 
-/** Always the same, so that a link still leads somewhere tomorrow. */
+/** The default port is fixed, so that saved links keep working. */
 const PORT = 4747;
 
 export function registerExplore(program: Command, host: Host): void {
@@ -53,7 +53,7 @@ export function registerExplore(program: Command, host: Host): void {
     .action(async (subjects: readonly string[], flags: Flags) => host.exit(await run(host, subjects, flags)));
 }
 
-/** `0.3.1:9f0c...`, or the way alone, as the part of the address that says it. */
+/** Converts `0.3.1:9f0c...`, or the path alone, into the query in the page's URL. */
 function stateOption(text: string): string {
   const [, path, state] = /^(\d+(?:\.\d+)*)(?::([0-9a-f]{16}))?$/.exec(text) ?? [];
   if (path === undefined) throw usageError(`--at needs a state as a report names it, such as 0.3.1, not ${JSON.stringify(text)}`);
@@ -61,13 +61,13 @@ function stateOption(text: string): string {
 }
 
 interface Wanted {
-  /** The part of the address after the page. */
+  /** The fragment of the URL. */
   readonly link: string;
   readonly made: Made;
 }
 
-/** What is served beside the page. What is missing is said here, and not in the browser. */
-function beside(make: () => string, at = ''): Wanted {
+/** Serves a generated subject file. It is generated once now, so that errors appear in the terminal and not in the browser. */
+function withSubjectFile(make: () => string, at = ''): Wanted {
   make();
   return { link: `#file/${SUBJECT_FILE}${at}`, made: new Map([[`/${SUBJECT_FILE}`, make]]) };
 }
@@ -90,15 +90,15 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   if (isProtocol || subject === undefined || subject.endsWith(LOG)) refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
   if (subject === undefined) return { link: '', made: none };
   if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0)))
-    return beside(() => logsDocument(cwd, subjects));
+    return withSubjectFile(() => logsDocument(cwd, subjects));
   if (others.length > 0) throw usageError('One protocol or specification can be opened at a time; only trace logs (*.ndjson) go together');
   const link = protocolLink(subject, model, mutant);
-  // A state is one of a model: without one, the page would choose it.
+  // A path only makes sense in a given model.
   if (link !== undefined && at !== '' && model === undefined) throw usageError('--at needs --model: it is a state of that');
   if (link !== undefined) return { link: `${link}${at}`, made: none };
   if (!/\.tla$/.test(subject) && !existsSync(resolve(cwd, `${subject}.tla`)))
     throw usageError(`There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`);
-  return beside(() => JSON.stringify(subjectOf(findModel(cwd, host.argv, subject, flags))), at);
+  return withSubjectFile(() => JSON.stringify(subjectOf(findModel(cwd, host.argv, subject, flags))), at);
 }
 
 export async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {

@@ -1,4 +1,4 @@
-/** `lockstep init`: a small project that passes, to begin from; or one for a specification that is there, whose code is still to be written. */
+/** `lockstep init` writes a small example project, or a skeleton for the user's own specification. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { projectFrom } from '../../init/from-spec.ts';

@@ -1,8 +1,8 @@
-/** `lockstep merge`: what several machines found, each in its share of a run, is told as one run. */
+/** `lockstep merge` reports the shards from several machines as one run. */
 import type { Command } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 import { joined, type Report } from '../../report/finding.ts';
-import { type Kept, readShares, SHARDS } from '../../shards/index.ts';
+import { readShares, type SavedShare, SHARDS } from '../../shards/index.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
@@ -10,11 +10,11 @@ interface Flags {
   readonly json?: boolean;
 }
 
-/** Tells one run. @returns its exit code */
-type Teller = (host: Host, shares: readonly [Kept, ...Kept[]], flags: Flags) => number;
+/** Prints one run. @returns its exit code */
+type Merger = (host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: Flags) => number;
 
 /** The commands that have `--shard`. */
-const TELLERS: Readonly<Record<string, () => Promise<Teller>>> = {
+const MERGERS: Readonly<Record<string, () => Promise<Merger>>> = {
   check: async () => (await import('./check.ts')).mergeBehaviours,
   conform: async () => (await import('./conform.ts')).mergeConform,
   mutate: async () => (await import('./mutate.ts')).mergeMutation,
@@ -39,7 +39,7 @@ async function merge(host: Host, folder: string, flags: Flags): Promise<number> 
   let exit: number = EXIT.ok;
   for (const shares of readShares(host.io.cwd, folder)) {
     const [{ argv }] = shares;
-    const teller = TELLERS[argv[0] ?? ''];
+    const teller = MERGERS[argv[0] ?? ''];
     if (teller === undefined) throw usageError(`${folder} has a share of lockstep ${argv[0]}, which does not support shares`);
     const code = (await teller())({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
     if (exit === EXIT.ok) exit = code;

@@ -1,4 +1,4 @@
-/** `lockstep mutate`: bugs that are put into the code are caught by the lockstep check, and guards deleted from a specification by its own properties. */
+/** `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a specification's properties catch deleted guards. */
 
 import type { Command } from 'commander';
 import { catalogues, known } from '../../bindings/mutants.ts';
@@ -10,7 +10,7 @@ import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import { type MutantReport, type MutationVerdict, overall } from '../../mutation/verdict.ts';
 import { bindingFileIn, isInLockstep } from '../../project/folder.ts';
-import { foundIn, inOrder, type Kept } from '../../shards/index.ts';
+import { foundIn, inOrder, type SavedShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import { counted } from '../../text/format.ts';
 import { readingWidth } from '../print/layout.ts';
@@ -19,7 +19,7 @@ import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
-import { keepShare, shardOption, tellIdle } from '../shared/shards.ts';
+import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
 interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'> {
   readonly generated?: boolean;
@@ -27,8 +27,8 @@ interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'>
   readonly json?: boolean;
 }
 
-/** Milliseconds between two looks at whether the user wants to stop. */
-const LOOK = 100;
+/** The interval, in milliseconds, at which the command checks for an interruption. */
+const POLL_MS = 100;
 
 export function registerMutate(program: Command, host: Host): void {
   program
@@ -56,7 +56,7 @@ export function registerMutate(program: Command, host: Host): void {
     .action(async (protocol: string | undefined, flags: MutateFlags) => host.exit(await mutate(host, protocol, flags)));
 }
 
-/** "X1,X2" as a list. */
+/** Parses a list such as "X1,X2". */
 function ids(text: string): readonly string[] {
   const found = text.split(/[\s,]+/).filter((id) => id !== '');
   if (found.length === 0) throw usageError('--only needs the ids of mutants, such as X1,X2');
@@ -78,7 +78,7 @@ interface Found extends MutationResult {
 
 type Style = Pick<MutateFlags, 'json'>;
 
-/** Which kind is asked for. @throws TlaError `usage` */
+/** The kind of mutants that the options select. @throws TlaError `usage` */
 function kindOf({ generated, specification, since }: MutateFlags): Found['kind'] {
   if (specification === true && generated === true) throw usageError('--generated and --specification exclude each other');
   if (specification === true) return 'specification';
@@ -86,7 +86,7 @@ function kindOf({ generated, specification, since }: MutateFlags): Found['kind']
   return generated === true ? 'generated' : 'known';
 }
 
-/** In another project, a verdict on Lockstep's own code would be taken for one on the project's. @throws TlaError `usage` */
+/** In a user's project, a verdict on Lockstep's own code could be mistaken for the project's. @throws TlaError `usage` */
 function refuseDefault(cwd: string): never {
   const file = bindingFileIn(cwd);
   const own = file === undefined ? '' : `, not in the code of ${file}; lockstep review tries small bugs in the lines that you have changed`;
@@ -101,12 +101,12 @@ async function mutate(host: Host, protocol: string | undefined, flags: MutateFla
   if (protocol === undefined && flags.only === undefined && !isInLockstep(host.io.cwd)) refuseDefault(host.io.cwd);
   const found = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
   if (flags.shard !== undefined) keepShare(host, flags.shard, found);
-  if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return tellIdle(host, flags.shard);
-  return CODES[tell(host, found, flags)];
+  if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return reportEmptyShare(host, flags.shard);
+  return CODES[printResult(host, found, flags)];
 }
 
-/** The shares of several machines as one run. */
-export function mergeMutation(host: Host, shares: readonly [Kept, ...Kept[]], flags: Style): number {
+/** Prints the shards as one run. */
+export function mergeMutation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: Style): number {
   const found = foundIn<Found>(shares);
   const whole: Found = {
     kind: found[0]?.kind ?? 'known',
@@ -116,7 +116,7 @@ export function mergeMutation(host: Host, shares: readonly [Kept, ...Kept[]], fl
     places: found.flatMap(({ places }) => places),
     seconds: Math.max(...found.map(({ seconds }) => seconds)),
   };
-  return CODES[tell(host, whole, flags)];
+  return CODES[printResult(host, whole, flags)];
 }
 
 function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { json }: Style): string {
@@ -129,8 +129,7 @@ function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { js
   return mutationText(verdict, reports, options);
 }
 
-/** Says what was found. */
-function tell(host: Host, found: Found, style: Style): MutationVerdict {
+function printResult(host: Host, found: Found, style: Style): MutationVerdict {
   const programs = found.reports.filter((r) => r.unloadable !== true);
   const verdict = overall(programs);
   const places = new Map(found.places);
@@ -144,7 +143,7 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
   const { io } = host;
   const seconds = stopwatch();
   const abort = new AbortController();
-  const poll = setInterval(() => io.interrupted() && abort.abort(), LOOK);
+  const poll = setInterval(() => io.interrupted() && abort.abort(), POLL_MS);
   const reports: MutantReport[] = [];
   let guards: readonly DeletedGuard[] = [];
   let [total, activity] = [0, kind === 'specification' ? '' : 'they are compiled'];

@@ -1,4 +1,4 @@
-/** `lockstep node`: one server of a cluster, as a process. */
+/** `lockstep node` runs one server of a cluster. */
 
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -44,7 +44,7 @@ interface Flags {
   readonly config?: string;
 }
 
-/** What a server that was told to stop may take until it has handed over and written. */
+/** The time that a stopping server gets to hand over leadership and finish its writes. */
 const PATIENCE_MS = 10_000;
 
 const EXAMPLE = `
@@ -60,7 +60,7 @@ return under its name, because it has forgotten its promises. Set the options ma
 
 Exit codes: 0 stopped on request; 1 could not start; 70 could not go on (a full or broken disk).`;
 
-/** `n1=host:port,n2=...` */
+/** Parses `n1=host:port,n2=...`. */
 function peerList(text: string): Readonly<Record<string, string>> {
   const pairs = text.split(',').map((pair) => /^([\w.-]+)=(.+:\d+)$/.exec(pair.trim()));
   if (!pairs.every((pair) => pair !== null)) throw usageError(`--peers needs NAME=HOST:PORT,..., not ${JSON.stringify(text)}`);
@@ -179,7 +179,7 @@ async function run({ io }: Host, options: NodeOptions, signal: AbortSignal): Pro
   return EXIT.ok;
 }
 
-/** The value as the command line would have it: a list or an object of texts is one text with commas. */
+/** Converts a JSON value to the syntax of the command line. Lists and objects of strings are joined with commas. */
 function textOf(value: unknown): string | undefined {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
   if (Array.isArray(value)) return value.every((x) => typeof x === 'string') ? value.join(',') : undefined;
@@ -201,9 +201,9 @@ function parsedOption(option: Option, name: string, value: unknown): unknown {
 }
 
 /**
- * Gives a command the options that a file has and the command line has not.
- * @param path a file with an object of JSON, whose fields are options by their long names
- * @throws TlaError (usage) where there is no such file, or it has something else
+ * Sets the options from a JSON file, except those that the command line gives.
+ * @param path a file with an object whose keys are the long names of options
+ * @throws TlaError `usage` if the file is missing or invalid
  */
 export function applyConfigFile(command: Command, path: string): void {
   let said: unknown;
@@ -222,21 +222,21 @@ export function applyConfigFile(command: Command, path: string): void {
   }
 }
 
-/** So many bytes of what nobody needs any more a server may have, beside its data. */
+/** The amount of garbage, in bytes, that a server's heap may contain. */
 const SPARE = 96 * 2 ** 20;
-/** Milliseconds after which the data may have become more. */
+/** The interval between two adjustments, in milliseconds. */
 const PAUSE = 1000;
 
 /**
- * By itself V8 lets a heap grow by half and more before it looks for what nobody needs: with a log of 1 GB that is 500 MB of nothing. From now on the
- * heap of this process grows by a share that is about `SPARE`. Small heaps are V8's affair.
- * @returns ends that
+ * Limits the growth of the heap between collections to about `SPARE`. By default V8 lets it grow by half or more, which wastes 500 MB with a
+ * log of 1 GB. Small heaps keep the default.
+ * @returns a function that stops the adjustments
  */
 export function boundSpareHeap(): () => void {
   let known = 0;
   const timer = setInterval(() => {
     const used = getHeapStatistics().used_heap_size;
-    // 0: as V8 does by itself.
+    // 0 selects V8's default.
     const percent = used < SPARE / 2 ? 0 : Math.max(5, Math.round((100 * SPARE) / used));
     if (percent !== known) setFlagsFromString(`--heap-growing-percent=${percent}`);
     known = percent;

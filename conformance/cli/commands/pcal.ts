@@ -1,4 +1,4 @@
-/** `lockstep pcal`: translates PlusCal algorithms as pcal.trans does, into the files that they stand in. */
+/** `lockstep pcal` translates PlusCal algorithms in place, as pcal.trans does. */
 import type { Command } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 import { warningText } from '../../checker/internal.ts';
@@ -10,7 +10,7 @@ import { jsonOption } from '../shared/options.ts';
 interface PcalFlags {
   readonly check?: boolean;
   readonly json?: boolean;
-  /** The others have the names of the Java translator. */
+  /** The other options have the same names as in the Java translator. */
   readonly [option: string]: string | boolean | undefined;
 }
 
@@ -51,7 +51,7 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
   const { check = false, json = false } = flags;
   const { files, options } = sorted(words);
   const all = [...optionsOf(flags), ...options];
-  // A mistake in one file leaves all of them as they were.
+  // All files are translated before any is written, so that an error leaves them all unchanged.
   const works = files.map((file) => translateFile(io.cwd, file, all));
   if (!check) for (const work of works) writeTranslation(io.cwd, work);
   const isStale = check && works.some(isChanged);
@@ -74,7 +74,7 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
   return isStale ? EXIT.divergence : EXIT.ok;
 }
 
-/** Options of the Java translator among the files. */
+/** Separates the Java translator's options from the file names. */
 function sorted(words: readonly string[]): { readonly files: readonly string[]; readonly options: readonly string[] } {
   const files: string[] = [];
   const options: string[] = [];

@@ -1,4 +1,4 @@
-/** `lockstep replay`: the code takes the steps of a model checker's traces. */
+/** `lockstep replay` checks that the code takes the steps of a model checker's traces. */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -108,7 +108,7 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
     }
   } catch (error) {
     if (!(error instanceof EngineFailure)) throw error;
-    // As in `check`, a failure of our own engine is an error of the command.
+    // As in `check`, a failure of the embedded engine is an error of the command.
     if (engine === undefined || engine === 'embedded') throw error.cause;
     return engineFailed(host, error, flags.json === true);
   }

@@ -1,4 +1,4 @@
-/** `lockstep review`: what a change does to the protocols, before it is merged. */
+/** `lockstep review` shows what a change does to the protocols, before it is merged. */
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
@@ -30,10 +30,10 @@ interface ReviewFlags {
   readonly json?: boolean;
 }
 
-/** More states than any model has that is checked by default. */
+/** This exceeds the size of every default model. */
 const MAX_STATES = 250_000;
 
-/** Who waits for an answer has it in two minutes. */
+/** The default time limits for models and for mutants keep a review under two minutes. */
 const SECONDS = 80;
 const SLIPS = 30;
 

@@ -1,4 +1,4 @@
-/** `lockstep simulate`: the servers of src/node in a world that fails them, from a seed. */
+/** `lockstep simulate` runs the servers of src/node in a simulated world, with faults drawn from a seed. */
 
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
@@ -9,7 +9,7 @@ import { usageError } from '../../checker/common/errors.ts';
 import { isUserProject } from '../../project/folder.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { type Finding, problemFinding, type Report, seeText } from '../../report/finding.ts';
-import { foundIn, type Kept, type Shard } from '../../shards/index.ts';
+import { foundIn, type SavedShare, type Shard } from '../../shards/index.ts';
 import { emptyTally, type RunOptions, type Tally } from '../../simulation/index.ts';
 import {
   addTally,
@@ -30,7 +30,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
 import { reporterOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
-import { keepShare, shardOption, tellIdle } from '../shared/shards.ts';
+import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
 interface Flags {
   readonly seeds?: number;
@@ -49,9 +49,9 @@ interface Flags {
 
 const SEEDS = 100;
 const STEPS = 1000;
-/** One seed of so many is held against the specification: that takes about as long as to simulate it. */
+/** By default the logs of one seed in this many are validated, because validation takes about as long as the simulation. */
 const VALIDATE = 10;
-/** More of either only makes a run slower. */
+/** More nodes or groups would only make a run slower. */
 const MAX_NODES = 9;
 const MAX_GROUPS = 10;
 
@@ -100,7 +100,7 @@ function kindList(text: string): readonly FaultKind[] {
   throw usageError(`--without needs kinds of faults, separated by commas, from ${KINDS.join(', ')}; not ${JSON.stringify(text)}`);
 }
 
-/** The first run of each protocol. */
+/** The options for the first seed of each protocol. */
 function optionsOf(argument: string, { seed, steps, nodes, groups, without }: Flags): readonly RunOptions[] {
   const named = protocolName(argument);
   if (named === undefined && argument !== 'all') throw usageError(`There is no protocol ${argument}; there are: ${PROTOCOLS.join(', ')}`);
@@ -136,22 +136,22 @@ export async function run(host: Host, argument: string, flags: Flags): Promise<n
   const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), onTally, () => io.interrupted()).finally(line.end);
   const result = resultOf(complete, await storyOf(firsts, [...tallies.values()], flags.minimize === true));
   if (flags.shard !== undefined) keepShare(host, flags.shard, result);
-  return flags.shard !== undefined && total === 0 ? tellIdle(host, flags.shard) : tell(host, result, flags);
+  return flags.shard !== undefined && total === 0 ? reportEmptyShare(host, flags.shard) : printResult(host, result, flags);
 }
 
 function textOf({ io }: Host, result: SimulationResult, { json }: { readonly json?: boolean }): string {
   return json === true ? `${JSON.stringify(simulationDocument(result))}\n` : simulationText(result, io.colors);
 }
 
-function tell(host: Host, result: SimulationResult, flags: { readonly json?: boolean }): number {
+function printResult(host: Host, result: SimulationResult, flags: { readonly json?: boolean }): number {
   host.io.out(textOf(host, result, flags));
   host.report(simulationReport(result));
   return CODES[result.verdict];
 }
 
-/** The shares of several machines as one run. */
-export function mergeSimulation(host: Host, shares: readonly [Kept, ...Kept[]], flags: { readonly json?: boolean }): number {
-  return tell(host, mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)), flags);
+/** Prints the shards as one run. */
+export function mergeSimulation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: { readonly json?: boolean }): number {
+  return printResult(host, mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)), flags);
 }
 
 export function simulationDocument({ verdict, tallies, complete, seconds, command, story }: SimulationResult): unknown {
@@ -159,7 +159,7 @@ export function simulationDocument({ verdict, tallies, complete, seconds, comman
   return { verdict, complete, protocols, seconds: roundSeconds(seconds), command, failure: story ?? null };
 }
 
-/** Tables of what was simulated and of what went wrong in it, the first failure, and one line that says what was shown. */
+/** The text report: tables of the runs and their faults, the first failure, and the claim. */
 export function simulationText(result: SimulationResult, withColors: boolean): string {
   const { tallies, story, command, seconds } = result;
   const colors = colorsFor(withColors);

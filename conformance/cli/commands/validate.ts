@@ -1,4 +1,4 @@
-/** `lockstep validate`: the logs of running servers are a behaviour of the specification. */
+/** `lockstep validate` checks that the logs of running servers are a behaviour of the specification. */
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
@@ -91,7 +91,7 @@ function eventsOf({ groups }: ValidateReport): number {
   return groups.reduce((sum, { events }) => sum + events, 0);
 }
 
-/** The first line that is not explained, of the first group that has one. */
+/** The first unexplained line, from the first group that has one. */
 export function firstUnexplained({ groups }: ValidateReport): Unexplained | undefined {
   return groups.find(({ at }) => at !== undefined)?.at;
 }
@@ -130,14 +130,14 @@ export function validateDocument(report: ValidateReport): unknown {
   };
 }
 
-/** More than this of a value is not shown. */
+/** Longer values are truncated. */
 const WIDEST = 300;
 
 function cut(text: string): string {
   return text.length <= WIDEST ? text : `${text.slice(0, WIDEST)}... (${grouped(text.length)} characters)`;
 }
 
-/** A line that is not explained, with what the specification says there. */
+/** Prints an unexplained line, with the specification's values and false guards. */
 export function unexplainedText(at: Unexplained, colors: Colors): string {
   const rows = at.differences.map(({ variable, log, spec }) => [
     `  ${colors.bold(oneLine(variable))}`,
@@ -160,7 +160,7 @@ function actionTable({ groups }: ValidateReport, colors: Colors): string {
   return [colors.bold(line('action', 'lines')), ...[...counts].map(([name, n]) => line(name, grouped(n)))].join('\n');
 }
 
-/** The last line: what was shown, and of what. */
+/** The last line, which states the result and the logs that it covers. */
 export function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;

@@ -1,4 +1,4 @@
-/** The answer to a check, whichever engine gave it, for the reporters: a finding for each thing that was looked for, and one for the search. */
+/** Converts the answer of any engine into findings: one for each property, and one for the search itself. */
 import { basename } from 'node:path';
 import { summarizeCoverage } from '../../checker/index.ts';
 import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
@@ -23,27 +23,26 @@ import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, unevalua
 import { actionText, traceText } from './trace.ts';
 
 export interface CheckReportOptions {
-  /** Whether the engine looks at behaviours up to a length only. */
+  /** Whether the engine only checks behaviours up to a length. */
   readonly bounded: boolean;
-  /** Is a run that did not see all actions and guards a failure? */
+  /** The coverage below which the run fails. */
   readonly coverageRequired: CoverageDemand;
-  /** What opens the last state of the trace in the explorer. */
+  /** A link that opens the last state of the trace in the explorer. */
   readonly explorer?: string | undefined;
   /** The command that repeats the run. */
   readonly command: string;
 }
 
-/** One thing that is looked for; `property`: the name that an answer has for it. */
+/** One check. `property` is its name in the engine's answer. */
 interface Item {
   readonly name: string;
   readonly property: string | undefined;
 }
 
 const DEADLOCK: Item = { name: 'no deadlock', property: undefined };
-/** The width of a trace in a file. */
+/** The line width for traces in documents. */
 const COLUMNS = 100;
 
-/** The report of an answer. */
 export function checkReport(answer: Answer, subject: Subject, options: CheckReportOptions): Report {
   const { search, engine } = answer;
   const suite = `${subject.module} (${subject.config})${engine === 'embedded' ? '' : ` by ${ENGINE_TITLES[engine]}`}`;
@@ -52,7 +51,7 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
   return search === undefined ? report : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
 }
 
-/** The report of an engine that did not do its work. */
+/** The report for an engine that failed. */
 export function failureReport({ engine, message, output }: EngineFailure, module: string, command: string): Report {
   const suite = `${module} by ${ENGINE_TITLES[engine]}`;
   const finding = problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', { rule: 'engine', message, details: output });
@@ -82,12 +81,12 @@ function wayOf(trace: NonNullable<Answer['trace']>): SpaceTime {
   );
 }
 
-/** One search looks for everything at once: its time is that of the search, or of what was violated. */
+/** One search checks all properties at once, so its time goes to the finding for the search, or to the violated property. */
 function searchFindings(suite: string, answer: Answer, subject: Subject, { bounded, explorer }: CheckReportOptions): readonly Finding[] {
   const { verdict, property, seconds } = answer;
   const search: Item = { name: searchName(subject, bounded), property: undefined };
   const all = itemsOf(answer, subject, subject.wanted);
-  // As the last line says: a search that is bounded and not complete has not looked at what needs behaviours without end.
+  // An incomplete bounded search has not checked the properties that need infinite behaviours.
   const items = verdict === 'ok' && bounded && !answer.complete ? itemsOf(answer, subject, withoutTemporal(subject.wanted)) : all;
   const of = (item: Item, time = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({ suite, name: item.name, seconds: time });
   const undecided =
@@ -126,7 +125,7 @@ function searchName({ wanted, steps }: Subject, bounded: boolean): string {
   return bounded ? 'all behaviours up to a length' : 'all reachable states';
 }
 
-/** What is looked for. Where assumptions have no names here, only that is known which does not hold. */
+/** The checks of a model. Other engines do not list their assumptions, so only a violated one appears. */
 function itemsOf({ verdict, property }: Answer, { deadlock }: Subject, wanted: Wanted | undefined): readonly Item[] {
   const named = (what: string, names: readonly string[]): readonly Item[] =>
     [...new Set(names)].map((name) => ({ name: `${what} ${name}`, property: name }));
@@ -143,7 +142,7 @@ function itemsOf({ verdict, property }: Answer, { deadlock }: Subject, wanted: W
   ];
 }
 
-/** Why a search did not end well. */
+/** The problem of a search that did not pass. */
 function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Problem, 'rule' | 'message'> {
   const { verdict, property, error, message, search } = answer;
   const whole: Place = { file: subject.spec, line: 1 };
@@ -170,11 +169,11 @@ function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Pr
       return { rule: verdict, message: text, places: at(subject.wanted?.next), ...detailsOf(answer, subject, undefined) };
     }
     default: {
-      // Our own engine names what is violated, and has the text of the error in its message.
+      // The embedded engine's message already contains the error, and the location of the property is more useful.
       const shown = search === undefined ? error : undefined;
       const places = shown?.loc === undefined ? at(property) : [placeAt(shown.loc)];
       const text = message ?? `${property ?? 'a property'} is violated`;
-      // The innermost part says most, and the details have all of them.
+      // The message has only the innermost reason, which is the most specific. The details list all of them.
       const reasons = (answer.reasons ?? []).map(reasonText);
       const marked = (answer.reasons ?? []).flatMap((reason) =>
         reasonLines(reason, subject.definitionOf(property), COLUMNS, colorsFor(false)),
@@ -185,7 +184,7 @@ function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Pr
   }
 }
 
-/** The steps, and the whole report. */
+/** The steps of the trace, and the full text report. */
 function detailsOf({ trace }: Answer, subject: Subject, error = ''): Pick<Problem, 'trace' | 'details'> {
   if (trace === undefined) return { trace: [], details: error };
   const shown = shownTrace(trace);
@@ -198,7 +197,7 @@ function detailsOf({ trace }: Answer, subject: Subject, error = ''): Pick<Proble
   return { trace: steps, details: [error, text].filter((part) => part !== '').join('\n\n') };
 }
 
-/** With --require-coverage: what was seen decides the exit code, so it is a check of its own. */
+/** With --require-coverage, coverage affects the exit code, so it gets its own finding. */
 function coverageFindings(
   suite: string,
   { verdict, search }: Answer,

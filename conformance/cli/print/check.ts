@@ -1,4 +1,4 @@
-/** The answer to a check, whichever engine gave it: for people, and as the JSON document. What an engine does not tell is left out. */
+/** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
 
 import { type ActionLabel, formatLoc, type Loc, type Trace } from '../../checker/index.ts';
 import type { CoverageDemand, Reason } from '../../checker/internal.ts';
@@ -13,43 +13,43 @@ import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import { paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
 
-/** How engines are called in sentences. */
+/** The names of the engines in messages. */
 export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embedded: 'Lockstep', tlc: 'TLC', apalache: 'Apalache' };
 
-/** With fewer states, what is allocated at the start hides what a state costs. */
-const MANY = 10_000;
+/** Bytes per state are only shown from this many states on, because initial allocations distort smaller counts. */
+const MIN_STATES_FOR_SIZE = 10_000;
 
 function reasonDocument({ formula, value, names, loc }: Reason): object {
   const entries = names.map((one): [string, string] => [one.name, one.value]);
   return { formula, value, names: Object.fromEntries(entries), file: loc.source.path, line: loc.line, col: loc.col };
 }
 
-/** A value in a sentence is cut beyond this; the trace has all of it. */
+/** Longer values in a message are truncated. The trace shows them in full. */
 const MAX_VALUE = 160;
 
-/** Narrower than this nobody reads a specification. */
+/** Source lines are never cut to less than this width. */
 const MIN_COLUMNS = 80;
 
-/** `votes[p] < 2 is false for p = p1`. */
+/** For example, `votes[p] < 2 is false for p = p1`. */
 export function reasonText({ formula, value, names }: Reason): string {
   const values = names.map((one) => `${one.name} = ${truncate(one.value, MAX_VALUE)}`).join(', ');
   return `${formula} is ${value}${values === '' ? '' : ` for ${values}`}`;
 }
 
-/** Lines above a part that are shown with it, so that one sees what it is a part of. */
-const ABOVE = 8;
-/** Lines of a part that are shown. */
-const PART = 12;
+/** The maximum number of lines of context above the marked expression. */
+const MAX_CONTEXT_LINES = 8;
+/** The maximum number of marked lines. */
+const MAX_MARKED_LINES = 12;
 
 /**
- * The part of the specification that makes a property false, marked in its text, and the values for which it does. @param property where the property
- * is defined
+ * Shows the expression that makes a property false, underlined in its source, with the values of its bound variables.
+ * @param property the location of the property
  */
 export function reasonLines(reason: Reason, property: Loc | undefined, columns: number, colors: Colors): readonly string[] {
   const { loc, value, names } = reason;
-  const isNear = property?.source.path === loc.source.path && property.line <= loc.line && loc.line - property.line <= ABOVE;
+  const isNear = property?.source.path === loc.source.path && property.line <= loc.line && loc.line - property.line <= MAX_CONTEXT_LINES;
   const first = isNear ? property.line : loc.line;
-  const last = Math.min(loc.endLine, loc.line + PART - 1);
+  const last = Math.min(loc.endLine, loc.line + MAX_MARKED_LINES - 1);
   const width = String(last).length;
   const room = Math.max(columns, MIN_COLUMNS) - width - 3;
   const indent = ' '.repeat(width + 3);
@@ -59,7 +59,7 @@ export function reasonLines(reason: Reason, property: Loc | undefined, columns: 
     if (n < loc.line) return [`${String(n).padStart(width)} | ${truncate(line, room)}`];
     const from = n === loc.line ? loc.col - 1 : line.search(/\S|$/);
     const to = n === loc.endLine ? loc.endCol - 1 : line.length;
-    // Of a line that is too long, what stands before the part is left out, and then what stands behind it.
+    // A line that is too long first loses the text before the expression, and then the text after it.
     const start = line.length <= room ? 0 : Math.min(from, Math.max(0, to - room + 6));
     const [before, after] = [`${start > 0 ? '...' : ''}${line.slice(start, from)}`, line.slice(to)];
     const part = truncate(line.slice(from, to), room - before.length);
@@ -75,7 +75,7 @@ export function reasonLines(reason: Reason, property: Loc | undefined, columns: 
   return [`${formatLoc(loc)}: this part is ${value}${names.length === 0 ? '' : ', for'}`, ...values, ...shown, ...more];
 }
 
-/** The JSON document. @param steps of a random behaviour, where there are any */
+/** The JSON document. @param steps the length of the random behaviours, if there are any */
 export function answerDocument(answer: Answer, steps: number | undefined, command: string, explorer?: string): object {
   const { engine, version, verdict, property, message, error, complete, bound, actions, trace, seed, exit, search } = answer;
   return {
@@ -105,30 +105,30 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
 }
 
 function traceDocument({ engine }: Answer, { itf, heap }: NonNullable<Answer['trace']>): unknown {
-  // Our own describes a trace by the message, which the document has already.
+  // The embedded engine's description repeats the message, which is already in the document.
   return JSON.parse(writeItfTrace(engine === 'embedded' ? { ...itf, description: undefined } : itf, heap));
 }
 
 export interface AnswerStyle {
   readonly colors: Colors;
   readonly columns: number;
-  /** The width of paragraphs; undefined: each is one line. */
+  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
   readonly reading?: number | undefined;
-  /** The verdict and the last line only. */
+  /** Print only the verdict and the last line. */
   readonly quiet: boolean;
-  /** All of every state of a trace. */
+  /** Print every variable in each state of a trace. */
   readonly wholeStates?: boolean | undefined;
-  /** Is a run that did not see all actions and guards a failure? */
+  /** The coverage below which the run fails. */
   readonly coverageRequired: CoverageDemand;
   /** The command that repeats the run. */
   readonly command: string;
-  /** What opens the last state of the trace in the explorer. */
+  /** A link that opens the last state of the trace in the explorer. */
   readonly explorer?: string | undefined;
   /** Lines about files that were written. */
   readonly notes: readonly string[];
 }
 
-/** The summary for people. */
+/** The answer as text. */
 export function answerText(answer: Answer, subject: Subject, style: AnswerStyle): string {
   const { colors, columns, quiet, wholeStates: whole, coverageRequired, notes, command, explorer, reading } = style;
   const { trace, search } = answer;
@@ -140,13 +140,13 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
   }
   const coverage = search?.coverage ?? (coverageRequired === false ? undefined : []);
   if (coverage !== undefined && !quiet) parts.push(coverageTable(coverage, undefined, colors));
-  // What decides the exit code is said in any case.
+  // Coverage that affects the exit code is printed even with --quiet.
   else if (coverage !== undefined && coverageRequired !== false) parts.push(coverageLine(coverage, undefined, colors));
   const last = [...notes, ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]), paragraph(claimText(answer, subject), reading)];
   return joinBlocks([...parts, last]);
 }
 
-/** Whether no more than assumptions was looked at, as far as our own engine tells. */
+/** Whether the embedded engine evaluated only assumptions. */
 function isEvaluation({ verdict, search }: Answer, { wanted }: Subject): boolean {
   return search !== undefined && (wanted?.behaves === false || (verdict === 'assumption' && search.initial === 0));
 }
@@ -159,14 +159,14 @@ function formulaName({ property }: Answer, { wanted }: Subject): string {
   return property.startsWith('assumption ') ? property : `assumption ${property}`;
 }
 
-/** Says which assumption or postcondition could not be evaluated, if any. It has the exit code of a false one, as in TLC, but it may be true. */
+/** Names the assumption or postcondition that could not be evaluated, if any. As in TLC, this has the same exit code as a false one. */
 export function unevaluated(answer: Answer, subject: Subject): string | undefined {
   return answer.verdict === 'assumption' && answer.error !== undefined
     ? `${formulaName(answer, subject)} could not be evaluated`
     : undefined;
 }
 
-/** One line, and the place where there is one. */
+/** The line with the verdict, followed by the location if there is one. */
 function verdictText(answer: Answer, subject: Subject, columns: number, colors: Colors): string {
   const { verdict, message = '', error, property, search } = answer;
   const violated = colors.red(colors.bold('VIOLATED'));
@@ -184,7 +184,7 @@ function verdictText(answer: Answer, subject: Subject, columns: number, colors: 
     case 'assumption':
     case 'safety':
     case 'liveness': {
-      // The message of our own engine has the text of the error; what is violated is better shown.
+      // The embedded engine's message already contains the error, so its violated property is shown instead.
       if (search === undefined && error !== undefined) return `${violated}\n${error.render()}`;
       const place = search === undefined ? undefined : subject.definitionOf(property);
       const reasons = (answer.reasons ?? []).flatMap((reason) => reasonLines(reason, place, columns, colors));
@@ -193,7 +193,7 @@ function verdictText(answer: Answer, subject: Subject, columns: number, colors: 
   }
 }
 
-/** Says that there was no behaviour for a temporal property to hold of. */
+/** Warns that temporal properties hold only because there is no fair behaviour. */
 function vacuousText({ search }: Answer, { wanted }: Subject): string {
   const properties = search?.vacuous ?? [];
   if (properties.length === 0) return '';
@@ -206,7 +206,7 @@ function lookedAt({ complete, bound }: Answer): string {
   return complete ? 'in any reachable state' : 'in any state explored';
 }
 
-/** The trace with labels for steps whose action the engine does not name: the first state alone has none. */
+/** Converts a trace for printing. Steps without an action get a placeholder, so that only the first state has no label. */
 export function shownTrace({ itf, back }: NonNullable<Answer['trace']>): Trace {
   const label = (action: ItfAction | undefined): ActionLabel => ({
     name: action?.name ?? '(not named)',
@@ -218,7 +218,7 @@ export function shownTrace({ itf, back }: NonNullable<Answer['trace']>): Trace {
   return { variables, states, loop, back: stutters({ itf, back }) ? undefined : label(back) };
 }
 
-/** Whether the last state stays as it is for ever. */
+/** Whether the trace ends by stuttering in its last state. */
 function stutters({ itf, back }: Pick<NonNullable<Answer['trace']>, 'itf'> & { readonly back: ItfAction | undefined }): boolean {
   return back === undefined && itf.loop === itf.states.length - 1;
 }
@@ -246,19 +246,19 @@ function countsText(answer: Answer): string {
   ].join('\n');
 }
 
-/** Nothing of a search that was broken off: it does not say what it used. */
+/** The memory use. An aborted search reports none. */
 function memoryText({ search, distinct = 0 }: Answer): readonly string[] {
   if (search === undefined) return [];
   const { visited, frontier, values } = search.memory;
   const used = visited + frontier + values;
-  return used === 0 ? [] : [`${bytes(used)}${distinct >= MANY ? ` (${grouped(used / distinct)} bytes per state)` : ''}`];
+  return used === 0 ? [] : [`${bytes(used)}${distinct >= MIN_STATES_FOR_SIZE ? ` (${grouped(used / distinct)} bytes per state)` : ''}`];
 }
 
 function chance(p: number): string {
   return p === 0 ? '0' : p.toExponential(1).toUpperCase();
 }
 
-/** How often each action was taken. After a whole search of our own, one that never was is worth a warning: what it does was not checked. */
+/** The table of actions. After a complete search by the embedded engine, it warns about actions that were never taken. */
 function actionsText({ actions = [], search, complete }: Answer, colors: Colors): string {
   if (actions.length === 0) return '';
   const name = Math.max('action'.length, ...actions.map((a) => a.name.length));
@@ -274,7 +274,7 @@ function actionsText({ actions = [], search, complete }: Answer, colors: Colors)
   return [head, ...lines, ...(never.length === 0 ? [] : ['', warning])].join('\n');
 }
 
-/** For many, a deadlock is the first thing that a model checker tells them. */
+/** Explains a deadlock, because it is often the first error that a new user sees. */
 function deadlockHelp({ verdict }: Answer): readonly string[] {
   if (verdict !== 'deadlock') return [];
   return [
@@ -283,7 +283,7 @@ function deadlockHelp({ verdict }: Answer): readonly string[] {
   ];
 }
 
-/** The last line: what was shown, by whom if not by us, and within which bounds. */
+/** The last line, which states the result, the bounds, and the engine if that is TLC or Apalache. */
 export function claimText(answer: Answer, subject: Subject): string {
   const outcome = answer.verdict === 'ok' ? successText(answer, subject) : failureText(answer, subject);
   return subject.bounds === undefined ? outcome : `${outcome} ${subject.bounds}`;
@@ -352,14 +352,14 @@ function failureText(answer: Answer, subject: Subject): string {
   }
 }
 
-/** What happens for ever at the end of a counterexample. */
+/** Describes the part of a liveness counterexample that repeats for ever. */
 function cycleText(trace: Answer['trace']): string {
   const loop = trace?.itf.loop;
   if (trace?.back === undefined || loop === undefined) return 'nothing';
   return `a cycle of ${counted(trace.itf.states.length - loop, 'step')}`;
 }
 
-/** What a bounded engine looks at of it. */
+/** The part of the configuration that a bounded engine checks. */
 export function withoutTemporal(wanted: Wanted | undefined): Wanted | undefined {
   return wanted && { ...wanted, properties: [], postconditions: [] };
 }
@@ -377,7 +377,7 @@ function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {
   ].join('; ');
 }
 
-/** Says that the program did not do its work. @returns the exit code */
+/** Reports that TLC or Apalache failed. @returns the exit code */
 export function engineFailed({ io }: Host, error: EngineFailure, json: boolean): number {
   io.err(`${colorsFor(io.colors).red('error:')} ${error.message}\n`);
   if (error.output !== '') io.err(`The last output of ${ENGINE_TITLES[error.engine]}:\n${error.output.replaceAll(/^/gm, '  ')}\n`);

@@ -1,6 +1,6 @@
-/** What `lockstep conform` found, for programs and for people. */
+/** Prints the result of `lockstep conform` as text and as JSON. */
 
-import { claim, FEW, total, WORDS } from '../../conform/claim.ts';
+import { claim, MAX_LISTED_MODELS, total, WORDS } from '../../conform/claim.ts';
 import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task, type TraceReport } from '../../conform/result.ts';
 import type { Colors } from '../../report/colors.ts';
 import { coverageLine, coverageTable } from '../../report/coverage.ts';
@@ -42,33 +42,33 @@ function traceDocument({ name: file, verdict, steps, message, stateNumber, line,
   return { file, verdict, steps, message: message ?? null, stateNumber, line, failure };
 }
 
-/** How much of a run is told that went well; of any other, everything is. */
+/** The level of detail for a successful run. A failed run prints more. */
 export interface ConformStyle {
   readonly colors: Colors;
   /** The width of the terminal. */
   readonly columns: number;
-  /** The width of paragraphs; undefined: each is one line. */
+  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
   readonly reading?: number | undefined;
-  /** Each model with its bounds, and how often each action was taken. */
+  /** Print each model's bounds, and how often each action was taken. */
   readonly verbose: boolean;
-  /** Each guard, where they were counted. */
+  /** Print each guard, if guards were counted. */
   readonly guards: boolean;
 }
 
-/** The summary: what went wrong, the models, the actions, the claim. */
+/** The text report: failures, models, actions, and the claim. */
 export function conformText(report: ConformReport, { colors, columns, reading, verbose, guards }: ConformStyle): string {
   const { models, command, task } = report;
   const full = verbose || report.verdict !== 'identical';
   const parts = [
     ...models.filter((m) => detailsOf(m) !== '').map((m) => `${colors.bold(colors.red(m.name))}\n${detailsOf(m).trimEnd()}`),
-    full || models.length <= MANY ? modelTable(report, colors) : bindingTable(report, colors),
+    full || models.length <= MAX_MODEL_ROWS ? modelTable(report, colors) : bindingTable(report, colors),
     ...(verbose || (full && task.mode !== 'replay')
       ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))]
       : []),
     coverageText(report, colors, full || guards),
     outsideText(report),
     leftOutText(task),
-    verbose && models.length > FEW ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
+    verbose && models.length > MAX_LISTED_MODELS ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
     `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${paragraph(claim(report, colors), reading)}`,
   ];
   return joinBlocks(parts);
@@ -80,16 +80,16 @@ function leftOutText(task: Task): string {
 }
 
 /** The line about the actions outside a named model shows this many names. */
-const NAMED = 3;
+const MAX_NAMES = 3;
 
 function outsideText({ outside = [], verdict }: ConformReport): string {
   if (outside.length === 0 || verdict !== 'identical') return '';
-  const names = outside.slice(0, NAMED).map((action) => action.slice(action.indexOf(': ') + 2));
-  const more = outside.length > NAMED ? ` and ${outside.length - NAMED} more` : '';
+  const names = outside.slice(0, MAX_NAMES).map((action) => action.slice(action.indexOf(': ') + 2));
+  const more = outside.length > MAX_NAMES ? ` and ${outside.length - MAX_NAMES} more` : '';
   return `Not compared: ${counted(outside.length, 'action')} never taken in this model (${names.join(', ')}${more}).`;
 }
 
-/** A table of guards where one was missed, or where it is asked for; else a line of each protocol. */
+/** A table of guards for each protocol with missing coverage, or for all if `tables` is set. The other protocols get one line each. */
 function coverageText({ coverage = [] }: ConformReport, colors: Colors, tables: boolean): string {
   const [seen, missed] = [coverage.filter((c) => c.full && !tables), coverage.filter((c) => !c.full || tables)];
   const lines = seen.map((c) => coverageLine(c.actions, c.protocol, colors)).join('\n');
@@ -110,10 +110,10 @@ function modelTable({ models, task }: ConformReport, colors: Colors): string {
   return table(['model', 'verdict', 'states', stepsOf(task), 'depth', 'time'], rows, colors);
 }
 
-/** So many models have a line each. */
-const MANY = 12;
+/** With more models than this, a successful run prints one row per binding. */
+const MAX_MODEL_ROWS = 12;
 
-/** The models of each binding in one line, where all of them are identical. */
+/** One row for each binding. It is only used if all models passed. */
 function bindingTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = [...new Set(models.map((m) => m.binding))].map((binding) => {
     const own = models.filter((m) => m.binding === binding);
@@ -149,7 +149,7 @@ interface Column {
 /** A line longer than this is hard to read, on any terminal. */
 const WIDEST = 100;
 
-/** Model by model if that fits; else those of a binding together: each by itself is in the JSON. */
+/** One column per model if they fit, and otherwise one per binding. */
 function columnsOf(models: readonly ModelReport[], left: number, most: number): readonly Column[] {
   const each = models.map((m) => ({ title: m.name, models: [m] }));
   if (each.reduce((width, c) => width + 2 + widthOf(c), left) <= Math.min(most, WIDEST)) return each;
@@ -157,8 +157,8 @@ function columnsOf(models: readonly ModelReport[], left: number, most: number): 
   return bindings.map((binding) => ({ title: binding, models: models.filter((m) => m.binding === binding) }));
 }
 
-/** The columns that a terminal has room for beside one another; the others stand below them. */
-function beside(columns: readonly Column[], room: number): readonly (readonly Column[])[] {
+/** Splits the columns into tables that fit the terminal. */
+function splitColumns(columns: readonly Column[], room: number): readonly (readonly Column[])[] {
   const tables: Column[][] = [];
   let used = 0;
   for (const column of columns) {
@@ -179,21 +179,21 @@ function widthOf(column: Column): number {
   return Math.max(column.title.length, 12);
 }
 
-/** How often the models of a column took an action; `undefined` if it is none of theirs. */
+/** How often the models of a column took an action. Undefined if they do not have the action. */
 export function taken({ models }: Column, name: string): number | undefined {
   const counts = models.flatMap((m) => m.result.actions.get(name) ?? []);
   return counts.length === 0 ? undefined : counts.reduce((sum, n) => sum + n, 0);
 }
 
-/** How often each action was taken, model by model; one that never was is worth a warning, as what it does was not compared. */
+/** The table of actions. It warns about actions that were never taken, because they were not compared. */
 function actionTable(report: ConformReport, most: number, colors: Colors): string {
   const { models, never, task, verdict } = report;
-  // What a divergence kept the check from reaching is no news, and what a trace does not take neither.
+  // Untaken actions are expected after a divergence and in a replay.
   const quiet = task.mode === 'replay' || verdict === 'divergent';
   const names = [...new Set(models.flatMap((m) => [...m.result.actions.keys()]))];
   if (names.length === 0) return '';
   const left = Math.max('action'.length, ...names.map((n) => n.length));
-  const tables = beside(columnsOf(models, left, most), most - left).map((columns) => {
+  const tables = splitColumns(columnsOf(models, left, most), most - left).map((columns) => {
     const own = names.filter((name) => columns.some((column) => taken(column, name) !== undefined));
     const lines = own.map((name) => {
       const cells = columns.map((column) => {
@@ -214,13 +214,13 @@ function actionTable(report: ConformReport, most: number, colors: Colors): strin
   return [tables.join('\n\n'), ...warning].join('\n');
 }
 
-/** So many kinds of sequences are listed. */
+/** The maximum number of sequences in the table. */
 const SEQUENCES = 40;
 
-/** So much room have the names of the steps in any case. */
+/** The minimum width of the column with the steps. */
 const MIN_STEPS = 30;
 
-/** Which steps of the specification were one step of the code, and how often. */
+/** Counts the sequences of specification steps that matched a single step of the code. */
 function sequenceTable({ name, result: { sequences = [] } }: ModelReport, columns: number, colors: Colors): string {
   if (sequences.length === 0) return '';
   const rows = sequences.slice(0, SEQUENCES).map((s) => [s.steps.length === 0 ? '(none)' : s.steps.join('; '), grouped(s.count)] as const);

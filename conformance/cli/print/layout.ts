@@ -1,7 +1,7 @@
 /** Lays out text for a terminal. */
 import { stripVTControlCharacters } from 'node:util';
 
-/** A paragraph whose lines are broken between words. @param columns undefined: it stays on one line */
+/** Wraps a paragraph between words. @param columns undefined leaves it on one line */
 export function paragraph(text: string, columns: number | undefined): string {
   if (columns === undefined) return text;
   const lines: string[] = [];
@@ -16,7 +16,7 @@ export function paragraph(text: string, columns: number | undefined): string {
   return [...lines, line].join('\n');
 }
 
-/** How wide paragraphs are: where nobody reads them, a line is a line. */
+/** The width at which to wrap paragraphs. Output that does not go to a terminal is not wrapped. */
 export function readingWidth({ isRead, columns }: { readonly isRead?: boolean; readonly columns: number }): number | undefined {
   return isRead === true ? columns : undefined;
 }

@@ -1,4 +1,4 @@
-/** What `lockstep mutate` found, for people, as a document, and for the reporters. */
+/** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
 import { NO_VALUE } from '../../mutation/forbidden-steps.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
 import type { MutationResult } from '../../mutation/select-node.ts';
@@ -9,7 +9,7 @@ import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, see
 import { counted, duration, joinBlocks, roundSeconds } from '../../text/format.ts';
 import { paragraph } from './layout.ts';
 
-/** The JSON document. @param extra further fields for the mutant with an id */
+/** The JSON document. @param extra returns further fields for a mutant */
 export function mutationDocument(
   verdict: MutationVerdict,
   reports: readonly MutantReport[],
@@ -31,15 +31,15 @@ function closing(claimed: string, { command, seconds, reading }: MutationTextOpt
 
 interface MutationTextOptions {
   readonly colors: boolean;
-  /** The width of the terminal; default: there is room for everything. */
+  /** The width of the terminal. By default it is unlimited. */
   readonly columns?: number;
-  /** The width of paragraphs; undefined: each is one line. */
+  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
   readonly reading?: number | undefined;
   readonly seconds: number;
   readonly command: string;
 }
 
-/** A table, what needs a word more, and one line that says what was shown. */
+/** The text report: a table, remarks on unexpected verdicts, and the claim. */
 export function mutationText(verdict: MutationVerdict, reports: readonly MutantReport[], options: MutationTextOptions): string {
   const colors = colorsFor(options.colors);
   const { columns = Number.POSITIVE_INFINITY } = options;
@@ -49,7 +49,7 @@ export function mutationText(verdict: MutationVerdict, reports: readonly MutantR
   return joinBlocks([table, words, closing(claim(verdict, reports), options)]);
 }
 
-/** The head and a row for each mutant; where a terminal has no room for all columns, what caught it stands below its bug. */
+/** The header, and a row for each mutant. On a narrow terminal, the last two columns move below the bug's title. */
 function mutationTable(reports: readonly MutantReport[], columns: number): readonly string[] {
   const head = ['mutant', 'bug', 'verdict', 'depth', 'by', 'then breaks'];
   const rows = reports.map((r) => [r.id, r.title, r.verdict, r.depth === undefined ? '' : String(r.depth), r.by ?? '', violationText(r)]);
@@ -85,7 +85,7 @@ function paint(report: MutantReport | undefined, colors: Colors): (text: string)
   return verdict === 'survived' || (verdict === 'killed' && control) ? colors.red : (text) => text;
 }
 
-/** Of what did not come out as it should. */
+/** The remark on a mutant whose verdict is unexpected. */
 function remark(r: MutantReport): readonly string[] {
   if (r.verdict === 'incomplete') return [`${r.id} is undecided: ${r.message ?? 'no known reason'}`];
   if (r.verdict === 'survived')
@@ -243,7 +243,7 @@ function deletionsClaim(verdict: MutationVerdict, reports: readonly MutantReport
   }
 }
 
-/** A mutant passes if it is caught, a control if it is not. `placeOf`: where the mutant changes the code. */
+/** A bug passes if it is killed, and a control passes if it is not. @param placeOf gives the location of a mutant */
 export function mutationReport(
   verdict: MutationVerdict,
   reports: readonly MutantReport[],

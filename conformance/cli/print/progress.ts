@@ -1,4 +1,4 @@
-/** How far a command has come, in one search or in several at the same time: a line on the terminal that is rewritten, or elsewhere a line now and then. */
+/** Shows progress on stderr. A terminal gets one line that is rewritten, and a log gets a new line every few seconds. */
 
 import type { Progress } from '../../checker/index.ts';
 import type { ModelReport } from '../../conform/result.ts';
@@ -7,34 +7,34 @@ import { counted, duration, grouped, sumOf } from '../../text/format.ts';
 import { CLEAR, type Io } from '../shared/host.ts';
 
 /** Seconds between two updates. */
-const EVERY = 0.25;
-/** Milliseconds until the first word where there is no terminal, and between two: nobody should have to wait 5 s for one. */
-const FIRST_WORD = 3000;
-const NEXT_WORD = 4500;
+const UPDATE_SECONDS = 0.25;
+/** Without a terminal, the delay before the first line and between later lines, in milliseconds. Both are below 5 seconds. */
+const FIRST_LINE_MS = 3000;
+const NEXT_LINE_MS = 4500;
 
 export interface ProgressLine {
   update(p: Progress): void;
-  /** Takes the line away, so that other text can follow. */
+  /** Erases the line, so that other text can follow. */
   clear(): void;
 }
 
 interface LiveLine {
   show(text: string): void;
-  /** Takes the line away, so that other text can follow. */
+  /** Erases the line, so that other text can follow. */
   clear(): void;
 }
 
-/** A line for any text. */
+/** A line that changes only when `show` is called. */
 export function liveLine(io: Io): LiveLine {
   let shown = false;
-  let next = performance.now() + FIRST_WORD;
+  let next = performance.now() + FIRST_LINE_MS;
   return {
     show(text) {
       if (io.live) {
         shown = true;
         io.err(`${CLEAR}${text.slice(0, Math.max(20, io.columns - 1))}`);
       } else if (performance.now() >= next) {
-        next = performance.now() + NEXT_WORD;
+        next = performance.now() + NEXT_LINE_MS;
         io.err(`... ${text}\n`);
       }
     },
@@ -50,12 +50,12 @@ export interface SteadyLine {
   show(): void;
   /** Shows the text unless it was shown a moment ago. */
   update(): void;
-  /** Takes the line away, so that other text can follow. */
+  /** Erases the line, so that other text can follow. */
   clear(): void;
   end(): void;
 }
 
-/** A line that goes on while nothing is heard of the work: its text is asked for again and again. */
+/** A line that a timer keeps up to date, even while the work reports nothing. */
 export function steadyLine(io: Io, text: () => string): SteadyLine {
   const line = liveLine(io);
   let shown = Number.NEGATIVE_INFINITY;
@@ -64,9 +64,9 @@ export function steadyLine(io: Io, text: () => string): SteadyLine {
     line.show(text());
   };
   const update = (): void => {
-    if (performance.now() - shown >= EVERY * 1000) show();
+    if (performance.now() - shown >= UPDATE_SECONDS * 1000) show();
   };
-  const timer = setInterval(update, EVERY * 1000).unref();
+  const timer = setInterval(update, UPDATE_SECONDS * 1000).unref();
   return {
     show,
     update,
@@ -78,7 +78,7 @@ export function steadyLine(io: Io, text: () => string): SteadyLine {
   };
 }
 
-/** A line for the progress of a search. @param states how many there are, where that is recorded */
+/** A line for the progress of a search. @param states the recorded number of states, if known */
 export function progressLine(io: Io, enabled: boolean, states?: number): ProgressLine {
   let last: Progress | undefined;
   const line = liveLine(io);
@@ -87,7 +87,7 @@ export function progressLine(io: Io, enabled: boolean, states?: number): Progres
     update(p) {
       if (!enabled) return;
       const since = p.seconds - (last?.seconds ?? 0);
-      if (since < EVERY) return;
+      if (since < UPDATE_SECONDS) return;
       const rate = (p.distinct - (last?.distinct ?? 0)) / since;
       last = p;
       line.show([...(states === undefined ? [] : left(p.distinct / states, p.seconds)), progressText(p, rate)].join(' · '));
@@ -96,24 +96,23 @@ export function progressLine(io: Io, enabled: boolean, states?: number): Progres
   };
 }
 
-/** States, rate, queue, depth, time. */
 export function progressText(p: Progress, rate: number): string {
   return `${counted(p.distinct, 'distinct state')} · ${grouped(rate)}/s · ${grouped(p.queue)} waiting · depth ${p.depth} · ${duration(p.seconds)}`;
 }
 
-/** Less than this part of the work says too little of the rest. */
-const TOLD = 0.02;
+/** No estimate is given until this fraction of the work is done. */
+const MIN_FRACTION = 0.02;
 
-/** Says how long the rest takes: `about 3 min left`, or nothing where that is not known yet. @param done the part of the work, from 0 to 1 */
+/** Returns an estimate such as `about 3 min left`, or nothing if it is too early. @param done the fraction of the work that is done */
 export type TimeLeft = (done: number, seconds: number) => readonly string[];
 
-/** Judges by the second half of the time so far: in the first one code is loaded and compiled, and goes slowly. */
+/** Estimates from the second half of the elapsed time, because loading and compiling slow down the first half. */
 export function timeLeft(): TimeLeft {
   const samples: { readonly done: number; readonly seconds: number }[] = [];
   return (done, seconds) => {
     samples.push({ done, seconds });
     while ((samples[1]?.seconds ?? Number.POSITIVE_INFINITY) <= seconds / 2) samples.shift();
-    if (done < TOLD || done >= 1 || seconds < 1) return [];
+    if (done < MIN_FRACTION || done >= 1 || seconds < 1) return [];
     const before = samples.find((sample) => sample.done < done && sample.seconds < seconds) ?? { done: 0, seconds: 0 };
     return [`about ${roughly(((1 - done) * (seconds - before.seconds)) / (done - before.done))} left`];
   };
@@ -125,18 +124,18 @@ function roughly(seconds: number): string {
   return minutes < 100 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
 }
 
-/** A search that runs. */
+/** A running search. */
 interface Row {
   readonly name: string;
   readonly progress: LockstepProgress | undefined;
-  /** States a second, lately. */
+  /** The recent number of states per second. */
   readonly rate: number | undefined;
 }
 
-/** What is searched, by name, and how many states it has, where that is recorded. */
+/** The recorded number of states of each model, by name. */
 export type Searches = ReadonlyMap<string, number | undefined>;
 
-/** Shows what runs, and about how long the rest takes if most searches have a record. */
+/** Shows the running searches. It also estimates the time left, if most models have a recorded size. */
 export class Board {
   private readonly searches: Searches;
   private readonly line: SteadyLine;
@@ -169,7 +168,7 @@ export class Board {
     this.line.show();
   }
 
-  /** Takes the line away, so that other text can follow. */
+  /** Erases the line, so that other text can follow. */
   clear(): void {
     this.line.clear();
   }
@@ -184,7 +183,7 @@ export class Board {
     return boardText(rows, this.ended.size, this.searches.size, seconds, this.left(this.done(), seconds));
   }
 
-  /** The part of the recorded states that was looked at; 0 where most searches have no record. */
+  /** The fraction of the recorded states that is explored, or 0 unless most models have a record. */
   private done(): number {
     let [all, seen, known] = [0, 0, 0];
     for (const [name, states] of this.searches) {
@@ -197,7 +196,7 @@ export class Board {
   }
 }
 
-/** `1 of 3 models done · about 20 s left · paxos/default 12,345 states, 9,000/s · raft/default starts · 4.20 s`. */
+/** For example, `1 of 3 models done · about 20 s left · paxos/default 12,345 states, 9,000/s · raft/default starts · 4.20 s`. */
 export function boardText(rows: readonly Row[], done: number, total: number, seconds: number, left: readonly string[] = []): string {
   const parts = rows.map(({ name, progress, rate }) => {
     if (progress === undefined) return `${name} starts`;

@@ -1,4 +1,4 @@
-/** What `lockstep review` found: for people in a terminal and under a pull request, and as a document for programs. */
+/** Prints the result of `lockstep review` as text, as Markdown for a pull request and as JSON, and converts it into findings. */
 
 import { linkText } from '../../explorer/open/links-node.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
@@ -17,9 +17,9 @@ export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   elsewhere: 'leads to different states',
 };
 
-/** So many changes are told in full; the others have a line each. */
+/** This many changes are printed in full. The others get one line each. */
 const IN_FULL = 4;
-/** So many lines of what one step changes. */
+/** The maximum number of lines for the changes of one step. */
 const LINES = 6;
 
 export function reviewText(review: Review, colors: Colors): string {
@@ -64,7 +64,7 @@ function changeText(review: Review, change: ActionChange, colors: Colors): strin
   ].join('\n');
 }
 
-/** What a step does in one version, without what it does in both. */
+/** The effects of a step in one version that it does not have in the other. */
 function shown(mark: string, when: string, own: Outcome, other: Outcome): readonly string[] {
   if (own === 'same') return [];
   if (own === 'refused') return [`${mark} ${when}: not possible`];
@@ -88,12 +88,12 @@ function sidesText({ code, specification }: Pick<Counterpart, 'code' | 'specific
   return [...text('code', code), ...text('specification', specification)].join(', ');
 }
 
-/** What opens the state from which the step leads. */
+/** A link that opens the state before the changed step. */
 function linkOf({ explorer }: Review, { link }: Pick<ActionChange, 'link'>): string | undefined {
   return link && linkText(link, explorer);
 }
 
-/** Properties that the specification does not keep, each with the nearest way to where it is violated. */
+/** The violated properties, each with its shortest path among all models. */
 function violations({ models }: Review, colors: Colors): readonly string[] {
   const found = new Map<string, { readonly name: string; readonly path: readonly string[] }>();
   for (const { name, violated } of models) {
@@ -109,7 +109,7 @@ function violations({ models }: Review, colors: Colors): readonly string[] {
   });
 }
 
-/** Where code and specification part, though the change has not touched the code there. */
+/** A difference between code and specification that no change of the code explains. */
 function differences({ models }: Review, colors: Colors): readonly string[] {
   const found = models.find((model) => model.difference !== undefined);
   if (found?.difference === undefined) return [];
@@ -125,7 +125,7 @@ function titled(title: string, lines: readonly string[], colors: Colors): string
   return lines.length === 0 ? '' : [colors.bold(title), ...lines.map((line) => `  ${line}`)].join('\n');
 }
 
-/** So many functions are listed. */
+/** The maximum number of entries in a list. */
 const LISTED = 12;
 
 function counterpartLines({ counterparts }: Review, colors: Colors): readonly string[] {
@@ -133,7 +133,7 @@ function counterpartLines({ counterparts }: Review, colors: Colors): readonly st
     `${one.name}  ${colors.dim(sidesText(one))}${isAlone(one) ? ': only one side changed' : ''}${users(one)}`,
     ...(one.source === undefined ? [] : [`    ${one.source}`]),
     ...one.rules.map((rule) => `    ${rule}`),
-    // Who changes one side compares it with the other one.
+    // If only one side changed, the reviewer needs the definition to compare with.
     ...(isAlone(one) ? cut(one.definition) : []).map((line) => colors.dim(`    ${line}`)),
   ]);
   return [...lines, ...more(counterparts.length - LISTED)];
@@ -145,7 +145,7 @@ function users({ usedBy }: Counterpart): string {
     : `: used by ${usedBy.slice(0, 3).join(', ')}${usedBy.length > 3 ? ` and ${usedBy.length - 3} others` : ''}`;
 }
 
-/** Did one side change, though there is another one? */
+/** Whether both sides exist, but only one of them changed. */
 function isAlone({ code, specification }: Counterpart): boolean {
   return code !== undefined && specification !== undefined && (code.change === 'unchanged') !== (specification.change === 'unchanged');
 }
@@ -154,7 +154,7 @@ function more(count: number): readonly string[] {
   return count > 0 ? [`and ${count} more`] : [];
 }
 
-/** What came of the slips: those that nobody notices one by one, the others by the models that show them. */
+/** Lists each surviving mutant, and counts the killed ones by model. */
 function slipLines({ slips, moreSlips }: Review): readonly string[] {
   if (slips.length === 0) return [];
   const shown = slips.filter((slip) => slip.model !== undefined);
@@ -198,7 +198,7 @@ function unread({ models }: Review): readonly string[] {
   ];
 }
 
-/** The last line: what was shown, and within which bounds. */
+/** The last line, which states the result and its bounds. */
 export function claim(review: Review, colors: Colors = colorsFor(false)): string {
   const { models, names } = review;
   const compared = models.filter((model) => model.unread === undefined);
@@ -232,10 +232,10 @@ function actions(review: Review): string {
   return names.length === 0 ? 'No step changed' : `${counted(names.length, 'action')} changed (${names.join(', ')})`;
 }
 
-/** By what a comment under a pull request is found again. */
+/** The marker by which a later run finds its comment on the pull request. */
 const MARK = '<!-- lockstep review -->';
 
-/** The same for a pull request. */
+/** The review as a comment for a pull request. */
 export function reviewMarkdown(review: Review): string {
   const plain = colorsFor(false);
   const told = changesOf(review).map((change, i) => {
@@ -267,7 +267,7 @@ export function reviewMarkdown(review: Review): string {
   return `${shortened(parts).join('\n\n')}\n`;
 }
 
-/** Characters of a comment: GitHub takes 65,536. */
+/** The maximum length of the comment. GitHub allows 65,536 characters. */
 const COMMENT = 60_000;
 
 function shortened(parts: readonly string[]): readonly string[] {
@@ -283,7 +283,7 @@ function details(title: string, body: string, isOpen: boolean): string {
   return `<details${isOpen ? ' open' : ''}><summary>${htmlLine(title)}</summary>\n\n${body}\n\n</details>`;
 }
 
-/** The same for programs. */
+/** The JSON document. */
 export function reviewDocument(review: Review): unknown {
   const { names, models, counterparts, slips, moreSlips, apart, besides, notes, seconds, command } = review;
   return {
@@ -311,7 +311,7 @@ export function reviewDocument(review: Review): unknown {
   };
 }
 
-/** The same for reporters. @param isFailure whether a change is one */
+/** The findings for the reporters. @param isFailure whether a changed step counts as a failure */
 export function reviewReport(review: Review, isFailure: boolean): Report {
   const plain = colorsFor(false);
   const verdict = isFailure ? 'failed' : 'noted';

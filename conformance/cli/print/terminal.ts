@@ -1,11 +1,11 @@
-/** All that a command prints passes through here, so that no printer has to remember to escape users' text. */
+/** Escapes everything that a command prints, so that no printer has to remember to escape a user's text. */
 import { terminalText } from '../../text/escape.ts';
 import type { Io, LastWords } from '../shared/host.ts';
 
 const ESCAPE = '\u001b';
-/** Bold, dim and the colours of text. None of them hides or moves anything. */
+/** The allowed escape sequences: bold, dim and text colours. None of them hides or moves anything. */
 const STYLE = new RegExp(`(${ESCAPE}\\[(?:[12]|22|3[1-69])m)`);
-/** How a line of progress, or the table of a cluster, replaces the one before it. */
+/** The escape sequences with which a progress line or a cluster's table overwrites its predecessor. */
 const REDRAW = new RegExp(`^(?:\\r${ESCAPE}\\[2K|${ESCAPE}\\[\\d+A\\r${ESCAPE}\\[J)`);
 
 export function escaping(io: Io): Pick<Io, 'out' | 'err'> & { words(words: LastWords): LastWords } {

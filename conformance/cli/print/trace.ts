@@ -1,4 +1,4 @@
-/** A behaviour for the reader of a terminal: the action of each step, and what it changed. Values are broken where a line would be too long. */
+/** Prints a trace for a terminal, with the action of each step and its changes. Long values are broken across lines. */
 
 import type { ActionLabel, Heap, Trace } from '../../checker/index.ts';
 import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
@@ -9,23 +9,23 @@ import { oneLine } from '../../text/escape.ts';
 interface TraceStyle {
   readonly colors: Colors;
   readonly columns: number;
-  /** All of every state, and not only what a step has changed. */
+  /** Print every variable, and not only the changed ones. */
   readonly whole?: boolean | undefined;
 }
 
 interface StepStyle extends TraceStyle {
-  /** Who took the step. */
+  /** The process that took the step, which is the action's first parameter. */
   readonly actor: number | undefined;
 }
 
-/** `Phase1b(a1, 2)`. */
+/** For example, `Phase1b(a1, 2)`. */
 export function actionText(heap: Heap, action: ActionLabel | undefined): string {
   if (action === undefined) return 'initial state';
   const { name, parameters } = action;
   return parameters.length === 0 ? name : `${name}(${parameters.map((p) => heap.toText(p.value)).join(', ')})`;
 }
 
-/** The first state in full, the others by what changed. */
+/** Prints the first state in full, and the changes for the other states. */
 export function traceText(heap: Heap, trace: Trace, style: TraceStyle): string {
   const { colors } = style;
   const blocks = trace.states.map((state, i) => {
@@ -38,14 +38,14 @@ export function traceText(heap: Heap, trace: Trace, style: TraceStyle): string {
   return `${[...blocks, ...endText(heap, trace, colors)].join('\n\n')}\n`;
 }
 
-/** How a behaviour without end goes on. */
+/** The last line of an infinite behaviour, which names its loop. */
 function endText(heap: Heap, { loop, back, states }: Trace, colors: Colors): readonly string[] {
   if (loop === undefined) return [];
   if (back === undefined) return [colors.bold(`State ${states.length} repeats for ever (stuttering)`)];
   return [`${colors.bold(`Back to state ${loop + 1}`)}  ${colors.cyan(actionText(heap, back))}`];
 }
 
-/** One state. Without `before` everything is written plainly. */
+/** The lines of one state. Without `before`, nothing is marked as changed. */
 function variableLines(
   heap: Heap,
   trace: Trace,
@@ -65,7 +65,7 @@ function variableLines(
     const changed = old !== undefined && old !== value;
     if (before !== undefined && !changed && !whole) return;
     const name = `${changed ? '*' : ' '} ${variable.padEnd(longest)} = `;
-    // A separator or a bracket may stand behind the last value of a line.
+    // Leave room for a separator or a bracket after the last value of a line.
     const width = Math.max(style.columns - 3, name.length + 20);
     const parts = changed && !whole ? changedParts(heap, variable, old, value, { width, actor: style.actor }) : undefined;
     if (parts !== undefined) return void lines.push(...parts.map((part) => colors.yellow(`* ${part}`)));
@@ -83,7 +83,7 @@ interface PartStyle {
   readonly actor: number | undefined;
 }
 
-/** What changed within a value that does not fit on a line, or holds messages; undefined where the value as a whole says it as well. */
+/** Lists the changed parts of a value that is long or contains messages. Undefined if the whole value is at least as clear. */
 function changedParts(heap: Heap, variable: string, old: number, value: number, style: PartStyle): readonly string[] | undefined {
   const whole = heap.toText(value).length;
   const found = differences(heap, variable, old, value);
@@ -95,7 +95,7 @@ function changedParts(heap: Heap, variable: string, old: number, value: number, 
   return parts.reduce((sum, part) => sum + part.length, 0) < whole ? parts : undefined;
 }
 
-/** `votes[p1] = 2`; of a set which element is new, or gone. */
+/** For example, `votes[p1] = 2`. For a set, it prints the element that was added or removed. */
 function partText(heap: Heap, { path, right, left, element }: Difference, { width, actor }: PartStyle): string {
   const value = right ?? left;
   const head = element ? `${path} ${right === undefined ? '-' : '+'} ` : `${path} ${right === undefined ? 'is gone: ' : '= '}`;
@@ -104,7 +104,7 @@ function partText(heap: Heap, { path, right, left, element }: Difference, { widt
   return value === undefined ? path : `${head}${valueLines(heap, value, undefined, head.length + 2, { width, mark: (text) => text })}`;
 }
 
-/** A text that is broken after commas and blanks where it is longer than a line. */
+/** Wraps a string at spaces, and indents the following lines. */
 function broken(text: string, indent: number, width: number): string {
   const lines: string[] = [];
   let rest = text;
@@ -117,7 +117,7 @@ function broken(text: string, indent: number, width: number): string {
   return [...lines, rest].join('\n');
 }
 
-/** A value as a tree of text. `changed`: it differs from the value that stood here in the state before. */
+/** A value as a tree for layout. `changed` marks the parts that differ from the previous state. */
 type Doc =
   | { readonly k: 'leaf'; readonly text: string; readonly changed: boolean }
   | {
@@ -127,18 +127,18 @@ type Doc =
       readonly separator: string;
       readonly items: readonly { readonly key: string; readonly doc: Doc }[];
       readonly changed: boolean;
-      /** Length on one line. */
+      /** The length if printed on one line. */
       readonly width: number;
     };
 
 interface ValueStyle {
-  /** Columns that a line may take. */
+  /** The maximum length of a line. */
   readonly width: number;
-  /** How a changed part is written. */
+  /** Highlights a changed part. */
   readonly mark: (text: string) => string;
 }
 
-/** The text of a value that begins at `column`; `before` is the value that it is compared with. */
+/** Renders a value that begins at `column`, and marks its differences from `before`. */
 function valueLines(heap: Heap, id: number, before: number | undefined, column: number, style: ValueStyle): string {
   return render(docOf(heap, id, before ?? id), column, style, false);
 }
@@ -169,7 +169,7 @@ function widthOf(doc: Doc): number {
   return doc.k === 'leaf' ? doc.text.length : doc.width;
 }
 
-/** Elements that are new are marked; the set as a whole only where it took the place of something else. */
+/** Marks the new elements, or the whole set if the previous value was not a set. */
 function setDoc(heap: Heap, id: number, before: number): Doc {
   const comparable = heap.kind(before) === K_SET;
   const items = Array.from({ length: heap.size(id) }, (_, i): Item => {
@@ -194,7 +194,7 @@ function sequenceDoc(heap: Heap, id: number, before: number): Doc {
   return group('<<', '>>', ',', items, !comparable);
 }
 
-/** A function or record with its keys; compared key by key with another one on the same domain. */
+/** A function or record. It is compared key by key if the previous value has the same domain. */
 function functionDoc(heap: Heap, id: number, before: number): Doc {
   const comparable = heap.kind(before) === heap.kind(id) && heap.domain(before) === heap.domain(id);
   const flat = heap.toText(id);
@@ -213,7 +213,7 @@ function flatText(doc: Doc): string {
   return `${doc.open}${doc.items.map((item) => item.key + flatText(item.doc)).join(`${doc.separator} `)}${doc.close}`;
 }
 
-/** `whole`: a group around this one is marked as a whole, so every leaf is. */
+/** @param whole whether an enclosing group is marked, which marks every leaf in it */
 function render(doc: Doc, column: number, style: ValueStyle, whole: boolean): string {
   const marked = whole || doc.changed;
   if (doc.k === 'leaf') return marked ? style.mark(doc.text) : doc.text;
@@ -226,13 +226,13 @@ function render(doc: Doc, column: number, style: ValueStyle, whole: boolean): st
   const parts = items.map((item) => item.key + render(item.doc, start + 1 + item.key.length, style, marked));
   const widths = items.map((item) => item.key.length + widthOf(item.doc) + separator.length + 1);
   const room = style.width - start - 2;
-  // What is alike is easier to compare line by line. The fields of a record are not, and many short elements take too many lines.
+  // Large elements get a line each, which makes them easy to compare. Record fields and short elements fill the lines instead.
   const breaks = breaksOf(widths, open === '[' || Math.max(...widths) * 3 <= room ? room : 0);
   const text = parts.map((part, i) => (i === 0 ? part : `${separator}${breaks.has(i) ? `\n${' '.repeat(start + 1)}` : ' '}${part}`));
   return `${open} ${text.join('')} ${close}`;
 }
 
-/** Before which of some items a line ends, if lines take as many as they have room for. */
+/** The indexes of the items that begin a new line, if each line takes as many items as fit. */
 function breaksOf(widths: readonly number[], room: number): ReadonlySet<number> {
   const breaks = new Set<number>();
   let used = 0;

@@ -1,4 +1,4 @@
-/** What a command gets from the program around it, what it may do with the world, and how its options are read. Tests put their own world in its place. */
+/** The interface between a command and its process: output, interruption and exit codes. Tests provide their own implementation. */
 
 import { allOf, type TlaError } from '../../checker/common/errors.ts';
 import type { InParts } from '../../checker/internal.ts';
@@ -10,11 +10,11 @@ export interface Host {
   readonly argv: readonly string[];
   /** Sets the exit code of the process. */
   exit(code: number): void;
-  /** Takes what was found, for the documents of `--reporter`. */
+  /** Passes the findings to `--reporter` and `--report`. */
   report(found: Report): void;
 }
 
-/** Exit codes that are not TLC's: see `exitCodeOf` for those of errors. */
+/** The exit codes of verdicts and failures. `exitCodeOf` gives the codes for errors in a specification. */
 export const EXIT = {
   ok: 0,
   usage: 1,
@@ -28,26 +28,26 @@ export const EXIT = {
   survived: 22,
   /** A defect of this program (sysexits' EX_SOFTWARE). */
   internal: 70,
-  /** Another engine did not do its work: TLC's and Apalache's code for whatever else went wrong. */
+  /** TLC or Apalache failed. Both use this code for unexpected errors. */
   engine: 255,
 } as const;
 
-/** Takes away the last line of a terminal, so that another one can be there. */
+/** Erases the current line of a terminal. */
 export const CLEAR = '\r\u001b[2K';
 
-/** What is said when a thread had no room left. */
+/** The message for a thread that ran out of memory. */
 export const MORE_MEMORY = 'out of memory; a larger heap: NODE_OPTIONS=--max-old-space-size=<MB>\n';
 
-/** An error as the JSON documents of all commands have it. */
+/** An error as all JSON documents print it. */
 export interface ErrorDocument {
   readonly class: string;
   readonly message: string;
-  /** The construct that is refused, for the class `unsupported`. */
+  /** The unsupported construct, for the class `unsupported`. */
   readonly feature?: string;
   readonly file?: string;
   readonly line?: number;
   readonly col?: number;
-  /** Mistakes that were found together with it. */
+  /** Further errors that were found in the same pass. */
   readonly others?: readonly ErrorDocument[];
 }
 
@@ -63,14 +63,14 @@ export function errorDocument(error: TlaError): ErrorDocument {
   };
 }
 
-/** What is said if the command cannot speak for itself any more, because it was stopped by force. */
+/** The output and exit code to use if the command is terminated before it finishes. */
 export interface LastWords {
   readonly stdout: string;
   readonly stderr: string;
   readonly exitCode: number;
-  /** What stands on stdout if the command ends before it is done, in a way that nobody foresaw. */
+  /** The text for stdout if the command crashes. */
   readonly unended?: string;
-  /** Milliseconds that the command may take to end in its own way; default: a few seconds. */
+  /** The time for a graceful stop, in milliseconds. The default is a few seconds. */
   readonly patience?: number;
 }
 
@@ -80,17 +80,17 @@ export interface Io {
   /** Width of the terminal in columns. */
   readonly columns: number;
   readonly colors: boolean;
-  /** Whether people read what is written: then long sentences are broken between words. Default: no. */
+  /** Whether stdout is a terminal, so that paragraphs should be wrapped. The default is false. */
   readonly isRead?: boolean;
   /** Whether a line on stderr can be rewritten, for progress. */
   readonly live: boolean;
   out(text: string): void;
   err(text: string): void;
-  /** Whether the user asked to stop (Ctrl-C, or SIGTERM); a long computation asks now and then, and ends with what it has. */
+  /** Whether the user asked to stop, with Ctrl-C or SIGTERM. Long computations poll this, and return a partial result. */
   interrupted(): boolean;
   lastWords(words: LastWords): void;
-  /** Runs a long computation; default: without a pause. */
+  /** Runs a long computation with pauses for signals. Without it, the computation runs in one piece. */
   inParts?<T>(parts: InParts<T>): Promise<T>;
-  /** The stack was too small for an evaluation. */
+  /** Reports a stack overflow, so that the command can restart with a larger stack. */
   overflowed?(): void;
 }

@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
 
-/** Names given to an option, with commas between them: of operators, also of instances (`V!Safe`); or of features (`no-rows`). */
+/** Parses a comma-separated list of operators (such as `Safe` or `V!Safe`) or of features (such as `no-rows`). */
 export function nameList(option: string, kind: 'operators' | 'features' = 'operators'): (text: string) => readonly string[] {
   const name = kind === 'operators' ? /^\w+(!\w+)*$/ : /^\w[\w-]*$/;
   return (text) => {
@@ -15,7 +15,6 @@ export function nameList(option: string, kind: 'operators' | 'features' = 'opera
   };
 }
 
-/** The name of an operator given to an option. */
 export function operatorName(option: string): (text: string) => string {
   return (text) => {
     if (!/^\w+(!\w+)*$/.test(text)) throw usageError(`${option} needs the name of an operator, not ${JSON.stringify(text)}`);
@@ -23,12 +22,12 @@ export function operatorName(option: string): (text: string) => string {
   };
 }
 
-/** A number of threads given to an option: `auto`, as many as the machine has processors. */
+/** Parses a number of threads. `auto` means one per processor. */
 export function threadCount(option: string): (text: string) => number {
   return (text) => (text === 'auto' ? availableParallelism() : positiveInteger(option)(text));
 }
 
-/** Bytes given to an option, as in 512MB or 4GB. */
+/** Parses a size such as 512MB or 4GB into bytes. */
 export function byteCount(option: string): (text: string) => number {
   return (text) => {
     const [, number, unit] = /^(\d+(?:\.\d+)?)\s*([kMGT]i?)?B?$/i.exec(text) ?? [];
@@ -39,12 +38,11 @@ export function byteCount(option: string): (text: string) => number {
   };
 }
 
-/** A positive integer given to an option. */
 export function positiveInteger(option: string): (text: string) => number {
   return integerFrom(1, `${option} needs a positive whole number`);
 }
 
-/** A natural number, which may be 0, given to an option. */
+/** Parses an integer that is 0 or greater. */
 export function naturalNumber(option: string): (text: string) => number {
   return integerFrom(0, `${option} needs a whole number, 0 or more`);
 }
@@ -57,7 +55,7 @@ function integerFrom(least: number, need: string): (text: string) => number {
   };
 }
 
-/** Collects the values of an option that may be repeated; undefined where it is not given. */
+/** Collects the values of a repeatable option. */
 export function repeated(read: (text: string) => string): (text: string, before: readonly string[] | undefined) => readonly string[] {
   return (text, before = []) => [...before, read(text)];
 }

@@ -1,7 +1,4 @@
-/**
- * The documents of one run of the command: which are asked for, and where they go. They begin as failures, and are replaced by what the run found when
- * it ends.
- */
+/** Writes the documents that `--reporter` and `--report` ask for. Each file first records a failure, and is replaced with the result when the run ends. */
 
 import { appendFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
@@ -16,7 +13,7 @@ import { sarif } from '../../report/sarif-node.ts';
 import { shellLine } from '../../text/escape.ts';
 import { EXIT, type Io, type LastWords } from './host.ts';
 
-/** What GitHub Actions says of where it runs. */
+/** The environment variables of GitHub Actions. */
 interface Actions {
   /** The root of the repository. */
   readonly workspace: string | undefined;
@@ -46,14 +43,15 @@ export class Reporting {
     this.wanted = wantedBy(argv);
   }
 
-  /** Does a document take the place of the text on stdout? */
+  /** Whether a reporter prints to stdout, in place of the usual text. */
   get ownsStdout(): boolean {
     return this.begun && this.wanted.some((w) => w.file === undefined);
   }
 
   /**
-   * Refuses what does not go together, and writes that the run did not end into every file: who ends it by force leaves a report of
-   * that, not one of the run before. @throws TlaError `usage`
+   * Rejects conflicting options, and marks every file as unfinished. If the run is killed, the files then show that, and not an earlier
+   * result.
+   * @throws TlaError `usage`
    */
   begin(): void {
     const printed = this.wanted.filter((w) => w.file === undefined).map((w) => w.reporter);
@@ -75,32 +73,31 @@ export class Reporting {
     }
   }
 
-  /** Takes what the command found. */
   report(found: Report): void {
     this.found = found;
   }
 
-  /** Last words of the command with the document in their place, and them on stderr. */
+  /** If a reporter uses stdout, this puts its document there and moves the command's last words to stderr. */
   lastWords(words: LastWords): LastWords {
     const stdout = this.wanted.filter((w) => w.file === undefined).map((w) => render(w.reporter, this.unended()))[0];
     if (!this.begun || stdout === undefined) return words;
     return { ...words, stdout, stderr: `${words.stdout}${words.stderr}`, unended: stdout };
   }
 
-  /** Writes all documents. @throws TlaError `usage` where a file cannot be written */
+  /** Writes all documents. @throws TlaError `usage` if a file cannot be written */
   end(exitCode: number): void {
     if (!this.begun) return;
     const report = this.found ?? { findings: [], claim: 'Nothing was reported.', command: shellLine(this.argv) };
-    const run = this.run({ ...report, findings: honest(this.suite, report.findings, exitCode) }, exitCode);
+    const run = this.run({ ...report, findings: withoutFalsePass(this.suite, report.findings, exitCode) }, exitCode);
     for (const wanted of this.wanted) this.write(wanted, run);
     this.summarize(run);
     for (const { reporter, file } of this.wanted) if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
   }
 
-  /** Writes all documents of a run that failed, and says on stderr which could not be written. */
+  /** Writes all documents of a failed run. Errors in writing them go to stderr. */
   fail(failure: Failure, exitCode: number): void {
     const run = this.failed(failure, exitCode);
-    // What does not go together was refused: one document of those that were to be printed is enough, and none beside JSON.
+    // The failure may be a conflict over stdout, so at most one document is printed, and none with --json.
     const printed = this.argv.includes('--json') ? undefined : this.wanted.find((w) => w.file === undefined);
     for (const wanted of this.wanted) {
       if (wanted.file === undefined && wanted !== printed) continue;
@@ -151,7 +148,7 @@ export class Reporting {
     }
   }
 
-  /** A place named from the root of the repository, where that is known and above; else from the current folder. */
+  /** Makes a path relative to the repository on GitHub Actions, and relative to the current folder elsewhere. */
   private located(place: Place): Place {
     const { cwd } = this.io;
     const { workspace } = this.actions;
@@ -161,7 +158,7 @@ export class Reporting {
   }
 }
 
-/** The exit code of a run that was ended by force. */
+/** The exit code of a run that was killed. */
 const INTERRUPTED: number = EXIT.incomplete;
 
 function isBelow(folder: string, path: string): boolean {
@@ -169,8 +166,8 @@ function isBelow(folder: string, path: string): boolean {
   return !isAbsolute(way) && !/^\.\.(?:[/\\]|$)/.test(way);
 }
 
-/** The findings, none of which may read as a pass where nothing was checked, or where the exit code says otherwise. */
-function honest(suite: string, findings: readonly Finding[], exitCode: number): readonly Finding[] {
+/** Adds an error finding if the findings would look like a pass although nothing was checked or the exit code is not 0. */
+function withoutFalsePass(suite: string, findings: readonly Finding[], exitCode: number): readonly Finding[] {
   const of = { suite, name: 'the run', seconds: 0 };
   const wrong = findings.some((f) => f.verdict === 'failed' || f.verdict === 'error');
   if (!wrong && exitCode !== 0)
@@ -196,24 +193,23 @@ type ReportName = 'index.html' | 'summary.md';
 
 const REPORT: Readonly<Record<ReportName, (run: Run) => string>> = { 'index.html': page, 'summary.md': summary };
 
-/** One document that was asked for. */
+/** A requested document. */
 interface Wanted {
   readonly reporter: ReporterName | ReportName;
-  /** Undefined: standard output. */
+  /** Undefined means stdout. */
   readonly file: string | undefined;
 }
 
-/** Does a document stand in a folder that is made for it? */
+/** Whether a document belongs to `--report`, whose folder is created if needed. */
 function isOfFolder(reporter: Wanted['reporter']): boolean {
   return Object.hasOwn(REPORT, reporter);
 }
 
-/** The document that a reporter makes of a run. */
 function render(reporter: Wanted['reporter'], run: Run): string {
   return { ...REPORTERS, ...REPORT }[reporter](run);
 }
 
-/** `--report`, for the same commands. */
+/** `--report`, for the commands that call `host.report`. */
 export function reportOption(): Option {
   return new Option(
     '--report <dir>',
@@ -230,7 +226,6 @@ export function reporterOption(): Option {
   ).argParser((text: string, before: readonly Wanted[] | undefined) => [...(before ?? []), wantedFrom(text)]);
 }
 
-/** @throws TlaError `usage` */
 function wantedFrom(text: string): Wanted {
   const wanted = parsed(text);
   if (wanted !== undefined) return wanted;
@@ -246,7 +241,7 @@ function isReporter(name: string): name is ReporterName {
   return Object.hasOwn(REPORTERS, name);
 }
 
-/** The documents that a command line asks for, also where the rest of it is wrong: that has to be reported, too. */
+/** Finds the requested documents without Commander, so that a wrong command line can be reported in them too. */
 function wantedBy(argv: readonly string[]): readonly Wanted[] {
   const end = argv.indexOf('--');
   const words = end < 0 ? argv : argv.slice(0, end);

@@ -1,8 +1,7 @@
-/** Parses `--seed`. This is not in options.ts, because it loads the model checker, which the commands for servers do not need. */
+/** Parses `--seed`. It is separate from options.ts because it loads the model checker, which the commands for servers do not need. */
 import { usageError } from '../../checker/common/errors.ts';
 import { MAX_SEED } from '../../checker/index.ts';
 
-/** A seed from the command line. */
 export function seedOption(text: string): number {
   const n = Number(text);
   if (/^\d+$/.test(text) && n <= MAX_SEED) return n;

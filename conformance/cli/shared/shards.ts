@@ -1,20 +1,20 @@
-/** The output that all commands with `--shard` have in common. */
+/** The option `--shard`, and the output that all commands with this option have in common. */
 
 import { Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
-import { type Kept, SHARDS, type Shard, writeShare } from '../../shards/index.ts';
+import { type SavedShare, SHARDS, type Shard, writeShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import { EXIT, type Host } from './host.ts';
 
-/** The command that repeats a run. What is random is so in another way for each number of machines. */
-export function repeatedBy({ argv }: Host, [{ shard }]: readonly [Kept, ...Kept[]], isRandom: boolean): string {
+/** The command that repeats a merged run. A random run needs the same number of shards, because the seeds depend on it. */
+export function repeatedBy({ argv }: Host, [{ shard }]: readonly [SavedShare, ...SavedShare[]], isRandom: boolean): string {
   return isRandom && shard.count > 1
     ? `${shellLine([...argv, '--shard'])} I/${shard.count}, with I from 1 to ${shard.count}`
     : shellLine(argv);
 }
 
-/** Says that there is less to do than there are machines: the others find what there is to find. @returns the exit code */
-export function tellIdle(host: Host, { index, count }: Shard): number {
+/** Reports an empty share, which happens if there are more machines than jobs. @returns the exit code */
+export function reportEmptyShare(host: Host, { index, count }: Shard): number {
   const claim = `Share ${index} of ${count} of this run is empty.`;
   host.io.out(`${claim}\n`);
   const finding = { suite: 'shares', name: `${index} of ${count}, which is empty`, seconds: 0, verdict: 'passed' } as const;
@@ -34,7 +34,6 @@ export function shardOption(): Option {
   ).argParser(shardFrom);
 }
 
-/** @throws TlaError `usage` */
 function shardFrom(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
   if (index === undefined || count === undefined || index < 1 || index > count)

@@ -1,6 +1,6 @@
 /**
- * Links to a state in the explorer: the address where its page is hosted and LOCKSTEP_EXPLORER says where, and otherwise the command that opens the
- * state on this machine. All reports have them from here.
+ * Makes the links with which reports open a state in the explorer. A link is a URL if LOCKSTEP_EXPLORER names a hosted page, and otherwise a
+ * `lockstep explore` command.
  */
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../../src/core/index.ts';
@@ -18,15 +18,15 @@ import { type Machine, SpecMachine, type State } from '../session/machine.ts';
 import { CodeMachine } from '../session/machine-code.ts';
 import { recordedWay, type Way, waysThrough } from '../session/search.ts';
 
-/** What opens a state. Plain data: it may come from another thread. */
+/** A link to a state, in both forms. It is plain data, so that it can pass between threads. */
 export interface StateLink {
-  /** What follows `lockstep explore`. */
+  /** The arguments of `lockstep explore`. */
   readonly argv: readonly string[];
-  /** What follows the address of a hosted page; undefined where an address cannot hold it. */
+  /** The fragment of the URL. Undefined if it would be too long. */
   readonly hash: string | undefined;
 }
 
-/** What one opens, or types. @param explorer where a page is hosted */
+/** The link as a URL or as a command. @param explorer the URL of a hosted page */
 export function linkText({ argv, hash }: StateLink, explorer: string | undefined = process.env.LOCKSTEP_EXPLORER): string {
   const isHosted = explorer !== undefined && explorer !== '' && hash !== undefined;
   if (isHosted) return `${explorer}${hash}`;
@@ -34,39 +34,39 @@ export function linkText({ argv, hash }: StateLink, explorer: string | undefined
   return isRunInClone() ? line.replace('lockstep', 'npm run lockstep --') : line;
 }
 
-/** In a clone, `lockstep` is not in PATH, and the user starts it with one of these scripts. */
+/** Whether an npm script in a clone started the command. There, `lockstep` is not in PATH. */
 function isRunInClone(): boolean {
   const { npm_package_name: name, npm_lifecycle_event: script } = process.env;
   return name === 'lockstep-consensus' && (script === 'lockstep' || script === 'conform');
 }
 
-/** The file beside the page that holds what the user asked to see. */
+/** The file, served beside the page, that contains the user's specification or logs. */
 export const SUBJECT_FILE = 'subject.json';
 
-/** Characters of an address, or of a command line, that browsers, terminals, chats and comments take. */
+/** The longest URL or command line that browsers, terminals and chat tools reliably accept. */
 const LONGEST = 8000;
 
-/** A state of a model that the page has itself: `raft/small`, or `raft/small/R1` with a bug in the code. */
+/** A link to a model that is built into the page, such as `raft/small`, or `raft/small/R1` with a mutant. */
 export function linkInProtocol(protocol: string, model: string, mutant: string | undefined, at: At | undefined): StateLink {
   const argv = [protocol, '--model', model, ...(mutant === undefined ? [] : ['--mutant', mutant]), ...atWords(at)];
   const subject = [protocol, model, ...(mutant === undefined ? [] : [mutant])].map(encodeURIComponent).join('/');
   return { argv, hash: at === undefined ? `#${subject}` : hashOf(subject, at) };
 }
 
-/** A state of a specification. @param words what names it on a command line */
+/** A link to a state of a user's specification. @param words the arguments that name the specification */
 export function linkInFiles(files: SpecFiles, words: readonly string[], at: At): StateLink {
   const packed = deflateRawSync(specText(subjectOf(files)), { level: 9 }).toString('base64url');
   const hash = hashOf(`spec/${packed}`, at);
   return { argv: [...words, ...atWords(at)], hash: hash.length > LONGEST ? undefined : hash };
 }
 
-/** The last state of a behaviour that a model checker has found; undefined where the explorer cannot follow it, or where it is too long for a command line. */
+/** A link to the last state of a counterexample. Undefined if the explorer cannot follow the trace, or if the trace is too long for a command line. */
 export function linkToTrace(
   files: SpecFiles,
   asked: SpecOptions & Parts,
   { itf, heap }: { readonly itf: ItfTrace; readonly heap: Heap },
 ): StateLink | undefined {
-  // A step takes two characters at least.
+  // Each step takes at least two characters.
   if (itf.states.length * 2 > LONGEST) return undefined;
   try {
     const module = loadModule(files.spec, files.read);
@@ -76,33 +76,36 @@ export function linkToTrace(
     const way = recordedWay(machine, program.model, { path: 'trace.itf.json', text });
     return linkInFiles(files, wordsFor(files, asked), atOf(way));
   } catch {
-    // Some behaviours are none of the specification as the page reads it: of an alias, say, or of what was drawn by chance.
+    // The explorer cannot follow every trace, for example one with an ALIAS or with random choices.
     return undefined;
   }
 }
 
-/** What takes the steps in the explorer: specification and code, where it has both itself. */
+/** The machine that the explorer would use. It includes the code only for Lockstep's own protocols. */
 export function machineFor<S, A extends Tagged>(program: Program, binding: Binding<S, A>, isOwn: boolean): Machine<State> {
   return isOwn
     ? new CodeMachine(program, { binding, telling: binding, variant: new Variant(new Map(), '', undefined) })
     : new SpecMachine(program);
 }
 
-/** The end of a way, by the values of its states; undefined where the machine cannot follow it. @param way ids of the machine's heap */
+/**
+ * Follows a path in a machine, and returns its end. Undefined if the machine cannot follow it.
+ * @param way the values of each state, as ids in the machine's heap
+ */
 export function endOf(machine: Machine<State>, way: readonly (readonly number[])[]): At | undefined {
   try {
     const ways = waysThrough(machine, way.length, ({ values }, n) => way[n]?.every((value, i) => value === values[i]) === true);
     if (typeof ways === 'number') return undefined;
-    // Where states of the code are one in the specification, it is the one from which the two sides part.
+    // Several states of the code may map to one state of the specification, so prefer the one in which the two sides differ.
     const found = ways.find(({ state }) => machine.moves(state).some(({ side }) => side !== 'both')) ?? ways[0];
     return found && atOf(found);
   } catch {
-    // Where the two sides begin differently, there is no state to show.
+    // If the initial states differ, there is no state to show.
     return undefined;
   }
 }
 
-/** A state by the way to it, and its fingerprint, by which a change of the specification is noticed. */
+/** The path to a state. The fingerprint lets the explorer notice that the specification has changed since. */
 export interface At {
   readonly path: Way<State>['path'];
   readonly fingerprint: string;
@@ -112,7 +115,7 @@ export function atOf({ path, state: { fpA, fpB } }: Way<State>): At {
   return { path, fingerprint: [fpA, fpB].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('') };
 }
 
-/** `0.3.1:9f0c...`: the initial state, and the steps by their numbers. */
+/** The option `--at 0.3.1:9f0c...`, which gives the numbers of the initial state and of each step, and then the fingerprint. */
 function atWords(at: At | undefined): readonly string[] {
   return at === undefined ? [] : ['--at', `${[at.path.initial, ...at.path.steps].join('.')}:${at.fingerprint}`];
 }
@@ -122,7 +125,7 @@ function hashOf(subject: string, { path, fingerprint }: At): string {
   return formatLink({ subject, trail, state: fingerprint, story: undefined });
 }
 
-/** How the command line names a specification, with all that it says of its configuration. */
+/** The arguments that name a specification, its configuration and the overrides. */
 export function wordsFor({ spec }: Pick<SpecFiles, 'spec'>, asked: SpecOptions & Parts): readonly string[] {
   const { config, library = [], inv, invariant = [], property = [], constant = [] } = asked;
   const option = (name: string, values: readonly (string | undefined)[]): readonly string[] =>
@@ -139,13 +142,13 @@ export function wordsFor({ spec }: Pick<SpecFiles, 'spec'>, asked: SpecOptions &
   ];
 }
 
-/** The names after EXTENDS and INSTANCE. Too many are no harm: what is no file is not read. */
+/** The names after EXTENDS and INSTANCE. False matches are harmless, because names without a file are skipped. */
 function modulesNamedIn(text: string): readonly string[] {
   const lists = [...text.matchAll(/\bEXTENDS\s+([\w\s,]+)/g)].flatMap(([, names = '']) => names.split(/[\s,]+/));
   return [...lists, ...[...text.matchAll(/\bINSTANCE\s+(\w+)/g)].map(([, name = '']) => name)].filter((name) => name !== '');
 }
 
-/** The specification with its configuration and all modules that it reads, as the page takes them. */
+/** Packs a specification, its configuration and all modules that it reads for the page. */
 export function subjectOf({ spec, config, read }: SpecFiles): Extract<Subject, { readonly kind: 'spec' }> {
   const files = new Map<string, TextFile>();
   const open: TextFile[] = [spec];
@@ -157,7 +160,7 @@ export function subjectOf({ spec, config, read }: SpecFiles): Extract<Subject, {
       if (found !== undefined) open.push(found);
     }
   }
-  // A configuration may stand in the file of the specification, or on the command line alone.
+  // The configuration may be inside the .tla file, and then it needs a path of its own.
   const own = { path: files.has(config.path) ? config.path.replace(/(\.tla)?$/, '.cfg') : config.path, text: config.text };
   const all = [...files.values(), own].map(({ path, text }) => ({ path: path.replaceAll('\\', '/'), text }));
   return { kind: 'spec', module: spec.path.replaceAll('\\', '/'), config: own.path.replaceAll('\\', '/'), files: all };

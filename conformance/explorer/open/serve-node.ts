@@ -7,7 +7,7 @@ import { extname, join, relative } from 'node:path';
 import { usageError } from '../../checker/common/errors.ts';
 import { packageRoot } from '../../project/folder.ts';
 
-/** Asks the system for its browser. */
+/** Opens a URL in the system's default browser. */
 export function openBrowser(address: string, say: (text: string) => void): void {
   const [program, ...args] =
     process.platform === 'darwin' ? ['open'] : process.platform === 'win32' ? ['cmd', '/c', 'start', ''] : ['xdg-open'];
@@ -16,7 +16,7 @@ export function openBrowser(address: string, say: (text: string) => void): void 
   child.unref();
 }
 
-/** @returns the folder with the page. @throws TlaError (usage) where it is not there and cannot be built */
+/** The folder with the page. In a clone, the page is rebuilt first if needed. @throws TlaError `usage` if the page is missing */
 export function pageFolder(say: (text: string) => void): string {
   const root = packageRoot();
   const folder = join(root, 'dist', 'explorer');
@@ -40,10 +40,10 @@ const TYPES: Readonly<Record<string, string>> = {
   '.gz': 'application/gzip',
 };
 
-/** What is served besides the folder: made anew for each request. */
+/** Generated files, by path. Each is generated again for every request. */
 export type Made = ReadonlyMap<string, () => string>;
 
-/** The files of a folder by their path in an address. A path that is not among them leads nowhere, `..` included. */
+/** The files of a folder, by their URL paths. Only these paths are served, so `..` cannot escape the folder. */
 function filesOf(folder: string): ReadonlyMap<string, string> {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return new Map(
@@ -81,7 +81,7 @@ function serverOf(folder: string, made: Made): Server {
   });
 }
 
-/** @param port 0: any @throws TlaError (usage) where the port is taken */
+/** @param port 0 selects any free port @throws TlaError `usage` if the port is in use */
 export async function serve(folder: string, made: Made, port: number): Promise<{ readonly address: string; close(): void }> {
   const server = serverOf(folder, made);
   const listening = await new Promise<AddressInfo>((resolve, reject) => {

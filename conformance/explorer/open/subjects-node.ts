@@ -13,8 +13,8 @@ export function protocolNames(): readonly string[] {
 }
 
 /**
- * The part of the address that names a protocol, with its model and a bug in its code if they were asked for; undefined where the name is not a protocol's.
- * @throws TlaError (usage) for an unknown model or bug
+ * The URL fragment for a protocol, with an optional model and mutant. Undefined if there is no such protocol.
+ * @throws TlaError `usage` for an unknown model or mutant
  */
 export function protocolLink(name: string, model: string | undefined, mutant: string | undefined): string | undefined {
   const binding = bindings.find((b) => titleOf(b) === name);
@@ -29,7 +29,7 @@ export function protocolLink(name: string, model: string | undefined, mutant: st
   return `#${[name, chosen, ...(mutant === undefined ? [] : [mutant])].map(encodeURIComponent).join('/')}`;
 }
 
-/** How the names of trace logs end. */
+/** The suffix of trace logs. */
 export const LOG = '.ndjson';
 
 export function logsIn(cwd: string, folder: string): readonly string[] {
@@ -39,7 +39,6 @@ export function logsIn(cwd: string, folder: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-/** @throws TlaError (usage) where a log cannot be read */
 export function logsDocument(cwd: string, paths: readonly string[]): string {
   const logs = paths.flatMap((path) => (isFolder(cwd, path) ? logsIn(cwd, path) : [path]));
   const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
