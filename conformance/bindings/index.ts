@@ -13,13 +13,11 @@ import { pullRaftMembersBinding, pullRaftMembersStepBinding } from './pull-raft/
 import { pullRaftReconfigBinding } from './pull-raft/reconfig.ts';
 import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from './pull-raft/step.ts';
-import { jointRaftBinding } from './raft/binding.ts';
+import { jointRaftBinding, raftBinding } from './raft/binding.ts';
 import { raftLeaseBinding } from './raft/leases.ts';
-import { jointRaftStepBinding } from './raft/step.ts';
+import { jointRaftStepBinding, raftStepBinding } from './raft/step.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
 
-export { raftBinding } from './raft/binding.ts';
-export { raftStepBinding } from './raft/step.ts';
 export {
   clientBinding,
   jointRaftBinding,
@@ -39,8 +37,10 @@ export {
   pullRaftStepBinding,
   pullRaftSyncBinding,
   pullRaftSyncStepBinding,
+  raftBinding,
   raftLeaseBinding,
   raftOnDiskBinding,
+  raftStepBinding,
   snapshotsBinding,
   snapshotsStepBinding,
 };
@@ -53,8 +53,8 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding(snapshotsStepBinding()),
   anyBinding(membersBinding()),
   anyBinding(membersStepBinding()),
-  anyBinding(jointRaftBinding()),
-  anyBinding(jointRaftStepBinding()),
+  anyBinding(raftBinding()),
+  anyBinding(raftStepBinding()),
   anyBinding(raftLeaseBinding()),
   anyBinding(pullRaftBinding()),
   anyBinding(pullRaftStepBinding()),

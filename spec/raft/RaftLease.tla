@@ -18,23 +18,23 @@ EXTENDS Raft
 
 CONSTANTS
     \* @type: Set(SERVER);
-    Promising,        \* the servers with leases: one that is started without promises nothing
+    Promising,        \* the servers that run with leases; the others make no promises
     \* @type: Int;
-    ElectionTimeout,  \* for so long a server votes for nobody after it has heard from a leader, by its own clock
+    ElectionTimeout,  \* how long a server refuses to vote after it has heard from a leader, by its own clock
     \* @type: Int;
-    LeaseTime,        \* a lease lasts so long, by the leader's clock
+    LeaseTime,        \* how long a lease lasts, by the leader's clock
     \* @type: Int;
-    Slowest,          \* in a unit of time each clock goes on by this much at least,
+    Slowest,          \* the least that a clock advances in a unit of time
     \* @type: Int;
-    Fastest           \* and by this much at most
+    Fastest           \* the most that a clock advances in a unit of time
 
 VARIABLES
     \* @type: SERVER -> Int;
-    promise,          \* promise[i]: for how long server i still votes for nobody
+    promise,          \* promise[i]: how much longer server i refuses to vote
     \* @type: SERVER -> [left: Int, claim: Int, yielded: Bool];
-    lease,            \* lease[i]: on leader i, what is left of its lease; of the one that its round of reads leads to; and whether it gets none
+    lease,            \* lease[i]: the time left on i's lease, the time that its current round would give, and whether it has given up leases
     \* @type: Set($message);
-    permitted         \* those requests for votes that a leader has asked for (thesis 4.2.3): as a message says it, in a field
+    permitted         \* the vote requests of successors that a leader has chosen (thesis 4.2.3); in the code, a flag in the message
 
 leaseVars == <<promise, lease, permitted>>
 timedVars == <<vars, leaseVars>>
@@ -46,7 +46,7 @@ ASSUME DriftAssumption ==
 
 -----------------------------------------------------------------------------
 
-\* Nothing to do with leases: on every server that does not lead, and on a new leader.
+\* The value of lease[i] on a new leader, and on every server that is not a leader.
 NoLease == [left |-> 0, claim |-> 0, yielded |-> FALSE]
 
 TimedInit ==
@@ -55,10 +55,10 @@ TimedInit ==
     /\ lease = [i \in Server |-> NoLease]
     /\ permitted = {}
 
-\* What is left after a while.
+\* Counts a remaining time down, but not below 0.
 After(left, while) == Max2(0, left - while)
 
-\* By how much a clock goes on in a unit of time.
+\* How far a clock may advance in a unit of time.
 Rates == Slowest .. Fastest
 
 \* Time passes, for all servers, and each clock has its own rate. The rate may change at any time.
@@ -70,19 +70,19 @@ Elapse(d) ==
 -----------------------------------------------------------------------------
 \* Promises
 
-\* A server that has promised does not stand: a candidate votes for itself.
+\* A server does not run for election during its promise, because a candidate votes for itself.
 TimedTimeout(i) ==
     /\ promise[i] = 0
     /\ Timeout(i)
     /\ UNCHANGED leaseVars
 
-\* It encourages nobody to stand, because it would not vote.
+\* A server ignores PreVote requests during its promise, because it would not vote.
 TimedHandleRequestPreVoteRequest(i, j) ==
     /\ promise[i] = 0
     /\ HandleRequestPreVoteRequest(i, j)
     /\ UNCHANGED leaseVars
 
-\* And it gives nobody its vote, but to whom the leader itself has told to stand.
+\* During its promise, a server votes only for a successor that the leader has chosen.
 TimedHandleRequestVoteRequest(i, j) ==
     /\ HandleRequestVoteRequest(i, j)
     /\ \/ votedFor'[i] = votedFor[i]
@@ -90,13 +90,13 @@ TimedHandleRequestVoteRequest(i, j) ==
        \/ \E m \in permitted : m.to = i /\ m.candidateId = j /\ m.term = currentTerm[i]
     /\ UNCHANGED leaseVars
 
-\* Whoever follows a leader promises it an election timeout. A server without leases promises nothing, and the leader knows that: replies say it.
+\* Each request from the leader renews the follower's promise. A server without leases makes no promise, and its replies show that.
 TimedHandleAppendEntriesRequest(i, j) ==
     /\ HandleAppendEntriesRequest(i, j)
     /\ promise' = [promise EXCEPT ![i] = IF leaderId'[i] = j /\ i \in Promising THEN ElectionTimeout ELSE @]
     /\ UNCHANGED <<lease, permitted>>
 
-\* A server that restarts does not know what it has promised: so it waits as long as it may have.
+\* Promises are not durable, so a server that restarts assumes that it has just made one.
 TimedRestart(i) ==
     /\ Restart(i)
     /\ promise' = [promise EXCEPT ![i] = IF i \in Promising THEN ElectionTimeout ELSE 0]
@@ -106,25 +106,25 @@ TimedRestart(i) ==
 -----------------------------------------------------------------------------
 \* Leases
 
-\* The lease that a round of reads leads to counts from its begin: whoever replies has promised after that.
+\* A lease counts from the start of the round, because every promise that confirms it is made later.
 TimedStartReadRound(i) ==
     /\ StartReadRound(i)
     /\ lease' = [lease EXCEPT ![i].claim = IF lease[i].yielded THEN 0 ELSE LeaseTime]
     /\ UNCHANGED <<promise, permitted>>
 
-\* The reply of a server that has promised nothing confirms leader i, and gives it no lease.
+\* A reply without a promise confirms the reads, but the round gives leader i no lease.
 TimedHandleAppendEntriesResponse(i, j) ==
     /\ HandleAppendEntriesResponse(i, j)
     /\ lease' = [lease EXCEPT ![i].claim = IF j \in Promising THEN @ ELSE 0]
     /\ UNCHANGED <<promise, permitted>>
 
-\* A majority has confirmed leader i, and has promised to elect nobody else for a while.
+\* A majority has confirmed the round and promised not to vote, so the claim becomes the lease.
 TimedAnswerReads(i) ==
     /\ AnswerReads(i)
     /\ lease' = [lease EXCEPT ![i].left = lease[i].claim, ![i].claim = 0]
     /\ UNCHANGED <<promise, permitted>>
 
-\* Leader i answers read r at once: as long as its lease lasts nobody else has committed anything.
+\* Leader i answers read r at once, because no other server can have committed anything during its lease.
 LeaseRead(i, r) ==
     /\ lease[i].left > 0
     /\ asked[r] = -1
@@ -133,21 +133,21 @@ LeaseRead(i, r) ==
     /\ asked' = [asked EXCEPT ![r] = Len(committed)]
     /\ UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, elections, committed, leaseVars>>
 
-\* A leader that tells another server to stand gives up its lease, and gets none in this term any more: even if it resumes, that server may
-\* get its message later.
+\* A leader that sends TimeoutNow gives up leases for the rest of its term, because the message may still arrive after the leader has
+\* aborted the transfer.
 TimedSendTimeoutNow(i, j) ==
     /\ SendTimeoutNow(i, j)
     /\ lease' = [lease EXCEPT ![i] = [NoLease EXCEPT !.yielded = TRUE]]
     /\ UNCHANGED <<promise, permitted>>
 
-\* Who stands because its leader told it to says so, and is voted for in spite of promises.
+\* The successor's vote requests are permitted, so promises do not block them.
 TimedHandleTimeoutNowRequest(i, j) ==
     /\ HandleTimeoutNowRequest(i, j)
     /\ permitted' = permitted \cup
            {m \in msgs' : m.type = "RequestVoteRequest" /\ m.candidateId = i /\ m.term = currentTerm'[i]}
     /\ UNCHANGED <<promise, lease>>
 
-\* Who stops leading has no lease.
+\* A leader that is deposed or steps down loses its lease.
 TimedUpdateTerm(i, t) ==
     /\ UpdateTerm(i, t)
     /\ lease' = [lease EXCEPT ![i] = NoLease]
@@ -160,7 +160,7 @@ TimedRetire(i) ==
 
 -----------------------------------------------------------------------------
 
-\* All other steps of Raft have nothing to do with time.
+\* The other steps of Raft do not involve time.
 Untimed ==
     /\ \/ \E i \in Server : ForgetLeader(i)
        \/ \E i \in Server : BecomeCandidate(i)
@@ -206,7 +206,7 @@ TimedSpec == TimedInit /\ [][TimedNext]_timedVars
 
 -----------------------------------------------------------------------------
 
-\* Every variable holds what its comment says.
+\* Every variable has its declared type.
 TimedTypeOK ==
     /\ TypeOK
     /\ promise \in [Server -> 0 .. ElectionTimeout]

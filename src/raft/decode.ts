@@ -1,15 +1,15 @@
-import { type Reader, read } from '../core/index.ts';
-import { Electors } from './log.ts';
-import type { AppendEntriesResponse, Configuration, Entry, Index, RaftDurable, RaftMessage, Snapshot, Term, VoteRequest } from './types.ts';
-
 /**
  * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
  * `undefined` if a field is missing, unknown or invalid.
  */
+import { match } from 'ts-pattern';
+import { type Reader, read } from '../core/index.ts';
+import { Electors } from './log.ts';
+import type { AppendEntriesResponse, Configuration, Entry, Index, RaftDurable, RaftMessage, Snapshot, Term, VoteRequest } from './types.ts';
 
 const { either, flag, index, is, list, maybe, name, names, object, omittable, tagged, text, where } = read;
 
-/** Two servers cannot be one: who votes does not only learn. */
+/** A server cannot be both a voter and a learner. */
 const configuration = where(
   either<Configuration>(
     object<Configuration>({ voters: names, learners: names }),
@@ -27,7 +27,7 @@ const entry = either<Entry>(
 const entries = list(entry);
 const machine = list(text);
 
-/** Can an entry of this term stand at this index? Before the first one there is none, and no term. */
+/** Index 0 is before the first entry, so its term must be 0. */
 function isPosition(at: Index, term: Term): boolean {
   return at > 0 || term === 0;
 }
@@ -50,7 +50,7 @@ const voteResponse = { to: name, term: index, from: name, voteGranted: flag };
 
 const appendEntriesResponse = { to: name, term: index, from: name, success: flag, prevLogIndex: index, matchIndex: index, round: index };
 
-/** What a server with leases says in two of the messages. */
+/** The two messages to which a server with leases adds a field. */
 type WithLeases =
   | (VoteRequest<'RequestVoteRequest'> & { readonly permitted: true })
   | (AppendEntriesResponse & { readonly promise: number });
@@ -93,16 +93,12 @@ const plainMessage = tagged<RaftMessage>({
  * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
  * message.
  */
-export const decode: Reader<RaftMessage> = where(either<RaftMessage>(plainMessage, messageWithLeases), (m) => {
-  switch (m.type) {
-    case 'RequestPreVoteRequest':
-    case 'RequestVoteRequest':
-      return isPosition(m.lastLogIndex, m.lastLogTerm);
-    case 'AppendEntriesRequest':
-      return isPosition(m.prevLogIndex, m.prevLogTerm);
-    case 'InstallSnapshotRequest':
-      return isPosition(m.lastIncludedIndex, m.lastIncludedTerm);
-    default:
-      return true;
-  }
-});
+export const decode: Reader<RaftMessage> = where(either<RaftMessage>(plainMessage, messageWithLeases), (m) =>
+  match(m)
+    .with({ type: 'AppendEntriesRequest' }, (m) => isPosition(m.prevLogIndex, m.prevLogTerm))
+    .with({ type: 'AppendEntriesResponse' }, { type: 'InstallSnapshotResponse' }, { type: 'ReadResponse' }, () => true)
+    .with({ type: 'InstallSnapshotRequest' }, (m) => isPosition(m.lastIncludedIndex, m.lastIncludedTerm))
+    .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => isPosition(m.lastLogIndex, m.lastLogTerm))
+    .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, { type: 'TimeoutNowRequest' }, () => true)
+    .exhaustive(),
+);

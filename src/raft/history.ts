@@ -1,31 +1,20 @@
+/** The history variables of Raft.tla. The properties read them, but no server stores them. */
+import { match } from 'ts-pattern';
 import { compare, except, insert, mapOf, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
 import { Base, EntryAt } from './log.ts';
-import type { RaftLeaseAction } from './next.ts';
+import type { RaftLeaseAction, RaftStepAction } from './next.ts';
 import { protocol } from './protocol.ts';
-import { plan, type RaftEvent, type RaftStepAction } from './step.ts';
-import type {
-  CommittedEntry,
-  Index,
-  JointInput,
-  RaftAction,
-  RaftHistory,
-  RaftInput,
-  RaftModelConfig,
-  RaftState,
-  RaftSystem,
-  TimedInput,
-} from './types.ts';
+import { plan, type RaftEvent } from './step.ts';
+import type { CommittedEntry, Index, RaftAction, RaftHistory, RaftInput, RaftModelConfig, RaftState, RaftSystem } from './types.ts';
 
-/** The history variables of Raft.tla: what its properties speak of, and no server knows. */
-
-/** Raft!Init, the history: nobody was elected, nothing committed, no read asked for. */
+/** Raft!Init, for the history variables: no elections, no committed entries and no reads. */
 export function initHistory(c: RaftModelConfig): RaftHistory {
   return { elections: none(), committed: none(), asked: mapOf(c.reads, () => -1) };
 }
 
 /**
- * Raft!CommittedBy: what is committed when a leader says that it is up to index n. What differs is replaced, so that a leader that
- * commits something else at a committed index is seen doing it.
+ * Raft!CommittedBy: the history `committed` after a leader commits up to index n. An entry that differs is overwritten, so that the
+ * properties notice a leader that commits a different entry at a committed index.
  */
 export function CommittedBy(s: RaftState, n: Index, committed: readonly CommittedEntry[]): readonly CommittedEntry[] {
   let result = committed;
@@ -39,40 +28,30 @@ export function CommittedBy(s: RaftState, n: Index, committed: readonly Committe
 }
 
 /**
- * What one action of server i, from `before` to `after`, adds to the history; `undefined` where no client asks for it: a read is
- * asked for once, under its name.
+ * The history after server i takes one action. Returns `undefined` for a read whose name was already used, because clients never reuse a
+ * name.
  */
-export function remember(
-  h: RaftHistory,
-  i: string,
-  input: RaftInput | JointInput | TimedInput,
-  before: RaftState,
-  after: RaftState,
-): RaftHistory | undefined {
-  switch (input.type) {
-    case 'BecomeLeader':
-      return update(h, { elections: insert(h.elections, { term: before.currentTerm, leader: i }) });
-    case 'AdvanceCommitIndex':
-      return update(h, { committed: CommittedBy(before, after.commitIndex, h.committed) });
-    case 'ClientRead':
-    case 'LeaseRead':
-      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
-    default:
-      return h;
-  }
+function remember(h: RaftHistory, i: string, input: RaftInput, before: RaftState, after: RaftState): RaftHistory | undefined {
+  return match(input)
+    .with({ type: 'BecomeLeader' }, () => update(h, { elections: insert(h.elections, { term: before.currentTerm, leader: i }) }))
+    .with({ type: 'AdvanceCommitIndex' }, () => update(h, { committed: CommittedBy(before, after.commitIndex, h.committed) }))
+    .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, ({ r }) =>
+      h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined,
+    )
+    .otherwise(() => h);
 }
 
-/** The history variables as an observer of the whole system. */
+/** Tracks the history variables for `raft`. */
 export function raftObserver(c: RaftModelConfig): Observer<RaftSystem, RaftAction, RaftHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
-/** The same with leases. */
+/** Tracks the history variables for `raftLease`. */
 export function raftLeaseObserver(c: RaftModelConfig): Observer<RaftSystem, RaftLeaseAction, RaftHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
-/** The same for events: what each of the actions that an event leads to adds. */
+/** Tracks the history variables for `raftStep`, by replaying the actions of each event. */
 export function raftStepObserver(c: RaftModelConfig): Observer<RaftSystem, RaftStepAction, RaftHistory> {
   return observerOfEvents(
     () => initHistory(c),

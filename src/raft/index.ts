@@ -1,10 +1,11 @@
-/** Raft: spec/raft/Raft.tla as pure functions. */
+/** Raft as pure functions that follow spec/raft/Raft.tla. */
+import { Elapse, LeaseRead } from './leases.ts';
+import type { RaftAction, RaftInput, RaftOutcome, RaftState, TimedInput } from './types.ts';
+
 export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { initHistory, raftLeaseObserver, raftObserver, raftStepObserver } from './history.ts';
-export { type Invariant, invariants, type StepProperty, stepProperties } from './invariants.ts';
-export * as joint from './joint.ts';
-export { leaseInvariants, timedStep } from './lease.ts';
+export { type Invariant, invariants, leaseInvariants, type StepProperty, stepProperties } from './invariants.ts';
 export {
   Base,
   Config,
@@ -28,9 +29,28 @@ export {
   UpToDate,
   Voters,
 } from './log.ts';
-export { sender } from './messages.ts';
-export { delivery, isBetweenServers, type RaftLeaseAction, raft, raftLease } from './next.ts';
+export { delivery, isBetweenServers, sender } from './messages.ts';
+export { type RaftLeaseAction, type RaftStepAction, raft, raftLease, raftStep } from './next.ts';
 export { progress } from './progress.ts';
 export { protocol } from './protocol.ts';
-export { plan, type RaftEvent, type RaftStepAction, raftStep, step, type Taken } from './step.ts';
+export { plan, type RaftEvent, step, type Taken } from './step.ts';
 export type * from './types.ts';
+
+// Names from earlier releases.
+
+/** @deprecated Use `protocol`, `step`, `raft` and the other exports of the same names, which include joint consensus. */
+export * as joint from './aliases.ts';
+
+/** @deprecated Use `RaftInput`. */
+export type Beside = RaftInput;
+
+/** @deprecated Use `RaftInput`. */
+export type JointInput = Extract<RaftInput, { readonly type: 'ChangeVoters' | 'LeaveJoint' }>;
+
+/** @deprecated Use `RaftAction`. */
+export type JointAction = Extract<RaftAction, JointInput>;
+
+/** @deprecated Use `protocol.step`. */
+export function timedStep(s: RaftState, input: TimedInput): RaftOutcome {
+  return 'r' in input ? LeaseRead(s, input.r) : Elapse(s, input.d);
+}

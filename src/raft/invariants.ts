@@ -1,19 +1,20 @@
+/**
+ * The invariants and action properties of spec/raft/Raft.tla and RaftLease.tla, under the same names, for checking the code in tests and
+ * simulations. The refinement properties are missing, because they relate two specifications.
+ */
+import { match } from 'ts-pattern';
 import { at, compare, items, within } from '../core/index.ts';
+import { leaseOf, NoLease } from './leases.ts';
 import { Base, Config, ConfigAt, Decides, Electors, EntryAt, IsJoint, LastIndex, LastTerm, NoSnapshot, TermAt, Voters } from './log.ts';
 import { protocol } from './protocol.ts';
 import type { Configuration, Entry, Index, ObservedRaft, RaftMessage, RaftModelConfig, RaftState, Snapshot, Term, Value } from './types.ts';
 
-/**
- * The invariants and action properties of spec/raft/Raft.tla, with its names: what the code can check of itself, in tests and in
- * running systems. The refinement is between specifications and is checked there.
- */
-
-/** What the sets of the specification have for members. */
+/** Membership tests for the sets of the specification, such as `Terms` and `Indexes`. */
 interface Sets {
   readonly isTerm: (x: number) => boolean;
   readonly isIndex: (x: number) => boolean;
   readonly isServer: (x: string) => boolean;
-  readonly isNobodyOrServer: (x: string | undefined) => boolean;
+  readonly isServerOrNil: (x: string | undefined) => boolean;
   readonly isRound: (x: number) => boolean;
   readonly isValue: (x: string) => boolean;
   readonly isRead: (x: string) => boolean;
@@ -27,7 +28,7 @@ function setsOf(c: RaftModelConfig): Sets {
     isTerm: upTo(electable.length),
     isIndex: upTo(maxIndex + electable.length + 2 * maxConfigs),
     isServer,
-    isNobodyOrServer: (x) => within(x === undefined ? undefined : c.servers, x ?? ''),
+    isServerOrNil: (x) => x === undefined || isServer(x),
     isRound: upTo(c.reads.length),
     isValue: (x) => c.values.includes(x),
     isRead: (x) => c.reads.includes(x),
@@ -48,32 +49,28 @@ function isSnapshot(v: Sets, x: Snapshot): boolean {
   return v.isIndex(x.lastIncludedIndex) && v.isTerm(x.lastIncludedTerm) && isConfiguration(v, x.config) && x.machine.every(v.isValue);
 }
 
-/** The parts of a message that messages of its type have for themselves. */
+/** Checks the fields that depend on the type of the message. */
 function isBody(v: Sets, m: RaftMessage): boolean {
-  switch (m.type) {
-    case 'RequestPreVoteRequest':
-    case 'RequestVoteRequest':
-      return v.isServer(m.candidateId) && v.isIndex(m.lastLogIndex) && v.isTerm(m.lastLogTerm);
-    case 'RequestPreVoteResponse':
-    case 'RequestVoteResponse':
-      return v.isServer(m.from);
-    case 'AppendEntriesRequest': {
+  return match(m)
+    .with({ type: 'AppendEntriesRequest' }, (m) => {
       const previous = v.isIndex(m.prevLogIndex) && v.isTerm(m.prevLogTerm);
       return v.isServer(m.leaderId) && previous && m.entries.every((x) => isEntry(v, x)) && v.isIndex(m.leaderCommit) && v.isRound(m.round);
-    }
-    case 'AppendEntriesResponse':
-      return v.isServer(m.from) && v.isIndex(m.prevLogIndex) && v.isIndex(m.matchIndex) && v.isRound(m.round);
-    case 'InstallSnapshotRequest': {
-      const { lastIncludedIndex, lastIncludedTerm, data } = m;
-      return v.isServer(m.leaderId) && isSnapshot(v, { lastIncludedIndex, lastIncludedTerm, ...data });
-    }
-    case 'InstallSnapshotResponse':
-      return v.isServer(m.from) && v.isIndex(m.matchIndex);
-    case 'TimeoutNowRequest':
-      return v.isServer(m.leaderId);
-    case 'ReadResponse':
-      return v.isRead(m.read) && v.isIndex(m.index);
-  }
+    })
+    .with(
+      { type: 'AppendEntriesResponse' },
+      (m) => v.isServer(m.from) && v.isIndex(m.prevLogIndex) && v.isIndex(m.matchIndex) && v.isRound(m.round),
+    )
+    .with(
+      { type: 'RequestPreVoteRequest' },
+      { type: 'RequestVoteRequest' },
+      (m) => v.isServer(m.candidateId) && v.isIndex(m.lastLogIndex) && v.isTerm(m.lastLogTerm),
+    )
+    .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) => v.isServer(m.from))
+    .with({ type: 'InstallSnapshotRequest' }, (m) => v.isServer(m.leaderId) && isSnapshot(v, { ...m, ...m.data }))
+    .with({ type: 'InstallSnapshotResponse' }, (m) => v.isServer(m.from) && v.isIndex(m.matchIndex))
+    .with({ type: 'TimeoutNowRequest' }, (m) => v.isServer(m.leaderId))
+    .with({ type: 'ReadResponse' }, (m) => v.isRead(m.read) && v.isIndex(m.index))
+    .exhaustive();
 }
 
 function isMessage(v: Sets, m: RaftMessage): boolean {
@@ -85,25 +82,25 @@ function isState(c: RaftModelConfig, v: Sets, s: RaftState): boolean {
   const highest = c.bounds.maxIndex + c.bounds.electable.length + 2 * c.bounds.maxConfigs;
   return [
     v.isTerm(s.currentTerm),
-    v.isNobodyOrServer(s.votedFor),
+    v.isServerOrNil(s.votedFor),
     items(s.log).every((x) => isEntry(v, x)),
     v.isIndex(LastIndex(s)),
     isSnapshot(v, s.snapshot),
-    v.isNobodyOrServer(s.leaderId),
+    v.isServerOrNil(s.leaderId),
     s.votesGranted.every(v.isServer),
     v.isIndex(s.commitIndex),
     v.isIndex(s.lastApplied),
     items(s.machine).every(v.isValue),
     c.servers.every((j) => v.isIndex(s.nextIndex[j] ?? -1) || s.nextIndex[j] === highest + 1),
     c.servers.every((j) => v.isIndex(s.matchIndex[j] ?? -1)),
-    v.isNobodyOrServer(s.transferee),
+    v.isServerOrNil(s.transferee),
     [...queue, ...batch].every((q) => v.isRead(q.read) && v.isIndex(q.index)),
     v.isRound(round),
     acks.every(v.isServer),
   ].every((holds) => holds);
 }
 
-/** Every variable holds what its comment says. */
+/** Every variable has its declared type. */
 export function TypeOK(c: RaftModelConfig, s: ObservedRaft): boolean {
   const v = setsOf(c);
   const { elections, committed, asked } = s.history;
@@ -119,12 +116,13 @@ export function TypeOK(c: RaftModelConfig, s: ObservedRaft): boolean {
   );
 }
 
+/** A property of one state of the whole system. */
 export type Invariant = (c: RaftModelConfig, s: ObservedRaft) => boolean;
 
 /** A property of a step, from `s` to `t`. */
 export type StepProperty = (c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft) => boolean;
 
-/** The indexes from the first to the last. */
+/** `first .. last`. */
 function range(first: Index, last: Index): readonly Index[] {
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, n) => first + n);
 }
@@ -133,7 +131,7 @@ function eachServer(c: RaftModelConfig, s: ObservedRaft, holds: (state: RaftStat
   return c.servers.every((i) => holds(at(s.processes, i), i));
 }
 
-/** Does it hold of each server, before and after the step? */
+/** True if `holds` accepts the states before and after the step, for every server. */
 function eachStep(c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft, holds: (before: RaftState, after: RaftState) => boolean): boolean {
   return c.servers.every((i) => holds(at(s.processes, i), at(t.processes, i)));
 }
@@ -142,7 +140,7 @@ function eachStep(c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft, holds: (
 export const ElectionSafety: Invariant = (_, s) =>
   s.history.elections.every((e) => s.history.elections.every((f) => e.term !== f.term || e.leader === f.leader));
 
-/** Figure 3: logs that hold an entry of the same index and term are the same up to there. */
+/** Figure 3: if two logs contain an entry with the same index and term, they are identical up to that index. */
 export const LogMatching: Invariant = (c, s) =>
   eachServer(c, s, (a) =>
     eachServer(c, s, (b) => {
@@ -153,20 +151,20 @@ export const LogMatching: Invariant = (c, s) =>
     }),
   );
 
-/** Terms grow along a log, from the last one that the snapshot covers, and none is newer than what its server has seen. */
+/** Terms never decrease along a log, and no entry has a higher term than its server. */
 export const TermsGrow: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
     const grows = (n: Index): boolean => (TermAt(state, n - 1) ?? 0) <= (TermAt(state, n) ?? 0);
     return range(Base(state) + 1, LastIndex(state)).every(grows) && LastTerm(state) <= state.currentTerm;
   });
 
-/** Does the server hold the entry that was committed at index k? What a snapshot covers counts as held. */
+/** True if the server has the entry that was committed at index k, in its log or in its snapshot. */
 function Holds(s: ObservedRaft, state: RaftState, k: Index): boolean {
   if (k <= Base(state)) return true;
   return k <= LastIndex(state) && compare(EntryAt(state, k), s.history.committed[k - 1]?.entry) === 0;
 }
 
-/** Figure 3: what was committed in a term is in the logs of the leaders of all higher terms. */
+/** Figure 3: an entry that was committed in a term is in the logs of the leaders of all higher terms. */
 export const LeaderCompleteness: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
     if (state.state !== 'Leader') return true;
@@ -188,13 +186,13 @@ export const StateMachineSafety: Invariant = (c, s) =>
     return compare(items(state.machine), CommandsUpTo(s, applied)) === 0;
   });
 
-/** The configuration that the first n committed entries end with. */
+/** The last configuration among the first n committed entries. */
 function CommittedConfig(c: RaftModelConfig, s: ObservedRaft, n: Index): Configuration {
   const last = s.history.committed.slice(0, n).findLast(({ entry }) => entry.type === 'config')?.entry;
   return last?.type === 'config' ? last.config : NoSnapshot(c).config;
 }
 
-/** What a snapshot says of the entries that it stands for is what was committed. */
+/** The last term and the configuration of a snapshot match the committed log. */
 export const SnapshotsAreCommitted: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
     const n = Base(state);
@@ -203,7 +201,7 @@ export const SnapshotsAreCommitted: Invariant = (c, s) =>
     return compare(state.snapshot.config, CommittedConfig(c, s, n)) === 0;
   });
 
-/** What is committed stays on the disks of so many that no majority is left that lacks it. */
+/** The servers that lack a committed entry never form a quorum. */
 export const CommittedIsDurable: Invariant = (c, s) => {
   const config = CommittedConfig(c, s, s.history.committed.length);
   return s.history.committed.every((_, k) => {
@@ -212,17 +210,17 @@ export const CommittedIsDurable: Invariant = (c, s) => {
   });
 };
 
-/** Figure 2: what a leader sends next is beyond what it knows to match. */
+/** Figure 2: a leader never resends an entry that the follower has acknowledged. */
 export const NextIndexAboveMatchIndex: Invariant = (c, s) =>
   eachServer(c, s, (state) => state.state !== 'Leader' || c.servers.every((j) => at(state.nextIndex, j) > at(state.matchIndex, j)));
 
-/** A read is answered from a state that is not older than what was committed when it was asked for, and that is committed. */
+/** The answer to a read includes every entry that was committed when the client sent it, and no uncommitted entry. */
 export const ReadsAreLinearizable: Invariant = (_, s) => {
   const { asked, committed } = s.history;
   return s.network.every((m) => m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length));
 };
 
-/** What belongs to an election or to a leader is empty in every other state: nothing old is taken for new. */
+/** Only candidates and pre-candidates hold votes, and only leaders hold matchIndex, reads and a transferee. */
 export const StateHasItsOwn: Invariant = (c, s) =>
   eachServer(c, s, ({ state, votesGranted, transferee, reading, matchIndex }) => {
     const { queue, batch, round, acks } = reading;
@@ -231,7 +229,7 @@ export const StateHasItsOwn: Invariant = (c, s) =>
     return (votesGranted.length === 0 || state === 'PreCandidate' || state === 'Candidate') && (!leads || state === 'Leader');
   });
 
-/** Whom a server counts has answered it in this term. */
+/** Every vote, matchIndex and read confirmation that a server counts comes from a reply in its current term. */
 export const CountedHaveAnswered: Invariant = (c, s) =>
   eachServer(c, s, ({ state, currentTerm, votesGranted, matchIndex, reading }, i) => {
     const answers = s.network.filter((m) => m.to === i && m.term === currentTerm);
@@ -247,7 +245,7 @@ export const CountedHaveAnswered: Invariant = (c, s) =>
     );
   });
 
-/** Section 5.2: only who was elected in a term sends entries, snapshots and orders in it, appends to its own log, and is followed. */
+/** Section 5.2: only the elected leader of a term appends entries, sends a leader's requests, and has followers in that term. */
 export const OnlyLeadersLead: Invariant = (c, s) => {
   const { elections } = s.history;
   const leads = (leaderId: string, term: Term): boolean => elections.some((e) => e.term === term && e.leader === leaderId);
@@ -259,7 +257,7 @@ export const OnlyLeadersLead: Invariant = (c, s) => {
   return s.network.every(isLed) && eachServer(c, s, isAppended) && eachServer(c, s, follows);
 };
 
-/** The request that a response is for. */
+/** The type of request that each type of response answers. */
 const Requested: Partial<Readonly<Record<RaftMessage['type'], RaftMessage['type']>>> = {
   RequestPreVoteResponse: 'RequestPreVoteRequest',
   RequestVoteResponse: 'RequestVoteRequest',
@@ -267,10 +265,10 @@ const Requested: Partial<Readonly<Record<RaftMessage['type'], RaftMessage['type'
   InstallSnapshotResponse: 'InstallSnapshotRequest',
 };
 
-/** Section 5.1: nobody responds unless it was asked, and then to the one that asked, in a term that is not older than the request. */
+/** Section 5.1: every response goes to a server that sent a matching request, in the same or an earlier term. */
 export const ResponsesHaveRequests: Invariant = (_, s) => {
   const sender = (m: RaftMessage): string | undefined => ('candidateId' in m ? m.candidateId : 'leaderId' in m ? m.leaderId : undefined);
-  // The oldest terms, by who asked whom for what: a long walk has sent too many messages to look through all for each.
+  // The lowest term for each type, sender and receiver. A long walk sends too many messages to search all of them for each response.
   const asked = new Map<string, Term>();
   for (const m of s.network) {
     const key = `${m.type} ${sender(m)} ${m.to}`;
@@ -281,7 +279,7 @@ export const ResponsesHaveRequests: Invariant = (_, s) => {
   );
 };
 
-/** Is the step from one configuration to the next one that thesis 4.1 or 4.3 knows? */
+/** True if thesis 4.1 or 4.3 allows the change from `old` to `next`. */
 function IsChange(c: RaftModelConfig, old: Configuration, next: Configuration): boolean {
   const changed = c.servers.filter(
     (j) => old.voters.includes(j) !== next.voters.includes(j) || old.learners.includes(j) !== next.learners.includes(j),
@@ -291,8 +289,8 @@ function IsChange(c: RaftModelConfig, old: Configuration, next: Configuration): 
 }
 
 /**
- * Thesis 4.1 and 4.2.1: one server at a time joins, gets a vote or leaves, once the last change is committed, and an entry of the term. Thesis 4.3: several voters
- * change at once where those before them keep their say, and nothing but the end of that comes next.
+ * Thesis 4.1, 4.2.1 and 4.3: each configuration entry changes one server, starts a joint configuration, or ends one. Every new voter was a
+ * learner before. The previous change is committed, and so is an entry of the same term, unless the change ends a joint configuration.
  */
 export const OneChangeAtATime: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
@@ -312,7 +310,7 @@ export const OneChangeAtATime: Invariant = (c, s) =>
     });
   });
 
-/** Thesis 4.2.1 and 4.2.2: who stands for election has had a vote, as far as its log says, or its leader told it to stand. */
+/** Thesis 4.2.1 and 4.2.2: a candidate is a voter in some configuration in its log, or its leader sent it TimeoutNow. */
 export const OnlyVotersStand: Invariant = (c, s) =>
   eachServer(c, s, (state, i) => {
     if (state.state !== 'PreCandidate' && state.state !== 'Candidate') return true;
@@ -320,12 +318,12 @@ export const OnlyVotersStand: Invariant = (c, s) =>
     return s.network.some((m) => m.type === 'TimeoutNowRequest' && m.to === i && m.term < state.currentTerm);
   });
 
-/** Terms do not go back, not even by a crash. */
+/** A server's term never decreases, not even in a crash. */
 export const MonotonicTerm: StepProperty = (c, s, t) => eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
 
 /**
- * What PreVote is for (thesis 9.6): a server raises its term only after a majority would elect it, because its leader told it to
- * stand, or because it heard of the term from another. Of actions, one by one: an event of `step` may hold both the last promise and the
+ * Thesis 9.6: with PreVote, a server raises its term only after a majority has granted the PreVote, after TimeoutNow, or after it saw that
+ * term in a message. This holds for single actions but not for events, because one event can both count the last PreVote and start the
  * election.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
@@ -334,36 +332,36 @@ export const TermNeedsMajority: StepProperty = (c, s, t) =>
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
     if (currentTerm <= before.currentTerm) return true;
-    const toldToStand = (m: RaftMessage): boolean => m.type === 'TimeoutNowRequest' && m.term === before.currentTerm;
-    if (s.network.some((m) => m.to === i && (m.term === currentTerm || toldToStand(m)))) return true;
+    const isTimeoutNow = (m: RaftMessage): boolean => m.type === 'TimeoutNowRequest' && m.term === before.currentTerm;
+    if (s.network.some((m) => m.to === i && (m.term === currentTerm || isTimeoutNow(m)))) return true;
     return before.state === 'PreCandidate' && Decides(before.votesGranted, Config(before));
   });
 
-/** In a term a vote is not taken back. */
+/** A server never changes its vote within a term. */
 export const VoteIsFinal: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (after.currentTerm !== before.currentTerm || before.votedFor === undefined) return true;
     return after.votedFor === before.votedFor;
   });
 
-/** Is the step a crash of this server, with nothing else? */
+/** True if the step is a restart of server i and changes nothing else. */
 function isRestart(c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft, i: string): boolean {
   const restarted = protocol.restart(c, i, protocol.durable(at(s.processes, i)));
   return compare({ ...s, processes: { ...s.processes, [i]: restarted } }, t) === 0;
 }
 
-/** A server that has been told what is committed forgets it only in a crash, and then all of it at once. */
+/** commitIndex decreases only in a restart. */
 export const MonotonicCommitIndex: StepProperty = (c, s, t) =>
   c.servers.every((i) => at(t.processes, i).commitIndex >= at(s.processes, i).commitIndex || isRestart(c, s, t, i));
 
-/** As long as it leads, a leader forgets nothing of what others hold. */
+/** matchIndex never decreases while a server is leader. */
 export const MonotonicMatchIndex: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Leader' || after.state !== 'Leader') return true;
     return c.servers.every((j) => at(after.matchIndex, j) >= at(before.matchIndex, j));
   });
 
-/** Section 5.3: what a leader sends next goes back only when the other one has refused, in this term, what follows there. */
+/** Section 5.3: nextIndex decreases only after a rejection in the current term that is not stale. */
 export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
     const [before, after] = [at(s.processes, i), at(t.processes, i)];
@@ -377,7 +375,7 @@ export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
     });
   });
 
-/** Section 5.3: that an entry is committed is decided by a leader, and by nobody else. */
+/** Section 5.3: only a leader commits new entries. */
 export const OnlyLeadersCommit: StepProperty = (c, s, t) =>
   compare(s.history.committed, t.history.committed) === 0 ||
   c.servers.some((i) => {
@@ -385,7 +383,7 @@ export const OnlyLeadersCommit: StepProperty = (c, s, t) =>
     return before.state === 'Leader' && after.commitIndex > before.commitIndex;
   });
 
-/** Figure 3: a leader appends to its log, and neither overwrites nor deletes. A snapshot does not change what the log says. */
+/** Figure 3: a leader never overwrites or deletes entries in its log. Moving entries into a snapshot is allowed. */
 export const LeaderAppendOnly: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Leader' || after.state !== 'Leader') return true;
@@ -395,8 +393,8 @@ export const LeaderAppendOnly: StepProperty = (c, s, t) =>
   });
 
 /**
- * Figure 4: nobody but a candidate becomes a leader, and a leader becomes nothing but a follower: in a later term, in a crash, or when the
- * configuration in which it has no vote any more is committed, and not before (thesis 4.2.2).
+ * Figure 4: only a candidate becomes leader, and a leader can only become a follower. It does so when it sees a later term, when it
+ * restarts, or when its own removal is committed (thesis 4.2.2).
  */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -408,7 +406,7 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
     return !Electors(CommittedConfig(c, t, t.history.committed.length)).includes(i) || isRestart(c, s, t, i);
   });
 
-/** Thesis 4.2.1: who gets a vote has caught up. It holds what its leader knows to be committed, so that commits do not wait for it. */
+/** Thesis 4.2.1: a new voter has every entry up to the leader's commitIndex, so that it does not delay commits. */
 export const VotersHaveCaughtUp: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Leader' || before.log === after.log) return true;
@@ -417,14 +415,14 @@ export const VotersHaveCaughtUp: StepProperty = (c, s, t) =>
     return added.every((j) => range(1, before.commitIndex).every((k) => Holds(s, at(s.processes, j), k)));
   });
 
-/** Thesis 3.10: while a leader hands over its log does not grow. */
+/** Thesis 3.10: the leader's log does not grow during a transfer. */
 export const TransferStopsRequests: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     const isHandingOver = before.transferee !== undefined && after.transferee !== undefined;
     return !isHandingOver || LastIndex(after) === LastIndex(before);
   });
 
-/** Thesis 3.10: a leader tells nobody to stand but another voter that holds its whole log, or is in another term by now. */
+/** Thesis 3.10: a leader sends TimeoutNow only to a voter that has its whole log, unless that server is already in another term. */
 export const TransferIsToEqual: StepProperty = (_, s, t) =>
   t.network.every((m) => {
     if (m.type !== 'TimeoutNowRequest' || s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)) return true;
@@ -432,7 +430,7 @@ export const TransferIsToEqual: StepProperty = (_, s, t) =>
     return other.currentTerm !== m.term || (Voters(leader).includes(m.to) && LastIndex(other) >= LastIndex(leader));
   });
 
-/** A read that a leader has taken waits until it is answered, as long as that one leads. */
+/** A leader keeps each read that it has accepted until it answers the read or stops being leader. */
 export const NoReadIsLost: StepProperty = (c, s, t) => {
   const waiting = ({ reading }: RaftState): readonly string[] => [...reading.queue, ...reading.batch].map(({ read }) => read);
   const isAnswered = (read: string): boolean => t.network.some((m) => m.type === 'ReadResponse' && m.read === read);
@@ -462,7 +460,7 @@ export const invariants: Readonly<Record<string, Invariant>> = {
   OnlyVotersStand,
 };
 
-/** The properties of steps by name, in the order of the specification. */
+/** The action properties by name, in the order of the specification. */
 export const stepProperties: Readonly<Record<string, StepProperty>> = {
   MonotonicTerm,
   TermNeedsMajority,
@@ -477,4 +475,13 @@ export const stepProperties: Readonly<Record<string, StepProperty>> = {
   TransferStopsRequests,
   TransferIsToEqual,
   NoReadIsLost,
+};
+
+/** The invariants that RaftLease.tla adds, by name. */
+export const leaseInvariants: Readonly<Record<string, (s: ObservedRaft) => boolean>> = {
+  /** While a lease lasts, no leader is elected in a later term. */
+  LeaseIsAlone: ({ processes, history }) =>
+    Object.values(processes).every((s) => leaseOf(s).left === 0 || history.elections.every((e) => e.term <= s.currentTerm)),
+  OnlyLeadersHaveLeases: ({ processes }) =>
+    Object.values(processes).every((s) => s.state === 'Leader' || compare(leaseOf(s), NoLease) === 0),
 };

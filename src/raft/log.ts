@@ -1,27 +1,34 @@
-import { compare, countIn, finder, insert, type List, none, spliced } from '../core/index.ts';
-import type { AppendEntriesRequest, Configuration, Entry, Index, RaftConfig, RaftDurable, RaftState, Snapshot, Term } from './types.ts';
+/** The operators of Raft.tla that are not actions. Most of them read entries, terms and configurations from a server's log and snapshot. */
+import { compare, countIn, finder, insert, kept, type List, mapOf, none, spliced, within } from '../core/index.ts';
+import type {
+  AppendEntriesRequest,
+  Configuration,
+  Entry,
+  Index,
+  RaftConfig,
+  RaftDurable,
+  RaftState,
+  Reading,
+  Snapshot,
+  Term,
+} from './types.ts';
 
-/**
- * What a server reads from its log and its snapshot: entries, terms, and who takes part. These are the definitions of Raft.tla about them. Beyond
- * its ends the log has no entry, and no term.
- */
-
-/** Raft!Base: the index before the log; the entries up to it are in the snapshot. */
+/** Raft!Base: the last index that the snapshot covers. The log starts after it. */
 export function Base(s: RaftDurable): Index {
   return s.snapshot.lastIncludedIndex;
 }
 
-/** Raft!LastIndex: the index of the last entry; 0 if there is none. */
+/** Raft!LastIndex: the index of the last entry, or 0 if there is none. */
 export function LastIndex(s: RaftDurable): Index {
   return Base(s) + s.log.length;
 }
 
-/** Raft!EntryAt: the entry at index k, after the snapshot. */
+/** Raft!EntryAt: the entry at index k, or `undefined` if k is in the snapshot or past the end of the log. */
 export function EntryAt(s: RaftDurable, k: Index): Entry | undefined {
   return k > Base(s) ? s.log.at(k - Base(s) - 1) : undefined;
 }
 
-/** Raft!TermAt: the term of the entry at index k, from the end of the snapshot on; index 0 has term 0. */
+/** Raft!TermAt: the term at index k, or `undefined` if k is outside `Base .. LastIndex`. Index 0 has term 0. */
 export function TermAt(s: RaftDurable, k: Index): Term | undefined {
   return k === Base(s) ? s.snapshot.lastIncludedTerm : EntryAt(s, k)?.term;
 }
@@ -32,7 +39,8 @@ export function LastTerm(s: RaftDurable): Term {
 }
 
 /**
- * Raft!UpToDate, section 5.4.1: a log is more up-to-date if its last entry has the later term, or the same term and it is longer.
+ * Raft!UpToDate, section 5.4.1. True if a candidate's log is at least as up to date as this server's log. The later last term wins, and
+ * with equal terms the longer log wins.
  */
 export function UpToDate(s: RaftDurable, lastLogIndex: Index, lastLogTerm: Term): boolean {
   if (lastLogTerm > LastTerm(s)) return true;
@@ -40,15 +48,15 @@ export function UpToDate(s: RaftDurable, lastLogIndex: Index, lastLogTerm: Term)
 }
 
 /**
- * Raft!LogOk, section 5.3, the consistency check: does the server hold the entry before the new ones? What its snapshot covers is
- * committed, and so the same for everybody.
+ * Raft!LogOk, section 5.3, the consistency check. True if the server has the entry that precedes the new ones. Entries in the snapshot are
+ * committed, so they always match.
  */
 export function LogOk(s: RaftDurable, m: AppendEntriesRequest): boolean {
   if (m.prevLogIndex < Base(s)) return true;
-  return m.prevLogIndex <= LastIndex(s) && TermAt(s, m.prevLogIndex) === m.prevLogTerm;
+  return TermAt(s, m.prevLogIndex) === m.prevLogTerm;
 }
 
-/** Raft!Conflict: does one of the new entries contradict the log: the same index, another term? */
+/** Raft!Conflict. True if a new entry has a different term than the log has at the same index. */
 export function Conflict(s: RaftDurable, m: AppendEntriesRequest): boolean {
   return m.entries.some((entry, k) => {
     const n = m.prevLogIndex + k + 1;
@@ -57,8 +65,8 @@ export function Conflict(s: RaftDurable, m: AppendEntriesRequest): boolean {
 }
 
 /**
- * Raft!Merged, Figure 2, AppendEntries, receiver, (3) and (4): a conflict removes what the server holds from the first new entry
- * on; without one, what follows the new entries stays, since the message may be an old one.
+ * Raft!Merged, Figure 2, AppendEntries, receiver, (3) and (4). The new entries replace the log after prevLogIndex. If the log already
+ * contains all of them, it stays as it is, because the request may be an old one.
  */
 export function Merged(s: RaftDurable, m: AppendEntriesRequest): List<Entry> {
   if (!Conflict(s, m) && m.prevLogIndex + m.entries.length <= LastIndex(s)) return s.log;
@@ -66,58 +74,52 @@ export function Merged(s: RaftDurable, m: AppendEntriesRequest): List<Entry> {
   return spliced(s.log, Math.max(0, m.prevLogIndex - Base(s)), added);
 }
 
-// Who takes part, and how many of them suffice.
+// Configurations and quorums.
 
-/** Raft!NoSnapshot, the snapshot of nothing, which every server starts with: so that there is always one. */
+/** Raft!NoSnapshot: the empty snapshot that every server starts with. It holds the initial configuration. */
 export function NoSnapshot(c: RaftConfig): Snapshot {
   return { lastIncludedIndex: 0, lastIncludedTerm: 0, config: initialConfiguration(c), machine: none() };
 }
 
-const initial = new WeakMap<RaftConfig, Configuration>();
+/** The result is cached, so that all servers share one object. */
+const initialConfiguration = kept(
+  (c: RaftConfig): Configuration => ({ voters: c.initVoters.toSorted(compare), learners: c.initLearners.toSorted(compare) }),
+);
 
-/** The first configuration: one object for all servers, with both sets in order. */
-function initialConfiguration(c: RaftConfig): Configuration {
-  const known = initial.get(c);
-  if (known !== undefined) return known;
-  const config = { voters: [...c.initVoters].sort(compare), learners: [...c.initLearners].sort(compare) };
-  initial.set(c, config);
-  return config;
-}
-
-/** Raft!IsQuorum: majorities of the voters. Servers that do not vote may stand in S: they do not count. */
+/** Raft!IsQuorum. True if S contains a majority of the voters. Other servers in S do not count. */
 export function IsQuorum(S: readonly string[], voters: readonly string[]): boolean {
   const count = countIn(voters, S);
   return 2 * count > voters.length;
 }
 
-/** Raft!IsJoint: is a configuration a joint one? */
+/** Raft!IsJoint. True for a joint configuration, which has both old and new voters (thesis 4.3). */
 export function IsJoint(config: Configuration): boolean {
   return config.outgoing !== undefined;
 }
 
-/** Raft!Electors: who has a say in a configuration. */
+/** Raft!Electors: the voters of a configuration, including the outgoing voters of a joint one. */
 export function Electors(config: Configuration): readonly string[] {
   return config.outgoing === undefined ? config.voters : config.outgoing.reduce<readonly string[]>(insert, config.voters);
 }
 
 /**
- * Raft!Decides, thesis 4.3. Is decided what those in S agree with? In a joint configuration that takes a majority of the outgoing voters and one of the new
- * ones: so there is no moment at which the two could decide different things, each without the other.
+ * Raft!Decides, thesis 4.3. True if S is a quorum of the configuration. A joint configuration needs a majority of the old voters and a
+ * majority of the new voters, so that neither group can decide alone.
  */
 export function Decides(S: readonly string[], config: Configuration): boolean {
   return IsQuorum(S, config.voters) && (config.outgoing === undefined || IsQuorum(S, config.outgoing));
 }
 
-/** Where the configurations stand in a log, from 0. */
+/** The positions of the configuration entries in a log, counted from 0. */
 const configPlaces = finder((entry: Entry) => entry.type === 'config');
 
-/** Raft!ConfigIndexes: the indexes of the configurations in the log. */
+/** Raft!ConfigIndexes: the indexes of the configuration entries in the log. */
 export function ConfigIndexes(s: RaftState): readonly Index[] {
   const found = configPlaces(s.log);
   return found.length === 0 ? found : found.map((n) => Base(s) + n + 1);
 }
 
-/** Raft!ConfigAt: the configuration that the log has at index k. */
+/** Raft!ConfigAt: the configuration that is in effect at index k. */
 export function ConfigAt(s: RaftState, k: Index): Configuration {
   const last = ConfigIndexes(s).findLast((n) => n <= k);
   const entry = last === undefined ? undefined : EntryAt(s, last);
@@ -129,25 +131,30 @@ export function Config(s: RaftState): Configuration {
   return ConfigAt(s, LastIndex(s));
 }
 
-/** Raft!Voters. */
+/** Raft!Voters: the voters of the latest configuration, without the outgoing ones. */
 export function Voters(s: RaftState): readonly string[] {
   return Config(s).voters;
 }
 
-/** Raft!Members. */
+/** Raft!Members: all voters and learners of the latest configuration. */
 export function Members(s: RaftState): readonly string[] {
   const config = Config(s);
   return config.learners.reduce<readonly string[]>(insert, Electors(config));
 }
 
-/** Raft!ConfigIsCommitted: is the latest configuration in the log committed? */
+/** Raft!ConfigIsCommitted. True if the latest configuration in the log is committed. */
 export function ConfigIsCommitted(s: RaftState): boolean {
   return ConfigIndexes(s).every((n) => n <= s.commitIndex);
 }
 
+/** Raft!MayStand. True if the bounds of a model let the server run for election in the next term. Always true without bounds. */
+export function MayStand(c: RaftConfig, i: string, s: RaftState): boolean {
+  return c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i);
+}
+
 /**
- * Raft!MayBeNeeded, thesis 4.2.2 and Figure 4.6. Does the server vote, or did it before the latest configuration, which may not be committed?
- * Until that is, its log may be the only one that is long enough to get a majority: so a server that was removed stands for election, too.
+ * Raft!MayBeNeeded, thesis 4.2.2 and Figure 4.6. True if the server is a voter, or if its removal is not committed yet. A removed server
+ * must still run for election until then, because its log may be the only one that a majority would vote for.
  */
 export function MayBeNeeded(i: string, s: RaftState): boolean {
   if (Electors(Config(s)).includes(i)) return true;
@@ -155,7 +162,58 @@ export function MayBeNeeded(i: string, s: RaftState): boolean {
   return Electors(ConfigAt(s, Math.max(...ConfigIndexes(s)) - 1)).includes(i);
 }
 
-/** Raft!HasCommittedInTerm, section 8: has the leader committed an entry of its own term? Only then does it know all that is committed. */
+/**
+ * Raft!HasCommittedInTerm, section 8. True if the leader has committed an entry of its own term. Only then does its commitIndex cover every
+ * committed entry.
+ */
 export function HasCommittedInTerm(s: RaftState): boolean {
   return TermAt(s, s.commitIndex) === s.currentTerm;
+}
+
+// The leader's view of the other logs.
+
+/** `nextIndex[i][j]`. A server that was added to `c.servers` after the election has no value yet. */
+export function nextIndexOf(s: RaftState, j: string): Index {
+  return s.nextIndex[j] ?? 1;
+}
+
+/** `matchIndex[i][j]`. */
+export function matchIndexOf(s: RaftState, j: string): Index {
+  return s.matchIndex[j] ?? 0;
+}
+
+/** Raft!Agree: the voters that the leader knows to have its entry at index n. */
+function Agree(i: string, s: RaftState, n: Index): readonly string[] {
+  return Electors(Config(s)).filter((j) => j === i || matchIndexOf(s, j) >= n);
+}
+
+/**
+ * The highest index in Raft!Committable, section 5.4.2, or `undefined` if that set is empty. A leader counts replicas only for entries of
+ * its own term (Figure 8 shows why). Earlier entries are committed together with them.
+ */
+export function Committable(i: string, s: RaftState): Index | undefined {
+  for (let n = LastIndex(s); n > Math.max(s.commitIndex, Base(s)); n--) {
+    if (TermAt(s, n) === s.currentTerm && Decides(Agree(i, s, n), Config(s))) return n;
+  }
+  return undefined;
+}
+
+const constantMaps = kept((_: readonly string[]) => new Map<Index, Readonly<Record<string, Index>>>());
+
+/** `[j \in Server |-> n]`. The result is cached, because most servers hold the same values. */
+export function forEveryServer(c: RaftConfig, n: Index): Readonly<Record<string, Index>> {
+  const cache = constantMaps(c.servers);
+  const map = cache.get(n) ?? mapOf(c.servers, () => n);
+  // A server may be called `__proto__`, and immer can assign to that key only in an object without a prototype.
+  if (c.servers.includes('__proto__')) Object.setPrototypeOf(map, null);
+  cache.set(n, map);
+  return map;
+}
+
+/** Raft!NoReading: the `reading` of a new leader, and of every server that is not a leader. */
+const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
+
+/** Raft!StopLeading, Figure 2, "reinitialized after election": the initial values of the variables that only a leader uses. */
+export function StopLeading(c: RaftConfig): Pick<RaftState, 'nextIndex' | 'matchIndex' | 'transferee' | 'reading'> {
+  return { nextIndex: forEveryServer(c, 1), matchIndex: forEveryServer(c, 0), transferee: undefined, reading: NoReading };
 }

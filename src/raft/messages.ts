@@ -1,26 +1,28 @@
-import { LastIndex, LastTerm } from './log.ts';
+/**
+ * The constructors of Raft's messages. Each message is built in one place, because `compare` needs equal messages to have their fields in
+ * the same order. Server `i`, whose state is `s`, sends the message to server `j`.
+ */
+import { match } from 'ts-pattern';
+import { LastIndex, LastTerm, TermAt } from './log.ts';
 import type {
   AppendEntriesRequest,
   AppendEntriesResponse,
+  Delivery,
   Entry,
   Index,
   InstallSnapshotRequest,
   InstallSnapshotResponse,
+  RaftConfig,
+  RaftMessage,
   RaftState,
   ReadResponse,
   ServerMessage,
-  Term,
   TimeoutNowRequest,
   VoteRequest,
   VoteResponse,
 } from './types.ts';
 
-/**
- * The messages, as Raft.tla defines them. Each is made in one place, so that its fields are in one order.
- * `s` is the state of server i.
- */
-
-/** Raft!VoteRequest; `s` is the state after the action, whose term it is. */
+/** Raft!VoteRequest. `s` is the state after the action, because the request carries the new term. */
 export function voteRequest<T extends 'RequestVoteRequest' | 'RequestPreVoteRequest'>(
   type: T,
   i: string,
@@ -47,11 +49,11 @@ export function appendEntriesRequest(
   s: RaftState,
   j: string,
   prevLogIndex: Index,
-  prevLogTerm: Term,
   entries: readonly Entry[],
 ): AppendEntriesRequest {
   const { currentTerm: term, commitIndex: leaderCommit, reading } = s;
   const { round } = reading;
+  const prevLogTerm = TermAt(s, prevLogIndex) ?? 0;
   return { type: 'AppendEntriesRequest', to: j, term, leaderId: i, prevLogIndex, prevLogTerm, entries, leaderCommit, round };
 }
 
@@ -90,17 +92,32 @@ export function readResponse(read: string, index: Index): ReadResponse {
   return { type: 'ReadResponse', term: 0, read, index };
 }
 
-/** Who sent a message: the specification's j where server i handles it. */
+/** The server that sent a message. It is the parameter `j` of the action that handles the message. */
 export function sender(m: ServerMessage): string {
-  switch (m.type) {
-    case 'RequestVoteRequest':
-    case 'RequestPreVoteRequest':
-      return m.candidateId;
-    case 'AppendEntriesRequest':
-    case 'InstallSnapshotRequest':
-    case 'TimeoutNowRequest':
-      return m.leaderId;
-    default:
-      return m.from;
-  }
+  return match(m)
+    .with({ type: 'AppendEntriesRequest' }, { type: 'InstallSnapshotRequest' }, { type: 'TimeoutNowRequest' }, (m) => m.leaderId)
+    .with({ type: 'AppendEntriesResponse' }, { type: 'InstallSnapshotResponse' }, (m) => m.from)
+    .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => m.candidateId)
+    .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) => m.from)
+    .exhaustive();
+}
+
+/** True if both the sender and the receiver of a message are in `c.servers`. No action handles any other message. */
+export function isBetweenServers(c: RaftConfig, m: RaftMessage): m is ServerMessage {
+  return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(sender(m));
+}
+
+/** The input that makes a server handle a message. */
+export function delivery(m: ServerMessage): Delivery {
+  return match<ServerMessage, Delivery>(m)
+    .with({ type: 'RequestPreVoteRequest' }, (m) => ({ type: 'HandleRequestPreVoteRequest', m }))
+    .with({ type: 'RequestPreVoteResponse' }, (m) => ({ type: 'HandleRequestPreVoteResponse', m }))
+    .with({ type: 'RequestVoteRequest' }, (m) => ({ type: 'HandleRequestVoteRequest', m }))
+    .with({ type: 'RequestVoteResponse' }, (m) => ({ type: 'HandleRequestVoteResponse', m }))
+    .with({ type: 'AppendEntriesRequest' }, (m) => ({ type: 'HandleAppendEntriesRequest', m }))
+    .with({ type: 'AppendEntriesResponse' }, (m) => ({ type: 'HandleAppendEntriesResponse', m }))
+    .with({ type: 'InstallSnapshotRequest' }, (m) => ({ type: 'HandleInstallSnapshotRequest', m }))
+    .with({ type: 'InstallSnapshotResponse' }, (m) => ({ type: 'HandleInstallSnapshotResponse', m }))
+    .with({ type: 'TimeoutNowRequest' }, (m) => ({ type: 'HandleTimeoutNowRequest', m }))
+    .exhaustive();
 }

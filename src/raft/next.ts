@@ -1,90 +1,64 @@
-import type { Assembly, Move } from '../core/index.ts';
-import { timedStep } from './lease.ts';
-import { sender } from './messages.ts';
-import { protocol } from './protocol.ts';
-import type {
-  Delivery,
-  RaftAction,
-  RaftConfig,
-  RaftDurable,
-  RaftInput,
-  RaftMessage,
-  RaftModelConfig,
-  RaftState,
-  ServerMessage,
-  TimedInput,
-} from './types.ts';
-
 /**
- * Raft!Next: the domains of its quantifiers, and what each action is made of. The domains are constants, as in the specification,
- * but for the messages, which are taken from the network; whether an action is enabled is said by its guards alone.
+ * The domains of the quantifiers in `Next`, which turn single servers into a whole system. As in the specification, the domains are
+ * constants, except that messages come from the network. Only the guards decide whether an action is enabled.
  */
+import { type Assembly, type Move, moveOf, received, unlessRefused } from '../core/index.ts';
+import { delivery, isBetweenServers, sender } from './messages.ts';
+import { protocol } from './protocol.ts';
+import { type EntryLimits, type RaftEvent, step } from './step.ts';
+import type { RaftAction, RaftDurable, RaftInput, RaftMessage, RaftModelConfig, RaftState, TimedInput } from './types.ts';
 
-/** Every instance of every action that does not need a message, in the order of Next. */
-export function actions(c: RaftModelConfig): readonly RaftAction[] {
+/** An action of RaftLease.tla that one server takes. `Elapse` is missing, because time passes for all servers at once. */
+export type RaftLeaseAction = RaftAction | { readonly type: 'LeaseRead'; readonly i: string; readonly r: string };
+
+/** An event at running server `i`, or its crash. */
+export type RaftStepAction = ({ readonly i: string } & Exclude<RaftEvent, TimedInput>) | { readonly type: 'Restart'; readonly i: string };
+
+/** Raft!Lengths: with pipelining, a request may carry fewer entries than fit. */
+function shorterLengths(c: RaftModelConfig): readonly number[] {
+  return c.pipelining === true ? Array.from({ length: c.maxEntries ?? 0 }, (_, n) => n) : [];
+}
+
+/** Every instance of every action that does not need a message, in the order of Raft!Next. */
+function actions(c: RaftModelConfig): readonly RaftAction[] {
   const { servers, values, reads, bounds } = c;
-  const alone = <T extends RaftAction>(make: (i: string) => T): readonly T[] => servers.map(make);
-  const about = <T extends RaftAction>(make: (i: string, j: string) => T): readonly T[] =>
+  const each = <T extends RaftAction>(make: (i: string) => T): readonly T[] => servers.map(make);
+  const pairs = <T extends RaftAction>(make: (i: string, j: string) => T): readonly T[] =>
     servers.flatMap((i) => servers.map((j) => make(i, j)));
-  // Fewer entries than fit: Raft!Lengths.
-  const fewer = c.pipelining === true ? Array.from({ length: c.maxEntries ?? 0 }, (_, n) => n) : [];
   return [
-    ...alone((i) => ({ type: 'Timeout', i })),
-    ...alone((i) => ({ type: 'ForgetLeader', i })),
-    ...alone((i) => ({ type: 'BecomeCandidate', i })),
-    ...alone((i) => ({ type: 'BecomeLeader', i })),
+    ...each((i) => ({ type: 'Timeout', i })),
+    ...each((i) => ({ type: 'ForgetLeader', i })),
+    ...each((i) => ({ type: 'BecomeCandidate', i })),
+    ...each((i) => ({ type: 'BecomeLeader', i })),
     ...servers.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
-    ...about((i, j) => ({ type: 'AppendEntries', i, j })),
-    ...fewer.flatMap((n) => about((i, j) => ({ type: 'AppendEntries', i, j, n }))),
-    ...alone((i) => ({ type: 'AdvanceCommitIndex', i })),
-    ...alone((i) => ({ type: 'Apply', i })),
+    ...pairs((i, j) => ({ type: 'AppendEntries', i, j })),
+    ...shorterLengths(c).flatMap((n) => pairs((i, j) => ({ type: 'AppendEntries', i, j, n }))),
+    ...each((i) => ({ type: 'AdvanceCommitIndex', i })),
+    ...each((i) => ({ type: 'Apply', i })),
     ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
-    ...alone((i) => ({ type: 'StartReadRound', i })),
-    ...alone((i) => ({ type: 'AnswerReads', i })),
-    ...alone((i) => ({ type: 'TakeSnapshot', i })),
-    ...about((i, j) => ({ type: 'InstallSnapshot', i, j })),
-    ...about((i, j) => ({ type: 'AddLearner', i, j })),
-    ...about((i, j) => ({ type: 'AddServer', i, j })),
-    ...about((i, j) => ({ type: 'RemoveServer', i, j })),
-    ...alone((i) => ({ type: 'Retire', i })),
-    ...about((i, j) => ({ type: 'TransferLeadership', i, j })),
-    ...about((i, j) => ({ type: 'SendTimeoutNow', i, j })),
-    ...alone((i) => ({ type: 'AbortTransfer', i })),
+    ...each((i) => ({ type: 'StartReadRound', i })),
+    ...each((i) => ({ type: 'AnswerReads', i })),
+    ...each((i) => ({ type: 'TakeSnapshot', i })),
+    ...pairs((i, j) => ({ type: 'InstallSnapshot', i, j })),
+    ...pairs((i, j) => ({ type: 'AddLearner', i, j })),
+    ...pairs((i, j) => ({ type: 'AddServer', i, j })),
+    ...pairs((i, j) => ({ type: 'RemoveServer', i, j })),
+    ...each((i) => ({ type: 'Retire', i })),
+    ...pairs((i, j) => ({ type: 'TransferLeadership', i, j })),
+    ...pairs((i, j) => ({ type: 'SendTimeoutNow', i, j })),
+    ...each((i) => ({ type: 'AbortTransfer', i })),
     ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+    ...voterChanges(c),
+    ...each((i) => ({ type: 'LeaveJoint', i })),
   ];
 }
 
-/** The input that a message is: which action handles it. */
-export function delivery(m: ServerMessage): Delivery {
-  switch (m.type) {
-    case 'RequestPreVoteRequest':
-      return { type: 'HandleRequestPreVoteRequest', m };
-    case 'RequestPreVoteResponse':
-      return { type: 'HandleRequestPreVoteResponse', m };
-    case 'RequestVoteRequest':
-      return { type: 'HandleRequestVoteRequest', m };
-    case 'RequestVoteResponse':
-      return { type: 'HandleRequestVoteResponse', m };
-    case 'AppendEntriesRequest':
-      return { type: 'HandleAppendEntriesRequest', m };
-    case 'AppendEntriesResponse':
-      return { type: 'HandleAppendEntriesResponse', m };
-    case 'InstallSnapshotRequest':
-      return { type: 'HandleInstallSnapshotRequest', m };
-    case 'InstallSnapshotResponse':
-      return { type: 'HandleInstallSnapshotResponse', m };
-    case 'TimeoutNowRequest':
-      return { type: 'HandleTimeoutNowRequest', m };
-  }
+function voterChanges(c: RaftModelConfig): readonly Extract<RaftAction, { readonly type: 'ChangeVoters' }>[] {
+  return c.servers.flatMap((i) => (c.bounds.newVoters ?? []).map((voters) => ({ type: 'ChangeVoters', i, voters }) as const));
 }
 
-/** Is this a message from a server to a server? The others are in no domain of Next. */
-export function isBetweenServers(c: RaftConfig, m: RaftMessage): m is ServerMessage {
-  return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(sender(m));
-}
-
-/** What a message in flight gives rise to: that its receiver takes over its term, and that it handles the message. */
-export function deliveries(c: RaftModelConfig, m: RaftMessage): readonly RaftAction[] {
+/** The two actions that a message allows: its receiver adopts the term, or handles the message. */
+function deliveries(c: RaftModelConfig, m: RaftMessage): readonly RaftAction[] {
   if (!isBetweenServers(c, m)) return [];
   return [
     { type: 'UpdateTerm', i: m.to, t: m.term },
@@ -92,16 +66,14 @@ export function deliveries(c: RaftModelConfig, m: RaftMessage): readonly RaftAct
   ];
 }
 
-/** Whose step an action is, and what that server receives. An action says what its server can be asked to do, so it is its input. */
-export function move(_: RaftModelConfig, action: RaftAction): Move<RaftInput, RaftMessage> {
-  if ('m' in action) return { kind: 'deliver', at: action.i, message: action.m, input: action };
-  if (action.type === 'Restart') return { kind: 'restart', at: action.i };
-  if (action.type !== 'UpdateTerm') return { kind: 'act', at: action.i, input: action };
+/** `UpdateTerm` needs any message with its term. Every other action names its message, if it has one. */
+function move(c: RaftModelConfig, action: RaftLeaseAction): Move<RaftInput, RaftMessage> {
+  if (action.type !== 'UpdateTerm') return moveOf<RaftMessage, RaftInput>(c, action);
   const { i, t } = action;
   return { kind: 'receive', at: i, input: (m) => (m.to === i && m.term === t ? action : undefined) };
 }
 
-/** Raft with its Next, ready to be lifted to a whole system. Its network is a set, as `msgs` is. */
+/** Raft!Next. Pass this to `systemModel` to get a whole system. The network is a set, like `msgs`. */
 export const raft: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftAction> = {
   protocol,
   network: 'set',
@@ -111,16 +83,40 @@ export const raft: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, 
   move,
 };
 
-/** An action of servers with leases; that time passes is one of all servers at once. */
-export type RaftLeaseAction = RaftAction | { readonly type: 'LeaseRead'; readonly i: string; readonly r: string };
-
-/** Raft with leases: RaftLease!TimedNext, but for `Elapse`. */
-export const raftLease: Assembly<RaftModelConfig, RaftState, RaftInput | TimedInput, RaftMessage, RaftDurable, RaftLeaseAction> = {
+/** RaftLease!TimedNext, without `Elapse`. */
+export const raftLease: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftLeaseAction> = {
   ...raft,
-  protocol: {
-    ...protocol,
-    step: (c, i, s, input) => (input.type === 'LeaseRead' || input.type === 'Elapse' ? timedStep(s, input) : protocol.step(c, i, s, input)),
-  },
   actions: (c) => [...actions(c), ...c.servers.flatMap((i) => c.reads.map((r) => ({ type: 'LeaseRead', i, r }) as const))],
-  move: (c, action) => (action.type === 'LeaseRead' ? { kind: 'act', at: action.i, input: action } : move(c, action)),
+};
+
+/** The limits that a model tries for a heartbeat with pipelining: send nothing, or send one server fewer entries than fit. */
+function entryLimits(c: RaftModelConfig): readonly EntryLimits[] {
+  if (c.pipelining !== true) return [];
+  return [{}, ...c.servers.flatMap((j) => shorterLengths(c).map((n) => ({ [j]: n })))];
+}
+
+/** Every event that does not need a message. */
+function events(c: RaftModelConfig): readonly RaftStepAction[] {
+  const { servers, values, reads, bounds } = c;
+  const withoutParameter = ['ElectionTimeout', 'HeartbeatTimeout', 'TakeSnapshot', 'AbortTransfer'] as const;
+  const withServer = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership'] as const;
+  return [
+    ...servers.flatMap((i) => withoutParameter.map((type) => ({ type, i }))),
+    ...servers.flatMap((i) => entryLimits(c).map((entries) => ({ type: 'HeartbeatTimeout', i, entries }) as const)),
+    ...servers.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
+    ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
+    ...servers.flatMap((i) => withServer.flatMap((type) => servers.map((j) => ({ type, i, j })))),
+    ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+    ...voterChanges(c),
+  ];
+}
+
+/** A system of running servers. Each step is one event, with all the actions that follow from it. */
+export const raftStep: Assembly<RaftModelConfig, RaftState, RaftEvent, RaftMessage, RaftDurable, RaftStepAction> = {
+  protocol: { ...protocol, step: (c, i, s, event) => unlessRefused(step(c, i, s, event)) },
+  network: 'set',
+  processes: (c) => c.servers,
+  actions: events,
+  deliveries: (c, m) => (isBetweenServers(c, m) ? received(c, m) : []),
+  move: moveOf<RaftMessage, RaftEvent>,
 };

@@ -1,5 +1,9 @@
+/**
+ * Properties that Raft needs in order to make progress. spec/raft/Raft.tla does not state them, because it has no clocks and no fairness.
+ * Each one is about a single state, a single step, the enabled actions, or some reachable state. They do not prove liveness, but they catch
+ * the usual ways in which an implementation gets stuck.
+ */
 import { at, compare } from '../core/index.ts';
-import { MayStand } from './effects.ts';
 import type { Invariant, StepProperty } from './invariants.ts';
 import {
   Base,
@@ -10,6 +14,7 @@ import {
   HasCommittedInTerm,
   LastIndex,
   LastTerm,
+  MayStand,
   Members,
   TermAt,
   UpToDate,
@@ -19,23 +24,16 @@ import type {
   AppendEntriesResponse,
   Index,
   InstallSnapshotResponse,
-  JointAction,
   ObservedRaft,
   RaftAction,
   RaftModelConfig,
   RaftState,
 } from './types.ts';
 
-/**
- * What Raft needs to get on, and what a server may believe: properties that spec/raft/Raft.tla does not state, because there is no
- * clock and no fairness in it. Each is bounded: it speaks of one state, of one step, of the actions that are enabled in one state, or
- * of some state that a model reaches. That a protocol does not get stuck is more than that; that it gets stuck shows in one of these.
- */
+/** A property of a state and of the actions that are enabled in it. */
+export type Enabledness = (c: RaftModelConfig, s: ObservedRaft, enabled: readonly RaftAction[]) => boolean;
 
-/** A property of a state, and of the actions that can be taken in it. */
-export type Enabledness = (c: RaftModelConfig, s: ObservedRaft, enabled: readonly (RaftAction | JointAction)[]) => boolean;
-
-/** Does it hold of each server, before and after the step? */
+/** True if `holds` accepts the states before and after the step, for every server that changed. */
 function eachStep(
   c: RaftModelConfig,
   s: ObservedRaft,
@@ -49,7 +47,7 @@ function eachStep(
   });
 }
 
-/** Does it hold of each pair of a server and another one? */
+/** True if `holds` accepts every pair of different servers. `state` belongs to i. */
 function eachPair(c: RaftModelConfig, s: ObservedRaft, holds: (state: RaftState, i: string, j: string) => boolean): boolean {
   return c.servers.every((i) => c.servers.every((j) => i === j || holds(at(s.processes, i), i, j)));
 }
@@ -59,27 +57,27 @@ function sent(s: ObservedRaft, t: ObservedRaft): ObservedRaft['network'] {
   return t.network === s.network ? [] : t.network.filter((m) => !s.network.some((n) => n === m || compare(n, m) === 0));
 }
 
-/** Has a crash led from the one to the other? */
+/** True if `after` is the result of restarting from `before`. */
 function isRestart(c: RaftModelConfig, i: string, before: RaftState, after: RaftState): boolean {
   return compare(after, protocol.restart(c, i, protocol.durable(before))) === 0;
 }
 
-/** Section 5.2, one vote a term: whoever comes into a new term has its vote to give, or has given it to itself. */
+/** Section 5.2: a server enters a new term either without a vote or with a vote for itself. */
 export const NewTermFreesVote: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after, i) => {
     if (after.currentTerm <= before.currentTerm) return true;
     return after.votedFor === undefined || after.votedFor === i;
   });
 
-/** Is this the only time that the candidate has asked that server for its vote? */
+/** True if the candidate has sent this voter exactly one vote request. */
 function hasAskedOnce(s: ObservedRaft, candidate: string, voter: string): boolean {
   return s.network.filter((m) => m.type === 'RequestVoteRequest' && m.candidateId === candidate && m.to === voter).length === 1;
 }
 
 /**
- * Section 5.4.1: a server that has its vote to give does not refuse it to a candidate whose log, as it is, is not behind. A candidate
- * that makes itself smaller than it is may never be elected, although it is the only one that could be. (A refusal does not say which
- * request it answers, so nothing is said of those who asked before.)
+ * Section 5.4.1: a server that has not voted yet never refuses a candidate whose actual log is up to date. Otherwise a candidate that
+ * understates its log might never be elected. Candidates that asked more than once are skipped, because a refusal does not identify its
+ * request.
  */
 export const VoteIsGiven: StepProperty = (_, s, t) =>
   sent(s, t).every((m) => {
@@ -91,7 +89,7 @@ export const VoteIsGiven: StepProperty = (_, s, t) =>
     return !UpToDate(voter, LastIndex(candidate), LastTerm(candidate));
   });
 
-/** Section 5.2: a candidate that hears from a leader of its own term gives up. Two who both wait for votes would never agree. */
+/** Section 5.2: a candidate can always handle AppendEntries from the leader of its own term, and so becomes a follower. */
 export const CandidateYields: Enabledness = (c, s, enabled) =>
   s.network.every((m) => {
     if (m.type !== 'AppendEntriesRequest') return true;
@@ -100,7 +98,7 @@ export const CandidateYields: Enabledness = (c, s, enabled) =>
     return enabled.some((a) => a.type === 'HandleAppendEntriesRequest' && compare(a.m, m) === 0);
   });
 
-/** Thesis 4.1: whoever stands asks the voters of the latest configuration in its log, all of them and nobody else. */
+/** Thesis 4.1: a candidate requests votes from exactly the other voters of the latest configuration in its log. */
 export const AsksItsVoters: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after, i) => {
     if (after.currentTerm <= before.currentTerm || after.state !== 'Candidate') return true;
@@ -111,27 +109,27 @@ export const AsksItsVoters: StepProperty = (c, s, t) =>
     return voters.length === asked.length && voters.every((j) => asked.includes(j));
   });
 
-/** Would the voters in the server's log elect it, if each had its vote to give? */
-function HasVoters(c: RaftModelConfig, s: ObservedRaft, i: string): boolean {
+/** True if the server's log is up to date for a quorum of its own configuration. */
+function couldWin(c: RaftModelConfig, s: ObservedRaft, i: string): boolean {
   const state = at(s.processes, i);
   const wouldVote = c.servers.filter((j) => UpToDate(at(s.processes, j), LastIndex(state), LastTerm(state)));
   return Decides(wouldVote, Config(state));
 }
 
 /**
- * Section 5.4.1, thesis 4.2.2: whatever crashes, and whoever was added or removed, there is a server that a majority would elect, and it leads
- * or may stand for election. Otherwise no leader could follow the last one. (Who is held back by the bounds of a model says nothing.)
+ * Section 5.4.1 and thesis 4.2.2: after any crashes and membership changes, some server could win an election, and that server is leader or
+ * can time out. A server that only the bounds of the model hold back counts too.
  */
 export const SomebodyCouldWin: Enabledness = (c, s, enabled) =>
   c.servers.some((i) => {
-    if (!HasVoters(c, s, i)) return false;
+    if (!couldWin(c, s, i)) return false;
     const state = at(s.processes, i);
     return state.state === 'Leader' || !MayStand(c, i, state) || enabled.some((a) => a.type === 'Timeout' && a.i === i);
   });
 
 /**
- * Thesis 9.6: whoever follows a leader may hear of it no more, and then stands or follows nobody. Otherwise it would refuse for ever those who
- * stand in its place. (Who is held back by the bounds of a model says nothing.)
+ * Thesis 9.6: a follower can always time out and forget its leader, unless the bounds of the model hold it back. Otherwise it would refuse
+ * every PreVote after that leader has crashed.
  */
 export const LeaderIsForgotten: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
@@ -140,11 +138,11 @@ export const LeaderIsForgotten: Enabledness = (c, s, enabled) =>
     return enabled.some((a) => (a.type === 'Timeout' || a.type === 'ForgetLeader') && a.i === i);
   });
 
-/** Thesis 9.6: who knows of a leader, or leads, encourages nobody to depose it. */
+/** Thesis 9.6: a server that is leader or knows a leader grants no PreVote. */
 export const LeaderIsNotDeposed: StepProperty = (_, s, t) =>
   sent(s, t).every((m) => m.type !== 'RequestPreVoteResponse' || !m.voteGranted || at(s.processes, m.from).leaderId === undefined);
 
-/** The successes that the server i got from j in its term. */
+/** The successful replies that j has sent to i in i's current term. */
 function confirmations(
   s: ObservedRaft,
   state: RaftState,
@@ -157,14 +155,14 @@ function confirmations(
   });
 }
 
-/** Section 5.3: what a leader believes that j holds, j has told it in this term. Nothing else is counted, and no hint. */
+/** Section 5.3: a leader's matchIndex for j comes from a successful reply of j in this term, never from the hint in a rejection. */
 export const BelievesWhatWasConfirmed: Invariant = (c, s) =>
   eachPair(c, s, (state, i, j) => {
     const match = at(state.matchIndex, j);
     return state.state !== 'Leader' || match === 0 || confirmations(s, state, i, j).some((m) => m.matchIndex === match);
   });
 
-/** Thesis 6.4: a leader takes for a confirmation that it still leads only a reply in its own term, to this round. */
+/** Thesis 6.4: only a reply with the current term and round confirms a leader for its reads. */
 export const ConfirmedInItsTerm: Invariant = (c, s) =>
   eachPair(c, s, ({ reading, currentTerm }, i, j) => {
     if (!reading.acks.includes(j)) return true;
@@ -173,7 +171,7 @@ export const ConfirmedInItsTerm: Invariant = (c, s) =>
     );
   });
 
-/** Section 5.3: does a rejection say that what nextIndex points at now does not match, or, of several requests, what one before the last one says? */
+/** Section 5.3: true if j has rejected the latest request of leader i or, with pipelining, any unacknowledged request. */
 function isRejected(c: RaftModelConfig, s: ObservedRaft, state: RaftState, i: string, j: string, next: Index): boolean {
   const first = c.pipelining === true ? at(state.matchIndex, j) + 1 : next - 1;
   return s.network.some((m) => {
@@ -183,8 +181,8 @@ function isRejected(c: RaftModelConfig, s: ObservedRaft, state: RaftState, i: st
 }
 
 /**
- * Section 5.3: nextIndex goes back only at a rejection of what the follower may still lack. One that is late, or comes twice, moves nothing;
- * otherwise a leader and a follower could go back and forth for ever.
+ * Section 5.3: a late or duplicated rejection does not move nextIndex back. Otherwise a leader and a follower could go back and forth
+ * forever.
  */
 export const RejectionMovesOn: StepProperty = (c, s, t) =>
   eachPair(c, s, (before, i, j) => {
@@ -194,7 +192,7 @@ export const RejectionMovesOn: StepProperty = (c, s, t) =>
     return at(after.nextIndex, j) >= next || isRejected(c, s, before, i, j, next);
   });
 
-/** Section 7: a leader can always send a follower something that helps: entries, or, where it has them no more, its snapshot. */
+/** Section 7: a leader can always send a follower the entries that it needs, or else the snapshot that replaced them. */
 export const FollowerIsServed: Enabledness = (c, s, enabled) =>
   eachPair(c, s, (state, i, j) => {
     if (state.state !== 'Leader' || !Members(state).includes(j)) return true;
@@ -204,8 +202,8 @@ export const FollowerIsServed: Enabledness = (c, s, enabled) =>
     return can(due) && !can(other);
   });
 
-/** Does a majority hold an entry of the leader's own term which it has not committed? */
-function hasMore(i: string, state: RaftState): boolean {
+/** True if a quorum has an entry of the leader's term that is not committed yet. */
+function canCommitMore(i: string, state: RaftState): boolean {
   for (let n = state.commitIndex + 1; n <= LastIndex(state); n++) {
     const holders = Electors(Config(state)).filter((j) => j === i || at(state.matchIndex, j) >= n);
     if (TermAt(state, n) === state.currentTerm && Decides(holders, Config(state))) return true;
@@ -213,35 +211,35 @@ function hasMore(i: string, state: RaftState): boolean {
   return false;
 }
 
-/** Figure 2, leaders, last rule: what a majority of the voters is known to hold, of the leader's own term, can be committed at once. */
+/** Figure 2, leaders, last rule: a leader can commit an entry of its term as soon as it knows that a quorum has it. */
 export const CommitsWhatItCan: Enabledness = (c, s, enabled) =>
   c.servers.every((i) => {
     const state = at(s.processes, i);
-    if (state.state !== 'Leader' || !hasMore(i, state)) return true;
+    if (state.state !== 'Leader' || !canCommitMore(i, state)) return true;
     return enabled.some((a) => a.type === 'AdvanceCommitIndex' && a.i === i);
   });
 
-/** Thesis 4.2.2: a leader that is no longer in the configuration leads until that is committed. Nobody else may be able to commit it. */
+/** Thesis 4.2.2: a removed leader stays until its removal is committed, because it may be the only server that can commit it. */
 export const LeadsUntilRemovalCommits: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after, i) => {
     if (before.state !== 'Leader' || after.state === 'Leader' || after.currentTerm !== before.currentTerm) return true;
     return ConfigIsCommitted(before) || isRestart(c, i, before, after);
   });
 
-/** Of the terms in which somebody may stand, each is reached by a leader: an old vote does not stand in its way (section 5.2). */
+/** Section 5.2: every term in which the model allows a candidate has had a leader. A vote from an old term must not prevent that. */
 export const EveryTermCanHaveALeader: Invariant = (c, s) => {
   const terms = new Set(s.history.elections.map((e) => e.term));
   return c.bounds.electable.every((who, t) => who.length === 0 || terms.has(t + 1));
 };
 
-/** Section 8: a new leader comes to know what is committed, even if no client asks for anything. */
+/** Section 8: some leader has committed an entry of its term. This must be reachable without client requests. */
 export const NewLeaderCommits: Invariant = (c, s) =>
   c.servers.some((i) => {
     const state = at(s.processes, i);
     return state.state === 'Leader' && HasCommittedInTerm(state);
   });
 
-/** Properties by what they speak of; what is `reachable` is said of some state that can be reached. */
+/** The progress properties by kind. A `reachable` property must hold in at least one reachable state. */
 export interface Progress {
   readonly states: Readonly<Record<string, Invariant>>;
   readonly steps: Readonly<Record<string, StepProperty>>;
@@ -249,7 +247,7 @@ export interface Progress {
   readonly reachable: Readonly<Record<string, Invariant>>;
 }
 
-/** The properties of this module by name. */
+/** The progress properties by name. */
 export const progress: Progress = {
   states: { BelievesWhatWasConfirmed, ConfirmedInItsTerm },
   steps: {

@@ -1,11 +1,11 @@
-import { none, type Outcome, type Protocol, unreachable } from '../core/index.ts';
+/** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
+import { match } from 'ts-pattern';
+import { none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
-import * as timed from './lease.ts';
+import * as timed from './leases.ts';
 import { NoSnapshot } from './log.ts';
-import type { Beside, Entry, LeaseTimes, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftState } from './types.ts';
-
-/** Raft as a protocol: one kind of process, and one input for each action of the specification. */
+import type { Entry, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftOutcome, RaftState } from './types.ts';
 
 /** Raft!Init, for one server: a follower in term 0, with an empty log. */
 export function init(c: RaftConfig): RaftState {
@@ -13,115 +13,58 @@ export function init(c: RaftConfig): RaftState {
   return c.leases === undefined ? state : { ...state, promise: 0, lease: timed.NoLease };
 }
 
-/** One step of one server. That the servers that an input names are servers is the affair of Next, as in the specification. */
-export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Outcome<RaftState, RaftMessage> {
-  return c.leases === undefined ? stepUntimed(c, i, s, input) : stepTimed(c, c.leases, i, s, input);
-}
-
-/** The steps that have to do with time, of a server with leases. */
-function stepTimed(c: RaftConfig, times: LeaseTimes, i: string, s: RaftState, input: RaftInput): Outcome<RaftState, RaftMessage> {
-  switch (input.type) {
-    case 'Timeout':
-      return timed.TimedTimeout(c, i, s);
-    case 'UpdateTerm':
-      return timed.TimedUpdateTerm(c, s, input.t);
-    case 'HandleRequestPreVoteRequest':
-      return timed.TimedHandleRequestPreVoteRequest(i, s, input.m);
-    case 'HandleRequestVoteRequest':
-      return timed.TimedHandleRequestVoteRequest(i, s, input.m);
-    case 'HandleAppendEntriesRequest':
-      return timed.TimedHandleAppendEntriesRequest(c, times, i, s, input.m);
-    case 'HandleAppendEntriesResponse':
-      return timed.TimedHandleAppendEntriesResponse(c, times, s, input.m);
-    case 'StartReadRound':
-      return timed.TimedStartReadRound(times, i, s);
-    case 'AnswerReads':
-      return timed.TimedAnswerReads(s);
-    case 'Retire':
-      return timed.TimedRetire(c, i, s);
-    case 'SendTimeoutNow':
-      return timed.TimedSendTimeoutNow(i, s, input.j);
-    case 'HandleTimeoutNowRequest':
-      return timed.TimedHandleTimeoutNowRequest(c, i, s, input.m);
-    default:
-      return stepUntimed(c, i, s, input);
-  }
-}
-
-/** What Raft.tla says of an input. */
-function stepUntimed(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Outcome<RaftState, RaftMessage> {
-  switch (input.type) {
-    case 'Timeout':
-      return actions.Timeout(c, i, s);
-    case 'ForgetLeader':
-      return actions.ForgetLeader(c, i, s);
-    case 'BecomeCandidate':
-      return actions.BecomeCandidate(i, s);
-    case 'UpdateTerm':
-      return actions.UpdateTerm(c, s, input.t);
-    case 'HandleRequestPreVoteRequest':
-      return actions.HandleRequestPreVoteRequest(i, s, input.m);
-    case 'HandleRequestPreVoteResponse':
-      return actions.HandleRequestPreVoteResponse(s, input.m);
-    case 'HandleRequestVoteRequest':
-      return actions.HandleRequestVoteRequest(i, s, input.m);
-    case 'HandleRequestVoteResponse':
-      return actions.HandleRequestVoteResponse(s, input.m);
-    case 'BecomeLeader':
-      return actions.BecomeLeader(c, i, s);
-    case 'ClientRequest':
-      return actions.ClientRequest(c, s, input.v);
-    case 'AppendEntries':
-      return actions.AppendEntries(c, i, s, input.j, input.n);
-    case 'HandleAppendEntriesRequest':
-      return actions.HandleAppendEntriesRequest(i, s, input.m);
-    case 'HandleAppendEntriesResponse':
-      return actions.HandleAppendEntriesResponse(s, input.m, c);
-    case 'AdvanceCommitIndex':
-      return actions.AdvanceCommitIndex(i, s);
-    case 'Apply':
-      return actions.Apply(c, i, s);
-    default:
-      return stepBeside(c, i, s, input);
-  }
-}
-
-/** What Raft does beside electing and replicating: reads, snapshots, membership and transfer. */
-function stepBeside(c: RaftConfig, i: string, s: RaftState, input: Beside): Outcome<RaftState, RaftMessage> {
-  switch (input.type) {
-    case 'ClientRead':
-      return actions.ClientRead(s, input.r);
-    case 'StartReadRound':
-      return actions.StartReadRound(i, s);
-    case 'AnswerReads':
-      return actions.AnswerReads(s);
-    case 'TakeSnapshot':
-      return actions.TakeSnapshot(c, i, s, input.machine);
-    case 'InstallSnapshot':
-      return actions.InstallSnapshot(i, s, input.j);
-    case 'HandleInstallSnapshotRequest':
-      return actions.HandleInstallSnapshotRequest(i, s, input.m);
-    case 'HandleInstallSnapshotResponse':
-      return actions.HandleInstallSnapshotResponse(s, input.m);
-    case 'AddLearner':
-      return actions.AddLearner(c, s, input.j);
-    case 'AddServer':
-      return actions.AddServer(c, s, input.j);
-    case 'RemoveServer':
-      return actions.RemoveServer(c, s, input.j);
-    case 'Retire':
-      return actions.Retire(c, i, s);
-    case 'TransferLeadership':
-      return actions.TransferLeadership(c, i, s, input.j);
-    case 'SendTimeoutNow':
-      return actions.SendTimeoutNow(i, s, input.j);
-    case 'AbortTransfer':
-      return actions.AbortTransfer(s);
-    case 'HandleTimeoutNowRequest':
-      return actions.HandleTimeoutNowRequest(c, i, s, input.m);
-    default:
-      return unreachable(input);
-  }
+/**
+ * Runs the action that an input names, in the order of Raft!Next. With leases, the actions of RaftLease.tla replace some of them. As in
+ * the specification, the caller must make sure that the servers named in an input exist.
+ */
+export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
+  const { leases } = c;
+  return match(input)
+    .with({ type: 'Timeout' }, () => (leases ? timed.TimedTimeout(c, i, s) : actions.Timeout(c, i, s)))
+    .with({ type: 'ForgetLeader' }, () => actions.ForgetLeader(c, i, s))
+    .with({ type: 'BecomeCandidate' }, () => actions.BecomeCandidate(i, s))
+    .with({ type: 'UpdateTerm' }, ({ t }) => (leases ? timed.TimedUpdateTerm(c, s, t) : actions.UpdateTerm(c, s, t)))
+    .with({ type: 'HandleRequestPreVoteRequest' }, ({ m }) =>
+      leases ? timed.TimedHandleRequestPreVoteRequest(i, s, m) : actions.HandleRequestPreVoteRequest(i, s, m),
+    )
+    .with({ type: 'HandleRequestPreVoteResponse' }, ({ m }) => actions.HandleRequestPreVoteResponse(s, m))
+    .with({ type: 'HandleRequestVoteRequest' }, ({ m }) =>
+      leases ? timed.TimedHandleRequestVoteRequest(i, s, m) : actions.HandleRequestVoteRequest(i, s, m),
+    )
+    .with({ type: 'HandleRequestVoteResponse' }, ({ m }) => actions.HandleRequestVoteResponse(s, m))
+    .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
+    .with({ type: 'ClientRequest' }, ({ v }) => actions.ClientRequest(c, s, v))
+    .with({ type: 'AppendEntries' }, ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
+    .with({ type: 'HandleAppendEntriesRequest' }, ({ m }) =>
+      leases ? timed.TimedHandleAppendEntriesRequest(c, leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
+    )
+    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) =>
+      leases ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m) : actions.HandleAppendEntriesResponse(s, m, c),
+    )
+    .with({ type: 'AdvanceCommitIndex' }, () => actions.AdvanceCommitIndex(i, s))
+    .with({ type: 'Apply' }, () => actions.Apply(c, i, s))
+    .with({ type: 'ClientRead' }, ({ r }) => actions.ClientRead(s, r))
+    .with({ type: 'StartReadRound' }, () => (leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s)))
+    .with({ type: 'AnswerReads' }, () => (leases ? timed.TimedAnswerReads(s) : actions.AnswerReads(s)))
+    .with({ type: 'TakeSnapshot' }, ({ machine }) => actions.TakeSnapshot(c, i, s, machine))
+    .with({ type: 'InstallSnapshot' }, ({ j }) => actions.InstallSnapshot(i, s, j))
+    .with({ type: 'HandleInstallSnapshotRequest' }, ({ m }) => actions.HandleInstallSnapshotRequest(i, s, m))
+    .with({ type: 'HandleInstallSnapshotResponse' }, ({ m }) => actions.HandleInstallSnapshotResponse(s, m))
+    .with({ type: 'AddLearner' }, ({ j }) => actions.AddLearner(c, s, j))
+    .with({ type: 'AddServer' }, ({ j }) => actions.AddServer(c, s, j))
+    .with({ type: 'RemoveServer' }, ({ j }) => actions.RemoveServer(c, s, j))
+    .with({ type: 'Retire' }, () => (leases ? timed.TimedRetire(c, i, s) : actions.Retire(c, i, s)))
+    .with({ type: 'TransferLeadership' }, ({ j }) => actions.TransferLeadership(c, i, s, j))
+    .with({ type: 'SendTimeoutNow' }, ({ j }) => (leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j)))
+    .with({ type: 'AbortTransfer' }, () => actions.AbortTransfer(s))
+    .with({ type: 'HandleTimeoutNowRequest' }, ({ m }) =>
+      leases ? timed.TimedHandleTimeoutNowRequest(c, i, s, m) : actions.HandleTimeoutNowRequest(c, i, s, m),
+    )
+    .with({ type: 'ChangeVoters' }, ({ voters }) => actions.ChangeVoters(c, s, voters))
+    .with({ type: 'LeaveJoint' }, () => actions.LeaveJoint(s))
+    .with({ type: 'LeaseRead' }, ({ r }) => timed.LeaseRead(s, r))
+    .with({ type: 'Elapse' }, ({ d }) => timed.Elapse(s, d))
+    .exhaustive();
 }
 
 /**
@@ -134,17 +77,16 @@ export function sharedDurable(s: RaftState): RaftDurable {
 
 const arrayOf = cachedItems<Entry>();
 
-/** The same variables as plain data: `log` is an array at any length. `decodeDurable` accepts the result, also after JSON. */
+/** The durable variables as plain data, in which `log` is always an array. `decodeDurable` accepts the result, also after JSON. */
 export function durable(s: RaftState): RaftDurable {
   const d = sharedDurable(s);
   return { ...d, log: arrayOf(d.log) };
 }
 
-/** The server after a crash, from what was on disk. */
+/** The state of a server that restarts from its durable variables. */
 export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
-  if (c.leases !== undefined) return timed.TimedRestart(c, c.leases, i, d);
-  return actions.Restart(c, d);
+  return c.leases ? timed.TimedRestart(c, c.leases, i, d) : actions.Restart(c, d);
 }
 
-/** The four functions together, as a driver or a system wants them. */
+/** One Raft server, which takes one action of the specification per step. */
 export const protocol: Protocol<RaftConfig, RaftState, RaftInput, RaftMessage, RaftDurable> = { init, step, durable, restart };

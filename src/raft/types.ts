@@ -1,68 +1,66 @@
-import type { List, Observed, System } from '../core/index.ts';
-
 /**
- * The data of Raft: what spec/raft/Raft.tla declares, with its names. How the state of the code corresponds to the variables of
- * the specification, where `s` is an `ObservedRaft`:
+ * Raft's configuration, state, messages and inputs, with the names of spec/raft/Raft.tla. The table maps the variables of the
+ * specification to an `ObservedRaft` called `s`. Sets are sorted arrays without duplicates.
  *
- * | Raft.tla          | code                              | where they differ in form                                  |
+ * | Raft.tla          | code                              | difference in representation                               |
  * |-------------------|-----------------------------------|------------------------------------------------------------|
  * | `currentTerm[i]`  | `s.processes[i].currentTerm`      |                                                            |
  * | `votedFor[i]`     | `s.processes[i].votedFor`         | `Nil` is `undefined`                                       |
- * | `log[i]`          | `s.processes[i].log`              | from 0, so that index `k` stands at `k - Base(i) - 1`      |
+ * | `log[i]`          | `s.processes[i].log`              | index `k` is at position `k - Base(i) - 1`                 |
  * | `snapshot[i]`     | `s.processes[i].snapshot`         |                                                            |
  * | `state[i]`        | `s.processes[i].state`            |                                                            |
  * | `leaderId[i]`     | `s.processes[i].leaderId`         | `Nil` is `undefined`                                       |
- * | `votesGranted[i]` | `s.processes[i].votesGranted`     | a set of servers: here sorted, none twice                  |
+ * | `votesGranted[i]` | `s.processes[i].votesGranted`     |                                                            |
  * | `commitIndex[i]`  | `s.processes[i].commitIndex`      |                                                            |
  * | `lastApplied[i]`  | `s.processes[i].lastApplied`      |                                                            |
  * | `machine[i]`      | `s.processes[i].machine`          |                                                            |
  * | `nextIndex[i]`    | `s.processes[i].nextIndex`        |                                                            |
  * | `matchIndex[i]`   | `s.processes[i].matchIndex`       |                                                            |
  * | `transferee[i]`   | `s.processes[i].transferee`       | `Nil` is `undefined`                                       |
- * | `reading[i]`      | `s.processes[i].reading`          | sets: here sorted, none twice                              |
- * | `msgs`            | `s.network`                       | a set of messages: here sorted, none twice                 |
- * | `elections`       | `s.history.elections`             | a set: here sorted, none twice                             |
- * | `committed`       | `s.history.committed`             | from 0                                                     |
+ * | `reading[i]`      | `s.processes[i].reading`          |                                                            |
+ * | `msgs`            | `s.network`                       |                                                            |
+ * | `elections`       | `s.history.elections`             |                                                            |
+ * | `committed`       | `s.history.committed`             | positions start at 0                                       |
  * | `asked`           | `s.history.asked`                 |                                                            |
  *
- * With leases (spec/raft/RaftLease.tla) a server also has `promise` and `lease`, and the elements of `permitted` are the messages in `s.network`
- * that say so.
+ * With leases (spec/raft/RaftLease.tla), a server also has `promise` and `lease`, and `permitted` is the set of messages in `s.network`
+ * that have that flag.
  *
- * A message is the record of the same fields; a `ReadResponse`, which goes to a client, has no `to` where the specification has
- * `Nil`. Constants of the specification are in the configuration.
+ * Messages have the same fields as in the specification. A `ReadResponse` goes to a client, so it omits `to` instead of using `Nil`.
  */
+import type { List, Observed, Outcome, System } from '../core/index.ts';
 
-/** The number of a term; 0 is before the first. */
+/** A term number. Servers start in term 0, which has no leader. */
 export type Term = number;
 
-/** A position in the log, from 1; 0 is before the first. */
+/** A log index. The first entry has index 1. */
 export type Index = number;
 
 /** A command for the state machine. */
 export type Value = string;
 
-/** Who takes part: voters elect and commit, learners only receive the log. All are sorted. */
+/** The members of a cluster, as sorted lists. Voters elect and commit, and learners only receive the log. */
 export interface Configuration {
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** In a joint configuration, and only there: the voters before it, who decide together with the new ones (thesis 4.3). */
+  /** Only in a joint configuration: the previous voters, who decide together with the new ones (thesis 4.3). */
   readonly outgoing?: readonly string[];
 }
 
-/** `ValueEntry(t, v)`: a command of a client. */
+/** `ValueEntry(t, v)`: a client's command. */
 export interface ValueEntry {
   readonly term: Term;
   readonly type: 'value';
   readonly value: Value;
 }
 
-/** `NoOpEntry(t)`: what a leader begins its term with. */
+/** `NoOpEntry(t)`: the entry that a leader appends at the start of its term. */
 export interface NoopEntry {
   readonly term: Term;
   readonly type: 'noop';
 }
 
-/** `ConfigEntry(t, config)`: a change of membership. */
+/** `ConfigEntry(t, config)`: a membership change. */
 export interface ConfigEntry {
   readonly term: Term;
   readonly type: 'config';
@@ -72,7 +70,7 @@ export interface ConfigEntry {
 /** `Entries` of the specification. */
 export type Entry = ValueEntry | NoopEntry | ConfigEntry;
 
-/** What stands for the first entries of a log (Figure 13). */
+/** A snapshot, which replaces the log up to `lastIncludedIndex` (Figure 13). */
 export interface Snapshot {
   readonly lastIncludedIndex: Index;
   readonly lastIncludedTerm: Term;
@@ -80,7 +78,7 @@ export interface Snapshot {
   readonly machine: readonly Value[];
 }
 
-/** A read that waits for its answer, and how much was known to be committed when it came. */
+/** A read that waits for its answer. `index` is the leader's commitIndex when the read arrived. */
 export interface WaitingRead {
   readonly read: string;
   readonly index: Index;
@@ -88,74 +86,73 @@ export interface WaitingRead {
 
 /** `reading[i]`: the reads that wait on a leader (thesis 6.4). */
 export interface Reading {
-  /** Those that came since the last round began. */
+  /** The reads that arrived after the current round started. */
   readonly queue: readonly WaitingRead[];
-  /** Those that this round confirms. */
+  /** The reads that the current round confirms. */
   readonly batch: readonly WaitingRead[];
   readonly round: number;
-  /** Who has confirmed that it still follows. */
+  /** The servers that have confirmed the leader in the current round. */
   readonly acks: readonly string[];
 }
 
-/** The bounds of a model. In reality there are none. */
+/** The bounds of a model. A real cluster has none. */
 export interface RaftBounds {
-  /** `Electable`: the servers that may stand in each term, from term 1. */
+  /** `Electable`: for each term from 1 on, the servers that may run for election. */
   readonly electable: readonly (readonly string[])[];
   readonly crashable: readonly string[];
   readonly applying: readonly string[];
   readonly compacting: readonly string[];
   readonly transferable: readonly string[];
   readonly removable: readonly string[];
-  /** `Promising`: the servers with leases. Absent: all, where the configuration has any. */
+  /** `Promising`: the servers that make promises if leases are on. Default: all. */
   readonly promising?: readonly string[];
-  /** `NewVoters`: the sets of voters to which a leader may change at once; default: none. */
+  /** `NewVoters`: the sets of voters that `ChangeVoters` may switch to. Default: none. */
   readonly newVoters?: readonly (readonly string[])[];
-  /** The last index that a client's request may get. */
+  /** The highest index at which a client's command may be appended. */
   readonly maxIndex: Index;
-  /** The number of changes of membership that a log may hold. */
+  /** The largest number of configuration entries in a log. */
   readonly maxConfigs: number;
 }
 
 /**
- * The constants of RaftLease.tla that a server uses, in units of its own clock. Clocks may drift apart so much that one shows `leaseTime` no later than
- * another one shows `electionTimeout`.
+ * The times of RaftLease.tla, in units of a server's own clock. In spite of clock drift, `leaseTime` must run out on every clock no later
+ * than `electionTimeout` runs out on any other.
  */
 export interface LeaseTimes {
-  /** For so long a server votes for nobody after it has heard from a leader. */
+  /** How long a server refuses to vote after it has heard from a leader. */
   readonly electionTimeout: number;
-  /** A lease lasts so long. */
+  /** How long a lease lasts. */
   readonly leaseTime: number;
 }
 
 /** The constants that the protocol itself uses. */
 export interface RaftConfig {
-  /** `Server`: all that can ever take part. */
+  /** `Server`: every server that can ever be a member. */
   readonly servers: readonly string[];
   readonly initVoters: readonly string[];
   readonly initLearners: readonly string[];
   /** A server asks whether it would be elected before it raises its term (thesis 9.6). */
   readonly preVote: boolean;
-  /** A leader begins its term with an entry that does nothing (section 8). Reads and changes of membership need it. */
+  /** A leader appends a no-op at the start of its term (section 8). Reads and membership changes wait for a commit in that term. */
   readonly noOp: boolean;
   /**
-   * A leader sends more before the last requests are answered (thesis 10.2.2). Then whoever runs the server says when, and how much: `step` sends entries at a
-   * heartbeat alone, as its `entries` say. Default: false.
+   * A leader sends entries without waiting for replies (thesis 10.2.2). The caller then controls the flow: `step` sends entries only on
+   * a `HeartbeatTimeout`, within the limits of that event. Default: false.
    */
   readonly pipelining?: boolean | undefined;
-  /** `MaxEntries`: how many entries one AppendEntries request carries at most; without it, all that there are. */
+  /** `MaxEntries`: the largest number of entries in one AppendEntries request. Default: no limit. */
   readonly maxEntries?: number;
   /**
-   * For programs that were written before a snapshot's machine became an input of its action (`TakeSnapshot`, `machine`), which is what this
-   * package uses: shortens the machine, the sequence of all values that were applied. It must depend on its argument alone. Where the input has
-   * a machine it is not called.
+   * Shortens the list of applied values when a snapshot is taken. It must be a pure function. It is not called if the `TakeSnapshot`
+   * input has a `machine`, which is the preferred way to do this.
    */
   readonly condense?: (machine: readonly Value[]) => readonly Value[];
-  /** A leader answers reads without a round as long as it has a lease (thesis 6.4.1). Absent: it has none, and nobody looks at a clock. */
+  /** Turns on leases, during which a leader answers reads without a round of heartbeats (thesis 6.4.1). Default: off. */
   readonly leases?: LeaseTimes;
   readonly bounds?: RaftBounds;
 }
 
-/** All the constants: also what clients ask for. */
+/** All constants of a model, including the commands and reads that clients send. */
 export interface RaftModelConfig extends RaftConfig {
   readonly bounds: RaftBounds;
   readonly values: readonly Value[];
@@ -163,7 +160,7 @@ export interface RaftModelConfig extends RaftConfig {
   readonly reads: readonly string[];
 }
 
-/** What a server must find again after a crash (Figure 2, persistent state, and the snapshot of Figure 13). */
+/** The state that must survive a crash: the persistent state of Figure 2, and the snapshot. */
 export interface RaftDurable {
   readonly currentTerm: Term;
   readonly votedFor: string | undefined;
@@ -173,11 +170,11 @@ export interface RaftDurable {
 
 /** `lease[i]`, in units of the leader's clock. */
 export interface Lease {
-  /** For so long it answers reads without a round. */
+  /** The remaining time of the lease. */
   readonly left: number;
-  /** So much will be left if a majority confirms its round of reads now. */
+  /** The value that `left` gets if a majority confirms the current round of reads now. */
   readonly claim: number;
-  /** It has told another server to stand, and gets no lease in this term any more. */
+  /** The leader has sent TimeoutNow, so it gets no more leases in this term. */
   readonly yielded: boolean;
 }
 
@@ -195,13 +192,13 @@ export interface RaftState extends RaftDurable {
   readonly matchIndex: Readonly<Record<string, Index>>;
   readonly transferee: string | undefined;
   readonly reading: Reading;
-  /** `promise[i]`: for how long the server still votes for nobody, by its own clock. Only with leases. */
+  /** Only with leases: how much longer the server refuses to vote, by its own clock. */
   readonly promise?: number;
   /** Only with leases. */
   readonly lease?: Lease;
 }
 
-/** RequestVote RPC, arguments (Figure 2), and the same question without consequences (thesis 9.6). */
+/** The arguments of the RequestVote RPC (Figure 2), or of a PreVote (thesis 9.6). */
 export interface VoteRequest<T extends 'RequestVoteRequest' | 'RequestPreVoteRequest'> {
   readonly type: T;
   readonly to: string;
@@ -209,11 +206,11 @@ export interface VoteRequest<T extends 'RequestVoteRequest' | 'RequestPreVoteReq
   readonly candidateId: string;
   readonly lastLogIndex: Index;
   readonly lastLogTerm: Term;
-  /** The leader has told the candidate to stand, so it gets votes in spite of promises (thesis 4.2.3). Only with leases. */
+  /** Only with leases: the leader chose this candidate as its successor, so promises do not block the vote (thesis 4.2.3). */
   readonly permitted?: true;
 }
 
-/** RequestVote RPC, results. */
+/** The results of the RequestVote RPC, or of a PreVote. */
 export interface VoteResponse<T extends 'RequestVoteResponse' | 'RequestPreVoteResponse'> {
   readonly type: T;
   readonly to: string;
@@ -222,7 +219,7 @@ export interface VoteResponse<T extends 'RequestVoteResponse' | 'RequestPreVoteR
   readonly voteGranted: boolean;
 }
 
-/** AppendEntries RPC, arguments; `round` is the round of reads that the leader is confirming (thesis 6.4). */
+/** The arguments of the AppendEntries RPC. `round` is the leader's current round of reads (thesis 6.4). */
 export interface AppendEntriesRequest {
   readonly type: 'AppendEntriesRequest';
   readonly to: string;
@@ -235,7 +232,10 @@ export interface AppendEntriesRequest {
   readonly round: number;
 }
 
-/** AppendEntries RPC, results, with what they answer: `matchIndex` is where the logs match, or may match. */
+/**
+ * The results of the AppendEntries RPC. On success, `matchIndex` is the last index at which the logs match. On a rejection, it is a hint
+ * where they may match, and `prevLogIndex` identifies the rejected request.
+ */
 export interface AppendEntriesResponse {
   readonly type: 'AppendEntriesResponse';
   readonly to: string;
@@ -245,11 +245,11 @@ export interface AppendEntriesResponse {
   readonly prevLogIndex: Index;
   readonly matchIndex: Index;
   readonly round: number;
-  /** For so long the sender votes for nobody after it has heard from its leader, by its own clock. Only with leases. */
+  /** Only with leases: how long the sender refuses to vote after it has heard from its leader, by its own clock. */
   readonly promise?: number;
 }
 
-/** InstallSnapshot RPC, arguments (Figure 13), in one piece. */
+/** The arguments of the InstallSnapshot RPC (Figure 13). The snapshot is sent in one piece. */
 export interface InstallSnapshotRequest {
   readonly type: 'InstallSnapshotRequest';
   readonly to: string;
@@ -260,7 +260,7 @@ export interface InstallSnapshotRequest {
   readonly data: { readonly config: Configuration; readonly machine: readonly Value[] };
 }
 
-/** InstallSnapshot RPC, results, with what they answer. */
+/** The results of the InstallSnapshot RPC. `matchIndex` is the last index of the snapshot, or 0 on a rejection. */
 export interface InstallSnapshotResponse {
   readonly type: 'InstallSnapshotResponse';
   readonly to: string;
@@ -269,7 +269,7 @@ export interface InstallSnapshotResponse {
   readonly matchIndex: Index;
 }
 
-/** The leader asks its successor to stand at once (thesis 3.10). */
+/** The leader tells its successor to start an election at once (thesis 3.10). */
 export interface TimeoutNowRequest {
   readonly type: 'TimeoutNowRequest';
   readonly to: string;
@@ -277,7 +277,7 @@ export interface TimeoutNowRequest {
   readonly leaderId: string;
 }
 
-/** What a client gets for a read: the state machine as of this index. */
+/** The answer to a client's read. The client may read the state machine as of `index`. */
 export interface ReadResponse {
   readonly type: 'ReadResponse';
   readonly to?: undefined;
@@ -286,7 +286,7 @@ export interface ReadResponse {
   readonly index: Index;
 }
 
-/** What servers send each other. */
+/** A message from one server to another. */
 export type ServerMessage =
   | VoteRequest<'RequestPreVoteRequest'>
   | VoteResponse<'RequestPreVoteResponse'>
@@ -301,7 +301,7 @@ export type ServerMessage =
 /** `Messages` of the specification. */
 export type RaftMessage = ServerMessage | ReadResponse;
 
-/** History: who was elected in which term. */
+/** History: the leader that was elected in a term. */
 export interface Election {
   readonly term: Term;
   readonly leader: string;
@@ -313,68 +313,68 @@ export interface CommittedEntry {
   readonly term: Term;
 }
 
-/** The history variables: what the properties speak of, and no server knows. */
+/** The history variables. The properties read them, but no server stores them. */
 export interface RaftHistory {
   readonly elections: readonly Election[];
   readonly committed: readonly CommittedEntry[];
-  /** How much was committed when each read was asked for, or -1 before that. */
+  /** For each read, the number of committed entries when the client sent it, or -1 if it was not sent yet. */
   readonly asked: Readonly<Record<string, number>>;
 }
 
 export type RaftSystem = System<RaftState, RaftMessage>;
 
-/** A whole system with its history: a state of the specification. */
+/** A whole system with its history. This corresponds to one state of the specification. */
 export type ObservedRaft = Observed<RaftSystem, RaftHistory>;
 
-/** What can happen: to one server, as its inputs, and to the whole system, as the actions of the specification. */
+/** The next state of a server and the messages to send, or `undefined` if the action is not enabled. */
+export type RaftOutcome = Outcome<RaftState, RaftMessage>;
 
-/** What makes leaders and replicates their logs: sections 5.2 to 5.4. */
-type Core =
-  | { readonly type: 'Timeout' | 'ForgetLeader' | 'BecomeCandidate' | 'BecomeLeader' | 'AdvanceCommitIndex' | 'Apply' }
+/** An input of one server. `type` names an action of the specification, and the other fields are its parameters. */
+export type RaftInput =
+  // Elections.
+  | { readonly type: 'Timeout' | 'ForgetLeader' | 'BecomeCandidate' | 'BecomeLeader' }
   | { readonly type: 'UpdateTerm'; readonly t: Term }
   | { readonly type: 'HandleRequestPreVoteRequest'; readonly m: VoteRequest<'RequestPreVoteRequest'> }
   | { readonly type: 'HandleRequestPreVoteResponse'; readonly m: VoteResponse<'RequestPreVoteResponse'> }
   | { readonly type: 'HandleRequestVoteRequest'; readonly m: VoteRequest<'RequestVoteRequest'> }
   | { readonly type: 'HandleRequestVoteResponse'; readonly m: VoteResponse<'RequestVoteResponse'> }
+  // Replication. `n` is the number of entries to send; the default is as many as fit.
   | { readonly type: 'ClientRequest'; readonly v: Value }
-  /** `n`: how many entries; absent: as many as there are and fit. */
   | { readonly type: 'AppendEntries'; readonly j: string; readonly n?: number }
   | { readonly type: 'HandleAppendEntriesRequest'; readonly m: AppendEntriesRequest }
-  | { readonly type: 'HandleAppendEntriesResponse'; readonly m: AppendEntriesResponse };
-
-/** The rest: reads, snapshots, membership and transfer. */
-export type Beside =
-  /** `machine` is for `TakeSnapshot`: fewer values that stand for all that were applied. A running server passes them. */
-  | { readonly type: 'StartReadRound' | 'AnswerReads' | 'TakeSnapshot' | 'Retire' | 'AbortTransfer'; readonly machine?: readonly Value[] }
-  | { readonly type: 'InstallSnapshot' | 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
-  | { readonly type: 'TransferLeadership' | 'SendTimeoutNow'; readonly j: string }
+  | { readonly type: 'HandleAppendEntriesResponse'; readonly m: AppendEntriesResponse }
+  | { readonly type: 'AdvanceCommitIndex' | 'Apply' }
+  // Reads.
   | { readonly type: 'ClientRead'; readonly r: string }
+  | { readonly type: 'StartReadRound' | 'AnswerReads' }
+  // Snapshots. `machine` is a shorter list of values that replaces the applied values.
+  | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
+  | { readonly type: 'InstallSnapshot'; readonly j: string }
   | { readonly type: 'HandleInstallSnapshotRequest'; readonly m: InstallSnapshotRequest }
   | { readonly type: 'HandleInstallSnapshotResponse'; readonly m: InstallSnapshotResponse }
-  | { readonly type: 'HandleTimeoutNowRequest'; readonly m: TimeoutNowRequest };
+  // Membership changes.
+  | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
+  | { readonly type: 'ChangeVoters'; readonly voters: readonly string[] }
+  | { readonly type: 'LeaveJoint' }
+  | { readonly type: 'Retire' }
+  // Leadership transfer.
+  | { readonly type: 'TransferLeadership' | 'SendTimeoutNow'; readonly j: string }
+  | { readonly type: 'AbortTransfer' }
+  | { readonly type: 'HandleTimeoutNowRequest'; readonly m: TimeoutNowRequest }
+  // Leases.
+  | TimedInput;
 
-/** What one server can be asked to do. The type says which action of the specification that is, the rest are its parameters. */
-export type RaftInput = Core | Beside;
-
-/** What a server with leases can be asked besides: a read without a round, and to see that so much time has passed on its clock. */
+/** The inputs that only a server with leases needs: a read by lease, and the time `d` that has passed on its clock. */
 export type TimedInput = { readonly type: 'LeaseRead'; readonly r: string } | { readonly type: 'Elapse'; readonly d: number };
-/**
- * What one server can be asked to do where several voters change at once (thesis 4.3). It is none of `RaftInput`, of which programs name all kinds: `joint` has
- * the functions that take it.
- */
-export type JointInput = { readonly type: 'ChangeVoters'; readonly voters: readonly string[] } | { readonly type: 'LeaveJoint' };
 
-/** An input that is a message, for the action that handles it. */
+/** An input that hands a message to the action that handles it. */
 export type Delivery = Extract<RaftInput, { readonly m: object }>;
 
 /**
- * An action of the whole system: the names of the specification, for the action and for its parameters. Where the specification
- * says that there is a message, the action also carries it: there may be several, and each is a step of its own.
+ * An action of Raft.tla, with the parameter names of the specification. An action that handles a message also carries that message,
+ * because several messages may fit the same parameters, and each of them is a different step.
  */
 export type RaftAction =
-  | ({ readonly i: string } & Exclude<RaftInput, Delivery>)
+  | ({ readonly i: string } & Exclude<RaftInput, Delivery | TimedInput>)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };
-
-/** The same for `JointInput`. */
-export type JointAction = { readonly i: string } & JointInput;

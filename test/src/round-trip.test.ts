@@ -139,8 +139,8 @@ describe.each([
   testRoundTrips<raft.RaftConfig, raft.RaftState, raft.RaftMessage, raft.RaftDurable>(
     {
       config: (servers, initVoters) => ({ servers, initVoters, initLearners: [], preVote: true, noOp: true, ...options }),
-      protocol: raft.joint.protocol,
-      step: raft.joint.step,
+      protocol: raft.protocol,
+      step: raft.step,
       decode: raft.decode,
       decodeDurable: raft.decodeDurable,
       log: (s) => s.log,

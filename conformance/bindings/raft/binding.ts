@@ -1,4 +1,5 @@
-/** Raft: spec/raft/Raft.tla and src/raft, variable by variable and action by action. */
+/** The binding between spec/raft/Raft.tla and src/raft. It maps every variable and every action. */
+import { match } from 'ts-pattern';
 import { at, items, type List, type Model } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
@@ -33,13 +34,16 @@ import type { Story } from '../../mutation/catalogue.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
+import { memberActions, memberModels } from './members.ts';
+import { readActions, readModels } from './reads.ts';
+import { snapshotActions, snapshotModels } from './snapshots.ts';
 
-/** The table is total: a variable or an action of the specification that is missing in it does not compile. */
-type Table = Omit<Refinement<ObservedRaft, code.joint.Action, Variable>, 'strangers'> & {
+/** The binding does not compile if a variable or an action of the specification is missing from this table. */
+type Table = Omit<Refinement<ObservedRaft, RaftAction, Variable>, 'strangers'> & {
   readonly actions: Readonly<Record<Action['type'], unknown>>;
 };
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the code's configuration from the constants of a model. */
 export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
   return {
     servers: asNames(constant('Server')),
@@ -65,7 +69,7 @@ export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
   };
 }
 
-/** What the values of the code are in the specification. What is shared by identity is built once. */
+/** Converts values of the code to TLA+ values. Results are cached by object identity. */
 interface Values {
   readonly name: (x: string | undefined) => TlaValue;
   readonly names: (x: readonly string[]) => TlaValue;
@@ -115,56 +119,52 @@ function values(t: Tla, { servers }: RaftModelConfig): Values {
   };
 }
 
-/** A message as the record of the specification. */
+/** Converts a message to its record in the specification. */
 function message(t: Tla, v: Values): (m: RaftMessage) => TlaValue {
   return t.cached((m: RaftMessage) => {
-    const head = { type: t.str(m.type), to: v.name(m.to), term: t.int(m.term) };
-    switch (m.type) {
-      case 'RequestPreVoteRequest':
-      case 'RequestVoteRequest': {
-        const { candidateId, lastLogIndex, lastLogTerm } = m;
-        return t.record({ ...head, candidateId: v.name(candidateId), lastLogIndex: t.int(lastLogIndex), lastLogTerm: t.int(lastLogTerm) });
-      }
-      case 'RequestPreVoteResponse':
-      case 'RequestVoteResponse':
-        return t.record({ ...head, from: v.name(m.from), voteGranted: t.bool(m.voteGranted) });
-      case 'AppendEntriesRequest':
-        return t.record({
-          ...head,
-          leaderId: v.name(m.leaderId),
-          prevLogIndex: t.int(m.prevLogIndex),
-          prevLogTerm: t.int(m.prevLogTerm),
-          entries: v.log(m.entries),
-          leaderCommit: t.int(m.leaderCommit),
-          round: t.int(m.round),
-        });
-      case 'AppendEntriesResponse': {
-        const { success, prevLogIndex, matchIndex, round } = m;
-        const answered = { prevLogIndex: t.int(prevLogIndex), matchIndex: t.int(matchIndex), round: t.int(round) };
-        return t.record({ ...head, from: v.name(m.from), success: t.bool(success), ...answered });
-      }
-      case 'InstallSnapshotRequest':
-        return t.record({
-          ...head,
-          leaderId: v.name(m.leaderId),
-          lastIncludedIndex: t.int(m.lastIncludedIndex),
-          lastIncludedTerm: t.int(m.lastIncludedTerm),
-          data: t.record({ config: v.configuration(m.data.config), machine: v.machine(m.data.machine) }),
-        });
-      case 'InstallSnapshotResponse':
-        return t.record({ ...head, from: v.name(m.from), matchIndex: t.int(m.matchIndex) });
-      case 'TimeoutNowRequest':
-        return t.record({ ...head, leaderId: v.name(m.leaderId) });
-      case 'ReadResponse':
-        return t.record({ ...head, read: t.model(m.read), index: t.int(m.index) });
-    }
+    const fields = match<RaftMessage, Readonly<Record<string, TlaValue>>>(m)
+      .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => ({
+        candidateId: v.name(m.candidateId),
+        lastLogIndex: t.int(m.lastLogIndex),
+        lastLogTerm: t.int(m.lastLogTerm),
+      }))
+      .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) => ({
+        from: v.name(m.from),
+        voteGranted: t.bool(m.voteGranted),
+      }))
+      .with({ type: 'AppendEntriesRequest' }, (m) => ({
+        leaderId: v.name(m.leaderId),
+        prevLogIndex: t.int(m.prevLogIndex),
+        prevLogTerm: t.int(m.prevLogTerm),
+        entries: v.log(m.entries),
+        leaderCommit: t.int(m.leaderCommit),
+        round: t.int(m.round),
+      }))
+      .with({ type: 'AppendEntriesResponse' }, (m) => ({
+        from: v.name(m.from),
+        success: t.bool(m.success),
+        prevLogIndex: t.int(m.prevLogIndex),
+        matchIndex: t.int(m.matchIndex),
+        round: t.int(m.round),
+      }))
+      .with({ type: 'InstallSnapshotRequest' }, (m) => ({
+        leaderId: v.name(m.leaderId),
+        lastIncludedIndex: t.int(m.lastIncludedIndex),
+        lastIncludedTerm: t.int(m.lastIncludedTerm),
+        data: t.record({ config: v.configuration(m.data.config), machine: v.machine(m.data.machine) }),
+      }))
+      .with({ type: 'InstallSnapshotResponse' }, (m) => ({ from: v.name(m.from), matchIndex: t.int(m.matchIndex) }))
+      .with({ type: 'TimeoutNowRequest' }, (m) => ({ leaderId: v.name(m.leaderId) }))
+      .with({ type: 'ReadResponse' }, (m) => ({ read: t.model(m.read), index: t.int(m.index) }))
+      .exhaustive();
+    return t.record({ type: t.str(m.type), to: v.name(m.to), term: t.int(m.term), ...fields });
   });
 }
 
-/** The table of actions, in the order of the specification. */
+/** Each action of the code is the action of the specification that has the same name and parameters. */
 function steps(t: Tla): Table['actions'] {
   const specStep = specStepOf(t);
-  const step = (a: code.joint.Action): readonly SpecStep[] => [specStep(a)];
+  const step = (a: RaftAction): readonly SpecStep[] => [specStep(a)];
   return {
     Timeout: step,
     ForgetLeader: step,
@@ -202,12 +202,12 @@ function steps(t: Tla): Table['actions'] {
   };
 }
 
-/** The variables of the specification, as functions of a state of the code. */
+/** Computes each variable of the specification from a state of the code. */
 export function raftVariables(t: Tla, config: RaftModelConfig): Refinement<ObservedRaft, RaftAction, Variable>['variables'] {
   const v = values(t, config);
   const msg = message(t, v);
   const { servers, reads } = config;
-  /** The function over the servers that the specification has for one of their fields. */
+  /** A variable of the specification that maps each server to one field of its state. */
   const field = <X>(of: (p: RaftState) => X, value: (x: X) => TlaValue): Abstraction<ObservedRaft> =>
     ofPart(processesOf, (all) => t.fn(servers, (i) => value(of(at(all, i)))));
   const elections = t.cached((x: readonly Election[]) => t.set(x.map((e) => t.record({ term: t.int(e.term), leader: t.model(e.leader) }))));
@@ -237,18 +237,12 @@ export function raftVariables(t: Tla, config: RaftModelConfig): Refinement<Obser
   };
 }
 
-/** What a message is in the specification. */
+/** Converts messages to their records in the specification. */
 export function raftMessages(t: Tla, config: RaftModelConfig): (m: RaftMessage) => TlaValue {
   return message(t, values(t, config));
 }
 
-/** The definitions of the specification that the code has, too; `own` is the module with their functions. */
-export function raftDefinitions(t: Tla, config: RaftModelConfig, own: typeof code): ReturnType<typeof raftHelpers> {
-  const v = values(t, config);
-  return raftHelpers(t, { ...v, message: message(t, v) }, own);
-}
-
-/** The models in spec/raft. */
+/** The models of Raft.tla. */
 export const raftModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaft_small.cfg', size: 'default' },
   { name: 'pair', config: 'models/MCRaft_pair.cfg', size: 'small' },
@@ -262,123 +256,78 @@ export const raftModels: readonly BoundModel[] = [
   { name: 'figure8', config: 'models/MCRaft_figure8.cfg', size: 'large' },
   { name: 'prevote', config: 'models/MCRaft_prevote.cfg', size: 'large' },
   { name: 'transfer', config: 'models/MCRaft_transfer.cfg', size: 'large' },
-  { name: 'reads', config: 'models/MCRaft_reads.cfg', size: 'large' },
-  { name: 'snapshots', config: 'models/MCRaft_snapshots.cfg', size: 'large' },
-  { name: 'snapshots_terms', config: 'models/MCRaft_snapshots_terms.cfg', size: 'default' },
   { name: 'rivals', config: 'models/MCRaft_rivals.cfg', size: 'default' },
   { name: 'four', config: 'models/MCRaft_four.cfg', size: 'default' },
-  { name: 'reverted', config: 'models/MCRaft_reverted.cfg', size: 'default' },
-  { name: 'membership', config: 'models/MCRaft_membership.cfg', size: 'default' },
-  { name: 'removal', config: 'models/MCRaft_removal.cfg', size: 'default' },
-  { name: 'promotion', config: 'models/MCRaft_promotion.cfg', size: 'large' },
-  { name: 'membership_terms', config: 'models/MCRaft_membership_terms.cfg', size: 'large' },
-  { name: 'snapshots_membership', config: 'models/MCRaft_snapshots_membership.cfg', size: 'default' },
-  { name: 'reads_learners', config: 'models/MCRaft_reads_learners.cfg', size: 'default' },
   { name: 'transfer_values', config: 'models/MCRaft_transfer_values.cfg', size: 'default' },
   { name: 'transfer_rival', config: 'models/MCRaft_transfer_rival.cfg', size: 'default' },
   { name: 'refused', config: 'models/MCRaft_refused.cfg', size: 'default' },
-  { name: 'stale', config: 'models/MCRaft_stale.cfg', size: 'default' },
   { name: 'alone', config: 'models/MCRaft_alone.cfg', size: 'default' },
-  { name: 'snapshots_old', config: 'models/MCRaft_snapshots_old.cfg', size: 'default' },
-  { name: 'leaves', config: 'models/MCRaft_leaves.cfg', size: 'default' },
-  { name: 'learner', config: 'models/MCRaft_learner.cfg', size: 'default' },
-  { name: 'terms_snapshots', config: 'models/MCRaft_terms_snapshots.cfg', size: 'default' },
   { name: 'together', config: 'models/MCRaft_together.cfg', size: 'default' },
   { name: 'replication_large', config: 'models/MCRaft_replication_large.cfg', size: 'large' },
-  { name: 'reads_large', config: 'models/MCRaft_reads_large.cfg', size: 'large' },
-  { name: 'snapshots_large', config: 'models/MCRaft_snapshots_large.cfg', size: 'large' },
-  { name: 'membership_large', config: 'models/MCRaft_membership_large.cfg', size: 'large' },
   { name: 'deep', config: 'models/MCRaft_deep.cfg', size: 'large' },
   { name: 'walks', config: 'models/MCRaft_walks.cfg', size: 'walks' },
+  ...readModels,
+  ...snapshotModels,
+  ...memberModels,
 ];
 
-/** Those in which several voters change at once, too. */
-export const jointModels: readonly BoundModel[] = [
-  ...raftModels,
-  { name: 'joint', config: 'models/MCRaft_joint.cfg', size: 'default' },
-  { name: 'joint_terms', config: 'models/MCRaft_joint_terms.cfg', size: 'default' },
-  { name: 'joint_transfer', config: 'models/MCRaft_joint_transfer.cfg', size: 'default' },
-  { name: 'joint_reads', config: 'models/MCRaft_joint_reads.cfg', size: 'default' },
-  { name: 'joint_snapshots', config: 'models/MCRaft_joint_snapshots.cfg', size: 'default' },
-  { name: 'joint_together', config: 'models/MCRaft_joint_together.cfg', size: 'default' },
-];
+// The models in which a mutant's consequence is shown.
 
-// Where mutants of Raft show what they lead to.
-
-/** A model in which the specification, with the same mistake put in, violates the property. */
+/** A model in which the specification has the same bug and violates the property. */
 export function bugStory(name: string): Story {
   return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/bugs/Raft_${name}_bug.cfg` };
 }
 
-/** A model of the specification as it is. */
+/** A model of the correct specification. */
 export function modelStory(name: string): Story {
   return { spec: 'spec/raft/MCRaft.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
-/** A model of the specification as it is, bounded by definitions that stand beside the mistakes. */
+/** A model of the correct specification that uses bounds from MCRaftBug.tla. */
 export function boundStory(name: string): Story {
   return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
-/** What is the same with and without changes of several voters at once. */
-interface Common {
-  readonly protocol: string;
-  readonly spec: string;
-  readonly refinement: (t: Tla, constant: (name: string) => Plain) => Table;
-  readonly source: (name: string) => { readonly file: string; readonly name: string };
+/** The file that implements an action. */
+function sourceOf(name: string): { readonly file: string; readonly name: string } {
+  const features: Readonly<Record<string, readonly string[]>> = { reads: readActions, snapshots: snapshotActions, members: memberActions };
+  const feature = Object.keys(features).find((key) => at(features, key).includes(name));
+  return { file: `src/raft/${feature ?? 'actions'}.ts`, name };
 }
 
-function common(own: typeof code): Common {
+/**
+ * Binds Raft.tla to src/raft.
+ * @param assembly the code to check
+ * @param own the module that `assembly` comes from, which may be a mutant
+ */
+export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
   return {
     protocol: 'raft',
     spec: 'spec/raft/MCRaft.tla',
-    refinement: (t, constant) => {
-      const config = raftConfig(constant);
-      return { variables: raftVariables(t, config), actions: steps(t), helpers: raftDefinitions(t, config, own) };
-    },
-    source: (name) => ({ file: 'src/raft/actions.ts', name }),
-  };
-}
-
-/** A binding of Raft without changes of several voters at once; `assembly` is the code to check, and `own` the module that it is of. */
-export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
-  return {
-    ...common(own),
     models: raftModels,
     code: (constant): Model<ObservedRaft, RaftAction> => {
       const config = raftConfig(constant);
       return observed(rememberingModel(assembly, config), raftObserver(config));
     },
-  };
-}
-
-/** A binding of all of Raft; `own` is the module with the code to check, which the mutation runner replaces by a mutant. */
-export function jointRaftBinding(own: typeof code = code): Binding<ObservedRaft, code.joint.Action, Variable> {
-  return {
-    ...common(own),
-    models: jointModels,
-    code: (constant): Model<ObservedRaft, code.joint.Action> => {
+    refinement: (t, constant): Table => {
       const config = raftConfig(constant);
-      return observed(rememberingModel(own.joint.raft, config), code.joint.raftObserver(config));
+      return { variables: raftVariables(t, config), actions: steps(t), helpers: raftHelpers(t, config, own) };
     },
+    source: sourceOf,
   };
 }
 
-// The definitions of Raft.tla that src/raft has as functions, for reports of what differs.
-
-/** What the values of the code are in the specification. */
-interface HelperValues {
-  readonly names: (x: readonly string[]) => TlaValue;
-  readonly configuration: (x: Configuration) => TlaValue;
-  readonly log: (x: List<Entry>) => TlaValue;
-  readonly message: (m: RaftMessage) => TlaValue;
+/** @deprecated Use `raftBinding`, which includes joint consensus. */
+export function jointRaftBinding(own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
+  return raftBinding(own.joint.raft, own);
 }
 
 type RaftHelper = Helper<RaftState, RaftMessage>;
 
-/** @param own the module with the functions, which may be a mutant */
-function raftHelpers(t: Tla, v: HelperValues, own: typeof import('../../../src/raft/index.ts')): Readonly<Record<string, RaftHelper>> {
-  const { ofProcess, ofMessage, ofSets } = asked<RaftState, RaftMessage>(t, v.message);
+/** Evaluates operators of Raft.tla in the code, so that the report of a difference can name the operator that disagrees. */
+export function raftHelpers(t: Tla, config: RaftModelConfig, own: typeof code): Readonly<Record<string, RaftHelper>> {
+  const v = values(t, config);
+  const { ofProcess, ofMessage, ofSets } = asked<RaftState, RaftMessage>(t, message(t, v));
   const atIndex =
     (is: (p: RaftState, k: number) => TlaValue): RaftHelper =>
     (s, { i }) => {

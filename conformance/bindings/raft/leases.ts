@@ -1,10 +1,9 @@
 /**
- * Raft with leases: spec/raft/RaftLease.tla and src/raft/lease.ts. A step that has nothing to do with time is `Untimed` in the specification, whichever it
- * is: the binding of Raft.tla tells them apart.
+ * The binding between spec/raft/RaftLease.tla and src/raft/leases.ts. The specification calls every step that does not involve time
+ * `Untimed`. The binding of Raft.tla checks those steps one by one.
  */
 import { at, type Model, mapOf } from '../../../src/core/index.ts';
 import {
-  joint,
   type Lease,
   type ObservedRaft,
   type RaftLeaseAction,
@@ -13,7 +12,7 @@ import {
   raftLease,
   raftLeaseObserver,
 } from '../../../src/raft/index.ts';
-import { observed, systemModel } from '../../../src/system/index.ts';
+import { observed } from '../../../src/system/index.ts';
 import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, type Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
@@ -24,79 +23,47 @@ import type { Variable as RaftVariable } from './generated.ts';
 
 type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
 
-/** Time passes: on each server's clock so much. */
+/** Time passes. `d` says how far each server's clock advances. */
 interface Elapse {
   readonly type: 'Elapse';
   readonly d: Readonly<Record<string, number>>;
 }
 
-/** An action of the specification that one server takes. */
-type Name =
-  | 'Untimed'
-  | 'LeaseRead'
-  | 'TimedTimeout'
-  | 'TimedUpdateTerm'
-  | 'TimedHandleRequestPreVoteRequest'
-  | 'TimedHandleRequestVoteRequest'
-  | 'TimedHandleAppendEntriesRequest'
-  | 'TimedHandleAppendEntriesResponse'
-  | 'TimedStartReadRound'
-  | 'TimedAnswerReads'
-  | 'TimedRetire'
-  | 'TimedSendTimeoutNow'
-  | 'TimedHandleTimeoutNowRequest'
-  | 'TimedRestart';
+/** The actions of Raft.tla for which RaftLease.tla has a `Timed` version. */
+const TIMED = [
+  'Timeout',
+  'UpdateTerm',
+  'HandleRequestPreVoteRequest',
+  'HandleRequestVoteRequest',
+  'HandleAppendEntriesRequest',
+  'HandleAppendEntriesResponse',
+  'StartReadRound',
+  'AnswerReads',
+  'Retire',
+  'SendTimeoutNow',
+  'HandleTimeoutNowRequest',
+  'Restart',
+] as const;
 
-type ServerAction = RaftLeaseAction | joint.Action;
+type Name = `Timed${(typeof TIMED)[number]}` | 'LeaseRead' | 'Untimed';
 
-/** What each action of the code is there. */
-const NAMES: Readonly<Record<ServerAction['type'], Name>> = {
-  Timeout: 'TimedTimeout',
-  ForgetLeader: 'Untimed',
-  BecomeCandidate: 'Untimed',
-  UpdateTerm: 'TimedUpdateTerm',
-  HandleRequestPreVoteRequest: 'TimedHandleRequestPreVoteRequest',
-  HandleRequestPreVoteResponse: 'Untimed',
-  HandleRequestVoteRequest: 'TimedHandleRequestVoteRequest',
-  HandleRequestVoteResponse: 'Untimed',
-  BecomeLeader: 'Untimed',
-  ClientRequest: 'Untimed',
-  AppendEntries: 'Untimed',
-  HandleAppendEntriesRequest: 'TimedHandleAppendEntriesRequest',
-  HandleAppendEntriesResponse: 'TimedHandleAppendEntriesResponse',
-  AdvanceCommitIndex: 'Untimed',
-  Apply: 'Untimed',
-  ClientRead: 'Untimed',
-  StartReadRound: 'TimedStartReadRound',
-  AnswerReads: 'TimedAnswerReads',
-  LeaseRead: 'LeaseRead',
-  TakeSnapshot: 'Untimed',
-  InstallSnapshot: 'Untimed',
-  HandleInstallSnapshotRequest: 'Untimed',
-  HandleInstallSnapshotResponse: 'Untimed',
-  AddLearner: 'Untimed',
-  AddServer: 'Untimed',
-  RemoveServer: 'Untimed',
-  ChangeVoters: 'Untimed',
-  LeaveJoint: 'Untimed',
-  Retire: 'TimedRetire',
-  TransferLeadership: 'Untimed',
-  SendTimeoutNow: 'TimedSendTimeoutNow',
-  AbortTransfer: 'Untimed',
-  HandleTimeoutNowRequest: 'TimedHandleTimeoutNowRequest',
-  Restart: 'TimedRestart',
-};
+/** The name of an action in RaftLease.tla. */
+function nameOf({ type }: RaftLeaseAction): Name {
+  if (type === 'LeaseRead') return type;
+  const timed = TIMED.find((name) => name === type);
+  return timed === undefined ? 'Untimed' : `Timed${timed}`;
+}
 
 /** A step of one server. */
 interface Step {
   readonly type: Name;
-  readonly action: ServerAction;
+  readonly action: RaftLeaseAction;
 }
 
 type Action = Step | Elapse;
 type Table = Refinement<ObservedRaft, Action, Variable>;
 
-/** The constants of the specification, as the code wants them. */
+/** Builds the code's configuration from the constants of a model. */
 export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelConfig {
   const config = raftConfig(constant);
   return {
@@ -111,11 +78,7 @@ function functions(servers: readonly string[], rates: readonly number[]): readon
   return servers.reduce<readonly Elapse['d'][]>((all, i) => all.flatMap((d) => rates.map((rate) => ({ ...d, [i]: rate }))), [{}]);
 }
 
-function isJoint(action: ServerAction): action is Exclude<ServerAction, RaftLeaseAction> {
-  return action.type === 'ChangeVoters' || action.type === 'LeaveJoint';
-}
-
-/** MCRaftLease!Led: s1 leads, its first entry is committed and on all disks, and every message is lost. */
+/** MCRaftLease!Led: s1 is leader, its first entry is committed and on every disk, and the network is empty. */
 function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
   const entry = { term: 1, type: 'noop' } as const;
   const leading = {
@@ -133,24 +96,21 @@ function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
   };
 }
 
-/** The servers as a whole system, for which time passes. */
-function timed(
+/** The whole system, with `Elapse` as one action of all servers together. */
+function timedModel(
   assembly: typeof raftLease,
   config: RaftModelConfig,
   rates: readonly number[],
   startsLed: boolean,
 ): Model<ObservedRaft, Action> {
   const servers = observed(rememberingModel(assembly, config), raftLeaseObserver(config));
-  const named = kept((action: ServerAction): Step => ({ type: NAMES[action.type], action }));
+  const named = kept((action: RaftLeaseAction): Step => ({ type: nameOf(action), action }));
   const elapses = functions(config.servers, rates).map((d): Elapse => ({ type: 'Elapse', d }));
-  // Changes of several voters at once have nothing to do with time, so the code without leases takes them.
-  const changing = observed(systemModel(joint.raft, config), joint.raftObserver(config));
-  const changes = config.bounds.newVoters?.length === 0 ? [] : joint.raft.actions(config).filter(isJoint).map(named);
   return {
     init: () => servers.init().map((s) => (startsLed ? led(config, s) : s)),
-    actions: (s) => [...[...servers.actions(s)].map(named), ...changes, ...elapses],
+    actions: (s) => [...[...servers.actions(s)].map(named), ...elapses],
     next: (s, action) => {
-      if (action.type !== 'Elapse') return isJoint(action.action) ? changing.next(s, action.action) : servers.next(s, action.action);
+      if (action.type !== 'Elapse') return servers.next(s, action.action);
       const { type, d } = action;
       const after = (i: string, p: RaftState): RaftState => assembly.protocol.step(config, i, p, { type, d: at(d, i) })?.state ?? p;
       return { ...s, processes: mapOf(config.servers, (i) => after(i, at(s.processes, i))) };
@@ -158,7 +118,7 @@ function timed(
   };
 }
 
-/** What each step is called in the specification. */
+/** The name and the parameters of each step in the specification. */
 function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
   const specStep = specStepOf(t);
   const step = ({ type: name, action }: Step): readonly SpecStep[] => [
@@ -198,7 +158,7 @@ function variables(t: Tla, config: RaftModelConfig): Table['variables'] {
   };
 }
 
-/** The models in spec/raft. */
+/** The models of RaftLease.tla. */
 export const raftLeaseModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaftLease_small.cfg', size: 'small' },
   { name: 'lease', config: 'MCRaftLease.cfg', size: 'default' },
@@ -210,18 +170,18 @@ export const raftLeaseModels: readonly BoundModel[] = [
   { name: 'joint', config: 'models/MCRaftLease_joint.cfg', size: 'large' },
 ];
 
-/** A binding of Raft with leases; `assembly` is the code to check, which the mutation runner replaces by a mutant. */
+/** Binds RaftLease.tla to src/raft. `assembly` is the code to check, which may be a mutant. */
 export function raftLeaseBinding(assembly: typeof raftLease = raftLease): Binding<ObservedRaft, Action, Variable> {
   return {
     protocol: 'raft',
     part: 'lease',
     spec: 'spec/raft/MCRaftLease.tla',
     models: raftLeaseModels,
-    code: (constant) => timed(assembly, raftLeaseConfig(constant), asNumbers(constant('Rates')), constant('StartsLed') === true),
+    code: (constant) => timedModel(assembly, raftLeaseConfig(constant), asNumbers(constant('Rates')), constant('StartsLed') === true),
     refinement: (t, constant): Table => {
       const config = raftLeaseConfig(constant);
       return { variables: variables(t, config), actions: steps(t, config) };
     },
-    source: (name) => (name === 'Untimed' ? { file: 'src/raft/protocol.ts', name: 'stepUntimed' } : { file: 'src/raft/lease.ts', name }),
+    source: (name) => (name === 'Untimed' ? { file: 'src/raft/protocol.ts', name: 'step' } : { file: 'src/raft/leases.ts', name }),
   };
 }

@@ -1,51 +1,18 @@
-/** Bugs with snapshots and in changes of membership, as changes to src/raft: R34 to R43, R45, R46 and R48 to R51; and R44, which is none. */
+/** Bugs in membership changes that implementations of Raft had, or could have, as edits to src/raft. */
 import type { Mutant } from '../../mutation/catalogue.ts';
 import { bugStory } from './binding.ts';
 
 const ACTIONS = 'src/raft/actions.ts';
-const EFFECTS = 'src/raft/effects.ts';
 const LOG = 'src/raft/log.ts';
+const MEMBERS = 'src/raft/members.ts';
 
-export const membershipMutants: readonly Mutant[] = [
-  {
-    id: 'R34',
-    title: 'an empty AppendEntries where a snapshot is due',
-    why: 'The leader no longer has the entries that a follower needs, and sends a heartbeat from the start of its log. The follower refuses it, and never catches up.',
-    breaks: 'FollowerIsServed',
-    file: ACTIONS,
-    in: 'AppendEntries',
-    find: 'if (next <= Base(s)) return undefined;',
-    replace:
-      'if (next <= Base(s)) return { state: s, send: [appendEntriesRequest(i, s, j, Base(s), s.snapshot.lastIncludedTerm, none())] };',
-    model: 'small',
-  },
-  {
-    id: 'R35',
-    title: 'loading a snapshot sets currentTerm',
-    why: "The server adopts the term of the snapshot's last entry, which may be an older one in which it has voted.",
-    breaks: 'MonotonicTerm',
-    file: EFFECTS,
-    in: 'install',
-    find: '...follower, log: held',
-    replace: '...follower,\n    currentTerm: lastIncludedTerm,\n    log: held',
-    model: 'small',
-  },
-  {
-    id: 'R36',
-    title: "a snapshot response's term unchecked",
-    why: 'The leader counts an acknowledgement from another term, even one for another leader.',
-    breaks: 'BelievesWhatWasConfirmed',
-    file: ACTIONS,
-    in: 'HandleInstallSnapshotResponse',
-    guard: 'm.term !== s.currentTerm',
-    model: 'small',
-  },
+export const memberMutants: readonly Mutant[] = [
   {
     id: 'R37',
     title: 'a membership change before an entry of the term is committed',
     why: 'A new leader changes the configuration before it has committed an entry of its term. The previous leader may have done the same, and the majorities of the two configurations need not intersect (the bug of the dissertation, thesis 4.1).',
     breaks: 'LeaderCompleteness',
-    file: EFFECTS,
+    file: MEMBERS,
     in: 'MayReconfigure',
     find: 'HasCommittedInTerm(s)',
     replace: 'true',
@@ -57,7 +24,7 @@ export const membershipMutants: readonly Mutant[] = [
     title: 'overlapping changes',
     why: 'A leader changes the configuration before the last change is committed. Together, the two changes may allow disjoint majorities.',
     breaks: 'LeaderCompleteness',
-    file: EFFECTS,
+    file: MEMBERS,
     in: 'MayReconfigure',
     guard: '!ConfigIsCommitted(s)',
     model: 'membership',
@@ -81,7 +48,7 @@ export const membershipMutants: readonly Mutant[] = [
     why: 'A server keeps using a configuration after its uncommitted entry was truncated, and so asks a majority that nobody else asks. The code has no such memory, so the mutant adds one.',
     breaks: 'AsksItsVoters',
     file: ACTIONS,
-    in: 'accept',
+    in: 'HandleAppendEntriesRequest',
     find: 'return { state: update(follower, { log, commitIndex }), send: [reply] };',
     replace:
       'const kept = ConfigIndexes({ ...s, log }).length < ConfigIndexes(s).length ? { kept: Config(s) } : {};\n  return { state: update(follower, { log, commitIndex, ...kept }), send: [reply] };',
@@ -94,14 +61,13 @@ export const membershipMutants: readonly Mutant[] = [
     title: 'a learner counted in the quorum',
     why: 'The leader counts learners towards the majority, and commits entries that few voters hold.',
     breaks: 'LeaderCompleteness',
-    file: EFFECTS,
+    file: LOG,
     in: 'Agree',
     find: 'Electors(Config(s))',
     replace: 'Members(s)',
-    imports: { './log.ts': ['Members', 'Voters'] },
     also: [
       {
-        file: EFFECTS,
+        file: LOG,
         in: 'Committable',
         guard: 'TermAt(s, n) === s.currentTerm',
         condition: 'TermAt(s, n) === s.currentTerm && 2 * Agree(i, s, n).length > Voters(s).length',
@@ -111,38 +77,14 @@ export const membershipMutants: readonly Mutant[] = [
     model: 'reads_learners',
   },
   {
-    id: 'R42',
-    title: 'a wiped server reuses its id',
-    why: 'A server that lost its disk returns under its old name, without its votes and the entries that it acknowledged.',
-    breaks: 'LeaderCompleteness',
-    file: 'src/raft/protocol.ts',
-    in: 'restart',
-    find: 'actions.Restart(c, d)',
-    replace: 'init(c)',
-    story: bugStory('WipedServer'),
-  },
-  {
     id: 'R43',
     title: 'a server retires before its removal commits',
     why: 'A leader that removes itself stops leading at once. The others may lack the entry, and need the vote of the old leader, which has a longer log and does not stand.',
     breaks: 'LeadsUntilRemovalCommits',
-    file: ACTIONS,
+    file: MEMBERS,
     in: 'Retire',
     guard: '!ConfigIsCommitted(s)',
     model: 'membership',
-  },
-  {
-    id: 'R44',
-    title: 'every AppendEntries is sent twice',
-    why: 'The leader sends each request twice. The network may duplicate any message, so this is no bug, and the check must not report one.',
-    breaks: 'nothing',
-    file: ACTIONS,
-    in: 'AppendEntries',
-    find: 'return { state, send: [appendEntriesRequest(i, s, j, next - 1, prevLogTerm, entries)] };',
-    replace:
-      'const request = appendEntriesRequest(i, s, j, next - 1, prevLogTerm, entries);\n  return { state, send: [request, { ...request }] };',
-    model: 'small',
-    control: true,
   },
   {
     id: 'R45',
@@ -165,17 +107,6 @@ export const membershipMutants: readonly Mutant[] = [
     find: '{ state: update(s, { leaderId: undefined }), send: none() }',
     replace: 'undefined',
     model: 'together',
-  },
-  {
-    id: 'R47',
-    title: 'matchIndex = nextIndex - 1',
-    why: 'Sent entries count as held once any answer arrives. That is true while a leader waits for each answer. With requests in flight, it commits entries that nobody else has.',
-    breaks: 'CommittedIsDurable',
-    file: ACTIONS,
-    in: 'advanced',
-    find: 'Math.max(match, m.matchIndex)',
-    replace: 'Math.max(next, m.matchIndex + 1) - 1',
-    model: 'pipelined',
   },
   {
     id: 'R48',
@@ -206,7 +137,7 @@ export const membershipMutants: readonly Mutant[] = [
     title: 'a joint configuration is left before it is committed',
     why: 'The leader lets the new voters decide alone while the old ones may not know of them yet, and may elect another leader.',
     breaks: 'LeaderCompleteness',
-    file: ACTIONS,
+    file: MEMBERS,
     in: 'LeaveJoint',
     guard: '!ConfigIsCommitted(s)',
     story: bugStory('LeavesEarly'),
@@ -217,12 +148,11 @@ export const membershipMutants: readonly Mutant[] = [
     title: 'a leader that leaves counts itself among the new voters',
     why: 'The leader counts itself among the voters that hold the entry, though it no longer votes. So it commits entries that too few voters have.',
     breaks: 'CommittedIsDurable',
-    file: EFFECTS,
+    file: LOG,
     in: 'Committable',
     find: 'if (TermAt(s, n) === s.currentTerm && Decides(Agree(i, s, n), Config(s))) return n;',
     replace:
       'const { voters, outgoing } = Config(s);\n    const others = Agree(i, s, n).filter((j) => j !== i && voters.includes(j));\n    const old = outgoing === undefined || IsQuorum(Agree(i, s, n), outgoing);\n    if (TermAt(s, n) === s.currentTerm && old && 2 * (others.length + 1) > voters.length) return n;',
-    imports: { './log.ts': ['IsQuorum'] },
     story: bugStory('LeaverCounts'),
     model: 'joint_terms',
   },

@@ -1,6 +1,6 @@
-/** Bugs that implementations of Raft had, or could have, as changes to src/raft. */
+/** Bugs that implementations of Raft had, or could have, as edits to src/raft. */
 import { mapValues } from '../../../src/core/index.ts';
-import { invariants, type joint, leaseInvariants, type ObservedRaft, progress, stepProperties } from '../../../src/raft/index.ts';
+import { invariants, leaseInvariants, type ObservedRaft, progress, type RaftAction, stepProperties } from '../../../src/raft/index.ts';
 import type { Plain } from '../../lockstep/binding.ts';
 import {
   type AnySubject,
@@ -12,15 +12,452 @@ import {
   type Mutant,
   type Properties,
 } from '../../mutation/catalogue.ts';
-import { jointModels, jointRaftBinding, raftConfig } from './binding.ts';
+import { boundStory, bugStory, modelStory, raftBinding, raftConfig, raftModels } from './binding.ts';
 import { raftLeaseBinding, raftLeaseConfig, raftLeaseModels } from './leases.ts';
-import { electionMutants } from './mutants-election.ts';
-import { logMutants } from './mutants-log.ts';
-import { membershipMutants } from './mutants-members.ts';
-import { jointRaftStepBinding } from './step.ts';
+import { leaseMutants } from './mutants-leases.ts';
+import { memberMutants } from './mutants-members.ts';
+import { snapshotMutants } from './mutants-snapshots.ts';
+import { raftStepBinding } from './step.ts';
 
-/** What Raft.tla and src/raft/progress.ts say, of a model with these constants. */
-export function raftProperties(constant: (name: string) => Plain): Properties<ObservedRaft, joint.Action> {
+const ACTIONS = 'src/raft/actions.ts';
+const LOG = 'src/raft/log.ts';
+const PROTOCOL = 'src/raft/protocol.ts';
+
+/** Bugs in elections, replication and restart. */
+const coreMutants: readonly Mutant[] = [
+  {
+    id: 'R1',
+    title: 'count votes of other terms',
+    why: 'A candidate counts votes from any term. A late vote for an earlier candidacy makes it a second leader in this term (Xraft#33).',
+    breaks: 'ElectionSafety',
+    file: ACTIONS,
+    in: 'HandleRequestVoteResponse',
+    guard: 'm.term !== s.currentTerm',
+    story: bugStory('ElectionSafety'),
+    model: 'terms',
+  },
+  {
+    id: 'R2',
+    title: 'count messages, not voters',
+    why: 'The candidate counts responses, so a vote that the network delivers twice counts twice. With three voters, one vote is enough anyway, so it takes four to see the bug.',
+    breaks: 'ElectionSafety',
+    file: ACTIONS,
+    in: 'HandleRequestVoteResponse',
+    find: 'update(s, { votesGranted: insert(s.votesGranted, m.from) })',
+    replace: '{ ...s, votesGranted: [...s.votesGranted, m.from] }',
+    also: [{ file: ACTIONS, in: 'BecomeLeader', guard: 's.votesGranted', condition: '2 * s.votesGranted.length <= Voters(s).length' }],
+    story: modelStory('four'),
+    model: 'four',
+  },
+  {
+    id: 'R3',
+    title: 'a majority is half of the voters, or more',
+    why: 'With an even number of voters, one half counts as a majority, and the other half may elect another leader.',
+    breaks: 'ElectionSafety',
+    file: LOG,
+    in: 'IsQuorum',
+    find: '2 * count > voters.length',
+    replace: '2 * count >= voters.length',
+    model: 'pair',
+    story: bugStory('HalfIsQuorum'),
+  },
+  {
+    id: 'R4',
+    title: 'the vote is taken back within a term',
+    why: 'A server that starts to follow a leader clears its vote, and may vote for another candidate in the same term (CCF#8094).',
+    breaks: 'ElectionSafety',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    find: 'none()',
+    replace: 'none(), votedFor: undefined',
+    story: bugStory('VoteTakenBack'),
+  },
+  {
+    id: 'R5',
+    title: 'votedFor not durable',
+    why: 'The vote is not on the disk. After a crash, the server votes again in the same term.',
+    breaks: 'ElectionSafety',
+    file: PROTOCOL,
+    in: 'sharedDurable',
+    find: 's.votedFor',
+    replace: 'undefined',
+    story: bugStory('VolatileVote'),
+  },
+  {
+    id: 'R6',
+    title: 'currentTerm not durable',
+    why: 'The term is not on the disk. After a crash, the server starts at 0, and takes part in past terms.',
+    breaks: 'MonotonicTerm',
+    file: PROTOCOL,
+    in: 'sharedDurable',
+    find: 's.currentTerm',
+    replace: '0',
+  },
+  {
+    id: 'R7',
+    title: 'votedFor kept across a new term',
+    why: 'A server that adopts a higher term keeps its old vote. Once the voters have voted for different servers, nobody is ever elected again. With two servers, one election is enough: in no state of that model does the second term have a leader.',
+    breaks: 'EveryTermCanHaveALeader',
+    file: ACTIONS,
+    in: 'UpdateTerm',
+    find: 'currentTerm: t, votedFor: undefined',
+    replace: 'currentTerm: t',
+    story: modelStory('pair'),
+  },
+  {
+    id: 'R8',
+    title: 'no up-to-date check',
+    why: 'A server votes for the first candidate that asks, and may elect a leader that lacks committed entries.',
+    breaks: 'LeaderCompleteness',
+    file: LOG,
+    in: 'UpToDate',
+    find: 'if (lastLogTerm > LastTerm(s)) return true; return lastLogTerm === LastTerm(s) && lastLogIndex >= LastIndex(s);',
+    replace: 'return true;',
+    story: bugStory('NoUpToDateCheck'),
+  },
+  {
+    id: 'R9',
+    title: 'the length is compared before the last term',
+    why: 'The longer log wins, and the last term only breaks ties. So a long log of an old term beats one with later committed entries.',
+    breaks: 'LeaderCompleteness',
+    file: LOG,
+    in: 'UpToDate',
+    find: 'if (lastLogTerm > LastTerm(s)) return true; return lastLogTerm === LastTerm(s) && lastLogIndex >= LastIndex(s);',
+    replace: 'if (lastLogIndex > LastIndex(s)) return true;\n  return lastLogIndex === LastIndex(s) && lastLogTerm >= LastTerm(s);',
+    model: 'terms',
+    story: bugStory('LeaderCompleteness'),
+  },
+  {
+    id: 'R10',
+    title: "commitIndex sent as the candidate's last index",
+    why: 'A candidate sends its commit index as the end of its log. Voters compare that with their whole logs, so nobody is wrongly elected, and LeaderCompleteness holds. But the servers with the most entries are refused, perhaps for ever.',
+    breaks: 'VoteIsGiven',
+    file: 'src/raft/messages.ts',
+    in: 'voteRequest',
+    find: 'LastIndex(s)',
+    replace: 's.commitIndex',
+  },
+  {
+    id: 'R11',
+    title: 'PreVote raises the term',
+    why: 'A server that only asks whether it would be elected already raises its term. So a server that was cut off deposes the leader when it returns.',
+    breaks: 'TermNeedsMajority',
+    file: ACTIONS,
+    in: 'Timeout',
+    find: 'leaderId: undefined',
+    replace: 'leaderId: undefined, currentTerm: s.currentTerm + 1',
+    model: 'refused',
+  },
+  {
+    id: 'R12',
+    title: 'a leader grants PreVote',
+    why: 'A leader encourages another server to stand against it, although its followers hear from it.',
+    breaks: 'LeaderIsNotDeposed',
+    file: ACTIONS,
+    in: 'HandleRequestPreVoteRequest',
+    find: 's.leaderId === undefined',
+    replace: "(s.leaderId === undefined || s.state === 'Leader')",
+    model: 'refused',
+  },
+  {
+    id: 'R13',
+    title: "the term of a heartbeat's response ignored",
+    why: 'A follower in a later term refuses, but the old leader checks only the round of reads, not the term, and counts the contact as a confirmation (hashicorp/raft#666). So it answers reads after it was deposed.',
+    breaks: 'ReadsAreLinearizable',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    guard: 'm.term !== s.currentTerm',
+    also: [
+      {
+        file: ACTIONS,
+        in: 'HandleAppendEntriesRequest',
+        find: 'false, m.prevLogIndex, 0, 0)',
+        replace: 'false, m.prevLogIndex, 0, m.round)',
+      },
+    ],
+    story: boundStory('contact'),
+  },
+  {
+    id: 'R14',
+    title: 'a candidate ignores AppendEntries of its own term',
+    why: 'A candidate that lost the election keeps waiting for votes, and the leader of its term cannot reach it.',
+    breaks: 'CandidateYields',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    guard: 'm.term > s.currentTerm',
+    condition: "m.term > s.currentTerm || (m.term === s.currentTerm && s.state === 'Candidate')",
+    model: 'rivals',
+  },
+  {
+    id: 'R15',
+    title: 'TimeoutNow accepted in any state and term',
+    why: 'A server stands at once, without PreVote, even if the one that asked for it no longer leads, or if it leads itself.',
+    breaks: 'TermNeedsMajority',
+    file: ACTIONS,
+    in: 'HandleTimeoutNowRequest',
+    guard: 'm.term !== s.currentTerm',
+    also: [{ file: ACTIONS, in: 'HandleTimeoutNowRequest', guard: "s.state !== 'Follower'" }],
+    story: boundStory('handover'),
+    model: 'transfer_rival',
+  },
+  {
+    id: 'R16',
+    title: 'commit an entry of an older term by counting',
+    why: 'An entry of an older term counts as committed once a majority holds it, but a later leader may still replace it (Figure 8; logcabin#44, PySyncObj#169, CCF#5674).',
+    breaks: 'LeaderCompleteness',
+    file: LOG,
+    in: 'Committable',
+    guard: 'TermAt(s, n) === s.currentTerm',
+    condition: 'Decides(Agree(i, s, n), Config(s))',
+    model: 'small',
+    story: bugStory('Figure8'),
+  },
+  {
+    id: 'R17',
+    title: 'truncate at prevIndex without a conflict',
+    why: 'The follower always removes what follows the new entries. The message may be an old one, and acknowledged entries are lost (RaftOS#26, CCF#5991).',
+    breaks: 'CommittedIsDurable',
+    file: LOG,
+    in: 'Merged',
+    guard: 'm.entries.length',
+    model: 'small',
+    story: bugStory('TruncateWithoutConflict'),
+  },
+  {
+    id: 'R18',
+    title: 'truncate on an empty AppendEntries',
+    why: 'Only a message without entries removes what follows, so a late heartbeat removes acknowledged entries.',
+    breaks: 'CommittedIsDurable',
+    file: LOG,
+    in: 'Merged',
+    guard: 'm.entries.length',
+    condition: 'm.entries.length > 0 && !Conflict(s, m) && m.prevLogIndex + m.entries.length <= LastIndex(s)',
+    model: 'small',
+    story: bugStory('HeartbeatTruncates'),
+  },
+  {
+    id: 'R19',
+    title: 'match prevIndex but not prevTerm',
+    why: 'The entry before the new ones must exist, but may be another one. So logs can differ below entries that they share.',
+    breaks: 'LogMatching',
+    file: LOG,
+    in: 'LogOk',
+    find: 'TermAt(s, m.prevLogIndex) === m.prevLogTerm',
+    replace: 'm.prevLogIndex <= LastIndex(s)',
+    model: 'terms',
+    story: bugStory('PrevTermUnchecked'),
+  },
+  {
+    id: 'R20',
+    title: 'prevIndex = 0 appended blindly',
+    why: 'Entries from the first index on are appended without checking the log, so a duplicated message is appended twice.',
+    breaks: 'LogMatching',
+    file: LOG,
+    in: 'Merged',
+    find: '!Conflict(s, m)',
+    replace: 'm.prevLogIndex === 0) return s.log.concat(m.entries);\n  if (!Conflict(s, m)',
+    model: 'small',
+    story: bugStory('LogMatching'),
+  },
+  {
+    id: 'R21',
+    title: 'acknowledge the own last index',
+    why: 'A follower acknowledges its whole log, not just what the message confirms. So the leader counts entries that it does not have (CCF#6001).',
+    breaks: 'CommittedIsDurable',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    find: 'true, 0, last, m.round);',
+    replace: 'true, 0, Base(s) + log.length, m.round);',
+    model: 'small',
+    story: bugStory('AckOwnLastIndex'),
+  },
+  {
+    id: 'R22',
+    title: "a rejection's hint stored as matchIndex",
+    why: 'A rejection says where the logs may match, and the leader takes that for a confirmed match (CCF#5325).',
+    breaks: 'BelievesWhatWasConfirmed',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    find: 'if (m.success) {',
+    replace: 'next.matchIndex[j] = Math.max(matchIndexOf(s, j), m.matchIndex); if (m.success) {',
+    model: 'terms',
+  },
+  {
+    id: 'R23',
+    title: 'matchIndex may fall',
+    why: 'A late reply moves matchIndex back.',
+    breaks: 'MonotonicMatchIndex',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    find: 'Math.max(matchIndexOf(s, j), m.matchIndex)',
+    replace: 'm.matchIndex',
+    model: 'small',
+  },
+  {
+    id: 'R24',
+    title: 'nextIndex may fall to matchIndex, and below',
+    why: 'A rejection moves nextIndex to its hint, even if the leader knows better by now: it arrives a second time, after the entries were sent again and acknowledged.',
+    breaks: 'NextIndexAboveMatchIndex',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    find: 'Math.max(m.matchIndex, matchIndexOf(s, j))',
+    replace: 'm.matchIndex',
+    model: 'small',
+  },
+  {
+    id: 'R25',
+    title: 'a stale rejection lowers nextIndex',
+    why: 'Every rejection lowers nextIndex by one, even a repeated one. So the leader never gets further with that follower (CCF#3723).',
+    breaks: 'RejectionMovesOn',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    find: 'IsBehind(c, s, j, m.prevLogIndex)',
+    replace: 'true',
+    also: [
+      {
+        file: ACTIONS,
+        in: 'HandleAppendEntriesResponse',
+        find: 'Math.max(m.matchIndex, matchIndexOf(s, j)) + 1',
+        replace: 'nextIndexOf(s, j) - 1',
+      },
+    ],
+    model: 'small',
+  },
+  {
+    id: 'R26',
+    title: 'commitIndex = leaderCommit, without the last new entry',
+    why: "The follower adopts the leader's commit index beyond what the message confirms, where its own entries may differ.",
+    breaks: 'StateMachineSafety',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    find: 'Math.min(m.leaderCommit, last)',
+    replace: 'm.leaderCommit',
+    model: 'batches',
+  },
+  {
+    id: 'R27',
+    title: 'commitIndex may fall',
+    why: 'An old message moves the commit index back to what the leader knew then.',
+    breaks: 'MonotonicCommitIndex',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    find: 'Math.max(s.commitIndex, Math.min(m.leaderCommit, last))',
+    replace: 'Math.min(m.leaderCommit, last)',
+    model: 'small',
+  },
+  {
+    id: 'R28',
+    title: 'the commit scan stops at the first entry of an older term',
+    why: 'The leader searches for entries to commit from the bottom, and gives up at one of an older term. So it never commits its own entries above, which would commit that one, too.',
+    breaks: 'CommitsWhatItCan',
+    file: LOG,
+    in: 'Committable',
+    find: 'for (let n = LastIndex(s); n > Math.max(s.commitIndex, Base(s)); n--) { if (TermAt(s, n) === s.currentTerm && Decides(Agree(i, s, n), Config(s))) return n; } return undefined;',
+    replace: `let found: Index | undefined;
+  for (let n = s.commitIndex + 1; n <= LastIndex(s) && TermAt(s, n) === s.currentTerm; n++) {
+    if (Decides(Agree(i, s, n), Config(s))) found = n;
+  }
+  return found;`,
+    model: 'pair',
+  },
+  {
+    id: 'R29',
+    title: 'matchIndex survives re-election',
+    why: 'A deposed leader keeps what it knew about the others, and counts it when it leads again. By then they may have truncated those entries.',
+    breaks: 'BelievesWhatWasConfirmed',
+    file: ACTIONS,
+    in: 'UpdateTerm',
+    find: 'StopLeading(c)',
+    replace: 'StopLeading(c),\n    matchIndex: s.matchIndex',
+    also: [{ file: ACTIONS, in: 'BecomeLeader', find: 'forEveryServer(c, 0)', replace: 's.matchIndex' }],
+    model: 'pair',
+    story: modelStory('terms'),
+  },
+  {
+    id: 'R30',
+    title: 'AppendEntries of a lower term accepted',
+    why: 'The leader of a past term still writes into the logs of servers that have elected another one.',
+    breaks: 'CommittedIsDurable',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    guard: 'm.term < s.currentTerm',
+    condition: 'm.term < 0',
+    story: bugStory('OldTermAccepted'),
+  },
+  {
+    id: 'R31',
+    title: 'a leader truncates its own log',
+    why: "A refused leader truncates its own log to where it may match the follower's, instead of only lowering nextIndex.",
+    breaks: 'LeaderAppendOnly',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    find: 'if (m.success) {',
+    replace: 'if (!m.success) next.log = s.log.slice(0, Math.max(0, m.matchIndex - Base(s))); if (m.success) {',
+    model: 'small',
+  },
+  {
+    id: 'R32',
+    title: 'no no-op at the start of a term',
+    why: 'Without client requests, a new leader has no entry of its own term, so it can commit nothing, answer no read and change no membership. In a model without requests, nothing is ever committed.',
+    breaks: 'NewLeaderCommits',
+    file: ACTIONS,
+    in: 'BecomeLeader',
+    find: "c.noOp ? append(s.log, { term: s.currentTerm, type: 'noop' }) : s.log",
+    replace: 's.log',
+    model: 'pair',
+    story: modelStory('membership'),
+  },
+  {
+    id: 'R33',
+    title: 'apply past commitIndex',
+    why: 'An entry is applied as soon as it is in the log, where another leader may still replace it.',
+    breaks: 'StateMachineSafety',
+    file: ACTIONS,
+    in: 'Apply',
+    guard: 's.lastApplied >= s.commitIndex',
+    condition: 's.lastApplied >= LastIndex(s)',
+    model: 'small',
+  },
+  {
+    id: 'R42',
+    title: 'a wiped server reuses its id',
+    why: 'A server that lost its disk returns under its old name, without its votes and the entries that it acknowledged.',
+    breaks: 'LeaderCompleteness',
+    file: PROTOCOL,
+    in: 'restart',
+    find: 'actions.Restart(c, d)',
+    replace: 'init(c)',
+    story: bugStory('WipedServer'),
+  },
+  {
+    id: 'R44',
+    title: 'every AppendEntries is sent twice',
+    why: 'The leader sends each request twice. The network may duplicate any message, so this is no bug, and the check must not report one.',
+    breaks: 'nothing',
+    file: ACTIONS,
+    in: 'AppendEntries',
+    find: '[request]',
+    replace: '[request, { ...request }]',
+    model: 'small',
+    control: true,
+  },
+  {
+    id: 'R47',
+    title: 'matchIndex = nextIndex - 1',
+    why: 'Sent entries count as held once any answer arrives. That is true while a leader waits for each answer. With requests in flight, it commits entries that nobody else has.',
+    breaks: 'CommittedIsDurable',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesResponse',
+    find: 'Math.max(matchIndexOf(s, j), m.matchIndex)',
+    replace: 'Math.max(nextIndexOf(s, j), m.matchIndex + 1) - 1',
+    model: 'pipelined',
+  },
+];
+
+type Code = typeof import('../../../src/raft/index.ts');
+
+/** The properties of Raft.tla and src/raft/progress.ts, for a model with these constants. */
+export function raftProperties(constant: (name: string) => Plain): Properties<ObservedRaft, RaftAction> {
   const c = raftConfig(constant);
   return {
     states: mapValues({ ...invariants, ...progress.states }, (holds) => (s) => holds(c, s)),
@@ -30,129 +467,27 @@ export function raftProperties(constant: (name: string) => Plain): Properties<Ob
   };
 }
 
-/** What is loaded is a copy of src/raft/index.ts but for a change, bound as that is. */
+/** Loads a mutated copy of src/raft and binds it like the original. */
 async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<typeof import('../../../src/raft/index.ts')>();
+  const mutated = await load<Code>();
   return anySubject({
-    mutant: jointRaftBinding(mutated),
-    original: jointRaftBinding(),
+    mutant: raftBinding(mutated.raft, mutated),
+    original: raftBinding(),
     limits: { states: 50_000, walks: 300, steps: 40 },
     properties: raftProperties,
   });
 }
 
-/** The code of a running server. Its steps are several of the specification, and what goes wrong in them is nothing that a property names. */
-const step = boundByModels('raft/step', jointRaftStepBinding);
+/** Running servers. Only the comparison with the specification judges their mutants, because the properties describe single actions. */
+const step = boundByModels('raft/step', (own?: Code) => raftStepBinding(own?.raftStep, own));
 
-const LEASE = 'src/raft/lease.ts';
-
-const ofLeases: readonly Mutant[] = [
-  {
-    id: 'L1',
-    title: 'a lease counts from the reply',
-    why: 'The lease ignores the time that a round of reads takes. A server promised before its reply arrived, so its promise ends before the lease.',
-    breaks: 'ReadsAreLinearizable',
-    file: LEASE,
-    in: 'Elapse',
-    find: 'After(lease.claim, d)',
-    replace: 'lease.claim',
-    model: 'lease',
-  },
-  {
-    id: 'L2',
-    title: 'a vote within the election timeout',
-    why: 'A server that has just heard from a leader elects another one, and the first leader still answers reads from its old state.',
-    breaks: 'ReadsAreLinearizable',
-    file: LEASE,
-    in: 'TimedHandleRequestVoteRequest',
-    guard: 'acted.state.votedFor',
-    model: 'lease',
-  },
-  {
-    id: 'L3',
-    title: 'a restarted server votes at once',
-    why: 'Promises are not on disk. After a crash, a server must wait as long as it may have promised.',
-    breaks: '',
-    file: LEASE,
-    in: 'TimedRestart',
-    find: 'within(c.bounds?.promising, i) ? times.electionTimeout : 0',
-    replace: '0',
-    model: 'handover',
-  },
-  {
-    id: 'L4',
-    title: 'a leader that hands over keeps its lease',
-    why: 'Its successor is elected in spite of promises, while the old leader still answers.',
-    breaks: '',
-    file: LEASE,
-    in: 'TimedSendTimeoutNow',
-    find: 'leasing(acted, { ...NoLease, yielded: true })',
-    replace: 'acted',
-    model: 'handover',
-  },
-  {
-    id: 'L5',
-    title: 'a leader that resumes gets a lease again',
-    why: 'The message that tells another server to stand may be late. That server then stands although the leader has given up the transfer.',
-    breaks: '',
-    file: LEASE,
-    in: 'TimedSendTimeoutNow',
-    find: '{ ...NoLease, yielded: true }',
-    replace: 'NoLease',
-    model: 'handover',
-  },
-  {
-    id: 'L6',
-    title: 'the reply of a server without leases is a promise',
-    why: 'The operator has switched on leases for only some servers. The others confirm the leader, but may vote for the next one at any time.',
-    breaks: '',
-    file: LEASE,
-    in: 'TimedHandleAppendEntriesResponse',
-    find: '(m.promise ?? 0) >= times.electionTimeout ? acted : leasing(acted, update(leaseOf(s), { claim: 0 }))',
-    replace: 'acted',
-    model: 'handover',
-  },
-  {
-    id: 'L7',
-    title: 'a server stands in spite of its promise',
-    why: 'A candidate votes for itself, and that is also a vote within the election timeout.',
-    breaks: '',
-    file: LEASE,
-    in: 'TimedTimeout',
-    guard: 'promiseOf(s) > 0',
-    model: 'lease',
-  },
-  {
-    id: 'L8',
-    title: 'an answer before what is committed is applied',
-    why: 'The leader knows that it leads, but its state machine lacks writes that clients were told of.',
-    breaks: '',
-    file: LEASE,
-    in: 'LeaseRead',
-    guard: 's.commitIndex !== s.lastApplied',
-    model: 'lease',
-  },
-  {
-    id: 'L9',
-    title: 'the order of the guards',
-    why: 'A control: a server with nothing applied has no lease, so the order does not matter.',
-    breaks: '',
-    file: LEASE,
-    in: 'LeaseRead',
-    find: 'if (leaseOf(s).left === 0) return undefined; if (s.commitIndex !== s.lastApplied) return undefined;',
-    replace: 'if (s.commitIndex !== s.lastApplied) return undefined;\n  if (leaseOf(s).left === 0) return undefined;',
-    model: 'handover',
-    control: true,
-  },
-];
-
-/** The code of a server with leases. */
+/** Servers with leases. */
 const lease: Bound = {
   protocol: 'raft/lease',
   spec: raftLeaseBinding().spec,
   models: raftLeaseModels,
   async subject(load) {
-    const mutated = await load<typeof import('../../../src/raft/index.ts')>();
+    const mutated = await load<Code>();
     return anySubject({
       mutant: raftLeaseBinding(mutated.raftLease),
       original: raftLeaseBinding(),
@@ -169,12 +504,12 @@ const lease: Bound = {
 export const raftMutants: Catalogue = {
   protocol: 'raft',
   entry: 'src/raft/index.ts',
-  spec: jointRaftBinding().spec,
-  models: jointModels,
-  mutants: [...electionMutants, ...logMutants, ...membershipMutants],
+  spec: raftBinding().spec,
+  models: raftModels,
+  mutants: [...coreMutants, ...snapshotMutants, ...memberMutants].sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true })),
   subject,
   others: [step, lease],
 };
 
 /** The mutants L1 to L9 of Raft with leases, of which L9 is the control. */
-export const raftLeaseMutants: Catalogue = { ...lease, entry: 'src/raft/index.ts', mutants: ofLeases, beside: 'raft' };
+export const raftLeaseMutants: Catalogue = { ...lease, entry: 'src/raft/index.ts', mutants: leaseMutants, beside: 'raft' };

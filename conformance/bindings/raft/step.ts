@@ -1,7 +1,8 @@
 /**
- * Raft as it runs: spec/raft/Raft.tla and src/raft/step.ts. Each event is several actions of the specification, one after another;
- * which ones, the code says itself.
+ * The binding between spec/raft/Raft.tla and running servers (src/raft/step.ts). Each event is a sequence of actions of the specification,
+ * and `plan` reports which ones.
  */
+import { match } from 'ts-pattern';
 import { at, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
@@ -9,7 +10,10 @@ import {
   isBetweenServers,
   LastIndex,
   type ObservedRaft,
+  type RaftEvent,
+  type RaftInput,
   type RaftMessage,
+  type RaftModelConfig,
   type RaftState,
   type RaftStepAction,
   raftStep,
@@ -17,43 +21,40 @@ import {
   Voters,
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
-import type { Binding, BoundModel, OwedStep, Plain, Refinement, SpecStep, Stranger } from '../../lockstep/binding.ts';
+import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../lockstep/binding.ts';
 import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { kept, perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, specStepOf, strangersOf } from '../common/systems.ts';
-import { raftConfig, raftDefinitions, raftVariables } from './binding.ts';
+import { raftConfig, raftHelpers, raftVariables } from './binding.ts';
 import type { Variable } from './generated.ts';
 
-/** A step sends to all members what they lack, so these models allow for more messages, and have fewer states nevertheless. */
+/** These models allow more messages than the others, because one event may send to every member. */
 const models: readonly BoundModel[] = [
   { name: 'replication', config: 'models/MCRaft_step.cfg', size: 'default' },
   { name: 'reads', config: 'models/MCRaft_step_reads.cfg', size: 'default' },
   { name: 'membership', config: 'models/MCRaft_step_membership.cfg', size: 'default' },
   { name: 'pipelined', config: 'models/MCRaft_step_pipelined.cfg', size: 'default' },
+  { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' },
 ];
-
-/** The one in which several voters change at once, too. */
-const jointModels: readonly BoundModel[] = [...models, { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' }];
 
 type Owed = OwedStep<ObservedRaft>;
 type Received = Extract<RaftStepAction, { readonly type: 'Receive' }>;
-type Table = Omit<Refinement<ObservedRaft, code.joint.StepAction, Variable>, 'strangers'> & {
+type Table = Omit<Refinement<ObservedRaft, RaftStepAction, Variable>, 'strangers'> & {
   readonly strangers: (s: ObservedRaft) => readonly Stranger<ObservedRaft, Received>[];
 };
 
-/** What an input is as an action of the system. */
-function actionOf(i: string, input: code.joint.Input): code.joint.Action {
+/** Adds the parameters `i` and `j` of the specification to an input. */
+function actionOf(i: string, input: RaftInput): RaftInput & { readonly i: string; readonly j?: string } {
   return 'm' in input ? { ...input, i, j: sender(input.m) } : { ...input, i };
 }
 
-function steps(t: Tla, config: ReturnType<typeof raftConfig>, own: typeof code): Table['actions'] {
+function steps(t: Tla, config: RaftModelConfig, own: typeof code): Table['actions'] {
   const specStep = specStepOf(t);
-  const ofServer = perEvent((server: RaftState, a: { readonly i: string } & code.joint.Event) =>
-    own.joint.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
+  const ofServer = perEvent((server: RaftState, a: { readonly i: string } & RaftEvent) =>
+    own.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
   );
-  const planned = (a: { readonly i: string } & code.joint.Event, from: ObservedRaft): readonly SpecStep[] =>
-    ofServer(at(from.processes, a.i), a);
+  const planned = (a: { readonly i: string } & RaftEvent, from: ObservedRaft): readonly SpecStep[] => ofServer(at(from.processes, a.i), a);
   return {
     Receive: planned,
     ElectionTimeout: planned,
@@ -71,15 +72,15 @@ function steps(t: Tla, config: ReturnType<typeof raftConfig>, own: typeof code):
   };
 }
 
-/** Does voter j hold the whole log of leader i, as far as i knows once it has taken this message? */
+/** True if the leader knows, after this message, that voter j has its whole log. */
 function isCaughtUp(j: string, a: Received, before: RaftState, after: RaftState): boolean {
-  const told = a.m.type === 'AppendEntriesResponse' && a.m.success && a.m.from === j ? a.m.matchIndex : 0;
-  return Math.max(told, before.matchIndex[j] ?? 0) === LastIndex(after);
+  const acknowledged = a.m.type === 'AppendEntriesResponse' && a.m.success && a.m.from === j ? a.m.matchIndex : 0;
+  return Math.max(acknowledged, before.matchIndex[j] ?? 0) === LastIndex(after);
 }
 
-function properties({ bounds }: ReturnType<typeof raftConfig>): NonNullable<Table['properties']> {
+function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties']> {
   return {
-    /** A leader that was removed tells the first voter that has its whole log to stand. The specification lets it step down without a word. */
+    /** A removed leader sends TimeoutNow to the first voter that has its whole log. The specification would let it just step down. */
     HandsOverWhenRemoved: (a, to, from) => {
       const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
       const isRemoved = before.state === 'Leader' && after.state === 'Follower' && after.currentTerm === before.currentTerm;
@@ -88,21 +89,21 @@ function properties({ bounds }: ReturnType<typeof raftConfig>): NonNullable<Tabl
       if (next === undefined || !bounds.transferable.includes(next)) return true;
       return to.network.some((m) => m.type === 'TimeoutNowRequest' && m.to === next && m.leaderId === a.i && m.term === after.currentTerm);
     },
-    /** As long as it leads it hands over only when it is asked to. */
+    /** A leader that stays in office starts a transfer only on request. */
     HandsOverWhenAsked: (a, to, from) =>
       a.type === 'TransferLeadership' || at(to.processes, a.i).transferee === undefined || at(from.processes, a.i).transferee !== undefined,
   };
 }
 
-/** What follows from any change. No event will remind the server of it. */
+/** A server must take these actions as soon as they are enabled, because no later event triggers them. */
 const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'AdvanceCommitIndex', 'Apply', 'AnswerReads', 'LeaveJoint', 'Retire'];
 
 /**
- * What a server owes at an event. The specification says what it may do, and never that it has to. A running one does what the event asks for, and
- * then all that nothing else would make it do. A leader also sends what is new, and more to a follower that has replied and is still behind, unless it does not wait for
- * answers: then heartbeats say whom it has to send something.
+ * The actions that a server must take for an event. The specification only says which actions are allowed. A running server must take the
+ * action that the event asks for, and then those in `AT_ONCE`. Without pipelining, a leader must also send new entries, and send more to a
+ * follower that has replied and is still behind. With pipelining, the heartbeat event names the receivers.
  */
-function debts(t: Tla, config: ReturnType<typeof raftConfig>): NonNullable<Table['owed']> {
+function owedSteps(t: Tla, config: RaftModelConfig): NonNullable<Table['owed']> {
   const { servers, pipelining = false } = config;
   const specStep = specStepOf(t);
   const replication = mapOf(servers, (i) =>
@@ -124,7 +125,7 @@ function debts(t: Tla, config: ReturnType<typeof raftConfig>): NonNullable<Table
     const isReply = m.type === 'AppendEntriesResponse' || m.type === 'InstallSnapshotResponse';
     const isBehind = state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(at(to.processes, i));
     const { term, handled, network } = heard(m);
-    // Of all messages only this one has come.
+    // The server has received only this message, so the others must not create obligations.
     const alone = { ...to, network };
     const owed = [
       { ...term, in: alone },
@@ -132,81 +133,59 @@ function debts(t: Tla, config: ReturnType<typeof raftConfig>): NonNullable<Table
     ];
     return isReply && isBehind && !pipelining ? [...owed, ...at(at(replication, i), sender(m))] : owed;
   };
-  const told = kept((a: Exclude<code.joint.StepAction, Received>): readonly Owed[] => {
-    const { i } = a;
-    if (a.type === 'ElectionTimeout') return [once(specStep({ type: 'Timeout', i })), specStep({ type: 'ForgetLeader', i })];
-    if (a.type === 'HeartbeatTimeout') {
-      const told = servers.filter((j) => a.entries === undefined || Object.hasOwn(a.entries, j));
-      return [specStep({ type: 'StartReadRound', i }), ...told.flatMap((j) => at(at(replication, i), j))];
-    }
-    return [once(specStep(a))];
-  });
+  const requested = kept((a: Exclude<RaftStepAction, Received>) =>
+    match<typeof a, readonly Owed[]>(a)
+      .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i })), specStep({ type: 'ForgetLeader', i })])
+      .with({ type: 'HeartbeatTimeout' }, ({ i, entries }) => {
+        const receivers = servers.filter((j) => entries === undefined || Object.hasOwn(entries, j));
+        return [specStep({ type: 'StartReadRound', i }), ...receivers.flatMap((j) => at(at(replication, i), j))];
+      })
+      .otherwise(() => [once(specStep(a))]),
+  );
   return (a, to, from) => {
     const [before, after] = [at(from.processes, a.i), at(to.processes, a.i)];
-    const isNews = !pipelining && after.state === 'Leader' && (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
-    return [...(a.type === 'Receive' ? received(a, to) : told(a)), ...at(settled, a.i), ...(isNews ? at(toAll, a.i) : [])];
-  };
-}
-
-/** What is the same with and without changes of several voters at once. */
-interface Common {
-  readonly protocol: string;
-  readonly part: string;
-  readonly relation: 'refines';
-  readonly spec: string;
-  readonly refinement: (t: Tla, constant: (name: string) => Plain) => Table;
-  readonly source: () => { readonly file: string; readonly name: string };
-}
-
-function common(own: typeof code): Common {
-  return {
-    protocol: 'raft',
-    part: 'step',
-    relation: 'refines',
-    spec: 'spec/raft/MCRaft.tla',
-    refinement: (t, constant) => {
-      const config = raftConfig(constant);
-      return {
-        variables: raftVariables(t, config),
-        actions: steps(t, config, own),
-        owed: debts(t, config),
-        properties: properties(config),
-        strangers: strangersOf(config.servers, (to, candidateId, { currentTerm }): RaftMessage => {
-          return { type: 'RequestVoteRequest', to, term: currentTerm + 1, candidateId, lastLogIndex: 0, lastLogTerm: 0 };
-        }),
-        helpers: raftDefinitions(t, config, own),
-      };
-    },
-    source: () => ({ file: 'src/raft/step.ts', name: 'step' }),
+    const hasNewEntries = !pipelining && after.state === 'Leader' && (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
+    return [...(a.type === 'Receive' ? received(a, to) : requested(a)), ...at(settled, a.i), ...(hasNewEntries ? at(toAll, a.i) : [])];
   };
 }
 
 /**
- * A binding of Raft's events without changes of several voters at once; `assembly` is the code to check, and `own` the module that it is of, which says what it
- * does.
+ * Binds Raft.tla to running servers.
+ * @param assembly the code to check
+ * @param own the module that `assembly` comes from, which may be a mutant
  */
 export function raftStepBinding(
   assembly: typeof raftStep = raftStep,
   own: typeof code = code,
 ): Binding<ObservedRaft, RaftStepAction, Variable> {
   return {
-    ...common(own),
+    protocol: 'raft',
+    part: 'step',
+    relation: 'refines',
+    spec: 'spec/raft/MCRaft.tla',
     models,
     code: (constant): Model<ObservedRaft, RaftStepAction> => {
       const config = raftConfig(constant);
       return observed(rememberingModel(assembly, config), rememberingObserver(own.raftStepObserver(config)));
     },
+    refinement: (t, constant): Table => {
+      const config = raftConfig(constant);
+      return {
+        variables: raftVariables(t, config),
+        actions: steps(t, config, own),
+        owed: owedSteps(t, config),
+        properties: properties(config),
+        strangers: strangersOf(config.servers, (to, candidateId, { currentTerm }): RaftMessage => {
+          return { type: 'RequestVoteRequest', to, term: currentTerm + 1, candidateId, lastLogIndex: 0, lastLogTerm: 0 };
+        }),
+        helpers: raftHelpers(t, config, own),
+      };
+    },
+    source: () => ({ file: 'src/raft/step.ts', name: 'step' }),
   };
 }
 
-/** A binding of all events; `own` is the module with the code to check, which a mutant replaces. */
-export function jointRaftStepBinding(own: typeof code = code): Binding<ObservedRaft, code.joint.StepAction, Variable> {
-  return {
-    ...common(own),
-    models: jointModels,
-    code: (constant): Model<ObservedRaft, code.joint.StepAction> => {
-      const config = raftConfig(constant);
-      return observed(rememberingModel(own.joint.raftStep, config), rememberingObserver(own.joint.raftStepObserver(config)));
-    },
-  };
+/** @deprecated Use `raftStepBinding`, which includes joint consensus. */
+export function jointRaftStepBinding(own: typeof code = code): Binding<ObservedRaft, RaftStepAction, Variable> {
+  return raftStepBinding(own.joint.raftStep, { ...own, ...own.joint });
 }

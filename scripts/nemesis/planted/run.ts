@@ -56,7 +56,7 @@ export const planted: readonly Planted[] = [
     id: 'endless-lease',
     title: 'the lease of a leader does not end',
     why: 'To its clock no time passes, which is more than any clock may be wrong by. The others elect another leader.',
-    file: 'src/raft/lease.ts',
+    file: 'src/raft/leases.ts',
     in: 'Elapse',
     find: 'After(lease.left, d)',
     replace: 'lease.left',

@@ -1,4 +1,5 @@
-import { assert, changeMembers, none, notCaughtUp, whyNoSuccessor } from '../../core/index.ts';
+/** Raft as a replica runs it: src/raft/step.ts with PreVote, pipelining, and the no-op that reads and membership changes need. */
+import { assert, changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/index.ts';
 import {
   Base,
   Config,
@@ -9,25 +10,24 @@ import {
   EntryAt,
   HasCommittedInTerm,
   IsJoint,
-  joint,
   LastIndex,
   LastTerm,
   Members,
   protocol,
   type RaftConfig,
   type RaftDurable,
+  type RaftEvent,
+  type RaftInput,
   type RaftMessage,
   type RaftState,
-  type TimedInput,
-  timedStep,
+  step,
+  type Taken,
 } from '../../raft/index.ts';
+import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
-
 import type { NewVoters, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
 
-/** Raft as the shell runs it: src/raft/step.ts, with PreVote, and with the no-op that reads and changes of membership need. */
-
-/** So many entries one message carries at most; each is a batch of commands. */
+/** The largest number of entries in one message. Each entry is a batch of commands. */
 export const MAX_ENTRIES = 64;
 
 function roleOf(self: string, s: RaftState): Role {
@@ -36,25 +36,25 @@ function roleOf(self: string, s: RaftState): Role {
   return Electors(Config(s)).includes(self) ? 'follower' : 'learner';
 }
 
-/** Section 5.2: whoever hears from a leader, or votes for a candidate, waits anew; and whoever stands. */
-function restartsTimer(before: RaftState, after: RaftState, taken: readonly (joint.Input | TimedInput)[]): boolean {
+/** Section 5.2: the election timer restarts when a server hears from its leader, grants a vote, or runs for election. */
+function restartsTimer(before: RaftState, after: RaftState, taken: readonly RaftInput[]): boolean {
   const votes = after.votedFor !== undefined && (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
   return votes || taken.some((input) => input.type === 'Timeout' || isFromLeader(after, input));
 }
 
-function isFromLeader(s: RaftState, input: joint.Input | TimedInput): boolean {
-  const isLeaders = input.type === 'HandleAppendEntriesRequest' || input.type === 'HandleInstallSnapshotRequest';
-  return isLeaders && input.m.term === s.currentTerm;
+function isFromLeader(s: RaftState, input: RaftInput): boolean {
+  const isRequest = input.type === 'HandleAppendEntriesRequest' || input.type === 'HandleInstallSnapshotRequest';
+  return isRequest && input.m.term === s.currentTerm;
 }
 
 /**
- * Ongaro's dissertation, 10.2.1: a leader sends its entries while it writes them itself (RaftOnDisk!AppendEntries). Nothing else may be on its way to the disk:
+ * Thesis 10.2.1: a leader may send its entries while it is still writing them (RaftOnDisk!AppendEntries), on three conditions:
  *
- * - Its term and its vote are there already, or after a crash it could lead again in the same term, with other entries.
- * - What it says is committed is there, too. A leader that is the only voter commits at once.
- * - A new snapshot would be lost together with the commit that came after it, and no order of actions explains that.
+ * - Its term and vote are on disk. Otherwise it could crash and lead the same term again with different entries.
+ * - The entries that it announces as committed are on disk. A leader that is the only voter commits before it writes.
+ * - No new snapshot is being written. A crash would lose it together with later commits, which no order of actions explains.
  *
- * Until the write has ended the leader hears no answer, so that it does not count itself too early.
+ * The leader handles no replies until the write is done, so it cannot count its own copy too early.
  */
 function leavesEarly(m: RaftMessage, written: RaftState | undefined, s: RaftState): boolean {
   if (m.type !== 'AppendEntriesRequest' || written === undefined || Base(written) !== Base(s)) return false;
@@ -62,8 +62,8 @@ function leavesEarly(m: RaftMessage, written: RaftState | undefined, s: RaftStat
 }
 
 /**
- * What Raft.tla says of each server by itself, and its actions rely on. A server for which that does not hold must not act: it could make others
- * lose what is committed. The core leaves this to whoever runs it, and has an answer in any state.
+ * Asserts the invariants of Raft.tla that concern a single server. The actions rely on them without checking, and a server that violates
+ * them could make others lose committed entries.
  */
 function checkState(self: string, s: RaftState): void {
   assert(Base(s) <= s.lastApplied && s.lastApplied <= s.commitIndex, 'StateMachineSafety: a server has applied no more than is committed');
@@ -73,12 +73,12 @@ function checkState(self: string, s: RaftState): void {
   assert(s.state === 'Leader' || s.transferee === undefined, 'StateHasItsOwn: only a leader hands over');
 }
 
-function step(c: RaftConfig, self: string, s: RaftState, event: joint.Event): joint.Taken {
+function checkedStep(c: RaftConfig, self: string, s: RaftState, event: RaftEvent): Taken {
   checkState(self, s);
-  return joint.step(c, self, s, event);
+  return step(c, self, s, event);
 }
 
-/** The guards that all changes of membership have, in their order, as sentences. */
+/** Says which guard of Raft!MayReconfigure fails on a leader, if any. */
 function whyNotNow(s: RaftState): string | undefined {
   if (s.transferee !== undefined) return `it is handing over to ${s.transferee}`;
   if (IsJoint(Config(s)) || !ConfigIsCommitted(s)) return 'the previous change is not committed yet';
@@ -96,11 +96,11 @@ function whyRefused(self: string, s: RaftState, event: ReplicaEvent<RaftMessage>
   if (event.type === 'RemoveServer' && voters.includes(event.j)) return `${event.j} is the only one with a vote`;
   const members = changeMembers(Config(s), event, c.servers);
   if (typeof members === 'string') return members;
-  const behind = members.voters.find((j) => !voters.includes(j) && (s.matchIndex[j] ?? 0) < s.commitIndex);
-  return behind === undefined ? 'it makes no sense' : notCaughtUp(behind, { has: s.matchIndex[behind] ?? 0, needs: s.commitIndex });
+  const behind = members.voters.find((j) => !voters.includes(j) && matchIndexOf(s, j) < s.commitIndex);
+  return behind === undefined ? 'it makes no sense' : notCaughtUp(behind, { has: matchIndexOf(s, behind), needs: s.commitIndex });
 }
 
-export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | TimedInput, RaftDurable> = {
+export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftDurable> = {
   name: 'raft',
   config: (initVoters, condense, servers, leases) => ({
     servers,
@@ -113,20 +113,14 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | Ti
     condense,
     ...(leases && { leases }),
   }),
-  // To others, and in a trace log, the first start is one like any other.
+  // The first start is treated as a restart, so that the other servers and the trace log see no difference.
   init: (c, self) => protocol.restart(c, self, protocol.durable(protocol.init(c, self))),
   restart: protocol.restart,
   durable: sharedDurable,
-  act: (c, self, s, input) =>
-    input.type === 'LeaseRead' || input.type === 'Elapse' ? timedStep(s, input) : joint.protocol.step(c, self, s, input),
-  step,
-  newVoters: { step, whyRefused: (s, change, c, self) => whyRefused(self, s, change, c) },
-  timed: (_, __, state, event) => {
-    const outcome = timedStep(state, event);
-    // Where nothing is left to be counted down, it makes no difference that time passes.
-    const isNothing = outcome === undefined || (event.type === 'Elapse' && outcome.state === state);
-    return isNothing ? { state, send: none(), taken: none() } : { ...outcome, taken: [event] };
-  },
+  act: protocol.step,
+  step: checkedStep,
+  newVoters: { step: checkedStep, whyRefused: (s, change, c, self) => whyRefused(self, s, change, c) },
+  timed: step,
   decode,
   receiver: (m) => m.to,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
@@ -134,12 +128,12 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, joint.Input | Ti
   whyRefused,
   whyUnsettled: (_, __, s) => whyNotNow(s),
   hasPreVote: true,
-  // Each request has entries of its own.
+  // No request makes an earlier one redundant, because each carries different entries.
   replaceable: () => undefined,
   followers: (self, s) =>
     s.state !== 'Leader'
       ? []
-      : Members(s).flatMap((j) => (j === self ? [] : [{ server: j, next: s.nextIndex[j] ?? 1, match: s.matchIndex[j] ?? 0 }])),
+      : Members(s).flatMap((j) => (j === self ? [] : [{ server: j, next: nextIndexOf(s, j), match: matchIndexOf(s, j) }])),
   view: (_, self, s) => ({
     role: roleOf(self, s),
     term: s.currentTerm,

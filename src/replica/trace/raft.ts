@@ -1,18 +1,18 @@
-/** What a trace log shows of Raft: the names of spec/raft/Raft.tla, and of spec/raft/TraceRaft.tla where a variable is long. */
+/** Raft in a trace log. The names come from spec/raft/Raft.tla, and from spec/raft/TraceRaft.tla for variables that are too long to log. */
+import { match, P } from 'ts-pattern';
 import { items, type Taken } from '../../core/index.ts';
 import {
   Base,
   delivery,
   type Entry,
   isBetweenServers,
-  type joint,
   LastIndex,
   LastTerm,
   type RaftConfig,
+  type RaftInput,
   type RaftMessage,
   type RaftState,
   sender,
-  type TimedInput,
 } from '../../raft/index.ts';
 import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
@@ -21,67 +21,50 @@ function shortEntry(e: Entry): Entry {
   return e.type === 'value' ? { ...e, value: commandId(e.value) } : e;
 }
 
-/**
- * A message with its entries' commands as ids; without the data of a snapshot, which its index and term stand for, and without what RaftLease.tla
- * knows of it besides.
- */
+/** A message as it is logged. Commands are replaced by their ids. Snapshot data is left out, and so are the fields that leases add. */
 function message(m: RaftMessage): Readonly<Record<string, unknown>> {
-  if (m.type === 'RequestVoteRequest') {
-    const { permitted: _, ...rest } = m;
-    return rest;
-  }
-  if (m.type === 'AppendEntriesResponse') {
-    const { promise: _, ...rest } = m;
-    return rest;
-  }
-  if (m.type === 'AppendEntriesRequest') return { ...m, entries: m.entries.map(shortEntry) };
-  if (m.type !== 'InstallSnapshotRequest') return { ...m };
-  const { data: _, ...rest } = m;
-  return rest;
+  return match(m)
+    .with({ type: 'AppendEntriesRequest' }, (m) => ({ ...m, entries: m.entries.map(shortEntry) }))
+    .with({ type: 'AppendEntriesResponse' }, ({ promise: _, ...rest }) => rest)
+    .with({ type: 'RequestVoteRequest' }, ({ permitted: _, ...rest }) => rest)
+    .with({ type: 'InstallSnapshotRequest' }, ({ data: _, ...rest }) => rest)
+    .otherwise((m) => ({ ...m }));
 }
 
-/** Of a leader that does not wait for answers the actions that depend on that say how many entries it sends, which may be none. */
-function parameters({ pipelining = false }: RaftConfig, input: joint.Input | TimedInput): Readonly<Record<string, unknown>> {
-  switch (input.type) {
-    case 'AppendEntries':
-      return { j: input.j, ...(pipelining && { n: input.n }) };
-    case 'HandleAppendEntriesResponse':
-      return { j: input.m.from, ...(pipelining && !input.m.success && { n: 0 }) };
-    case 'UpdateTerm':
-      return { t: input.t };
-    case 'ClientRequest':
-      return { v: commandId(input.v) };
-    case 'ClientRead':
-    case 'LeaseRead':
-      return { r: input.r };
-    case 'Elapse':
-      return { d: input.d };
-    default:
-      if ('j' in input) return { j: input.j };
-      if ('voters' in input) return { voters: input.voters };
-      return 'm' in input ? { j: sender(input.m) } : {};
-  }
+/**
+ * The logged parameters of an action. With pipelining, `n` is logged for the actions that pipelining changes, so that the validator can
+ * tell that it is on.
+ */
+function parameters({ pipelining = false }: RaftConfig, input: RaftInput): Readonly<Record<string, unknown>> {
+  return match(input)
+    .with({ type: 'AppendEntries' }, ({ j, n }) => ({ j, ...(pipelining && { n }) }))
+    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) => ({ j: m.from, ...(pipelining && !m.success && { n: 0 }) }))
+    .with({ type: 'UpdateTerm' }, ({ t }) => ({ t }))
+    .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
+    .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, ({ r }) => ({ r }))
+    .with({ type: 'Elapse' }, ({ d }) => ({ d }))
+    .with({ type: 'ChangeVoters' }, ({ voters }) => ({ voters }))
+    .with({ j: P.string }, ({ j }) => ({ j }))
+    .with({ m: P.nonNullable }, ({ m }) => ({ j: sender(m) }))
+    .otherwise(() => ({}));
 }
 
-/** A message is handled, a timer has its effect, a request is taken; and a leader knows by each heartbeat what is committed. */
+/**
+ * The actions that the server must take for this event if they are enabled. By each heartbeat, a leader must have advanced its commitIndex.
+ */
 function due(
   c: RaftConfig,
   i: string,
   event: ReplicaEvent<RaftMessage>,
-  { state, taken }: Taken<RaftState, RaftMessage, joint.Input | TimedInput>,
-): readonly joint.Input[] {
-  switch (event.type) {
-    case 'Receive': {
-      const { m } = event;
-      return isBetweenServers(c, m) && m.to === i ? [{ type: 'UpdateTerm', t: m.term }, delivery(m)] : [];
-    }
-    case 'ElectionTimeout':
-      return taken.length > 0 ? [] : [{ type: 'Timeout' }, { type: 'ForgetLeader' }];
-    case 'HeartbeatTimeout':
-      return state.state === 'Leader' ? [{ type: 'AdvanceCommitIndex' }] : [];
-    default:
-      return 'j' in event && !c.servers.includes(event.j) ? [] : [event];
-  }
+  { state, taken }: Taken<RaftState, RaftMessage, RaftInput>,
+): readonly RaftInput[] {
+  return match<ReplicaEvent<RaftMessage>, readonly RaftInput[]>(event)
+    .with({ type: 'Receive' }, ({ m }) => (isBetweenServers(c, m) && m.to === i ? [{ type: 'UpdateTerm', t: m.term }, delivery(m)] : []))
+    .with({ type: 'ElectionTimeout' }, () => (taken.length > 0 ? [] : [{ type: 'Timeout' }, { type: 'ForgetLeader' }]))
+    .with({ type: 'HeartbeatTimeout' }, () => (state.state === 'Leader' ? [{ type: 'AdvanceCommitIndex' }] : []))
+    .with({ j: P.string }, (request) => (c.servers.includes(request.j) ? [request] : []))
+    .with({ type: P.union('ClientRequest', 'ClientRead', 'TakeSnapshot', 'AbortTransfer') }, (request) => [request])
+    .exhaustive();
 }
 
 function seen(s: RaftState): Readonly<Record<string, unknown>> {
@@ -104,8 +87,7 @@ function seen(s: RaftState): Readonly<Record<string, unknown>> {
   };
 }
 
-/** Raft as a trace log shows it. */
-export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, joint.Input | TimedInput> = {
+export const tracedRaft: Traced<RaftConfig, RaftState, RaftMessage, RaftInput> = {
   protocol: 'raft',
   constants: (c) => ({
     Server: c.servers,

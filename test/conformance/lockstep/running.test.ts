@@ -41,8 +41,14 @@ const running: Readonly<Record<string, Running>> = {
     },
     changed: twoServers,
     bugs: [
-      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitIndex' })", 'AdvanceCommitIndex(s1)', 'MCRaft_step_reads'],
-      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCRaft_step_reads'],
+      [
+        'commits',
+        'settle',
+        "takeDirectly((s) => actions.AdvanceCommitIndex(i, s), { type: 'AdvanceCommitIndex' })",
+        'AdvanceCommitIndex(s1)',
+        'MCRaft_step_reads',
+      ],
+      ['answers a read', 'settle', "poll(c, i, { type: 'AnswerReads' }, actions.AnswerReads)", 'AnswerReads(s1)', 'MCRaft_step_reads'],
       ['replies', 'receive', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
     ],
   },

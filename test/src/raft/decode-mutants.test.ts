@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decode, protocol, step } from '../../../src/raft/index.ts';
-import { delivery, isBetweenServers } from '../../../src/raft/next.ts';
+import { delivery, isBetweenServers } from '../../../src/raft/messages.ts';
 import { testDecoding } from '../decoding.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyChange, mutated } from '../mutations.ts';

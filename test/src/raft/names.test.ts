@@ -1,24 +1,28 @@
 /** Code and specification have the same names in the same order. The text is enough to see that; what the names do is checked by `conform`. */
 import { describe, expect, it } from 'vitest';
-import { actions, invariants, joint, type RaftAction, stepProperties } from '../../../src/raft/index.ts';
+import { actions, invariants, type RaftAction, raft, stepProperties } from '../../../src/raft/index.ts';
 import { exported, properties, read, specification } from '../specification.ts';
 import { config, model, start } from './models.ts';
 
 const { next, parameters, position } = specification('raft/Raft');
 
-const code = read('src/raft/actions.ts');
+const files = ['actions', 'reads', 'snapshots', 'members'].map((name) => read(`src/raft/${name}.ts`));
+const code = files.join('\n');
 
 describe('Raft.tla and src/raft', () => {
   it('have the same actions in the same order', () => {
     expect(next.length).toBeGreaterThan(0);
-    expect(exported(code)).toEqual(next);
+    expect(exported(code).toSorted()).toEqual(next.toSorted());
+    for (const names of files.map(exported)) expect(names).toEqual(next.filter((name) => names.includes(name)));
+    const dispatched = [...read('src/raft/protocol.ts').matchAll(/\.with\(\{ type: '(\w+)'/g)].map(([, name]) => name);
+    expect(dispatched).toEqual([...next.filter((name) => name !== 'Restart'), 'LeaseRead', 'Elapse']);
     expect(Object.keys(actions).sort()).toEqual([...next].sort());
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
 
   it('have the same domains in the same order, with the same parameters', () => {
     const c = config();
-    const domain = joint.raft.actions({ ...c, bounds: { ...c.bounds, newVoters: [['s1']] } });
+    const domain = raft.actions({ ...c, bounds: { ...c.bounds, newVoters: [['s1']] } });
     const names = [...new Set(domain.map(({ type }) => type))];
     const withoutMessage = next.filter((name) => !name.startsWith('Handle') && name !== 'UpdateTerm');
     expect(names).toEqual(withoutMessage);

@@ -7,7 +7,7 @@ import {
   type RaftModelConfig,
   type RaftState,
 } from '../../../src/raft/index.ts';
-import { delivery, isBetweenServers } from '../../../src/raft/next.ts';
+import { delivery, isBetweenServers } from '../../../src/raft/messages.ts';
 import { deepFreeze } from '../freeze.ts';
 import { Stage } from '../stage.ts';
 import { config, model, server } from './models.ts';

@@ -91,7 +91,8 @@ describe('thesis 6.4, steps 3 and 4: AnswerReads', () => {
   });
 
   it('not without reads', () => {
-    expect(AnswerReads(leader(2, { reading: reading({ queue: [r1], acks: ['s1', 's2'] }) }))).toBeUndefined();
+    expect(AnswerReads(leader(2, { reading: reading({ queue: [r1] }) }))).toBeUndefined();
+    expect(AnswerReads(AnswerReads(s)?.state ?? s)).toBeUndefined();
   });
 
   it('learners do not confirm, and a leader that was removed does not confirm itself (thesis 4.2)', () => {

@@ -16,7 +16,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare } from '../../../src/core/index.ts';
 import { decode, protocol, type RaftConfig, type RaftInput, type RaftMessage, type RaftState, step } from '../../../src/raft/index.ts';
-import { delivery } from '../../../src/raft/next.ts';
+import { delivery } from '../../../src/raft/messages.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting, anyMessage, anyState } from './arbitrary.ts';
 import { c } from './make.ts';

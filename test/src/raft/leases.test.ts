@@ -1,0 +1,52 @@
+/** Leases in a running server. `conform raft/lease` compares the single actions with RaftLease.tla. */
+import { describe, expect, it } from 'vitest';
+import { protocol, type RaftConfig, type RaftEvent, type RaftState, step, timedStep } from '../../../src/raft/index.ts';
+import { append, appended, c, follower, leader, noop } from './make.ts';
+
+const timed: RaftConfig = { ...c, leases: { electionTimeout: 10, leaseTime: 8 } };
+
+function play(s: RaftState, ...events: readonly RaftEvent[]): RaftState {
+  return events.reduce((state, event) => step(timed, 's1', state, event).state, s);
+}
+
+/** A leader that started a round of reads 3 time units ago. */
+const asking = play(
+  leader(2, { log: [noop(2)], commitIndex: 1, lastApplied: 1 }),
+  { type: 'ClientRead', r: 'r1' },
+  { type: 'HeartbeatTimeout' },
+  { type: 'Elapse', d: 3 },
+);
+const reply = { ...appended(2, 1), round: 1 };
+const read = { type: 'LeaseRead', r: 'r2' } as const;
+
+describe('thesis 6.4.1: leases', () => {
+  it('a confirmed round gives a lease that counts from the start of the round', () => {
+    const s = play(asking, { type: 'Receive', m: { ...reply, promise: 10 } }, { type: 'Elapse', d: 4 });
+    const send = [{ type: 'ReadResponse', term: 0, read: 'r2', index: 1 }];
+    expect(step(timed, 's1', s, read)).toEqual({ state: s, send, taken: [read] });
+    expect(timedStep(s, read)).toEqual({ state: s, send });
+    expect(step(timed, 's1', play(s, { type: 'Elapse', d: 1 }), read).taken).toEqual([]);
+    expect(timedStep(s, { type: 'Elapse', d: 1 })?.state.lease?.left).toBe(0);
+  });
+
+  it('a reply without a promise answers the reads, but gives no lease', () => {
+    const { state, send } = step(timed, 's1', asking, { type: 'Receive', m: reply });
+    expect(send).toContainEqual({ type: 'ReadResponse', term: 0, read: 'r1', index: 1 });
+    expect(step(timed, 's1', state, read).taken).toEqual([]);
+  });
+
+  it('a follower does not run for election until its promise has run out', () => {
+    const s = play(follower({ currentTerm: 2 }), { type: 'Receive', m: append(2) }, { type: 'Elapse', d: 9 });
+    expect(play(s, { type: 'ElectionTimeout' }).state).toBe('Follower');
+    expect(play(s, { type: 'Elapse', d: 1 }, { type: 'ElectionTimeout' }).state).toBe('Candidate');
+  });
+
+  it('a deposed leader loses its lease', () => {
+    const s = play(asking, { type: 'Receive', m: { ...reply, promise: 10 } }, { type: 'Receive', m: appended(3, 0) });
+    expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
+  });
+
+  it('time that passes is not an action while no promise or lease is running', () => {
+    expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
+  });
+});
