@@ -1,6 +1,6 @@
 /**
- * Writes the generated types of all bindings anew; with `--check` it writes nothing, and fails if one of them is not what its
- * specification says. Uses the command as it was built. Other arguments: only the protocols that are named.
+ * Regenerates the types of all bindings with the built command. With `--check` it writes nothing, and fails if a file is out of date. Other
+ * arguments select protocols.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = 'conformance/bindings';
 
-/** The specification of each protocol, in a model that is small and shows all shapes of its values. */
+/** The specification of each protocol, with a small model that contains every shape of its values. */
 const sources: Readonly<Record<string, { readonly spec: string; readonly config: string }>> = {
   paxos: { spec: 'spec/paxos/MCPaxos.tla', config: 'spec/paxos/models/MCPaxos_small.cfg' },
   'multi-paxos': { spec: 'spec/multi-paxos/MCMultiPaxos.tla', config: 'spec/multi-paxos/models/MCMultiPaxos_small.cfg' },

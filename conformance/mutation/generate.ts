@@ -76,7 +76,7 @@ function mutantOf(file: SourceFile, within: string, change: Change, seen: Map<st
   return {
     id: `${within}-${kind}-${fingerprint(`${what}\n${nth}`)}`,
     title: `${within}: ${shown}`,
-    why: 'A small slip.',
+    why: 'A generated mutant.',
     breaks: '',
     file: path,
     find,

@@ -46,7 +46,7 @@ export async function survey(
   let seconds = 0;
   for (const { bound, models } of asked) {
     const runs = models.map((name): Mutant => {
-      return { ...copy, id: name, title: 'the code with its mutants', why: 'It does what it always does.', breaks: '', control: true };
+      return { ...copy, id: name, title: 'the code with its mutants', why: 'No mutant is switched on.', breaks: '', control: true };
     });
     const reports = await runMutants(
       { ...catalogue, ...bound },

@@ -1,38 +1,38 @@
 import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster, ServerArgs } from '../cluster/cluster.ts';
 
-/** What a fault is, and what a run ends with. */
+/** The types of faults and of verdicts. */
 
 export interface Fault {
-  /** As `--faults` has it. */
+  /** The name in `--faults`. */
   readonly name: string;
-  /** Does it and says so, and ends when everything is as it was. @throws Problem */
+  /** Injects the fault, logs it with `say`, and resolves when the fault is undone. @throws Problem */
   readonly happen: (cluster: Cluster, random: Random, say: (text: string) => void) => Promise<void>;
-  /** Other servers may take the place of those that there are. */
+  /** The fault needs spare servers that can replace members. */
   readonly hasSpares?: boolean;
-  /** So many servers it needs, where that is more than others do. */
+  /** The number of servers, if the fault needs more than usual. */
   readonly servers?: number;
-  /** It leaves gaps in trace logs: there are none then, and it happens only where it is asked for. */
+  /** The fault would leave gaps in trace logs, so a run with it writes none. It is used only on request. */
   readonly leavesGaps?: boolean;
-  /** What each server is started with where this can happen to it. */
+  /** Returns the extra arguments that each server needs for this fault. */
   readonly args?: (server: number, protocol: string) => Partial<ServerArgs>;
 }
 
-/** `safety`: something happened that must not. `liveness`: the cluster did not come back. `incomplete`: not all was done or judged. */
+/** `safety`: a property was violated. `liveness`: the cluster did not recover. `incomplete`: the run or its checks did not finish. */
 export type RunVerdict = 'ok' | 'safety' | 'liveness' | 'incomplete';
 
 /** From the best to the worst. */
 const VERDICTS: readonly RunVerdict[] = ['ok', 'incomplete', 'liveness', 'safety'];
 
-/** The worst of several verdicts; of none: `ok`. */
+/** Returns the worst verdict, or `ok` if there is none. */
 export function worst(verdicts: readonly RunVerdict[]): RunVerdict {
   return VERDICTS.findLast((verdict) => verdicts.includes(verdict)) ?? 'ok';
 }
 
-/** Who noticed: the clients, by what they were told; the specification, by the servers' trace logs; or whoever looked at the servers. */
+/** The check that noticed a problem: the clients' histories, the validation of trace logs, or the inspection of the servers. */
 export type Witness = 'clients' | 'logs' | 'servers';
 
-/** Why a run ends before its end. */
+/** A problem that ends a run early. */
 export class Problem extends Error {
   readonly verdict: Exclude<RunVerdict, 'ok'>;
   readonly by: Witness;

@@ -10,13 +10,13 @@ import { drift, partition } from '../faults/network.ts';
 import { kill, pause } from '../faults/processes.ts';
 import { nemesis, type RunOptions } from '../run.ts';
 
-/** Bugs of servers, not of protocols: each is put into a copy of the sources, and real clusters are to show it. */
+/** Plants bugs of the server, rather than of a protocol, in a copy of the sources, and runs real clusters until they expose each bug. */
 
 export type Planted = Edits & {
   readonly why: string;
-  /** With which faults it can show. */
+  /** The faults that can expose the bug. */
   readonly faults: readonly Fault[];
-  /** Who has to see it; absent where it need not show here at all. */
+  /** The witness that must notice the bug. Without one, the bug does not have to be noticed. */
   readonly by?: Witness;
 };
 
@@ -97,24 +97,22 @@ export const planted: readonly Planted[] = [
   },
 ];
 
-/** How many rounds it takes until a bug that was put into the servers is seen, and by whom. */
-
-/** What came of a bug: the rounds until each witness saw it, of at most `rounds`. */
+/** The result for one bug. `seen` has the number of rounds after which each witness noticed it. */
 export interface PlantedReport {
   readonly id: string;
   readonly title: string;
-  /** Who was expected to see it; `undefined`: nobody. */
+  /** The witness that was expected to notice the bug, if any. */
   readonly by: Witness | undefined;
   readonly rounds: number;
   readonly seen: { readonly [W in Witness]?: number };
 }
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-/** Rounds of one run: the logs are judged at its end. */
+/** The number of rounds in one run. The logs are validated at the end of each run. */
 const RUN = 5;
 
 /**
- * Runs real clusters with each of the bugs until whoever has to see it has seen it, or the rounds are over.
+ * Runs real clusters with each bug until the expected witness notices it or the rounds run out.
  * @throws StaleMutant, MutationSetupError
  */
 export async function runPlanted(
