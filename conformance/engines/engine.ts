@@ -1,113 +1,113 @@
 /**
- * One interface to all model checkers: the embedded one, TLC, and Apalache. All take the same question and give the same answer, so that one printer
- * tells it and answers can be compared. The capabilities of an engine say beforehand what it cannot do.
+ * The common interface of all model checkers: the embedded one, TLC and Apalache. They take the same `Question` and return the same `Answer`, so answers
+ * can be printed and compared uniformly.
  */
 
 import type { CheckResult, Heap, Model, Progress, Source, TlaError } from '../checker/index.ts';
 import type { Counted, InParts, Reason } from '../checker/internal.ts';
 import type { ItfAction, ItfTrace } from '../itf/index.ts';
 
-/** In the order in which tables name them. */
+/** The engines, in display order. */
 export const ENGINE_NAMES = ['embedded', 'tlc', 'apalache'] as const;
 export type EngineName = (typeof ENGINE_NAMES)[number];
 
 export interface Capabilities {
-  /** Every reachable state, or every behaviour up to a length. */
+  /** Whether it checks every reachable state, or every behaviour up to a length. */
   readonly check: 'exhaustive' | 'bounded';
   readonly simulate: boolean;
-  /** Temporal properties with fairness. */
+  /** Whether it checks temporal properties with fairness. */
   readonly liveness: boolean;
-  /** Its answer tells generated and distinct states and the depth. */
+  /** Whether it reports generated and distinct states and the depth. */
   readonly counts: boolean;
   /** Its traces name the action of each step. */
   readonly actionNames: boolean;
-  /** How often each action was taken. */
+  /** Whether it counts how often each action was taken. */
   readonly coverage: boolean;
 }
 
-/** What Apalache can be asked for by name. With any of it a specification needs no configuration. */
+/** Options for Apalache that name operators directly. With any of them, the configuration file is optional. */
 export interface ByName {
   /** The operator that gives the constants their values, for specifications whose configuration does not. */
   readonly cinit?: string;
-  /** Instead of the configuration's initial predicate; without a configuration: Init. */
+  /** Overrides the configuration's initial predicate. Without a configuration, the default is Init. */
   readonly init?: string;
-  /** Instead of the configuration's next-state relation; without a configuration: Next. */
+  /** Overrides the configuration's next-state relation. Without a configuration, the default is Next. */
   readonly next?: string;
-  /** Instead of the configuration's invariants; also invariants of steps. */
+  /** Overrides the configuration's invariants. Action invariants are allowed. */
   readonly inv?: readonly string[];
   /** Experimental features, such as `no-rows`. */
   readonly features?: readonly string[];
 }
 
-/** The texts that a model was made from; another thread makes it again. */
+/** The sources of a model, from which another thread can load it again. */
 export interface ModelSources {
-  /** The folder that paths in the specification start from. */
+  /** The base of relative paths in the specification. */
   readonly cwd: string;
-  /** Which of TLC's polynomials makes the fingerprints that operators show. */
+  /** The index of TLC's polynomial for the fingerprints that operators return. */
   readonly polynomial?: number;
   readonly spec: Source;
   readonly config: Source;
-  /** What was found for each name, by the path of the module that asked. */
+  /** The result of each module lookup, keyed by the importing module's path and the name. */
   readonly modules: ReadonlyMap<string, Source | undefined>;
 }
 
-/** A model that the embedded engine has read, and the texts that it was made from. */
+/** A model that the embedded engine has loaded, with its sources. */
 export interface ReadModel {
   readonly model: Model;
   readonly sources: ModelSources;
 }
 
-/** A specification, its configuration, where its modules are, and how it is to be checked. */
+/** A model to check, with the options for the check. */
 export interface Question {
-  /** Absolute paths. */
+  /** `spec` and `config` are absolute paths. */
   readonly spec: string;
   readonly config: string;
   /** Folders in which modules are looked up, after the folder of the specification. */
   readonly libraries: readonly string[];
-  /** False: do not report a state without a successor. Undefined: the configuration decides. */
+  /** If false, a state without a successor is not reported. By default, the configuration decides. */
   readonly checkDeadlock?: boolean;
-  /** For Apalache alone. */
+  /** Apalache only. */
   readonly byName?: ByName;
-  /** For the embedded engine alone: the model, where somebody has read it already. The search then runs within the call, before the promise is there, unless `inParts` is given. */
+  /** Embedded engine only: the model, if it is already loaded. The search then runs synchronously, unless `inParts` is given. */
   readonly model?: ReadModel;
-  /** Threads; default: 1. */
+  /** The number of threads. Default: 1. */
   readonly workers?: number;
-  /** For an exhaustive search: stop, incomplete, beyond so many levels. For a bounded one: the length of the behaviours, in steps. */
+  /** An exhaustive search stops after this many levels, and is incomplete. For a bounded search, it is the length of the behaviours in steps. */
   readonly maxDepth?: number;
-  /** For the embedded engine alone, as the next two: stop, incomplete, beyond so many distinct states. */
+  /** Embedded engine only: stops after this many distinct states, with an incomplete answer. */
   readonly maxStates?: number;
-  /** About the bytes to use; states beyond them go to disk. */
+  /** Embedded engine only: the approximate memory budget in bytes. States beyond it go to disk. */
   readonly memory?: number;
-  /** Save the search in this folder, an absolute path, from time to time; with `resume` go on with what is saved there. */
+  /** Embedded engine only: saves the search periodically in this folder, an absolute path. With `resume`, it continues from there. */
   readonly checkpoint?: { readonly folder: string; readonly resume: boolean };
-  /** So many random behaviours of so many steps, instead of all. */
+  /** Checks `runs` random behaviours of `depth` steps, instead of all behaviours. */
   readonly simulate?: {
     readonly runs: number;
     readonly depth: number;
     readonly seed: number;
-    /** A folder, as an absolute path, for all behaviours, each in a file of a form that `conform` replays; default: none is kept. */
+    /** The absolute path of a folder in which to save each behaviour for `conform` to replay. By default, none is saved. */
     readonly folder?: string;
   };
-  /** What the specification makes random choices in a search comes from this seed; default: 0. */
+  /** The seed for the specification's random choices during a search. Default: 0. */
   readonly seed?: number;
   /** Count how often each action is taken; the embedded engine also counts how often each guard was true and false. */
   readonly coverage?: Counted;
-  /** For TLC alone: tell all states and steps, too. They are kept in memory. */
+  /** TLC only: also returns the state graph, which is kept in memory. */
   readonly graph?: boolean;
-  /** Seconds; beyond them the answer is incomplete. */
+  /** The time limit in seconds, after which the answer is incomplete. */
   readonly timeLimit?: number;
   readonly onProgress?: (progress: Progress) => void;
-  /** Told of what the specification prints. */
+  /** Receives the output that the specification prints. */
   readonly onPrint?: (text: string) => void;
-  /** Asked now and then whether the user wants to stop. */
+  /** Polled periodically. If it returns true, the check stops. */
   readonly interrupted?: () => boolean;
-  /** For the embedded engine alone, as the next one: runs a search by one thread; default: without a pause. */
+  /** Embedded engine only: drives a single-threaded search in parts. By default, the search runs without pauses. */
   readonly inParts?: <T>(parts: InParts<T>) => Promise<T>;
-  /** Told that the stack was too small for an evaluation. */
+  /** Embedded engine only: called if an evaluation overflows the stack. */
   readonly overflowed?: () => void;
 }
 
-/** What only a search in this process tells of itself. */
+/** The statistics that only the embedded engine reports. */
 export type SearchDetails = Pick<CheckResult, 'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous'>;
 
 export interface DotNode {
@@ -129,67 +129,63 @@ export interface StateGraph {
   readonly edges: readonly DotEdge[];
 }
 
-/** An engine's answer; what it does not tell is undefined, never a guess. */
+/** An engine's answer. Anything that the engine does not report is `undefined`, and is never guessed. */
 export interface Answer {
   readonly engine: EngineName;
-  /** As the program itself says it. */
+  /** The version that the engine reports. */
   readonly version: string;
   readonly verdict: CheckResult['verdict'];
   /** The property that is violated. */
   readonly property: string | undefined;
-  /** Which parts of the property make it false, the outermost first, where the embedded engine can read the model. */
+  /** The parts of the property that are false, outermost first. They are known only if the embedded engine can load the model. */
   readonly reasons?: readonly Reason[];
   /** One sentence on the outcome, for errors and limits. */
   readonly message: string | undefined;
   readonly error: TlaError | undefined;
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
-  /** Length of the longest shortest path, counted in states; for a bounded search the length that was reached, in steps. */
+  /** The number of states on the longest shortest path. For a bounded search, it is the number of steps reached. */
   readonly depth: number | undefined;
-  /** Everything that was asked for was looked at. A bounded search that came to its bound is complete up to it, and says so in `bound`. */
+  /** Whether everything requested was checked. A bounded search counts as complete up to `bound`. */
   readonly complete: boolean;
   /** For a bounded search: the number of steps within which the verdict holds. */
   readonly bound?: number;
   readonly seconds: number;
-  /** The counterexample; its values are in the heap. `back`: the action that leads back where it has a loop; none where it stutters. */
+  /** The counterexample, whose values are in `heap`. `back` is the action that closes its loop, and is absent for stuttering. */
   readonly trace: { readonly itf: ItfTrace; readonly heap: Heap; readonly back?: ItfAction } | undefined;
-  /** How often each action was taken, and how many new states it found, where that is known. */
+  /** How often each action was taken, and how many new states it found. */
   readonly actions?: readonly { readonly name: string; readonly generated: number; readonly distinct: number }[];
-  /** All states and steps, where they were asked for and the search was complete. */
+  /** The state graph, if it was requested and the search was complete. */
   readonly graph?: StateGraph;
-  /** The seed, where chance was used. */
+  /** The seed, if the run used randomness. */
   readonly seed?: number;
-  /** How many random behaviours there were. */
+  /** The number of random behaviours. */
   readonly runs?: number;
-  /** How many behaviours are in the folder that was named for them, where that is known. */
+  /** The number of behaviours saved in `simulate.folder`, if known. */
   readonly kept?: number;
-  /** For the embedded engine, if it came as far as a search. */
+  /** Set by the embedded engine once a search has started. */
   readonly search?: SearchDetails;
-  /** What the engine warns of. */
   readonly warnings?: readonly string[];
   /** The exit code of the engine itself, which may differ from ours for the same verdict (docs/adr/0005). */
   readonly exit?: number;
 }
 
-/** A model checker that is there and can be asked. */
+/** An available model checker. */
 export interface Engine {
   readonly name: EngineName;
   readonly version: string;
   readonly capabilities: Capabilities;
-  /** Checks a model. What is wrong with the model is in the answer. @throws EngineFailure if the program itself does not do its work */
+  /** Checks a model. Errors in the model are part of the answer. @throws EngineFailure if the checker itself fails */
   check(question: Question): Promise<Answer>;
 }
 
-/**
- * The program did not do its work: it could not be started, ended in the middle, or wrote what cannot be understood. Never a verdict: who
- * catches it knows nothing of the model.
- */
+/** The checker itself failed: it could not be started, crashed, or wrote output that cannot be understood. This says nothing about the model. */
 export class EngineFailure extends Error {
   readonly engine: EngineName;
-  /** The last lines that it wrote, for a report. */
+  /** The last lines of the checker's output. */
   readonly output: string;
 
-  /** @param cause what the embedded engine threw */
+  /** @param cause the error that the embedded engine threw */
   constructor(engine: EngineName, message: string, output = '', cause?: unknown) {
     super(message, { cause });
     this.name = 'EngineFailure';

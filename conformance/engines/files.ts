@@ -1,9 +1,11 @@
-/** Files and folders that the user names: files are written whole, and errors of the system are put into words. */
+/** Helpers for files and folders that the user names, with atomic writes and readable errors. */
+
 import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../checker/common/errors.ts';
+import { messageOf } from '../text/message.ts';
 
-/** Writes a file so that it appears whole or not at all: under another name first, then renamed. @throws TlaError `usage` */
+/** Writes a file atomically, by writing a temporary file and renaming it. @throws TlaError `usage` */
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {
   const target = resolve(cwd, path);
   const draft = join(dirname(target), `.${basename(target)}.${process.pid}.tmp`);
@@ -27,11 +29,15 @@ export function isFile(cwd: string, path: string): boolean {
   return statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isDirectory() === false;
 }
 
+export function isRegularFile(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
+}
+
 export function isFolder(cwd: string, path: string): boolean {
   return statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
-/** Why the system refused, in words. */
+/** Describes a file system error in words. */
 export function reason(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   switch (code) {
@@ -48,18 +54,18 @@ export function reason(error: unknown): string {
     case 'ENOSPC':
       return 'the disk is full';
     default:
-      return error instanceof Error ? error.message : String(error);
+      return messageOf(error);
   }
 }
 
-/** Refuses an output file that could not be written, before the work whose result it is to hold. @throws TlaError `usage` */
+/** Checks that an output file's path is usable, so that a long run does not fail at its end. @throws TlaError `usage` */
 export function checkOutput(cwd: string, path: string): void {
   const folder = dirname(path);
   if (!isFolder(cwd, folder)) throw new TlaError('usage', `The file ${path} cannot be written: there is no folder ${folder}`);
   if (isFolder(cwd, path)) throw new TlaError('usage', `The file ${path} cannot be written: it is a folder`);
 }
 
-/** Makes a folder, where there is none yet. @throws TlaError `usage` */
+/** Creates a folder if it is missing. @throws TlaError `usage` */
 export function makeFolder(cwd: string, path: string): void {
   try {
     mkdirSync(resolve(cwd, path), { recursive: true });
@@ -68,7 +74,7 @@ export function makeFolder(cwd: string, path: string): void {
   }
 }
 
-/** Refuses a folder for behaviours that could not be written to, before the work whose result it is to hold. */
+/** Like `checkOutput`, for a folder of behaviours. */
 export function checkFolder(cwd: string, path: string): void {
   const found = statSync(resolve(cwd, path), { throwIfNoEntry: false });
   if (found === undefined) return checkOutput(cwd, join(dirname(path), 'behaviours'));

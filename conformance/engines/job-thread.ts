@@ -1,8 +1,8 @@
-/** A thread that does jobs, one after another: each by the function `work` of the module that it names. */
+/** A pool thread that runs jobs in sequence. Each job names a module, whose function `work` is called. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type PoolStart, packError, type Said, type Workplace } from './threads.ts';
 
-/** Milliseconds between two mentions. */
+/** The minimum milliseconds between two `mention` messages. */
 const EVERY = 200;
 
 interface Order {

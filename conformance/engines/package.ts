@@ -1,11 +1,11 @@
-/** What this package says of itself: `package.json` stands above this file, at one distance in the sources and another in the build. */
+/** Reads this package's `package.json`, whose relative path differs between the sources and the build. */
 import { readFileSync } from 'node:fs';
 
 export interface Package {
   readonly version: string;
   /** Where to report defects. */
   readonly bugs: string | undefined;
-  /** The source of each of its parts, from its root, by the path with which others import it: `./core`. */
+  /** Maps each import path, such as `./core`, to its source file relative to the package root. */
   readonly parts: ReadonlyMap<string, string>;
 }
 
@@ -23,7 +23,7 @@ function readPackage(): Package {
       if (found.name === 'lockstep-consensus')
         return { version: String(found.version), bugs: issuesOf(found.repository), parts: partsOf(found.exports) };
     } catch {
-      // The other place has it.
+      // Try the other path.
     }
   }
   return { version: 'unknown', bugs: undefined, parts: new Map() };
@@ -43,7 +43,7 @@ function partsOf(exports: Manifest['exports'] = {}): Package['parts'] {
   return new Map(parts);
 }
 
-/** `repository` is the only address in package.json; npm, too, finds the others from it. A release fills it in (.github/workflows/release.yml). */
+/** Derives the issue tracker's URL from `repository`, as npm does. A release fills that field in (.github/workflows/release.yml). */
 export function issuesOf(repository: unknown): string | undefined {
   if (typeof repository !== 'object' || repository === null || !('url' in repository)) return undefined;
   const [, address] = /^git\+(https:.*)\.git$/.exec(String(repository.url)) ?? [];

@@ -51,7 +51,7 @@ export function readBytes(path: string): Uint8Array {
   return isPipe(path) ? Buffer.concat([...readPieces(path)]) : readFileSync(path);
 }
 
-/** Characters. A server that starts shows its whole log in one line, and even that is shorter. */
+/** The maximum line length in characters. Even the line in which a restarted server logs its whole log is shorter. */
 const LONGEST_LINE = 2 ** 27;
 
 /** Reads a file that may be larger than memory. The lines are those of `split`: the last one is empty unless the file ends within a line. */
@@ -75,7 +75,7 @@ export function* readPieces(path: string): Generator<Uint8Array, void, void> {
 
 const STANDARD = /^\/dev\/(?:stdin|fd\/(\d+))$/;
 
-/** Can the file be read only once? Descriptors always count, because on some systems all who open one share its position. */
+/** Whether the file can be read only once. Paths of descriptors always count, because on some systems their readers share one position. */
 export function isPipe(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found !== undefined && !found.isDirectory() && (!found.isFile() || STANDARD.test(path));
@@ -84,7 +84,7 @@ export function isPipe(path: string): boolean {
 /** The content of a pipe: in memory, or the descriptor of a temporary file. */
 type Kept = readonly Uint8Array[] | number;
 
-/** Bytes of a pipe that stay in memory. A password must not reach the disk, and a large log must. */
+/** A pipe's content stays in memory up to this many bytes, so that a password never reaches the disk. Larger content goes to a temporary file. */
 const IN_MEMORY = 2 ** 20;
 
 /** Reads a pipe to its end, unless that was done. Call it before starting threads that read the file. @returns undefined for an ordinary file */
@@ -114,7 +114,7 @@ function drain(path: string): Kept {
   return copy ?? pieces;
 }
 
-/** The system frees a file without a name however the process ends. */
+/** Opens a temporary file and unlinks it, so that the system frees it however the process ends. */
 function openNamelessFile(): number {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   try {
@@ -135,7 +135,7 @@ function* piecesOfFile(path: string): Generator<Uint8Array, void, void> {
 
 const PIECE = 2 ** 18;
 
-/** @param from null: from the current position */
+/** @param from the offset, or `null` for the current position */
 function* piecesOf(file: number, from: number | null): Generator<Uint8Array, void, void> {
   for (let at = from; ; ) {
     const piece = Buffer.allocUnsafe(PIECE);
@@ -146,7 +146,7 @@ function* piecesOf(file: number, from: number | null): Generator<Uint8Array, voi
   }
 }
 
-/** An inherited descriptor may be non-blocking. */
+/** Retries on EAGAIN, because an inherited descriptor may be non-blocking. */
 function readWaiting(file: number, into: Uint8Array, at: number | null): number {
   for (;;) {
     try {

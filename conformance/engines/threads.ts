@@ -1,18 +1,16 @@
-/** Threads and processes of this program: how they are started, how they share out jobs, their limits, and how errors get from one to another. */
-
+/** Starts threads and processes, distributes jobs among them, and passes errors between them. */
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
 import { MessageChannel, type MessagePort, type ResourceLimits, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { TlaError } from '../checker/common/errors.ts';
 
-/** Megabytes: recursive operators of a specification become recursive JavaScript; the usual stack of one is soon used up. */
+/** The stack size of threads, in megabytes. It is large because a specification's recursive operators become recursive JavaScript. */
 export const STACK_MB = 64;
 
 /**
- * For V8: how much a function has to run before the processor's time goes into optimizing it, three times what V8 has by itself.
- * A specification becomes thousands of functions, and V8 optimizes each several times while it learns what they are given: for a small model that
- * took more time than the model. Node.js 20 counts bytes of bytecode, later versions count calls; neither knows the option of the other.
+ * A V8 option that triples the threshold for optimizing a function. A specification compiles to thousands of functions, and for a small model optimizing
+ * them took longer than checking it. Node.js 20 and later versions name the option differently.
  */
 export const OPTIMIZE_LATER: string =
   Number.parseInt(process.versions.v8, 10) < 12 ? '--interrupt-budget=200000' : '--invocation-count-for-turbofan=9000';
@@ -22,7 +20,6 @@ export type PackedError =
   | { readonly k: 'tla'; readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature'> }
   | { readonly k: 'other'; readonly name: string; readonly message: string; readonly stack: string | undefined };
 
-/** An error as plain data. */
 export function packError(error: unknown): PackedError {
   if (error instanceof TlaError) {
     const { errorClass, message, loc, feature } = error;
@@ -32,13 +29,12 @@ export function packError(error: unknown): PackedError {
   return { k: 'other', name: 'Error', message: String(error), stack: undefined };
 }
 
-/** The error that was packed. */
 export function unpackError(packed: PackedError): Error {
   if (packed.k === 'tla') {
     const { errorClass, message, loc, feature } = packed.error;
     return new TlaError(errorClass, message, loc, feature);
   }
-  // What limits of the machine are is told by the class.
+  // `outOfMemory` and `stackOverflow` recognize errors by their class.
   const error = packed.name === 'RangeError' ? new RangeError(packed.message) : new Error(packed.message);
   error.name = packed.name;
   if (packed.stack !== undefined) error.stack = packed.stack;
@@ -46,9 +42,9 @@ export function unpackError(packed: PackedError): Error {
 }
 
 /**
- * Gives a thread a job, and hears it until it has answered. The thread can have another job after that.
- * @param take is given what the thread says; all that is not yet the answer is `undefined`. What it throws is thrown
- * @returns `undefined` where the thread was ended before it answered
+ * Sends a job to a thread, and waits for its answer. The thread can then take another job.
+ * @param take handles each message, and returns the answer or `undefined` to keep waiting. If it throws, the promise is rejected.
+ * @returns `undefined` if the thread exits before it answers
  */
 function askThread<Message, Answer>(
   thread: Worker,
@@ -56,7 +52,7 @@ function askThread<Message, Answer>(
   take: (message: Message) => Answer | undefined,
 ): Promise<Answer | undefined> {
   return new Promise((resolve, reject) => {
-    // Only these: `removeAllListeners` takes away what the thread itself needs to be heard.
+    // `removeAllListeners` would also remove listeners that the worker needs internally.
     const done = (settle: () => void): void => {
       thread.off('message', onMessage).off('error', onError).off('exit', onExit);
       settle();
@@ -76,25 +72,22 @@ function askThread<Message, Answer>(
   });
 }
 
-/** Something that ended for want of memory; a limit like any other, not a defect. */
+/** Whether an error means that memory ran out, which is reported as a limit and not as a bug. */
 export function outOfMemory(error: unknown): boolean {
   return error instanceof RangeError && /array length|allocation|maximum size exceeded|invalid string length/i.test(error.message);
 }
 
-/** The evaluation recursed deeper than the stack is. */
 export function stackOverflow(error: unknown): boolean {
   return error instanceof RangeError && /call stack/i.test(error.message);
 }
 
-// How a module of this package is run in a thread or a process of its own: as it was compiled, or from the sources with the loader that they need.
-
 /**
- * Set where the sources were built just now: then what they start runs what was built, which loads in a third of the time. In .ci/run the tests
- * start hundreds of threads and processes.
+ * Set this variable when the build is up to date. Threads and processes then run the built code, which loads three times as fast. That matters in
+ * .ci/run, where the tests start hundreds of them.
  */
 const IS_BUILT = 'LOCKSTEP_BUILT';
 
-/** The compiled module of a source; undefined where there is none, or where nobody knows whether it is up to date. */
+/** Returns the built module for a source file, or `undefined` if the build may be missing or stale. */
 function compiled(source: URL): URL | undefined {
   const module = source.href.replace(/\.ts$/, '.js');
   if (!import.meta.url.endsWith('.ts')) return new URL(module);
@@ -102,21 +95,21 @@ function compiled(source: URL): URL | undefined {
   return process.env[IS_BUILT] === undefined ? undefined : new URL(module.replace(root, `${root}dist/`));
 }
 
-/** The address by which a module of this package is loaded in a thread. @param source as for `nodeArgs` */
+/** Returns the URL from which a thread loads a module of this package. @param source as for `nodeArgs` */
 export function moduleAddress(source: URL): string {
   return (compiled(source) ?? source).href;
 }
 
-/** The loader of sources, found from here: what it is to load may be elsewhere. */
+/** Resolves the TypeScript loader from this package, because the file to load may be elsewhere. */
 const tsx = (): string => createRequire(import.meta.url).resolve('tsx');
 
-/** The arguments with which Node runs a module. @param source where the source is, as seen from a module that is itself compiled or not */
+/** Returns Node's arguments for running a module. @param source the URL of its `.ts` file, relative to the caller's `import.meta.url` */
 export function nodeArgs(source: URL): readonly string[] {
   const module = compiled(source);
   return module === undefined ? ['--import', pathToFileURL(tsx()).href, fileURLToPath(source)] : [fileURLToPath(module)];
 }
 
-/** What a thread runs: it does not inherit the loader. @param source as for `nodeArgs` */
+/** Returns the URL for a thread to run. It registers the loader if needed, because threads do not inherit it. @param source as for `nodeArgs` */
 export function threadProgram(source: URL): URL {
   const module = compiled(source);
   if (module !== undefined) return module;
@@ -126,31 +119,31 @@ export function threadProgram(source: URL): URL {
   );
 }
 
-/** What each thread of a pool has as its `workerData`. */
+/** The `workerData` of a pool's threads. */
 export interface PoolStart {
-  /** Not 0: the user wants to stop. A thread answers with what it has. */
+  /** Nonzero once the user wants to stop. A thread then answers with its partial result. */
   readonly stop: Int32Array;
 }
 
 /** Threads that do jobs of one kind. */
 export interface Pool<Message, Answer> {
-  /** The source of what a thread runs. It is given one job after another, as messages. */
+  /** The threads' source file. Each thread receives one job at a time as a message. */
   readonly program: URL;
   readonly size: number;
-  /** Is given what a thread says of the job with this number; all that is not yet the answer is `undefined`. What it throws ends the run. */
+  /** Handles a message about the job with this number. Returns the answer, or `undefined` to keep waiting. If it throws, the run ends. */
   take(message: Message, job: number): Answer | undefined;
   /** Does the user want to stop? */
   interrupted(): boolean;
-  /** Threads that do not look at `stop` are ended when the user wants to stop, and nothing more is begun. */
+  /** Set it if the threads do not poll `stop`. They are then terminated on interruption, and no more jobs are started. */
   readonly endsAtOnce?: boolean;
 }
 
-/** Milliseconds between two looks at whether the user wants to stop. */
+/** Milliseconds between two polls of `interrupted`. */
 const LOOK = 50;
 
 /**
- * Does jobs in their order, as many at a time as the pool has threads. A thread goes from one job to the next, as its code is compiled by then.
- * @returns the answers in the order of the jobs; `undefined` where a thread ended before it answered
+ * Runs jobs in order on a pool of threads. Threads are reused, because their code is already compiled.
+ * @returns the answers in the order of the jobs, with `undefined` for a job whose thread exited early
  */
 export async function inThreads<Job, Message, Answer>(
   jobs: readonly Job[],
@@ -183,16 +176,16 @@ export async function inThreads<Job, Message, Answer>(
   return answers;
 }
 
-/** What the function `work` of a module has from the thread that calls it. */
+/** The API that a module's `work` function gets from its thread. */
 export interface Workplace<Word> {
   /** Does the user want to stop? */
   isStopped(): boolean;
   say(word: Word): void;
-  /** For what is soon out of date: says it unless something was said so a moment ago. */
+  /** Like `say`, but rate-limited, for progress reports. */
   mention(word: Word): void;
 }
 
-/** What is said of a job by the thread that does it. */
+/** A message from a thread about its job. */
 export type Said<Word, Answer> =
   | { readonly k: 'word'; readonly word: Word }
   | { readonly k: 'done'; readonly answer: Answer }
@@ -200,15 +193,15 @@ export type Said<Word, Answer> =
 
 /** Jobs that are done by the function `work` of a module. */
 export interface Duty<Word, Answer> extends Pick<Pool<never, never>, 'size' | 'interrupted' | 'endsAtOnce'> {
-  /** The source of the module: `work(job, workplace)` returns the answer, all of it plain data. */
+  /** The module's source file. Its `work(job, workplace)` returns the answer. Jobs and answers must be plain data. */
   readonly module: URL;
-  /** Is given what the function says of the job with this number. */
+  /** Receives the messages about the job with this number. */
   hear?(word: Word, job: number): void;
-  /** Is given each answer as soon as it is there. */
+  /** Receives each answer as soon as it arrives. */
   heed?(answer: Answer): void;
 }
 
-/** Does jobs as `inThreads` does. @throws what `work` throws */
+/** Like `inThreads`, for a module's `work` function. @throws the error that `work` throws */
 export function workInThreads<Job, Word, Answer>(jobs: readonly Job[], duty: Duty<Word, Answer>): Promise<readonly (Answer | undefined)[]> {
   const { size, endsAtOnce = false } = duty;
   const module = moduleAddress(duty.module);
@@ -238,9 +231,7 @@ export function startThread(program: URL, workerData: unknown, limits: ResourceL
   return new Worker(threadProgram(program), { workerData, resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb, ...limits } });
 }
 
-// Threads that help this one, which waits for them without going back to its event loop: what they say is taken from a port.
-
-/** Milliseconds before helpers are called: something short is over before another thread could begin. */
+/** Milliseconds until helper threads are started, because short jobs end before a thread is ready. */
 export const ALONE = 300;
 
 export interface Helper {
@@ -248,7 +239,10 @@ export interface Helper {
   readonly port: MessagePort;
 }
 
-/** Starts a thread. @param program its source, which reads `start` and a `port` from its `workerData` */
+/**
+ * Starts a helper thread. It reports through a port, so that this thread can poll it without returning to the event loop.
+ * @param program its source file, which reads `start` and `port` from its `workerData`
+ */
 export function startHelper(program: URL, start: unknown): Helper {
   const { port1, port2 } = new MessageChannel();
   const thread = new Worker(threadProgram(program), {
@@ -256,19 +250,19 @@ export function startHelper(program: URL, start: unknown): Helper {
     transferList: [port2],
     resourceLimits: { stackSizeMb: STACK_MB },
   });
-  // What it has to say comes through the port; it must not keep the process alive.
+  // The helper reports errors through the port, and must not keep the process alive.
   thread.on('error', () => {});
   thread.unref();
   port1.unref();
   return { thread, port: port1 };
 }
 
-/** Gives `take` what a helper has said so far. */
+/** Passes a helper's pending messages to `take`. */
 export function hearHelper<Message>({ port }: Helper, take: (message: Message) => void): void {
   for (let m = receiveMessageOnPort(port); m !== undefined; m = receiveMessageOnPort(port)) take(m.message);
 }
 
-/** Ends a helper, whatever it is at. */
+/** Terminates a helper at once. */
 export function dismissHelper({ thread, port }: Helper): void {
   port.close();
   void thread.terminate();

@@ -20,7 +20,7 @@ export function isEmptySet({ value, args, module }: Config['assignments'][number
   return value.k === 'set' && value.items.length === 0 && args === undefined && module === undefined;
 }
 
-/** The same model in a form that Apalache accepts. Call `remove` after the run. */
+/** Rewrites the model into a form that Apalache accepts. Call `remove` after the run. */
 export function withTypedEmptySets(input: Input, types: DeclaredTypes | undefined): Input & { remove(): void } {
   const { spec, libraries, config } = input;
   const empty = config.assignments.filter((assignment) => isEmptySet(assignment) && types?.constants.has(assignment.name));

@@ -1,4 +1,4 @@
-/** Apalache behind the interface of all engines: a model with its TLC configuration, checked up to a length. */
+/** Adapts Apalache to the `Engine` interface, which checks a model with a TLC configuration up to a given length. */
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -18,10 +18,10 @@ import { unsoundness } from './version.ts';
 interface ApalacheEngineOptions extends LaunchOptions, ByName {}
 
 /**
- * The engine. Invariants and deadlock are checked for all behaviours up to a length; temporal properties are not: Apalache has no fairness,
- * without which most of them are violated. What is passed over the answer's message says.
+ * Creates the engine. It checks invariants and deadlock for all behaviours up to a length. It skips temporal properties, because Apalache has no
+ * fairness, and the answer's message lists everything that was skipped.
  * @param path the folder of an unpacked release, or the launcher
- * @throws EngineFailure if it does not tell its version
+ * @throws EngineFailure if Apalache does not report its version
  */
 export async function apalacheEngine(path: string, options: ApalacheEngineOptions = {}): Promise<Engine> {
   const program = apalache(path, options);
@@ -54,7 +54,7 @@ async function ask(program: Apalache, version: string, options: ByName, question
   }
 }
 
-/** The text of the configuration, which need not be there if what is asked for is named. */
+/** Reads the configuration. The file is optional if the caller names the operators to check. */
 function configOf({ config: path }: Question, { cinit, init, next, inv, features }: ByName): string {
   const named = [cinit, init, next, inv, features].some((option) => option !== undefined);
   if (named && !existsSync(path)) return '';
@@ -73,7 +73,7 @@ async function run(
   seconds: () => number,
 ): Promise<{ readonly outcome: CheckOutcome; readonly renamed: Renamed }> {
   const { spec, libraries, timeLimit, interrupted, simulate } = question;
-  // Apalache before 0.57 passes over CHECK_DEADLOCK, and every one goes by the option.
+  // Apalache before 0.57 ignores CHECK_DEADLOCK, but all versions obey the command-line option.
   const checkDeadlock = question.checkDeadlock ?? config.checkDeadlock;
   const options = (): RunOptions => ({
     ...(timeLimit === undefined ? {} : { limits: { seconds: Math.max(0.001, timeLimit - seconds()) } }),
@@ -81,11 +81,11 @@ async function run(
   });
   const none: Renamed = new Map();
   const featured = features === undefined ? {} : { features };
-  // The types of the constants decide what model values are to Apalache.
+  // The constants' types determine how model values are written for Apalache.
   const needsTypes = hasModelValues(config) || config.assignments.some(isEmptySet);
   const typed = needsTypes ? await program.typecheck(spec, { libraries, ...featured, ...options() }) : undefined;
   if (typed !== undefined && typed.outcome.kind !== 'ok') return { outcome: typed.outcome, renamed: none };
-  // Named to it, an invariant may be one of steps; in a configuration it may not.
+  // Action invariants are allowed only on the command line, so named invariants are not written into the configuration.
   const file = inv === undefined ? config : { ...config, invariants: [] };
   const types = typed?.outcome.kind === 'ok' ? declaredTypes(typed.outcome.json) : undefined;
   const wrapped = withTypedEmptySets({ spec, libraries, config: file }, types);
@@ -120,7 +120,7 @@ interface Context {
 
 type Untimed = Omit<Answer, 'seconds'>;
 
-/** An answer that says nothing yet. */
+/** An empty answer, for the caller to fill in. */
 function nothing(version: string): Untimed {
   return {
     engine: 'apalache',
@@ -179,7 +179,7 @@ function counted(n: number, what: string): string {
   return `${n} ${what}${n === 1 ? '' : 's'}`;
 }
 
-/** A violation with its trace. Where the configuration excludes behaviours that Apalache looks at, it may be no violation of the model. */
+/** Builds the answer for a violation. It is inconclusive if Apalache ignored constraints, because the trace may then be outside the model. */
 function violated(answer: Untimed, trace: ApalacheTrace | undefined, context: Context): Untimed {
   const found = trace === undefined ? { trace: undefined, message: undefined } : readTrace(trace, context.renamed);
   const { widened } = passedOver(context.config);
@@ -192,23 +192,23 @@ function violated(answer: Untimed, trace: ApalacheTrace | undefined, context: Co
   return { ...answer, ...found, verdict: 'incomplete', message };
 }
 
-/** What Apalache refuses, as an error with its place in the user's own file. */
+/** The error class for each kind of refusal. */
 const CLASSES: Readonly<Record<Refusal, ErrorClass>> = {
   parse: 'parse',
   config: 'config',
-  // What is refused here may be all right for the other engines: they need no types, and evaluate what this one cannot encode.
+  // The other engines may accept these models, because they need no types and can evaluate more.
   type: 'unsupported',
   evaluation: 'unsupported',
   other: 'unsupported',
 };
 
-/** Where the modules are that were checked. */
+/** The locations of the checked modules. */
 interface Places {
   readonly spec: string;
   readonly libraries: readonly string[];
 }
 
-/** The error for the first of the complaints. */
+/** Converts Apalache's first complaint to an error located in the user's own file. */
 export function refusalError(refusal: Refusal, complaints: readonly Complaint[], { spec, libraries }: Places): TlaError {
   const [first] = complaints;
   const words = refusal === 'type' ? 'Apalache finds no types: ' : 'Apalache: ';
@@ -224,15 +224,13 @@ export function refusalError(refusal: Refusal, complaints: readonly Complaint[],
       const source = { path, text: readTextFile(path) };
       return new TlaError(CLASSES[refusal], message, { source, line, col, endLine, endCol: endCol + 1 }, feature);
     } catch {
-      // It is in another folder.
+      // The module may be in the next folder.
     }
   }
   return new TlaError(CLASSES[refusal], `${name}:${line}:${col}: ${message}`, undefined, feature);
 }
 
-// Behaviours that Apalache wrote, with the model values of the configuration under their own names.
-
-/** Reads a trace. Where it has values that our engine does not have, there is a message instead. */
+/** Parses a trace, and restores the names of model values. Returns a message instead if the trace contains values that our engine lacks. */
 function readTrace({ name, text }: ApalacheTrace, renamed: Renamed): Pick<Answer, 'trace' | 'message'> {
   const names = new Set(renamed.values());
   const own: Json = JSON.parse(text, (_, value: Json) => {
@@ -251,11 +249,7 @@ function readTrace({ name, text }: ApalacheTrace, renamed: Renamed): Pick<Answer
   }
 }
 
-/**
- * Writes the behaviours of random runs to a folder, each to a file of its own: an example of each run, and what violates something. One that
- * cannot be read is written as it is, for whoever can.
- * @returns how many there are
- */
+/** Writes each example and counterexample of a simulation to its own file, and returns their number. A trace that we cannot parse is written unchanged. */
 function keepBehaviours(folder: string, outcome: CheckOutcome, renamed: Renamed): number {
   const behaviours = behavioursOf(outcome);
   if (behaviours.length > 0) mkdirSync(folder, { recursive: true });
@@ -279,12 +273,9 @@ function behavioursOf(outcome: CheckOutcome): readonly ApalacheTrace[] {
   }
 }
 
-// TLC's configuration, as Apalache can be given it. Apalache takes model values for strings, whatever the type of the constant; and it silently
-// passes over what it does not do. So it is given a configuration of ours, with what it does do, and the rest is named.
-
 /**
- * The configuration with what is asked for by name in the place of what it says.
- * @throws TlaError `config` for one of `init` and `next` where the configuration has a SPECIFICATION, which is both
+ * Overrides the configuration with the operators that the caller names.
+ * @throws TlaError `config` if only one of `init` and `next` would replace a SPECIFICATION
  */
 export function amended(
   config: Config,
@@ -308,21 +299,22 @@ export function amended(
   };
 }
 
-/** A type of Apalache's whose values have names and nothing else. */
+/** Matches the name of an uninterpreted type, whose values are only names. */
 const UNINTERPRETED = /^[A-Z_][A-Z0-9_]*$/;
 
-/** Whether constants have model values: then their types have to be known. */
+/** Whether any constant contains a model value, in which case the constants' types are needed. */
 export function hasModelValues(config: Config): boolean {
   const isModel = (value: CfgValue): boolean => value.k === 'model' || (value.k === 'set' && value.items.some(isModel));
   return config.assignments.some(({ value }) => isModel(value));
 }
 
-/** The names that Apalache gives model values of this configuration, with ours. */
+/** Maps Apalache's names for model values to the names in the configuration. */
 export type Renamed = ReadonlyMap<string, string>;
 
 /**
- * The text of a configuration with what Apalache does of it: constants, the behaviours, invariants, and whether deadlock is an error.
- * @throws TlaError `unsupported` for constants that are given a value in one module only
+ * Writes a configuration with only the parts that Apalache supports, because it would silently ignore the rest. Model values get typed names, because
+ * Apalache would otherwise treat them as strings.
+ * @throws TlaError `unsupported` for module-scoped constants and for operators given as tables
  */
 export function configText(config: Config, types: DeclaredTypes | undefined): { readonly text: string; readonly renamed: Renamed } {
   const renamed = new Map<string, string>();
@@ -373,15 +365,15 @@ function valueText(value: CfgValue, type: string | undefined, renamed: Map<strin
   }
 }
 
-/** What of the configuration Apalache does not look at, and what that means for its answer. */
+/** The parts of a configuration that Apalache ignores. */
 export interface PassedOver {
-  /** Not checked: the answer does not cover them. */
+  /** Properties that the answer does not cover. */
   readonly unchecked: readonly string[];
-  /** Behaviours that the configuration excludes are looked at, too: a violation may be one of those. */
+  /** Constraints that are not applied, so a violation may be outside the model. */
   readonly widened: readonly string[];
 }
 
-/** What Apalache passes over. VIEW, SYMMETRY and ALIAS are not among it: the answer does not depend on them. */
+/** Lists the ignored parts. VIEW, SYMMETRY and ALIAS are not listed, because they do not affect the verdict. */
 export function passedOver(config: Config): PassedOver {
   const list = (keyword: string, names: readonly CfgName[]): readonly string[] => names.map(({ name }) => `${keyword} ${name}`);
   return {

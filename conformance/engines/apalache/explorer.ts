@@ -1,41 +1,41 @@
 /**
- * Apalache's explorer server: symbolic execution step by step, over JSON-RPC. The server is one of our own, for the time of the work alone.
- *
- * It has no option for the address: it listens on all addresses of the machine, not only on the local one.
+ * A client for Apalache's explorer server, which executes a specification symbolically, step by step, over JSON-RPC. Each use starts its own server.
+ * That server listens on all network interfaces, because it has no option for the address.
  */
+
 import { createServer } from 'node:net';
 import type { Json } from '../../itf/index.ts';
 import { EngineFailure } from '../engine.ts';
 import { type Ended, type Scratch, withScratch } from '../process/guarded.ts';
-import { type Call, isObject, type JsonObject, rpcClient } from './rpc.ts';
+import { type Call, isList, isObject, type JsonObject, rpcClient } from './rpc.ts';
 import { contained, environmentOf, type LaunchOptions, launcherOf, prepare, type RunOptions, start } from './run.ts';
 
 export { RpcError } from './rpc.ts';
 
 export interface Explorer {
   readonly port: number;
-  /** Whether it answers. @throws EngineFailure if not */
+  /** Checks that the server responds. @throws EngineFailure if it does not */
   health(): Promise<void>;
-  /** Loads a specification, into a session of its own. @throws RpcError if it is refused */
+  /** Loads a specification into a new session. @throws RpcError if the server refuses it */
   loadSpec(spec: ExplorerSpec): Promise<Session>;
 }
 
 export interface ExplorerOptions extends LaunchOptions, Omit<RunOptions, 'onLine'> {
-  /** The operator that gives the constants their values, in every specification that is loaded. */
+  /** The operator that initializes the constants of every loaded specification. */
   readonly cinit?: string;
-  /** Seconds until it must be there; default: 60. */
+  /** The time limit for the server to start, in seconds. Default: 60. */
   readonly startSeconds?: number;
 }
 
-/** Another program may take the port between the moment in which we see that it is free, and the server's start. */
+/** Starts are retried, because another program may take the free port before the server binds it. */
 const ATTEMPTS = 5;
 const TAIL = 40;
 const START_SECONDS = 60;
 
 /**
- * Starts an explorer server, does work with it, and ends it.
+ * Starts an explorer server, runs `work` with it, and stops it.
  * @param path the folder of an unpacked release, or the launcher `apalache-mc`
- * @throws EngineFailure if it does not start, or ends before the work
+ * @throws EngineFailure if the server does not start, or exits before `work` is done
  */
 export async function withExplorer<T>(path: string, options: ExplorerOptions, work: (explorer: Explorer) => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
@@ -45,12 +45,12 @@ export async function withExplorer<T>(path: string, options: ExplorerOptions, wo
   }
 }
 
-/** A port that nobody listens on at this moment. */
+/** Finds a port that is free at the moment. */
 async function freePort(): Promise<number> {
   return new Promise((done, fail) => {
     const probe = createServer();
     probe.once('error', fail);
-    // As the server will: on all addresses, so that a port in use on one of them is not taken for free.
+    // Probe on all interfaces, because the server will listen on all of them.
     probe.listen(0, () => {
       const address = probe.address();
       probe.close(() => done(typeof address === 'object' && address !== null ? address.port : 0));
@@ -80,10 +80,10 @@ function withServer<T>(
 }
 
 interface Server {
-  /** Our own child says that it listens; or that somebody else does. */
+  /** Resolves when our server is listening, or has found the port taken. */
   readonly ready: Promise<'ready' | 'taken'>;
   readonly ended: Promise<Ended>;
-  /** Undefined as long as it runs. */
+  /** Returns the reason why the server exited, or `undefined` while it runs. */
   end(): EngineFailure | undefined;
 }
 
@@ -107,7 +107,7 @@ function startServer(scratch: Scratch, launcher: string, port: number, options: 
     onLine: (line, stream) => {
       lines.push(line);
       if (lines.length > TAIL) lines.shift();
-      // Only who has the port says this, and only our child says it here: whatever else answers at the port is not listened to.
+      // This line proves that our own child has the port, which a reply on the port would not.
       if (stream === 'stdout' && line.startsWith(`JSON-RPC server running on http://localhost:${port}/rpc`)) onReady();
     },
   });
@@ -118,7 +118,7 @@ function startServer(scratch: Scratch, launcher: string, port: number, options: 
     if (lines.some((line) => /Failed to bind|Address already in use/.test(line))) return 'taken' as const;
     throw last;
   });
-  // Whoever waits for it hears of it; without anyone it is no error.
+  // Avoids an unhandled rejection if nobody is waiting.
   early.catch(() => {});
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, fail) => {
@@ -138,7 +138,7 @@ function explorerAt(port: number, server: Server): Explorer {
       return await client(method, params);
     } catch (error) {
       if (!(error instanceof EngineFailure)) throw error;
-      // The connection may break a moment before the end of the process is known.
+      // The connection may break just before the process's exit is reported.
       await new Promise((resolve) => setTimeout(resolve, 200));
       throw server.end() ?? error;
     }
@@ -153,9 +153,7 @@ function explorerAt(port: number, server: Server): Explorer {
   };
 }
 
-// A specification in the explorer server: each method of the server as a function, its answers checked.
-
-/** Loads a specification. @throws RpcError if it is refused */
+/** Loads a specification. @throws RpcError if the server refuses it */
 async function loadSpec(call: Call, spec: ExplorerSpec): Promise<Session> {
   const { sources, init, next, invariants, exports, format } = spec;
   const loaded = await call('loadSpec', {
@@ -197,13 +195,13 @@ function session(call: Call, id: string, snapshot: number, parameters: SpecParam
       return { oldValue: present(answer.oldValue), hasOld: status('hasOld'), hasNext: status('hasNext') };
     },
     async rollback(to) {
-      if (whole(await ask('rollback', { snapshotId: to }), 'snapshotId') !== to) throw strange('snapshotId');
+      if (whole(await ask('rollback', { snapshotId: to }), 'snapshotId') !== to) throw invalid('snapshotId');
     },
     compact: async (to, options = {}) => whole(await ask('compact', { snapshotId: to, ...solver(options) }), 'snapshotId'),
     applyInOrder: async (calls) =>
       orderedResults(await ask('applyInOrder', { calls: calls.map(({ method, params }) => ({ method, params })) })),
     async dispose() {
-      if (text(await ask('disposeSpec'), 'sessionId') !== id) throw strange('sessionId');
+      if (text(await ask('disposeSpec'), 'sessionId') !== id) throw invalid('sessionId');
     },
   };
 }
@@ -212,12 +210,12 @@ function solver({ timeoutSec }: SolverOptions): JsonObject {
   return given({ timeoutSec });
 }
 
-/** Without what is undefined. */
+/** Removes the properties that are `undefined`. */
 function given(params: { readonly [name: string]: Json | undefined }): JsonObject {
   return Object.fromEntries(Object.entries(params).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }
 
-function strange(name: string): EngineFailure {
+function invalid(name: string): EngineFailure {
   return new EngineFailure('apalache', `The explorer server's answer has no ${name} that can be understood`);
 }
 
@@ -227,33 +225,29 @@ function present(json: Json | undefined): Json | undefined {
 
 function text(answer: JsonObject, name: string): string {
   const value = answer[name];
-  if (typeof value !== 'string' || value === '') throw strange(name);
+  if (typeof value !== 'string' || value === '') throw invalid(name);
   return value;
 }
 
 function whole(answer: JsonObject, name: string): number {
   const value = answer[name];
-  if (typeof value !== 'number' || !Number.isSafeInteger(value)) throw strange(name);
+  if (typeof value !== 'number' || !Number.isSafeInteger(value)) throw invalid(name);
   return value;
 }
 
 function oneOf<const T extends string>(answer: JsonObject, name: string, known: readonly T[]): T {
   const found = known.find((word) => word === answer[name]);
-  if (found === undefined) throw strange(name);
+  if (found === undefined) throw invalid(name);
   return found;
 }
 
-function isList(json: Json | undefined): json is readonly Json[] {
-  return Array.isArray(json);
-}
-
 function parametersOf({ specParameters }: JsonObject): SpecParameters {
-  if (!isObject(specParameters)) throw strange('specParameters');
+  if (!isObject(specParameters)) throw invalid('specParameters');
   const entries = (name: string): readonly SpecEntry[] => {
     const list = specParameters[name];
-    if (!isList(list)) throw strange(name);
+    if (!isList(list)) throw invalid(name);
     return list.map((entry) => {
-      if (!isObject(entry) || !isList(entry.labels)) throw strange(name);
+      if (!isObject(entry) || !isList(entry.labels)) throw invalid(name);
       return { index: whole(entry, 'index'), labels: entry.labels.map(String) };
     });
   };
@@ -266,18 +260,16 @@ function parametersOf({ specParameters }: JsonObject): SpecParameters {
 }
 
 function orderedResults({ calls }: JsonObject): readonly OrderedResult[] {
-  if (!isList(calls)) throw strange('calls');
+  if (!isList(calls)) throw invalid('calls');
   return calls.map((one) => {
-    if (!isObject(one) || typeof one.ok !== 'boolean') throw strange('calls');
+    if (!isObject(one) || typeof one.ok !== 'boolean') throw invalid('calls');
     return { method: text(one, 'method'), ok: one.ok, answer: (one.ok ? one.result : one.error) ?? null };
   });
 }
 
-// What the explorer server is asked, and what it answers: the parts of its JSON-RPC methods, with its names.
-
-/** A specification, as texts: the server reads no files. */
+/** A specification as source text, because the server reads no files. */
 export interface ExplorerSpec {
-  /** The texts of the modules, the root module first; of the standard modules none. With `format` json or qnt: one compiled text. */
+  /** The modules' sources, with the root module first and without standard modules. If `format` is json or qnt, it is one compiled source. */
   readonly sources: readonly string[];
   readonly init?: string;
   readonly next?: string;
@@ -287,13 +279,13 @@ export interface ExplorerSpec {
   readonly format?: 'tla' | 'json' | 'qnt';
 }
 
-/** A symbolic transition, or a part of an invariant; its labels are those of the specification. */
+/** A symbolic transition or a part of an invariant, with its labels from the specification. */
 export interface SpecEntry {
   readonly index: number;
   readonly labels: readonly string[];
 }
 
-/** What Apalache made of the specification: it splits Init, Next and the invariants at their disjunctions and conjunctions. */
+/** The parts into which Apalache has split Init, Next and the invariants, at their disjunctions and conjunctions. */
 export interface SpecParameters {
   readonly initTransitions: readonly SpecEntry[];
   readonly nextTransitions: readonly SpecEntry[];
@@ -301,38 +293,38 @@ export interface SpecParameters {
   readonly actionInvariants: readonly SpecEntry[];
 }
 
-/** UNKNOWN: it was not checked, or not answered in time. The server goes back to where it was when it is DISABLED, and only then. */
+/** UNKNOWN means that the assumption was not checked, or that the solver timed out. The server undoes an assumption only if it is DISABLED. */
 export type AssumptionStatus = 'ENABLED' | 'DISABLED' | 'UNKNOWN';
 export type InvariantStatus = 'SATISFIED' | 'VIOLATED' | 'UNKNOWN';
 export type NextModelStatus = 'TRUE' | 'FALSE' | 'UNKNOWN';
 
 export interface SolverOptions {
-  /** Seconds for the solver; 0, the default: as long as it takes. */
+  /** The solver's time limit in seconds. Default: 0, which means no limit. */
   readonly timeoutSec?: number;
 }
 
 export interface AssumeOptions extends SolverOptions {
-  /** False: nothing is checked, the status is UNKNOWN. Default: true. */
+  /** If false, the assumption is not checked, and its status is UNKNOWN. Default: true. */
   readonly checkEnabled?: boolean;
 }
 
-/** Values of variables in the Informal Trace Format, as Apalache reads it: by the types of the variables. Those that are left out are not constrained. */
+/** Values of variables in the Informal Trace Format, encoded according to their types. Omitted variables are unconstrained. */
 export type ItfValues = { readonly [variable: string]: Json };
 
 export interface Query extends SolverOptions {
   readonly kinds: readonly ('OPERATOR' | 'TRACE' | 'STATE')[];
-  /** For OPERATOR: one of the exports. */
+  /** For OPERATOR: the name of an exported operator. */
   readonly operator?: string;
 }
 
-/** Undefined where it was not asked for, or where there is no model. */
+/** A field is `undefined` if it was not requested, or if the solver has no model. */
 export interface QueryResult {
   readonly trace: Json | undefined;
   readonly state: Json | undefined;
   readonly operatorValue: Json | undefined;
 }
 
-/** One call of `applyInOrder`, with the parameters of the method but the session. */
+/** One call for `applyInOrder`. `params` omits the session id. */
 export interface OrderedCall {
   readonly method: 'assumeTransition' | 'assumeState' | 'nextStep' | 'query' | 'checkInvariant' | 'nextModel' | 'rollback' | 'compact';
   readonly params: { readonly [name: string]: Json };
@@ -341,39 +333,42 @@ export interface OrderedCall {
 export interface OrderedResult {
   readonly method: string;
   readonly ok: boolean;
-  /** The answer of the method, or its error. */
+  /** The method's result, or its error. */
   readonly answer: Json;
 }
 
-/** A specification in the server. Its solver is in one place of one symbolic behaviour; snapshots are the places that it can go back to. */
+/** A specification loaded in the server. The session builds one symbolic behaviour, and can roll back to earlier snapshots of it. */
 export interface Session {
   readonly id: string;
-  /** Before the initial state. */
+  /** The snapshot before the initial state. */
   readonly snapshot: number;
   readonly parameters: SpecParameters;
-  /** Assumes a transition: of Init before the first step, of Next afterwards. */
+  /** Assumes a transition, which belongs to Init before the first step and to Next afterwards. */
   assumeTransition(transition: number, options?: AssumeOptions): Promise<{ readonly snapshot: number; readonly status: AssumptionStatus }>;
-  /** Goes to the state after the transitions that were assumed. */
+  /** Advances to the state after the assumed transitions. */
   nextStep(): Promise<{ readonly snapshot: number; readonly step: number }>;
-  /** Assumes that variables have these values in the state. */
+  /** Assumes that the variables have these values in the current state. */
   assumeState(values: ItfValues, options?: AssumeOptions): Promise<{ readonly snapshot: number; readonly status: AssumptionStatus }>;
-  /** @param kind STATE is the default */
+  /** Checks an invariant. The default `kind` is STATE. */
   checkInvariant(
     invariant: number,
     options?: SolverOptions & { readonly kind?: 'STATE' | 'ACTION' },
   ): Promise<{ readonly status: InvariantStatus; readonly trace: Json | undefined }>;
   query(query: Query): Promise<QueryResult>;
-  /** The value of an operator in the model that the solver has now; then excludes it. */
+  /** Returns an operator's value in the solver's current model, and then excludes that value. */
   nextModel(
     operator: string,
     options?: SolverOptions,
   ): Promise<{ readonly oldValue: Json | undefined; readonly hasOld: NextModelStatus; readonly hasNext: NextModelStatus }>;
-  /** Goes back; later snapshots are gone. */
+  /** Rolls back to a snapshot, and discards later snapshots. */
   rollback(snapshot: number): Promise<void>;
-  /** Goes back, and from there in one step to the state that it is in now, with the values of one model. Version 0.62.1 refuses it for specifications with constants. @returns the new snapshot */
+  /**
+   * Rolls back to a snapshot, and jumps from there to a concrete model of the current state. Returns the new snapshot. Apalache 0.62.1 refuses this for
+   * specifications with constants.
+   */
   compact(snapshot: number, options?: SolverOptions): Promise<number>;
-  /** Several calls in one; ends with the first that fails. */
+  /** Makes several calls in one request, and stops at the first failure. */
   applyInOrder(calls: readonly OrderedCall[]): Promise<readonly OrderedResult[]>;
-  /** Frees what the server holds of it. */
+  /** Frees the session in the server. */
   dispose(): Promise<void>;
 }

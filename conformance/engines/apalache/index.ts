@@ -1,7 +1,6 @@
 /**
- * Apalache, the symbolic model checker for TLA+, as a library: its commands with typed options and results, and its explorer server. Nothing of
- * it is left when a call has ended, or when the process that called is killed: neither a process nor a file. It must be installed: version 0.62
- * was tried, which needs Java 17 or later.
+ * A typed API for Apalache, the symbolic model checker for TLA+: its commands and its explorer server. A call leaves no process or file behind, even if
+ * the calling process is killed. Apalache must be installed. Version 0.62 is tested, and needs Java 17 or later.
  *
  * ```ts
  * const checker = apalache('/opt/apalache');
@@ -38,27 +37,26 @@ export { type TraceVerdict, type ValidateOptions, validateTrace } from './valida
 /** The result of a command. */
 export interface Result<T> {
   readonly outcome: T;
-  /** As Apalache says it; undefined if the run was cut before it said so. */
+  /** The version that Apalache printed. It is `undefined` if the run was killed before that. */
   readonly version: string | undefined;
-  /** What it warns of. */
   readonly warnings: readonly string[];
   readonly seconds: number;
 }
 
-/** The specification in Apalache's intermediate form (its ADR-005): JSON, with the type of each expression after `typecheck`. */
+/** The specification in Apalache's intermediate representation (its ADR-005), as JSON. After `typecheck` it includes each expression's type. */
 export interface Intermediate {
   readonly json: string;
 }
 
-/** An Apalache. Every method starts a process of its own. @throws EngineFailure when it does not do its work: never is that taken for a result */
+/** An installed Apalache. Every method starts its own process, and throws `EngineFailure` if that process crashes or its output makes no sense. */
 export interface Apalache {
   /** The path of the program. */
   readonly launcher: string;
   /** The version, such as 0.62.1. */
   version(options?: RunOptions): Promise<string>;
-  /** Checks all behaviours up to a length. @param spec the path of the module @throws RangeError for options that cannot be passed on */
+  /** Checks all behaviours up to a length. @param spec the path of the module @throws RangeError if an option is invalid */
   check(spec: string, options?: CheckOptions & RunOptions): Promise<Result<CheckOutcome>>;
-  /** Checks random symbolic behaviours. Apalache takes no seed: the next run takes other ones. @throws RangeError */
+  /** Checks random symbolic behaviours. Runs are not repeatable, because Apalache takes no seed. @throws RangeError */
   simulate(spec: string, options?: SimulateOptions & RunOptions): Promise<Result<CheckOutcome>>;
   /** Checks the types. @throws RangeError */
   typecheck(spec: string, options?: TypecheckOptions & RunOptions): Promise<Result<({ readonly kind: 'ok' } & Intermediate) | Unchecked>>;
@@ -66,16 +64,19 @@ export interface Apalache {
   parse(spec: string, options?: CommonOptions & RunOptions): Promise<Result<({ readonly kind: 'ok' } & Intermediate) | Unchecked>>;
 }
 
-/** What a command works on. */
+/** The inputs of a command. */
 interface Task {
   readonly spec: string;
   readonly args: readonly string[];
   readonly options: CheckOptions & RunOptions;
-  /** The intermediate form is to be written. */
+  /** Whether to write the intermediate representation. */
   readonly output?: boolean;
 }
 
-/** An Apalache that is installed. @param path the folder of an unpacked release, or the launcher `apalache-mc` */
+/**
+ * Returns the API of an installed Apalache.
+ * @param path the folder of an unpacked release, or the launcher `apalache-mc`
+ */
 export function apalache(path: string, launch: LaunchOptions = {}): Apalache {
   const launcher = launcherOf(path);
   const command = (name: string, { spec, args, options, output = false }: Task): Promise<Run> => {

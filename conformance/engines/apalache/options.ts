@@ -1,11 +1,11 @@
-/** The options of Apalache's commands, and the arguments that they become. */
+/** The options of Apalache's commands, and their conversion to arguments. */
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-/** What can stand in a list that Apalache splits at commas: names of operators, also of instances. */
+/** Matches an operator's name, possibly of an instance. Such names are safe in comma-separated lists. */
 const NAME = /^\w+(!\w+)*$/;
 const TUNING_KEY = /^[\w.-]+$/;
-/** Apalache splits tuning options at colons and equality signs, and knows no escape. */
+/** Apalache splits tuning options at colons and equals signs, and supports no escaping. */
 const TUNING_VALUE = /^[^:=]+$/;
 
 export interface CommonOptions {
@@ -15,34 +15,34 @@ export interface CommonOptions {
   readonly libraries?: readonly string[];
 }
 
-/** Options of `check` and `simulate`. What is not given is Apalache's default. */
+/** The options of `check` and `simulate`. Omitted options have Apalache's defaults. */
 export interface CheckOptions extends CommonOptions {
-  /** A configuration of TLC's. Apalache reads constants, INIT and NEXT or SPECIFICATION, INVARIANT, PROPERTY and CHECK_DEADLOCK of it. A path, or its text. */
+  /** A TLC configuration, as a path or as text. Apalache reads its constants, INIT and NEXT or SPECIFICATION, INVARIANT, PROPERTY and CHECK_DEADLOCK. */
   readonly config?: string | { readonly text: string };
   /** The operator that initializes the variables; default: Init. */
   readonly init?: string;
-  /** The operator of the steps; default: Next. */
+  /** The next-state relation. Default: Next. */
   readonly next?: string;
   /** The operator that gives the constants their values. */
   readonly cinit?: string;
-  /** Invariants of states, of steps, and of traces. */
+  /** State, action and trace invariants. */
   readonly inv?: readonly string[];
-  /** Temporal properties; fairness is not looked at. */
+  /** Temporal properties. Apalache ignores fairness. */
   readonly temporal?: readonly string[];
-  /** The longest behaviour, in steps after the initial state; default: 10. */
+  /** The maximum length of a behaviour, in steps after the initial state. Default: 10. */
   readonly length?: number;
-  /** Go on after a violation until there are so many; more than one needs `view`. */
+  /** Continues until this many violations are found. A value above 1 requires `view`. */
   readonly maxError?: number;
-  /** The operator by which violations are told apart. */
+  /** The operator whose value distinguishes violations. */
   readonly view?: string;
-  /** False: do not report a state without a successor. */
+  /** If false, a state without a successor is not reported. */
   readonly deadlock?: boolean;
-  /** False: transitions that are disabled are not sorted out first. */
+  /** If false, disabled transitions are not filtered out first. */
   readonly discardDisabled?: boolean;
-  /** Keep an example of each symbolic run, in the traces of the result. */
+  /** Includes an example trace of each symbolic run in the result. */
   readonly outputTraces?: boolean;
   readonly tuning?: Readonly<Record<string, string | number | boolean>>;
-  /** Seconds for one question to the solver; beyond them the outcome is `unknown`. */
+  /** The time limit of one solver query, in seconds. If it is exceeded, the outcome is `unknown`. */
   readonly timeoutSmt?: number;
   readonly smtSolver?: 'z3' | 'cvc5';
   readonly smtEncoding?: 'oopsla19' | 'arrays' | 'funArrays';
@@ -50,12 +50,12 @@ export interface CheckOptions extends CommonOptions {
 }
 
 export interface SimulateOptions extends CheckOptions {
-  /** Symbolic runs, each of them one sequence of transitions with all values of its choices; default: 100. */
+  /** The number of symbolic runs. Each covers one sequence of transitions with all its data values. Default: 100. */
   readonly maxRun?: number;
 }
 
 export interface TypecheckOptions extends CommonOptions {
-  /** False: polymorphic types are not inferred. */
+  /** If false, polymorphic types are not inferred. */
   readonly inferPoly?: boolean;
 }
 
@@ -95,7 +95,7 @@ function common(options: CommonOptions): readonly string[] {
   return features === undefined || features.length === 0 ? [] : [`--features=${features.join(',')}`];
 }
 
-/** The file of a configuration. @param folder where one that is a text is written */
+/** Returns the configuration's path. A configuration given as text is written to `folder`. */
 function configFile(config: Exclude<CheckOptions['config'], undefined>, folder: string): string {
   if (typeof config === 'string') return resolve(config);
   const path = join(folder, 'model.cfg');
@@ -103,12 +103,12 @@ function configFile(config: Exclude<CheckOptions['config'], undefined>, folder: 
   return path;
 }
 
-/** The argument for a configuration. @param folder where one that is a text is written */
+/** Returns the `--config` argument. A configuration given as text is written to `folder`. */
 export function configArgument({ config }: CheckOptions, folder: string): readonly string[] {
   return config === undefined ? [] : [`--config=${configFile(config, folder)}`];
 }
 
-/** The arguments of `check`, without the command, files and folders. @throws RangeError for what Apalache would read as something else */
+/** The arguments of `check`, without the command, files and folders. @throws RangeError if Apalache would misread a value */
 export function checkArguments(options: CheckOptions): readonly string[] {
   return [
     ...common(options),

@@ -1,12 +1,11 @@
-/**
- * What a run of Apalache says. Its exit code, the last lines of its output and the files that it wrote must tell the same story, or there is
- * no outcome: a program that crashed, was killed, or is of another kind than we think knows nothing of the model.
- */
+/** Interprets a run of Apalache. There is an outcome only if the exit code, the output and the written files agree, so a crash is never mistaken for a verdict. */
+
 import { parseJson } from '../../itf/index.ts';
+import { messageOf } from '../../text/message.ts';
 import { EngineFailure } from '../engine.ts';
 import type { Cut } from '../process/guarded.ts';
 
-/** A run as it was seen from outside. */
+/** The exit status, output and files of a run. */
 export interface Evidence {
   /** Undefined if a signal ended it. */
   readonly exit: number | undefined;
@@ -18,27 +17,27 @@ export interface Evidence {
   readonly files: readonly { readonly name: string; readonly text: string }[];
 }
 
-/** A behaviour, as Apalache wrote it: in the Informal Trace Format, without names of actions. */
+/** A behaviour in the Informal Trace Format, as Apalache wrote it. It has no action names. */
 export interface ApalacheTrace {
   /** The name of the file, such as `violation1.itf.json`. */
   readonly name: string;
   readonly text: string;
   readonly vars: readonly string[];
-  /** How many states it has. */
+  /** The number of states. */
   readonly states: number;
 }
 
 export interface Violation {
-  /** What is violated: an invariant of states (temporal properties become such), of steps, or of traces. */
+  /** The kind of the violated invariant. Apalache turns temporal properties into state invariants. */
   readonly kind: 'state' | 'action' | 'trace';
   /** The number of the state, from 0. */
   readonly state: number;
-  /** The invariant; undefined where the output does not tell which of several it is. */
+  /** The invariant's name. It is `undefined` if the output does not show which of several was violated. */
   readonly property: string | undefined;
   readonly trace: ApalacheTrace;
 }
 
-/** Something that Apalache complains of, with its place where it tells. Lines and columns count from 1, the end is part of it. */
+/** An error that Apalache reports, with its location if known. Lines and columns count from 1, and the end is inclusive. */
 export interface Complaint {
   readonly message: string;
   readonly file?: string;
@@ -48,33 +47,37 @@ export interface Complaint {
   readonly endCol?: number;
 }
 
-/** `evaluation`: what it cannot evaluate (75); `other`: whatever else it names as the user's to mend (255). */
+/** Why Apalache refused a model. `evaluation` is exit code 75, and `other` covers the remaining user errors with exit code 255. */
 export type Refusal = 'parse' | 'type' | 'config' | 'evaluation' | 'other';
 
-/** The model is not checked at all: it is refused, or the run was cut short. */
+/** The model was not checked, because Apalache refused it or the run was killed. */
 export type Unchecked =
   | { readonly kind: 'refused'; readonly refusal: Refusal; readonly complaints: readonly Complaint[] }
   | { readonly kind: 'cut'; readonly cut: Cut };
 
 export type CheckOutcome =
-  /** No violation in any behaviour of at most `length` steps; the longest has `reached` steps, fewer where all behaviours end before. */
+  /** No behaviour of at most `length` steps has a violation. `reached` is the length of the longest behaviour, which is smaller if all end early. */
   | { readonly kind: 'ok'; readonly length: number; readonly reached: number; readonly examples: readonly ApalacheTrace[] }
   | { readonly kind: 'violation'; readonly violations: readonly Violation[]; readonly examples: readonly ApalacheTrace[] }
   | { readonly kind: 'deadlock'; readonly trace: ApalacheTrace | undefined; readonly examples: readonly ApalacheTrace[] }
-  /** There is no initial state: nothing was checked. */
+  /** Nothing was checked, because there is no initial state. */
   | { readonly kind: 'empty' }
-  /** The solver did not answer some question in time: nothing is known. */
+  /** The result is unknown, because a solver query timed out. */
   | { readonly kind: 'unknown' }
   | Unchecked;
 
 const TAIL = 20;
 
-/** The failure of a run, with the last lines of its output. */
+/** Creates the error for a failed run, with the last lines of its output. */
 export function failure(run: Evidence, message: string): EngineFailure {
   return new EngineFailure('apalache', message, [...run.stdout.slice(-TAIL), ...run.stderr.slice(-TAIL)].join('\n'));
 }
 
-/** What `check` and `simulate` found. @param length the bound that was asked for @throws EngineFailure where the evidence contradicts itself */
+/**
+ * Interprets a run of `check` or `simulate`.
+ * @param length the requested bound
+ * @throws EngineFailure if the evidence is contradictory
+ */
 export function checkOutcome(run: Evidence, length: number, mode: 'check' | 'simulate'): CheckOutcome {
   const log = readLog(run.stdout);
   const early = unchecked(run, log);
@@ -119,7 +122,7 @@ interface Bounds {
 }
 
 function withoutError(run: Evidence, { messages }: Log, { outcome, steps, length, mode }: Bounds): CheckOutcome {
-  // With a time limit for the solver Apalache takes what it does not know for true, and ends with the exit code 0.
+  // After a solver timeout, Apalache assumes that the invariant holds, and exits with code 0.
   const timeouts = messages.some(({ line }) => /=> TIMEOUT/.test(line));
   if (timeouts || outcome === 'SmtTimeout') return { kind: 'unknown' };
   if (outcome !== 'NoError' && outcome !== 'ExecutionsTooShort')
@@ -138,12 +141,12 @@ function examplesOf(run: Evidence): readonly ApalacheTrace[] {
   return run.files.filter(({ name }) => name.startsWith('example')).map((file) => traceOf(run, file));
 }
 
-/** Whether type checking came to its end without complaint. @throws EngineFailure */
+/** Interprets a run of `typecheck`. @throws EngineFailure */
 export function typecheckOutcome(run: Evidence): { readonly kind: 'ok' } | Unchecked {
   return passed(run, /^Type checker \[OK\]$/);
 }
 
-/** Whether parsing came to its end without complaint. @throws EngineFailure */
+/** Interprets a run of `parse`. @throws EngineFailure */
 export function parseOutcome(run: Evidence): { readonly kind: 'ok' } | Unchecked {
   return passed(run, /^Parsed successfully$/);
 }
@@ -157,7 +160,7 @@ function passed(run: Evidence, said: RegExp): { readonly kind: 'ok' } | Unchecke
   return { kind: 'ok' };
 }
 
-/** What keeps a model from being checked; undefined: it was checked. @throws EngineFailure where exit code and last line disagree */
+/** Returns why the model was not checked, or `undefined` if it was. @throws EngineFailure if the exit code and the last line disagree */
 function unchecked(run: Evidence, log: Log): Unchecked | undefined {
   if (run.cut === 'output limit') throw failure(run, 'Apalache writes without end');
   if (run.cut !== undefined) return { kind: 'cut', cut: run.cut };
@@ -179,7 +182,7 @@ function refusalOf({ exit, stderr }: Evidence, messages: readonly Message[]): Re
     case 150:
       return 'parse';
     case 255: {
-      // An error of its own: it then asks for a report.
+      // After an internal error, Apalache asks for a bug report.
       if (stderr.some((line) => /^Please report an issue|^Error: Ran out of heap memory/.test(line))) return undefined;
       const errors = messages.filter(({ level }) => level === 'E');
       if (errors.some(({ text }) => /^Parsing error/m.test(text))) return 'parse';
@@ -194,7 +197,7 @@ function refusalOf({ exit, stderr }: Evidence, messages: readonly Message[]): Re
 const PLACED = /^\[([^\]]*?):(\d+):(\d+)-(\d+):(\d+)\]: (.*)$/s;
 const WITHIN = /line (\d+), col(?:umn)? (\d+)(?: to line (\d+), col(?:umn)? (\d+))?(?: of module (\w+))?/;
 
-/** Type errors begin with their place; errors of the parser have it somewhere in the text, or not at all. */
+/** Extracts the location. Type errors start with it, while parse errors may mention it anywhere. */
 function complaintOf({ text }: Message): Complaint {
   const [, file, line, col, endLine, endCol, message] = PLACED.exec(text) ?? [];
   if (file !== undefined && message !== undefined)
@@ -212,7 +215,7 @@ function complaintOf({ text }: Message): Complaint {
 
 type File = Evidence['files'][number];
 
-/** Reads as much of a trace as tells that it is one. @throws EngineFailure */
+/** Checks that a file has the outline of a trace. @throws EngineFailure */
 function traceOf(run: Evidence, { name, text }: File): ApalacheTrace {
   try {
     const root = parseJson(text, name);
@@ -223,7 +226,7 @@ function traceOf(run: Evidence, { name, text }: File): ApalacheTrace {
     const names = vars.items.flatMap((item) => (item.kind === 'string' ? [item.value] : []));
     return { name, text, vars: names, states: states.items.length };
   } catch (error) {
-    throw failure(run, `Apalache wrote a trace that cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw failure(run, `Apalache wrote a trace that cannot be read: ${messageOf(error)}`);
   }
 }
 
@@ -250,9 +253,8 @@ function violationsOf(run: Evidence, log: Log, files: readonly File[]): readonly
 }
 
 /**
- * The invariant that each condition stands for, by its number. Apalache splits each invariant into conditions 0, 1, ..., and then numbers all of
- * them anew: in the order of their old numbers as text, and for the same number in the order of the invariants. Empty where that cannot be
- * followed: when not all of them are invariants of states.
+ * Maps each verification condition's number to its invariant's name. Apalache numbers the conditions of each invariant from 0, and then renumbers all of
+ * them, sorted by the old number as a string and then by invariant. The result is empty unless all are state invariants.
  */
 function conditionNames({ messages }: Log): readonly (string | undefined)[] {
   const invariants = matches(messages, / > Producing verification conditions from the invariant (\S+)$/).map((match) => match[1]);
@@ -275,35 +277,32 @@ function deadlockTrace(run: Evidence, log: Log, files: readonly File[]): Apalach
   return traceOf(run, file);
 }
 
-// What Apalache writes to stdout, read line by line.
-
-/** A message of its log. */
+/** A message in Apalache's log. */
 interface Message {
   /** `E` error, `W` warning, `I` information, `D` debugging. */
   readonly level: string;
-  /** Its last line; longer messages have the time and the level there. */
+  /** The message's last line, which carries the time and the level. */
   readonly line: string;
-  /** With the lines before it that have no time: of longer messages all lines, after a message of the system more than that. */
+  /** The last line together with the preceding lines that have no timestamp. These may include unrelated output. */
   readonly text: string;
 }
 
-/** The output as a whole. */
+/** The parsed output of a run. */
 interface Log {
   readonly messages: readonly Message[];
   /** The lines without time and level. */
   readonly bare: readonly string[];
-  /** What the last line says: 0 for OK. Undefined if there is no such line, if it is not the last one, or if there are two. */
+  /** The exit code on the last line, 0 for OK. It is `undefined` unless there is exactly one such line, at the end. */
   readonly exitCode: number | undefined;
-  /** As Apalache says it, with the commit that it was built from. */
+  /** The version that Apalache printed, including its commit. */
   readonly version: string | undefined;
 }
 
 const STAMPED = /^(.*?)\s*([EWID])@\d\d:\d\d:\d\d\.\d{3}$/;
 const EXIT = /^EXITCODE: (?:OK|ERROR \((\d+)\))$/;
-/** The last line of what it writes before its log. */
+/** Matches the last line before the log starts. */
 const HEADER = /^Output directory: /;
 
-/** Reads the lines of stdout. */
 export function readLog(lines: readonly string[]): Log {
   const messages: Message[] = [];
   const bare: string[] = [];
@@ -327,7 +326,7 @@ export function readLog(lines: readonly string[]): Log {
   return { messages, bare, exitCode: exits.length === 1 && last !== undefined && EXIT.test(last) ? exits[0] : undefined, version };
 }
 
-/** The messages whose last line is of a form. */
+/** Matches the last line of each message against a pattern, and returns the matches. */
 function matches(messages: readonly Message[], form: RegExp): readonly RegExpExecArray[] {
   return messages.flatMap(({ line }) => {
     const match = form.exec(line);

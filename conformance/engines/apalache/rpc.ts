@@ -1,11 +1,11 @@
-/** JSON-RPC 2.0 over HTTP to a server on this machine, as Apalache's explorer speaks it. */
+/** A client for JSON-RPC 2.0 over HTTP, for Apalache's explorer server on this machine. */
 import { request } from 'node:http';
 import type { Json } from '../../itf/index.ts';
 import { EngineFailure } from '../engine.ts';
 
-/** The server understood the call, and refuses it. */
+/** The server understood a call, but refused it. */
 export class RpcError extends Error {
-  /** JSON-RPC's, or the exit code that the command line would have had. */
+  /** A JSON-RPC error code, or the exit code that the command line would have returned. */
   readonly code: number;
 
   constructor(method: string, code: number, message: string) {
@@ -17,13 +17,13 @@ export class RpcError extends Error {
 
 export type JsonObject = { readonly [key: string]: Json };
 
-/** Calls a method. @returns its result @throws RpcError @throws EngineFailure if the answer is none */
+/** Calls a method, and returns its result. @throws RpcError if it is refused @throws EngineFailure if the response is invalid */
 export type Call = (method: string, params: JsonObject) => Promise<JsonObject>;
 
-/** An answer longer than this is refused. */
+/** The maximum size of a response. */
 const MOST_BYTES = 256 * 2 ** 20;
 
-/** A client of the server at a port of this machine. */
+/** Creates a client for the server on a local port. */
 export function rpcClient(port: number): Call {
   let last = 0;
   return async (method, params) => {
@@ -35,29 +35,32 @@ export function rpcClient(port: number): Call {
   };
 }
 
-/** Whether this is a JSON object. */
 export function isObject(json: Json | undefined): json is JsonObject {
   return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
+export function isList(json: Json | undefined): json is readonly Json[] {
+  return Array.isArray(json);
+}
+
 function resultOf(method: string, id: number, text: string): JsonObject {
-  const strange = (): EngineFailure =>
+  const invalid = (): EngineFailure =>
     new EngineFailure('apalache', `${method}: what answers is not Apalache's explorer server`, text.slice(0, 1000));
   let root: Json;
   try {
     root = JSON.parse(text);
   } catch {
-    throw strange();
+    throw invalid();
   }
-  if (!isObject(root) || root.jsonrpc !== '2.0' || root.id !== id) throw strange();
+  if (!isObject(root) || root.jsonrpc !== '2.0' || root.id !== id) throw invalid();
   const { result, error } = root;
   if (isObject(error) && typeof error.code === 'number' && typeof error.message === 'string')
     throw new RpcError(method, error.code, error.message);
-  if (!isObject(result)) throw strange();
+  if (!isObject(result)) throw invalid();
   return result;
 }
 
-/** No time limit: the solver may take hours. Who waits has one for the whole server. */
+/** Sends a request without a time limit, because the solver may take hours. The caller limits the server's total time instead. */
 function post(port: number, body: string): Promise<{ readonly status: number; readonly text: string }> {
   return new Promise((done, fail) => {
     const lost = (error: Error): void => fail(new EngineFailure('apalache', `The explorer server does not answer: ${error.message}`));

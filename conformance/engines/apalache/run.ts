@@ -1,51 +1,53 @@
-/** Starting Apalache: one process, in a scratch folder of its own, with nothing of the user's settings but what is named. */
+/** Starts Apalache in its own scratch folder, isolated from the user's Apalache settings. */
+
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../../checker/common/errors.ts';
 import { EngineFailure } from '../engine.ts';
+import { isRegularFile } from '../files.ts';
 import { CannotStart, type Ended, type Limits, type Scratch, withScratch } from '../process/guarded.ts';
 import type { Evidence } from './outcome.ts';
 
-/** How the program is started. */
+/** Options for starting Apalache. */
 export interface LaunchOptions {
-  /** The path of a Java, which comes before those in PATH. */
+  /** The path of a Java executable to use instead of the one in PATH. */
   readonly java?: string;
-  /** Megabytes for the heap of its Java; the solver's memory is not in it. Default: the launcher's, 4096. */
+  /** The size of the Java heap in megabytes, which excludes the solver's memory. Default: 4096, set by the launcher. */
   readonly heap?: number;
 }
 
 export interface RunOptions {
   readonly limits?: Limits;
-  /** Told of each line that Apalache writes to stdout. */
+  /** Called with each line that Apalache writes to stdout. */
   readonly onLine?: (line: string) => void;
-  /** Asked ten times a second whether the user wants to stop. */
+  /** Polled ten times a second. If it returns true, Apalache is killed. */
   readonly interrupted?: () => boolean;
 }
 
-/** What a run left, before its folder was removed. */
+/** The results of a run, collected before its folder was removed. */
 export interface Run extends Evidence {
   readonly seconds: number;
-  /** The file that `--output` named, if there is one. */
+  /** The contents of the `--output` file, if there is one. */
   readonly output: string | undefined;
 }
 
 const TRACE = /^(violation|example)(\d+)\.itf\.json$/;
-/** Where in the scratch folder the run's files are. */
+/** The subfolder of the scratch folder for the run's files. */
 const RUN = 'run';
 const OUTPUT = 'output.json';
 
-/** The launcher of a path: that itself, or bin/apalache-mc in the folder of an unpacked release. */
+/** Returns the launcher in the folder of an unpacked release, or `path` itself if it is not a folder. */
 export function launcherOf(path: string): string {
   const folder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   return folder ? join(path, 'bin', process.platform === 'win32' ? 'apalache-mc.bat' : 'apalache-mc') : path;
 }
 
-/** The folders that a run writes to. */
+/** Creates the folders that a run writes to. */
 export function prepare(folder: string): void {
   for (const name of ['tmp', 'out', RUN]) mkdirSync(join(folder, name));
 }
 
-/** The options that come with every command: all that it writes goes to the scratch folder, and no file of settings is read but this one. */
+/** Returns the options that confine Apalache's output and settings to the scratch folder. */
 export function contained(folder: string, settings: object = {}): readonly string[] {
   const config = join(folder, 'settings.json');
   writeFileSync(config, JSON.stringify(settings));
@@ -53,12 +55,12 @@ export function contained(folder: string, settings: object = {}): readonly strin
 }
 
 /**
- * The specification's file. Apalache looks modules up beside it and nowhere else: where they are in other folders, too, all of them are copied
- * to one, the first of those with the same name.
- * @throws TlaError `usage` if the file or a folder is not there
+ * Returns the path to pass to Apalache. It looks for modules only beside the specification, so with library folders all modules are copied into one
+ * folder. The first module of each name wins.
+ * @throws TlaError `usage` if the file or a folder is missing
  */
 export function specFile(folder: string, spec: string, libraries: readonly string[]): string {
-  if (!isFile(spec)) throw new TlaError('usage', `The specification ${spec} cannot be read: there is no such file`);
+  if (!isRegularFile(spec)) throw new TlaError('usage', `The specification ${spec} cannot be read: there is no such file`);
   if (libraries.length === 0) return resolve(spec);
   const together = join(folder, 'spec');
   mkdirSync(together);
@@ -67,33 +69,29 @@ export function specFile(folder: string, spec: string, libraries: readonly strin
     if (!existsSync(library)) throw new TlaError('usage', `The library folder ${library} cannot be read: there is no such folder`);
     for (const name of readdirSync(library)) {
       const copy = join(together, name);
-      if (name.endsWith('.tla') && !existsSync(copy) && isFile(join(library, name))) copyFileSync(join(library, name), copy);
+      if (name.endsWith('.tla') && !existsSync(copy) && isRegularFile(join(library, name))) copyFileSync(join(library, name), copy);
     }
   }
   return join(together, basename(spec));
 }
 
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-}
-
-/** Variables that Apalache reads as options. Its other ones are overridden by the options of `contained`. */
+/** Environment variables that Apalache reads as options. The options from `contained` override its other variables. */
 const SETTINGS: readonly string[] = ['SMT_ENCODING', 'SMT_SOLVER', 'PROFILING', 'WRITE_INTERMEDIATE'];
 
-/** The variables for the launcher; those that are undefined are removed. */
+/** Returns the launcher's environment variables. A value of `undefined` removes the variable. */
 export function environmentOf(launcher: string, folder: string, { java, heap }: LaunchOptions): NodeJS.ProcessEnv {
   const { JVM_ARGS = '', PATH = '' } = process.env;
   if (heap !== undefined && !(Number.isSafeInteger(heap) && heap > 0)) throw new RangeError(`heap must be megabytes, not ${heap}`);
   const args = [
     JVM_ARGS,
-    // Without the option Java leaves a file of its own in the system's folder when it is killed.
+    // Without this option, a killed Java leaves a file in the system's temporary folder.
     '-XX:-UsePerfData',
     // Before 0.59, ~/.tlaplus/apalache.cfg is read even with --config-file. "." is the scratch folder; the launcher would split a path with spaces.
     '-Duser.home=.',
     ...(heap === undefined ? [] : [`-Xmx${heap}m`]),
   ];
   // APALACHE_JAR would replace the jar of the release that was chosen.
-  const hidden = isFile(join(dirname(launcher), '..', 'lib', 'apalache.jar')) ? [...SETTINGS, 'APALACHE_JAR'] : SETTINGS;
+  const hidden = isRegularFile(join(dirname(launcher), '..', 'lib', 'apalache.jar')) ? [...SETTINGS, 'APALACHE_JAR'] : SETTINGS;
   return {
     ...Object.fromEntries(hidden.map((name) => [name, undefined])),
     TMPDIR: join(folder, 'tmp'),
@@ -102,7 +100,11 @@ export function environmentOf(launcher: string, folder: string, { java, heap }: 
   };
 }
 
-/** Runs a command of Apalache's. @param args the arguments, given the scratch folder @throws EngineFailure if it cannot be started */
+/**
+ * Runs an Apalache command.
+ * @param args builds the arguments from the scratch folder's path
+ * @throws EngineFailure if Apalache cannot be started
+ */
 export async function runApalache(
   launcher: string,
   args: (folder: string) => readonly string[],
@@ -127,7 +129,7 @@ export async function runApalache(
   });
 }
 
-/** The argument that has the intermediate form written, for `typecheck` and `parse`. */
+/** Returns the argument that makes `typecheck` and `parse` write the intermediate representation. */
 export function outputTo(folder: string): string {
   return `--output=${join(folder, OUTPUT)}`;
 }
@@ -151,5 +153,5 @@ function tracesIn(folder: string): Evidence['files'] {
 }
 
 function textOf(path: string): string | undefined {
-  return isFile(path) ? readFileSync(path, 'utf8') : undefined;
+  return isRegularFile(path) ? readFileSync(path, 'utf8') : undefined;
 }

@@ -1,22 +1,22 @@
-/** Is a trace a behaviour of a specification? Asked symbolically, step by step: what the trace leaves open the solver fills in. */
+/** Checks symbolically, step by step, whether a trace is a behaviour of a specification. The solver fills in any values that the trace omits. */
 
 import { type ApalacheType, type Json, readType } from '../../itf/index.ts';
 import type { Explorer, ExplorerSpec, ItfValues, Session } from './explorer.ts';
 import { isObject } from './rpc.ts';
 
 export interface ValidateOptions {
-  /** Seconds for each question to the solver; 0, the default: as long as it takes. */
+  /** The time limit of one solver query, in seconds. Default: 0, which means no limit. */
   readonly timeoutSec?: number;
-  /** So many transitions are tried, at most; default: 10,000. Where a trace leaves variables open, several ways through it may have to be tried. */
+  /** The maximum number of transitions to try. A trace that omits variables may need backtracking. Default: 10,000. */
   readonly attempts?: number;
 }
 
 export type TraceVerdict =
-  /** The transitions, of Init first, that lead along the trace. */
+  /** These transitions produce the trace. The first one belongs to Init. */
   | { readonly kind: 'explained'; readonly transitions: readonly number[] }
-  /** No behaviour of the specification has the states before `step`, and then this one. */
+  /** No behaviour of the specification matches the trace up to and including the state `step`. */
   | { readonly kind: 'unexplained'; readonly step: number }
-  /** The solver did not answer in time, or too many ways were tried: nothing is known of the state `step` and what follows. */
+  /** The solver timed out, or `attempts` was exhausted, so nothing is known from the state `step` on. */
   | { readonly kind: 'unknown'; readonly step: number };
 
 const ATTEMPTS = 10_000;
@@ -26,16 +26,16 @@ interface Search {
   readonly states: readonly ItfValues[];
   readonly timeoutSec: number;
   attempts: number;
-  /** The first state that no way has reached yet. */
+  /** The first state that the search has not reached yet. */
   furthest: number;
-  /** Something was not answered. */
+  /** Whether any query was inconclusive. */
   unknown: boolean;
 }
 
 /**
- * Whether a behaviour of the specification has these states: for each of them some transition, and the values that it names.
- * @param states in the Informal Trace Format, as any tool writes it; a variable that a state leaves out may have any value
- * @throws RpcError if the specification is refused, or a value does not have the type of its variable
+ * Checks whether some behaviour of the specification matches these states.
+ * @param states the states in the Informal Trace Format, from any tool. An omitted variable may have any value.
+ * @throws RpcError if the specification is refused, or a value does not have its variable's type
  */
 export async function validateTrace(
   explorer: Explorer,
@@ -58,7 +58,10 @@ export async function validateTrace(
   }
 }
 
-/** The types of the variables. The server tells them with a trace only, so it is asked for one of some initial state; without one there are none. */
+/**
+ * Gets the variables' types from the trace of some initial state, because the server reports types only with a trace. Without an initial state, the
+ * result is empty.
+ */
 async function typesOf(session: Session, timeoutSec: number): Promise<ReadonlyMap<string, ApalacheType>> {
   for (const { index } of session.parameters.initTransitions) {
     await session.rollback(session.snapshot);
@@ -69,7 +72,7 @@ async function typesOf(session: Session, timeoutSec: number): Promise<ReadonlyMa
   return new Map();
 }
 
-/** Goes on from a snapshot; `taken`: the transitions so far. @returns all transitions, or undefined if no way leads to the end */
+/** Searches depth-first from a snapshot. Returns all transitions, starting with `taken`, or `undefined` if no path reaches the end. */
 async function follow(search: Search, from: number, taken: readonly number[]): Promise<readonly number[] | undefined> {
   const { session, states } = search;
   const state = states[taken.length];
@@ -90,7 +93,7 @@ async function follow(search: Search, from: number, taken: readonly number[]): P
   return undefined;
 }
 
-/** One transition into one state. @returns the snapshot there; undefined if that is not possible, or not known to be */
+/** Takes a transition into the given state, and returns the new snapshot. Returns `undefined` if that is impossible or unknown. */
 async function step(search: Search, transition: number, state: ItfValues): Promise<number | undefined> {
   const { session, timeoutSec } = search;
   const assumed = await session.assumeTransition(transition, { timeoutSec });
@@ -102,10 +105,10 @@ async function step(search: Search, transition: number, state: ItfValues): Promi
   return there.status === 'ENABLED' ? there.snapshot : undefined;
 }
 
-// Values in the one dialect of the Informal Trace Format that Apalache reads. Other engines write a sequence, a tuple and a function over 1 .. n
-// alike, a function over strings as a record, and model values by their names alone; Apalache goes by the types, and refuses such a value.
-
-/** A state, or a record, in Apalache's dialect. A variable whose type is not known stays as it is, and so does a value that is not of its type. */
+/**
+ * Converts a state or a record to Apalache's dialect of the Informal Trace Format. Apalache decodes by type, while other engines do not distinguish
+ * sequences, tuples, records and functions. A value whose type is unknown or does not match is left unchanged.
+ */
 export function inDialect(state: ItfValues, types: ReadonlyMap<string, ApalacheType>): ItfValues {
   const entries = Object.entries(state).map(([name, value]) => {
     const type = types.get(name);
@@ -114,7 +117,7 @@ export function inDialect(state: ItfValues, types: ReadonlyMap<string, ApalacheT
   return Object.fromEntries(entries);
 }
 
-/** The types of the variables, which Apalache writes in the head of each trace. */
+/** Reads the variables' types from the metadata of an Apalache trace. */
 export function typesIn(trace: Json | undefined): ReadonlyMap<string, ApalacheType> {
   const meta = isObject(trace) ? trace['#meta'] : undefined;
   const types = isObject(meta) && isObject(meta.varTypes) ? meta.varTypes : {};
@@ -153,7 +156,7 @@ function ofType(value: Json, type: ApalacheType): Json {
   }
 }
 
-/** A variant as our engine has it: a record of one field, whose name is the tag. */
+/** Converts a variant from our engine's form, a record whose only field is named after the tag. */
 function tagged(value: ItfValues, options: ReadonlyMap<string, ApalacheType>): Json {
   const [[tag, content] = [], ...others] = Object.entries(value);
   const option = tag === undefined || others.length > 0 ? undefined : options.get(tag);
@@ -169,7 +172,7 @@ function itemsOf(value: Json): readonly Json[] | undefined {
   return isObject(value) ? listOf(value['#tup']) : listOf(value);
 }
 
-/** What a function maps to what: one over 1 .. n may be written as a sequence, one over strings as a record. */
+/** Returns a function's pairs. A function over 1..n may be written as a sequence, and one over strings as a record. */
 function pairsOf(value: Json): readonly (readonly [key: Json, value: Json])[] | undefined {
   const items = itemsOf(value);
   if (items !== undefined) return items.map((item, i) => [i + 1, item]);

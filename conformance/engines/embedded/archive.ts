@@ -1,20 +1,20 @@
 /**
- * Fingerprints on disk: sorted files, each with a filter and an index in shared memory. A fingerprint that is in none of them is nearly always recognised by the
- * filters; one that is costs one read of a page. When there are many files they are merged into one.
+ * Stores fingerprints on disk, in sorted files. Each file has a Bloom filter and a page index in shared memory. The filters reject almost every unknown
+ * fingerprint, and a known one costs one page read. When there are many files, they are merged into one.
  *
- * On disk a fingerprint is eight bytes, its second half first: on a little-endian machine an integer of 64 bits whose upper half is the first.
+ * A fingerprint is stored as eight bytes, second half first. On a little-endian machine that is a 64-bit integer with the first half on top.
  */
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { reserve } from '../../checker/internal.ts';
 import { readAll, writeAll } from './bytes.ts';
 
-/** The buffers. They can be sent to other threads. */
+/** The shared buffers, which can be sent to other threads. */
 export interface SharedArchive {
   readonly folder: string;
   /** Filters and indexes. */
   readonly memory: SharedArrayBuffer;
-  /** The number of files, the next file's name, the end of what is used of the memory; then a record for each file. */
+  /** The number of files, the next file's name and the used part of `memory`, followed by one record per file. */
   readonly control: SharedArrayBuffer;
 }
 
@@ -24,14 +24,14 @@ const FILES = 0;
 const NEXT_NAME = 1;
 const USED = 2;
 const FIRST_RECORD = 3;
-/** A record: the file's name, its fingerprints, where its filter begins, the filter's blocks, where its index begins. */
+/** The words in a record: the file's name, its number of fingerprints, the filter's offset and block count, and the index's offset. */
 const RECORD = 5;
-/** So many files are merged when one more is to come. */
+/** When there are this many files, the next `add` merges them. */
 const MOST_FILES = 8;
 
-/** Fingerprints of a page: the index has the upper half of each page's first one. */
+/** Fingerprints per page. The index stores the upper half of each page's first fingerprint. */
 const PAGE = 512;
-/** Words of a block of the filter; a fingerprint has all its bits in one block. */
+/** Words per filter block. All bits of a fingerprint are in one block. */
 const BLOCK = 16;
 const BITS_A_KEY = 12;
 const PROBES = 5;
@@ -64,7 +64,7 @@ export class Archive {
     this.memory = new Int32Array(shared.memory);
   }
 
-  /** Uses the files that are there now. */
+  /** Reloads the list of files from shared memory. */
   look(): void {
     const { control } = this;
     const before = new Map(this.files.map((f) => [f.name, f]));
@@ -110,19 +110,19 @@ export class Archive {
     }
   }
 
-  /** `hi`, `lo`: the halves as numbers that are not negative. */
+  /** `hi` and `lo` are the unsigned halves of the fingerprint. */
   private isIn(file: File, hi: number, lo: number): boolean {
     const { memory } = this;
     const pages = Math.ceil(file.keys / PAGE);
     let from = 0;
     let to = pages;
-    // The first page that begins with a greater upper half.
+    // Find the first page that starts with a greater upper half.
     while (from < to) {
       const middle = (from + to) >> 1;
       if ((memory[file.index + middle] as number) >>> 0 > hi) to = middle;
       else from = middle + 1;
     }
-    // Fingerprints with one upper half may stand on several pages.
+    // Fingerprints with the same upper half may span several pages.
     for (let page = from - 1; page >= 0; page--) {
       if (this.isOnPage(file, page, hi, lo)) return true;
       if ((memory[file.index + page] as number) >>> 0 !== hi) return false;
@@ -146,7 +146,7 @@ export class Archive {
     return false;
   }
 
-  /** Writes these fingerprints to a file. To be called by a thread that works alone. */
+  /** Writes these fingerprints to a file. No other thread may be working. */
   add(keys: BigUint64Array): void {
     const { control } = this;
     this.look();
@@ -170,7 +170,7 @@ export class Archive {
     this.look();
   }
 
-  /** The keys of all files and these, in order: range by range, as the keys are spread evenly. */
+  /** Merges the files and `keys` in sorted order. It works on one range of values at a time, which is possible because keys are evenly distributed. */
   private *mergedWith(files: readonly File[], keys: BigUint64Array): Generator<BigUint64Array> {
     const total = files.reduce((n, f) => n + f.keys, keys.length);
     const ranges = Math.max(1, Math.ceil(total / 2 ** 20));
@@ -185,7 +185,7 @@ export class Archive {
     }
   }
 
-  /** The keys of a file from where the last range ended up to `end`. */
+  /** Reads a file's keys from the end of the previous range up to `end`. */
   private range(file: File, starts: number[], i: number, end: bigint | undefined): BigUint64Array {
     const from = starts[i] ?? 0;
     const found: BigUint64Array[] = [];
@@ -201,7 +201,7 @@ export class Archive {
     return joined(found);
   }
 
-  /** Makes the filter and the index of a file, and puts it on the list. */
+  /** Builds a file's filter and index, and adds the file to the list. */
   private register(name: number, keys: number): void {
     const { control, memory } = this;
     const filter = Atomics.load(control, USED);
@@ -232,12 +232,11 @@ export class Archive {
     Atomics.store(control, FILES, files + 1);
   }
 
-  /** The files that are there now. */
   list(): readonly { readonly name: string; readonly path: string }[] {
     return this.files.map((f) => ({ name: `${PREFIX}${f.name}`, path: this.path(f.name) }));
   }
 
-  /** Is it the name of such a file? */
+  /** Whether a file name belongs to an archive. */
   static isFile(name: string): boolean {
     return name.startsWith(PREFIX);
   }
@@ -247,7 +246,7 @@ export class Archive {
     return this.files.flatMap((f) => [f.name, f.keys]);
   }
 
-  /** Uses the files of an image; they must be there, and no others. */
+  /** Restores the archive from an image. Exactly the image's files must exist. */
   restore(image: readonly number[]): void {
     for (let i = 0; i < image.length; i += 2) {
       this.register(image[i] ?? 0, image[i + 1] ?? 0);
@@ -287,7 +286,6 @@ function lowerBound(keys: BigUint64Array, end: bigint): number {
   return from;
 }
 
-/** These keys, in one array. */
 function joined(parts: readonly BigUint64Array[]): BigUint64Array {
   const all = new BigUint64Array(parts.reduce((n, p) => n + p.length, 0));
   let at = 0;

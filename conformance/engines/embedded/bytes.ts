@@ -1,17 +1,17 @@
-/** Whole arrays in and out of files; the system may take or give less at a time than it is asked for. */
+/** Reads and writes whole arrays, because one system call may transfer only a part. */
 import { readSync, writeSync } from 'node:fs';
 
-/** The most bytes of one call. */
+/** The maximum number of bytes per system call. */
 const PIECE = 2 ** 26;
 
-/** Writes all of an array. @param at the place in the file; default: where the file stands */
+/** Writes a whole array. @param at the offset in the file. Default: the current position. */
 export function writeAll(handle: number, array: ArrayBufferView, at?: number): void {
   for (let done = 0; done < array.byteLength; ) {
     done += writeSync(handle, piece(array, done), 0, undefined, at === undefined ? null : at + done);
   }
 }
 
-/** Fills an array. @param at the place in the file; default: where the file stands @throws Error where the file ends before */
+/** Fills an array. @param at the offset in the file. Default: the current position. @throws Error if the file ends early */
 export function readAll(handle: number, array: ArrayBufferView, at?: number): void {
   for (let done = 0; done < array.byteLength; ) {
     const n = readSync(handle, piece(array, done), 0, Math.min(array.byteLength - done, PIECE), at === undefined ? null : at + done);

@@ -11,32 +11,32 @@ import { type CheckpointHead, digestOf, hasCheckpoint, openCheckpoint, removeChe
 import { type Budget, ParallelSearch } from './search.ts';
 
 export interface ParallelOptions extends CheckOptions {
-  /** Threads; default: as many as the machine has processors. */
+  /** The number of threads. Default: the number of processors. */
   readonly workers?: number;
-  /** Bytes that the process is to take, about; what does not fit goes to disk. Default: as much as there is. */
+  /** The approximate memory budget of the process, in bytes. States beyond it go to disk. Default: the machine's memory. */
   readonly memory?: number;
-  /** A folder in which the search is saved from time to time, and when it is interrupted. What is saved is removed when the search is over. */
+  /** A folder in which the search is saved periodically and on interruption. The checkpoint is removed when the search ends. */
   readonly checkpoint?: string;
-  /** Go on with what is saved there. */
+  /** Resumes from the checkpoint in that folder. */
   readonly resume?: boolean;
   /** Milliseconds between two checkpoints. Default: a minute. */
   readonly checkpointEvery?: number;
-  /** Milliseconds before other threads are started; 0: they are waited for. Default: 300. */
+  /** Milliseconds until helper threads are started. With 0, the search waits for them. Default: 300. */
   readonly alone?: number;
 }
 
 const MINUTE = 60_000;
-/** Bytes that a process takes without any state, and each thread besides. */
+/** The estimated memory overhead of the process and of each thread, in bytes. */
 const PROCESS = 120 * 2 ** 20;
 const THREAD = 60 * 2 ** 20;
 
-/** Why one thread has to check the model, with all states in memory; undefined: several may. */
+/** Returns why the model needs a single thread with all states in memory, or `undefined` if it does not. */
 export function whyAlone(model: Model): string | undefined {
   if (model.liveness.length > 0) return 'temporal properties are checked on the graph of all steps';
   return whyInOrder(model);
 }
 
-/** Why states have to be generated one after the other, in one order; undefined: it does not matter. */
+/** Returns why states must be generated in a fixed order, or `undefined` if the order does not matter. */
 export function whyInOrder(model: Model): string | undefined {
   if (usesRegisters(model)) return 'the specification uses registers, or counts of the search (TLCGet, TLCSet)';
   if (usesChance(model)) return 'the specification makes random choices';
@@ -45,8 +45,8 @@ export function whyInOrder(model: Model): string | undefined {
 }
 
 /**
- * As `checkModel`, by several threads; by that itself where there is a reason (`whyAlone`).
- * @throws TlaError, `usage` for a checkpoint that is not this model's
+ * Like `checkModel`, with several threads. It falls back to `checkModel` if `whyAlone` gives a reason.
+ * @throws TlaError, of class `usage` if the checkpoint belongs to another model
  */
 export function checkInParallel(model: Model, sources: ModelSources, options: ParallelOptions = {}): CheckResult {
   if (whyAlone(model) !== undefined) return checkModel(model, options);
@@ -94,7 +94,7 @@ interface Saved {
   readonly resume: CheckpointHead | undefined;
 }
 
-/** Where to save, and what was saved there. */
+/** Resolves the checkpoint options, and opens the checkpoint to resume from. */
 function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | undefined {
   const { checkpoint: folder, resume = false, checkDeadlock, checkpointEvery: every = MINUTE } = options;
   if (folder === undefined) return undefined;
@@ -105,7 +105,7 @@ function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | 
   return { folder, digest, every, resume: undefined };
 }
 
-/** Divides memory. Values cannot go to disk: what they take is nobody else's. */
+/** Divides the memory budget. States and the queue get only 70 percent, because values need the rest and cannot go to disk. */
 function budgetOf(memory: number | undefined, workers: number): Budget {
   const values = 2 ** 32;
   if (memory === undefined) return { values, states: totalmem() * 0.5, queue: totalmem() * 0.2 };

@@ -1,6 +1,6 @@
 /**
- * A search on disk, to go on with later: values, states, what waits, and the counts. A checkpoint appears whole or not at all: its files are written to a
- * folder of their own and flushed, and then the one file that names this folder is replaced.
+ * Saves a search to disk so that it can be resumed, with its values, states, queue and counts. Saving is atomic. The files are written to a new
+ * subfolder and synced, and then the one file that names the current subfolder is replaced.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -34,14 +34,14 @@ import { readAll, writeAll } from './bytes.ts';
 import type { WorkQueue } from './queue.ts';
 import type { KnownStates } from './states.ts';
 
-/** Changes whenever the files' meaning does. */
+/** Increase this whenever the meaning of the files changes. */
 const FORMAT = 1;
 const ENTRY = 'checkpoint.json';
 
-/** What is saved beside the large arrays. */
+/** The metadata of a checkpoint. */
 export interface CheckpointHead {
   readonly format: number;
-  /** Of the texts that the model is made from, and of the options that decide what is counted. */
+  /** See `digestOf`. */
   readonly digest: string;
   readonly layout: Layout;
   readonly tally: Tally;
@@ -53,14 +53,14 @@ export interface CheckpointHead {
   readonly folder: string;
 }
 
-/** The parts of a search that are saved, and into which a checkpoint is put back. */
+/** The parts of a search that a checkpoint saves and restores. */
 export interface SearchParts {
   readonly values: SharedValues;
   readonly states: KnownStates;
   readonly queue: WorkQueue;
 }
 
-/** One number for a model and the options that decide what is counted. */
+/** Hashes a model's sources and the options that affect the counts. */
 export function digestOf(sources: ModelSources, options: Readonly<Record<string, unknown>>): string {
   const hash = createHash('sha256');
   const add = (text: string): void => void hash.update(`${text.length}\n${text}`);
@@ -77,7 +77,10 @@ export function hasCheckpoint(folder: string): boolean {
   return existsSync(join(folder, ENTRY));
 }
 
-/** Writes a checkpoint, and removes the one before it. No other thread may be working. @throws where the system refuses */
+/**
+ * Writes a checkpoint, and removes the previous one. No other thread may be working.
+ * @throws Error if a write fails
+ */
 export function saveCheckpoint(
   folder: string,
   head: Omit<CheckpointHead, 'format' | 'states' | 'archive' | 'folder'>,
@@ -110,7 +113,7 @@ export function removeCheckpoint(folder: string): void {
   if (existsSync(folder) && readdirSync(folder).length === 0) rmSync(folder, { recursive: true });
 }
 
-/** Reads what a checkpoint is of. @throws TlaError `usage` where there is none, or it is another model's */
+/** Reads a checkpoint's metadata. @throws TlaError `usage` if there is no checkpoint, or it belongs to another model */
 export function openCheckpoint(folder: string, digest: string): CheckpointHead {
   if (!hasCheckpoint(folder)) throw new TlaError('usage', `There is no checkpoint in ${folder}`);
   const head = readHead(folder);
@@ -136,7 +139,7 @@ function isComplete(head: Partial<CheckpointHead>): head is CheckpointHead {
   return head.digest !== undefined && head.layout !== undefined && head.tally !== undefined && head.folder !== undefined;
 }
 
-/** Puts the values back; the model must have been loaded, and nothing else done. @throws TlaError where they are not this model's */
+/** Restores the values. Call it right after loading the model. @throws TlaError if they do not fit the model */
 export function restoreCheckpointValues(folder: string, head: CheckpointHead, heap: Heap, values: SharedValues): void {
   const at = (file: keyof ValuesImage): Int32Array => read(join(folder, head.folder, file));
   const image = { control: at('control'), arena: at('arena'), table: at('table'), names: at('names') };
@@ -159,7 +162,7 @@ export function restoreCheckpointValues(folder: string, head: CheckpointHead, he
     );
 }
 
-/** Puts states and what waits back into an empty search. @param scratch the folder of its files */
+/** Restores the states and the queue into an empty search. @param scratch the folder for the search's files */
 export function restoreCheckpointStates(folder: string, head: CheckpointHead, scratch: string, { states, queue }: SearchParts): void {
   const from = join(folder, head.folder);
   mkdirSync(scratch, { recursive: true });
@@ -168,7 +171,7 @@ export function restoreCheckpointStates(folder: string, head: CheckpointHead, sc
   queue.restore(blocksIn(join(from, 'waiting')), head.depth);
 }
 
-/** Each block after its level and its length. */
+/** Serializes the queue as blocks, each preceded by its level and its length. */
 function* waitingWords(queue: WorkQueue): Generator<Int32Array> {
   for (const { level, words } of queue.image()) {
     yield Int32Array.of(level, words.length);
@@ -211,7 +214,7 @@ function write(path: string, parts: Iterable<ArrayBufferView>): void {
   }
 }
 
-/** A file that never changes, or only grows: in both cases its beginning is what the checkpoint needs. */
+/** A hard link is enough, because the files are immutable or append-only. */
 function linkOrCopy(from: string, to: string): void {
   try {
     linkSync(from, to);
@@ -230,6 +233,6 @@ function flush(folder: string): void {
       closeSync(handle);
     }
   } catch {
-    // Windows does not open folders.
+    // Windows cannot open a folder.
   }
 }

@@ -1,4 +1,4 @@
-/** What a specification does to the machine, where whoever runs it allows that: it writes files and starts programs, as with TLC. */
+/** Lets a specification write files and start programs, as it can with TLC, if the user allows it. */
 import { spawnSync } from 'node:child_process';
 import { closeSync, constants, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { constants as system } from 'node:os';
@@ -10,7 +10,7 @@ import { reason } from '../files.ts';
 type Effects = NonNullable<NonNullable<Model['run']['outside']>['effects']>;
 type OpenOption = Parameters<Effects['write']>[2]['open'][number];
 
-/** What Java's options are for the system. */
+/** Maps Java's open options to the system's flags. */
 const FLAGS: Readonly<Record<OpenOption, number>> = {
   WRITE: constants.O_WRONLY,
   APPEND: constants.O_APPEND,
@@ -31,7 +31,7 @@ function effectsIn(cwd: string): Effects {
   return {
     write(path, content, { open, folders = false, compressed = false }) {
       const target = resolve(cwd, path);
-      // Java takes no options for these two.
+      // These two are Java's defaults if no option is given.
       const flags = (open.length === 0 ? (['CREATE', 'TRUNCATE_EXISTING'] as const) : open).map((option) => FLAGS[option]);
       try {
         if (folders) mkdirSync(dirname(target), { recursive: true });
@@ -57,7 +57,7 @@ function effectsIn(cwd: string): Effects {
         windowsHide: true,
       });
       if (done.error !== undefined) throw new TlaError('evaluation', `The program ${program} cannot be started: ${reason(done.error)}`);
-      // As a shell says it, and Java.
+      // Shells and Java report a signal as 128 plus its number.
       const exitValue = done.status ?? 128 + (done.signal === null ? 0 : system.signals[done.signal]);
       return { exitValue, stdout: done.stdout, stderr: done.stderr };
     },

@@ -1,4 +1,4 @@
-/** The embedded engine, asked like the others. A search holds its thread until it ends. */
+/** Adapts the embedded model checker to the `Engine` interface. A search blocks its thread until it ends. */
 
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -33,7 +33,7 @@ export function embeddedEngine(): Engine {
   };
 }
 
-/** Thrown out of a search that has to end. */
+/** Thrown to abort a search. */
 class Stopped extends Error {}
 
 async function check(question: Question, version: string): Promise<Answer> {
@@ -117,7 +117,7 @@ function* explore(
   });
 }
 
-/** Writes each random behaviour to a file of its own. @returns how many there are; undefined where none is to be kept */
+/** Writes each random behaviour to its own file, and returns their number. Returns `undefined` if there is no folder for them. */
 function keepBehaviours(heap: Heap, { behaviours, simulation, message }: SimulateResult, folder: string | undefined): number | undefined {
   if (folder === undefined) return undefined;
   if (behaviours.length > 0) mkdirSync(folder, { recursive: true });
@@ -134,7 +134,7 @@ type Untimed = Omit<Answer, 'version' | 'seconds'>;
 function answerOf(result: CheckResult | SimulateResult, model: Model): Untimed {
   const { verdict, property, message, error, generated, distinct, depth, complete, actions } = result;
   const { queue, initial, memory, collisionProbability, coverage, levels, vacuous } = result;
-  // Before an ALIAS changes what the states say.
+  // The reasons need the real variables, so they are computed before ALIAS is applied.
   const reasons = reasonsOf(model, { ...result, states: (result.trace?.states ?? []).map(({ values }) => values) });
   const trace = result.trace && aliased(model, result.trace);
   return {
@@ -165,7 +165,7 @@ function answerOf(result: CheckResult | SimulateResult, model: Model): Untimed {
 
 const UNFINISHED = { engine: 'embedded', property: undefined, complete: false, trace: undefined } as const;
 
-/** The answer of a search that ended before it was done. @param last how far it had come */
+/** The answer of a search that was stopped early. @param last its last progress report */
 export function stoppedAnswer(version: string, message: string, last: Progress | undefined): Answer {
   const { generated = 0, distinct = 0, depth = 0, queue = 0, seconds = 0 } = last ?? {};
   const search = { queue, initial: 0, memory: { visited: 0, frontier: 0, values: 0, disk: 0 }, collisionProbability: 0 };
@@ -178,8 +178,6 @@ function tooDeep(model: Model | undefined): TlaError {
   return new TlaError('evaluation', message, model?.next?.x.loc);
 }
 
-// Ends of a search that are neither a verdict nor a defect.
-
 /** A run that checked nothing must not read as a pass. */
 function nothingChecked(model: Model, result: CheckResult | SimulateResult): CheckResult | SimulateResult {
   if (result.verdict !== 'ok' || result.initial > 0 || (!hasBehaviour(model) && model.assumes.length > 0)) return result;
@@ -187,9 +185,7 @@ function nothingChecked(model: Model, result: CheckResult | SimulateResult): Che
   return { ...result, verdict: 'incomplete', message: `nothing was checked: ${why}` };
 }
 
-// The engine's behaviours as traces of the Informal Trace Format. The values stay in the heap of the model.
-
-/** @param description what the trace shows */
+/** Converts a behaviour to the Informal Trace Format. The values stay in the model's heap. */
 export function itfTraceOf(trace: Trace, description: string | undefined): ItfTrace {
   const states = trace.states.map(({ action, values }, index): ItfTrace['states'][number] => ({
     index,
@@ -199,7 +195,7 @@ export function itfTraceOf(trace: Trace, description: string | undefined): ItfTr
   return { vars: trace.variables, states, loop: trace.loop, description };
 }
 
-/** The action that leads back where the trace has a loop, for which the format has no place. */
+/** The action that closes the trace's loop. The Informal Trace Format has no field for it. */
 function actionBack({ back }: Trace): { readonly back?: ItfAction } {
   return back === undefined ? {} : { back: itfAction(back) };
 }

@@ -1,4 +1,4 @@
-/** Files of a specification, as the engine reads them from the disk. */
+/** Loads a model from files. */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import type { ModelSources } from '../engine.ts';
 import { isFile, reason } from '../files.ts';
 import { isPipe, readBytes, readDataFile, readText } from '../read.ts';
 
-/** Finds modules beside the one that names them, and then in folders. Paths are relative to `cwd`, and shown as they are. */
+/** Looks for a module beside the module that imports it, and then in `folders`. Paths are relative to `cwd`, and are shown as given. */
 export function moduleReader(cwd: string, folders: readonly string[]): ModuleReader {
   return (name, from) => {
     for (const folder of new Set([dirname(from.path), ...folders])) {
@@ -47,7 +47,7 @@ export async function makeModel(
   return { model, sources: { ...sources, cwd, polynomial } };
 }
 
-/** TLC takes the operators of a module from a Java class of its name, if there is one beside it. */
+/** Finds Java classes beside the modules. TLC would use such a class to override the operators of the module with the same name. */
 function javaClasses(cwd: string, modules: readonly (Source | undefined)[]): readonly string[] {
   const paths = modules.flatMap((module) => (module?.path.endsWith('.tla') ? [module.path.replace(/\.tla$/, '.class')] : []));
   return paths.filter((path) => isFile(cwd, path));
@@ -60,7 +60,7 @@ function refuseJava([compiled]: readonly string[]): void {
   throw new TlaError('unsupported', message, undefined, 'Java classes');
 }
 
-/** What a module lacks may be what its algorithm would have become. @throws TlaError */
+/** Loads a model. If that fails, the error points to a PlusCal algorithm that is untranslated or faulty, if there is one. @throws TlaError */
 function loadOrHint(spec: Source, config: Source, read: ModuleReader, modules: ModelSources['modules']): Model {
   try {
     return loadModel(spec, config, read);
@@ -74,7 +74,7 @@ function loadOrHint(spec: Source, config: Source, read: ModuleReader, modules: M
   }
 }
 
-/** An error in a translation, preceded by its causes in the algorithm, which is what the user has to change. */
+/** For an error inside a PlusCal translation, first reports its causes in the algorithm, because the user edits the algorithm. */
 function withAlgorithmPlaces(error: TlaError, modules: readonly (Source | undefined)[], read: ModuleReader): TlaError {
   const source = modules.find((one) => one !== undefined && one.path === error.loc?.source.path);
   if (source === undefined || !isInTranslation(source, error.loc?.line ?? 0)) return error;
@@ -89,18 +89,18 @@ function isInTranslation({ text }: Source, line: number): boolean {
   return /BEGIN\s+TRANSLATION/.test(above) && !/END\s+TRANSLATION/.test(above);
 }
 
-/** Warnings about PlusCal algorithms whose translation means something else, in any module of a model. */
+/** Warns of PlusCal algorithms, in any module, whose translation does not mean what they say. */
 export function translationFaults({ spec, modules }: Pick<ModelSources, 'spec' | 'modules'>): readonly string[] {
   const byPath = new Map([spec, ...modules.values()].flatMap((one) => (one === undefined ? [] : [[one.path, one] as const])));
   return [...byPath.values()].flatMap((source) => algorithmWarnings(source).map(warningText));
 }
 
-/** What to add to an error about a module whose algorithm was never translated; otherwise empty. */
+/** Returns a hint to append to an error if the module's algorithm was never translated, and otherwise ''. */
 export function untranslatedHint({ path, text }: Source): string {
   return translationState(text).isMissing ? `. ${path} has a PlusCal algorithm that was never translated: lockstep pcal ${path}` : '';
 }
 
-/** Warns as TLC does: of the module and of those that it extends, whose algorithm or translation has changed since they were made to fit. */
+/** Warns, like TLC, if an algorithm or its translation has changed since it was translated. It checks the module and the modules that it extends. */
 function olderTranslations(spec: Source, modules: ReadonlyMap<string, Source | undefined>): readonly string[] {
   const extended = new Set([spec]);
   for (const module of extended) {
@@ -118,17 +118,15 @@ function olderTranslations(spec: Source, modules: ReadonlyMap<string, Source | u
   });
 }
 
-/** What a module extends, which it says first. */
+/** Matches a module's EXTENDS clause. */
 const EXTENDS = /(?:^|-{4})[ \t]*EXTENDS\s+(\w+(?:\s*,\s*\w+)*)/m;
 
-// Remembers the texts that a model is made from, so that other threads can make the same.
-
-/** By what a module is found again. */
+/** The key of a module in `ModelSources.modules`. */
 function moduleKey(name: string, from: Source): string {
   return `${from.path}\n${name}`;
 }
 
-/** A reader that remembers what it has read. */
+/** Wraps a reader so that it records the sources, from which other threads can load the same model. */
 export function remembering(
   spec: Source,
   config: Source,
@@ -145,7 +143,7 @@ export function remembering(
   };
 }
 
-/** Makes the model once more. @param heap where its values are made */
+/** Loads a model again from its recorded sources. @param heap the heap for its values */
 export function modelAgain({ spec, config, modules, cwd, polynomial = 0 }: ModelSources, heap?: Heap): Model {
   const model = loadModel(spec, config, (name, from) => modules.get(moduleKey(name, from)), heap);
   model.run.outside = outsideOf(cwd);
@@ -153,9 +151,7 @@ export function modelAgain({ spec, config, modules, cwd, polynomial = 0 }: Model
   return model;
 }
 
-// What a specification may see of the machine: IOEnv, and the files that it names.
-
-/** @param cwd the folder that relative paths start from */
+/** Gives a specification access to environment variables and files. @param cwd the base of relative paths */
 function outsideOf(cwd: string): Model['run']['outside'] {
   return {
     environment: environment(),

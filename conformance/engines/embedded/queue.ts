@@ -1,62 +1,65 @@
 /**
- * The states that wait, level by level, for all threads: blocks of rows in shared memory. A thread takes a block of the current level, and fills blocks of its own
- * with what it finds. When nobody has a block of the level left, the next level begins. Blocks beyond what memory is to hold go to a file.
+ * The breadth-first queue that all threads share. States are rows in blocks of shared memory. A thread takes a block of the current level, and fills its
+ * own blocks with new states. The next level starts when all blocks are done. Blocks beyond the memory budget go to a file.
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Gate, locked, type Program, reserve, type Waiting } from '../../checker/internal.ts';
 import { readAll, writeAll } from './bytes.ts';
 
-/** The buffers. They can be sent to other threads. */
+/** The shared buffers, which can be sent to other threads. */
 export interface SharedQueue {
   readonly folder: string;
-  /** Blocks of `blockWords` words: where its rows end, where the next row to be expanded begins; then the rows, each after its number and fingerprint. */
+  /**
+   * Blocks of `blockWords` words. Each starts with the end of its rows and the offset of the next row to expand. Each row is preceded by its state's
+   * number and fingerprint.
+   */
   readonly blocks: SharedArrayBuffer;
-  /** The two lists of blocks, of this level and of the next; free blocks; free places in the file. A block in the file is ~(its place). */
+  /** Four lists: the blocks of this level and of the next, the free blocks, and the free slots in the file. A block in the file is listed as `~slot`. */
   readonly lists: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
-  /** Blocks that memory is to hold. */
+  /** The number of blocks to keep in memory. */
   readonly resident: number;
   readonly blockWords: number;
 }
 
 /** Words of the control buffer. */
 const LOCK = 0;
-/** Changes with each level, and at the end. */
+/** A counter that changes at each level and at the end, for threads to wait on. */
 const LEVEL = 1;
 const BUSY = 2;
 const ENDED = 3;
-/** Which list is that of this level; how many of its blocks were taken; the lengths of the lists. */
+/** `WHICH` selects the current level's list, `TAKEN` counts its taken blocks, and `LENGTHS` holds the lengths of both lists. */
 const WHICH = 4;
 const TAKEN = 5;
 const LENGTHS = 6;
 const FREE = 8;
-/** Blocks of the memory that were ever used, and of the file. */
+/** The number of blocks ever allocated in memory, and in the file. */
 const BLOCKS_TOP = 9;
 const FILE_TOP = 10;
 const FILE_FREE = 11;
-/** Blocks in memory now, and the most there were; states that wait. */
+/** The current and the peak number of blocks in memory. */
 const IN_MEMORY = 12;
 const PEAK = 13;
 const DEPTH = 14;
-/** Not 0: nobody takes anything. */
+/** While this word is nonzero, no thread takes a block. */
 const PAUSED = 15;
 const CONTROL_WORDS = 17;
 
-/** The first words of a block. */
+/** The header of a block. */
 const USED = 0;
 const NEXT = 1;
 const HEAD = 2;
 /** Words before each row. */
 const LABEL = 3;
-/** Entries of each list. */
+/** The capacity of each list. */
 const LIST = 2 ** 22;
 /** Bytes that are reserved for blocks. */
 const MEMORY = 2 ** 32;
-/** Nobody waits longer than this many milliseconds without a look around. */
+/** The longest wait before a thread checks its condition again, in milliseconds. */
 const LOOK = 100;
 
-/** Reserves the buffers. @param bytes how much memory the blocks are to take before they go to disk */
+/** Reserves the buffers. @param bytes the memory budget for blocks, beyond which they go to disk */
 export function reserveQueue(bytes: number, folder: string, blockWords: number): SharedQueue {
   const blocks = reserve(MEMORY);
   const most = Math.floor(blocks.byteLength / (blockWords * 4)) - 64;
@@ -70,11 +73,11 @@ export function reserveQueue(bytes: number, folder: string, blockWords: number):
   };
 }
 
-/** A block in hand: `words[at]` is its first word. */
+/** A block that a thread has taken. `words[at]` is its first word. */
 export interface Block {
   readonly words: Int32Array;
   readonly at: number;
-  /** Blocks of memory that it takes; 0 for a copy of one in the file. */
+  /** The number of memory blocks that it occupies, or 0 for a copy from the file. */
   readonly count: number;
 }
 
@@ -88,7 +91,7 @@ export class WorkQueue implements Waiting {
   private readonly free: Int32Array;
   private readonly fileFree: Int32Array;
   private readonly maxDepth: number;
-  /** Has this thread a part in the current level? */
+  /** Whether this thread is working on the current level. */
   private busy = false;
   /** The block that is being filled. */
   private output = -1;
@@ -131,14 +134,14 @@ export class WorkQueue implements Waiting {
     return used + LABEL + program.store(words, at + used + LABEL);
   }
 
-  /** A row that no block holds gets several. */
+  /** Stores a row that needs several blocks. */
   private pushLarge(program: Program, n: number, a: number, b: number, need: number): void {
     const at = this.fresh(Math.ceil((HEAD + need) / this.blockWords)) * this.blockWords;
     this.words[at] = this.write(program, at, HEAD, n, a, b);
     locked(this.control, LOCK, () => this.list(at / this.blockWords, 1 - (this.control[WHICH] as number)));
   }
 
-  /** An empty block; several at once always come from memory that was never used. */
+  /** Allocates empty blocks. Several at once always come from unused memory, because they must be adjacent. */
   private fresh(count: number): number {
     const { control, words } = this;
     const block = locked(control, LOCK, () => {
@@ -159,14 +162,14 @@ export class WorkQueue implements Waiting {
     return block;
   }
 
-  /** Hands over what this thread has found so far. */
+  /** Hands this thread's current output block over to the next level. */
   private finish(): void {
     const { output } = this;
     this.output = -1;
     if (output >= 0) this.hand(output, 1 - (this.control[WHICH] as number));
   }
 
-  /** Puts a block on a list, in memory or in the file. */
+  /** Adds a block to a list, and moves it to the file if memory is full. */
   private hand(block: number, which: number): void {
     const { control, words } = this;
     if ((control[IN_MEMORY] as number) <= this.shared.resident) {
@@ -193,7 +196,7 @@ export class WorkQueue implements Waiting {
     return which === 0 ? this.lists[0] : this.lists[1];
   }
 
-  /** Under the lock: a block more on a list. */
+  /** Adds a block to a list. The caller holds the lock. */
   private list(block: number, which: number): void {
     const { control } = this;
     const n = control[LENGTHS + which] as number;
@@ -202,7 +205,7 @@ export class WorkQueue implements Waiting {
     control[LENGTHS + which] = n + 1;
   }
 
-  /** Under the lock: blocks that are empty. */
+  /** Frees blocks. The caller holds the lock. */
   private release(block: number, count: number): void {
     const { control } = this;
     for (let i = 0; i < count; i++) this.free[(control[FREE] as number) + i] = block + i;
@@ -223,9 +226,9 @@ export class WorkQueue implements Waiting {
   // ---- taking -----------------------------------------------------------------------------------------------------------
 
   /**
-   * A block of the current level. Waits for the next level when there is none; the thread must be inside of the gate, and is not while it waits.
-   * @param idle called now and then while it waits
-   * @returns undefined when the search is over
+   * Takes a block of the current level, or waits for the next level. The thread must be inside the gate, and leaves it while waiting.
+   * @param idle called periodically while waiting
+   * @returns `undefined` when the search is over
    */
   take(idle: () => void): Block | undefined {
     const { control } = this;
@@ -271,23 +274,23 @@ export class WorkQueue implements Waiting {
     return { words: copy, at: 0, count: 0 };
   }
 
-  /** Where the next row of the block that is to be expanded has its number, its fingerprint and then itself; -1: there is none. */
+  /** Returns the offset of the block's next unexpanded row, starting at its number, or -1 if there is none. */
   nextRow({ words, at }: Block): number {
     const next = words[at + NEXT] as number;
     return next < (words[at + USED] as number) ? at + next : -1;
   }
 
-  /** The next row was expanded; it took `length` words. */
+  /** Marks the next row, of `length` words, as expanded. */
   expanded({ words, at }: Block, length: number): void {
     words[at + NEXT] = (words[at + NEXT] as number) + LABEL + length;
   }
 
-  /** All rows of the block were expanded. */
+  /** Frees a block whose rows are all expanded. */
   done(block: Block): void {
     if (block.count > 0) locked(this.control, LOCK, () => this.release(block.at / this.blockWords, block.count));
   }
 
-  /** This thread has nothing more to do in the level; whoever finds that nobody has begins the next. */
+  /** Marks this thread as done with the level. The first thread to find all threads done starts the next level. */
   private rest(): void {
     const { control } = this;
     this.finish();
@@ -298,7 +301,7 @@ export class WorkQueue implements Waiting {
     Atomics.notify(control, BUSY);
   }
 
-  /** Under the lock. */
+  /** Starts the next level, or ends the search. The caller holds the lock. */
   private advance(): void {
     const { control } = this;
     const next = 1 - (control[WHICH] as number);
@@ -308,11 +311,10 @@ export class WorkQueue implements Waiting {
     if (control[LENGTHS + next] === 0) control[ENDED] = 1;
     else control[DEPTH] = (control[DEPTH] as number) + 1;
     if ((control[DEPTH] as number) >= this.maxDepth) control[ENDED] = 1;
-    Atomics.add(control, LEVEL, 1);
-    Atomics.notify(control, LEVEL);
+    this.wakeAll();
   }
 
-  /** Waits, not too long, for the next level. */
+  /** Waits for the next level, for at most `LOOK` milliseconds. */
   private wait(level: number): void {
     const { control, gate } = this;
     gate.leave();
@@ -325,12 +327,11 @@ export class WorkQueue implements Waiting {
 
   // ---- pausing ----------------------------------------------------------------------------------------------------------
 
-  /** Is nobody to take anything? */
   get paused(): boolean {
     return this.control[PAUSED] !== 0;
   }
 
-  /** Gives back a block of which not all rows were expanded. */
+  /** Returns a partly expanded block to the queue. */
   putBack(block: Block): void {
     const { control, words } = this;
     const which = control[WHICH] as number;
@@ -343,7 +344,7 @@ export class WorkQueue implements Waiting {
     locked(control, LOCK, () => this.list(fresh, which));
   }
 
-  /** Runs `work` when all threads have given back what they had. To be called by a thread that has nothing itself. */
+  /** Runs `work` once all threads have returned their blocks. The calling thread must not hold a block. */
   whilePaused(work: () => void): void {
     const { control, gate } = this;
     if (this.busy) this.rest();
@@ -358,12 +359,11 @@ export class WorkQueue implements Waiting {
       gate.alone(() => true, work);
     } finally {
       Atomics.store(control, PAUSED, 0);
-      Atomics.add(control, LEVEL, 1);
-      Atomics.notify(control, LEVEL);
+      this.wakeAll();
     }
   }
 
-  /** The blocks that wait, those of this level first, each as its words; everybody must have paused. */
+  /** Yields the queued blocks, current level first. All threads must be paused. */
   *image(): Generator<{ readonly level: 0 | 1; readonly words: Int32Array }> {
     const { control } = this;
     for (const level of [0, 1] as const) {
@@ -378,7 +378,7 @@ export class WorkQueue implements Waiting {
     }
   }
 
-  /** Puts blocks back where `image` found them; the queue must be empty. */
+  /** Restores the blocks from `image` into an empty queue. */
   restore(blocks: Iterable<{ readonly level: 0 | 1; readonly words: Int32Array }>, depth: number): void {
     const { control } = this;
     control[DEPTH] = depth;
@@ -392,21 +392,24 @@ export class WorkQueue implements Waiting {
     }
   }
 
-  /** The first level: what the thread has pushed so far. */
+  /** Starts the first level with the states that this thread has pushed. */
   begin(): void {
     this.finish();
     locked(this.control, LOCK, () => this.advance());
   }
 
-  /** Nobody takes anything any more. */
+  /** Ends the search for all threads. */
   end(): void {
-    const { control } = this;
-    Atomics.store(control, ENDED, 1);
-    Atomics.add(control, LEVEL, 1);
-    Atomics.notify(control, LEVEL);
+    Atomics.store(this.control, ENDED, 1);
+    this.wakeAll();
   }
 
-  /** Levels that were begun. */
+  private wakeAll(): void {
+    Atomics.add(this.control, LEVEL, 1);
+    Atomics.notify(this.control, LEVEL);
+  }
+
+  /** The number of levels started. */
   get depth(): number {
     return this.control[DEPTH] as number;
   }
@@ -415,12 +418,12 @@ export class WorkQueue implements Waiting {
     return this.control[ENDED] !== 0;
   }
 
-  /** Does anything wait in the next level? */
+  /** Whether the next level contains any state. */
   get foundOthers(): boolean {
     return this.output >= 0 || (this.control[LENGTHS + 1 - (this.control[WHICH] as number)] as number) > 0;
   }
 
-  /** Most bytes that blocks took. */
+  /** The peak memory of the blocks. */
   peakBytes(): number {
     return (this.control[PEAK] as number) * this.blockWords * 4;
   }

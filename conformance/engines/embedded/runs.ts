@@ -1,4 +1,4 @@
-/** Random behaviours that several threads share out among themselves, and what they tell of them. */
+/** Shares random behaviours among threads, and serializes their results. */
 import { type ActionLabel, type Heap, TlaError, type Trace } from '../../checker/index.ts';
 import {
   type Counted,
@@ -19,7 +19,7 @@ import {
 import type { ModelSources } from '../engine.ts';
 import { type PackedError, packError, unpackError } from '../threads.ts';
 
-/** What a thread is started with. */
+/** The data that a simulation thread starts with. */
 export interface WalkStart {
   readonly index: number;
   readonly sources: ModelSources;
@@ -28,13 +28,13 @@ export interface WalkStart {
   readonly run: RunOptions;
   readonly options: WalkOptions;
   readonly coverage: Counted;
-  /** Shared words: see below. */
+  /** Shared words, indexed by `NEXT`, `LAST` and `ANSWERS`. */
   readonly control: Int32Array;
-  /** Shared: the states that each thread has generated. */
+  /** The number of states that each thread has generated, in shared memory. */
   readonly tallies: Float64Array;
 }
 
-/** A layout whose values are references. */
+/** A layout in a form that can be sent to another thread. */
 export interface PackedLayout {
   readonly layout: Layout;
   readonly values: PackedValues;
@@ -45,39 +45,42 @@ export function packLayout(heap: Heap, layout: Layout): PackedLayout {
   return { layout: movedLayout(layout, (id) => packer.add(id)), values: packer.packed() };
 }
 
-/** @param heap where the values are to be */
+/** @param heap the heap that receives the values */
 export function unpackLayout(heap: Heap, { layout, values }: PackedLayout): Layout {
   return movedLayout(layout, unpackValues(heap, values));
 }
 
-/** A round of behaviours, and the fingerprints that became known since the thread heard of the last one. */
+/** Starts a round of behaviours, and carries the fingerprints found since the thread's last round. */
 export interface RoundMessage {
   readonly first: number;
   readonly fpA: Int32Array;
   readonly fpB: Int32Array;
 }
 
-/** What a thread says. */
+/** A message from a simulation thread. */
 export type WalkMessage =
   | { readonly k: 'ready' }
   | { readonly k: 'runs'; readonly runs: PackedRuns; readonly warnings: ReadonlyMap<string, string> }
   | { readonly k: 'failed'; readonly error: PackedError };
 
-/** The next behaviour of the round that nobody has taken; the first that ended the simulation, or a larger number; answers given: messages in all. */
+/**
+ * Control words. `NEXT` is the round's next free behaviour, and `LAST` is the first behaviour that ended the simulation, or the round's size. `ANSWERS`
+ * counts the threads' messages.
+ */
 const NEXT = 0;
 const LAST = 1;
 export const ANSWERS = 2;
 /** Bytes of the control buffer. */
 export const CONTROL_BYTES = 12;
 
-/** Before a round, while no thread is at work. */
+/** Resets the control words for a round. No thread may be working. */
 export function openRound(control: Int32Array, count: number): void {
   Atomics.store(control, NEXT, 0);
   Atomics.store(control, LAST, count);
 }
 
 /**
- * Goes through behaviours of a round until none is left. One that comes after the end of the simulation is given up.
+ * Runs behaviours of a round until none is left. A behaviour after the one that ended the simulation is abandoned.
  * @param look called at every step
  */
 export function workOff(walker: Walker, control: Int32Array, first: number, look: () => void): Run[] {
@@ -104,7 +107,7 @@ function lower(control: Int32Array, place: number): void {
   }
 }
 
-/** What behaviours did, as plain data. */
+/** The results of behaviours, as plain data. */
 export interface PackedRuns {
   readonly runs: readonly PackedRun[];
   readonly values: PackedValues;
@@ -139,7 +142,7 @@ function packThrown(thrown: unknown): PackedRun['thrown'] {
   return thrown instanceof LayoutMismatch ? { k: 'mismatch', variable: thrown.variable } : packError(thrown);
 }
 
-/** The same behaviour for another heap. @param image the value there of a value here */
+/** Translates a trace to another heap. @param image maps a value's id to its id in that heap */
 function movedTrace(trace: Trace, image: (id: number) => number): Trace {
   const label = (action: ActionLabel | undefined): ActionLabel | undefined =>
     action && { ...action, parameters: action.parameters.map((p) => ({ ...p, value: image(p.value) })) };
@@ -147,7 +150,7 @@ function movedTrace(trace: Trace, image: (id: number) => number): Trace {
   return { ...trace, states, ...('back' in trace ? { back: label(trace.back) } : {}) };
 }
 
-/** @param heap where the values are to be */
+/** @param heap the heap that receives the values */
 export function unpackRuns(heap: Heap, { runs, values }: PackedRuns): readonly Run[] {
   const find = unpackValues(heap, values);
   return runs.map(({ run, end, error, thrown }): Run => {

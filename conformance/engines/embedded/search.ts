@@ -1,6 +1,6 @@
 /**
- * Breadth-first search by several threads over shared memory. This thread begins alone; when the search turns out to be a long one others join it. All
- * threads expand states of the same level, so a violation is found at the same depth as by one; counts of a complete search are the same, too.
+ * Breadth-first search by several threads over shared memory. This thread starts alone, and helpers join if the search takes long. All threads expand
+ * the same level, so violation depths and the counts of a complete search are the same as with one thread.
  */
 import { type ActionCoverage, Heap, mergeCoverage, type Trace } from '../../checker/index.ts';
 import {
@@ -35,7 +35,7 @@ import {
   type WorkerStart,
 } from './worker.ts';
 
-/** Bytes of memory, for each purpose. */
+/** The memory budget, in bytes. */
 export interface Budget {
   /** Reserved for values, which cannot go to disk. */
   readonly values: number;
@@ -45,16 +45,16 @@ export interface Budget {
 
 export interface Setup {
   readonly sources: ModelSources;
-  /** Threads in all. */
+  /** The total number of threads. */
   readonly workers: number;
   readonly budget: Budget;
-  /** A folder for what does not fit into memory; it is made when there is something to write. */
+  /** A folder for data that does not fit into memory. It is created when needed. */
   readonly folder: string;
-  /** Milliseconds before other threads are started, as it takes one longer than this to begin; 0: they are waited for. */
+  /** Milliseconds until helper threads are started, because short searches end before a thread is ready. With 0, the search waits for them. */
   readonly alone: number;
-  /** Where the search is saved from time to time, and when it is interrupted. */
+  /** Where to save the search, periodically and on interruption. */
   readonly checkpoint?: { readonly folder: string; readonly digest: string; readonly every: number } | undefined;
-  /** What to go on with. Its values are there already. */
+  /** The checkpoint to resume from. Its values must already be restored. */
   readonly resume?: CheckpointHead | undefined;
   readonly coverage: Counted;
   readonly onPrint: (text: string) => void;
@@ -97,7 +97,10 @@ export class ParallelSearch implements Explored {
     this.worker = new SearchWorker(program, options, this.shared, this.gate, 0);
   }
 
-  /** Runs the search to its end. @throws LayoutMismatch, and what `onProgress` throws; then the search is saved where it is to be */
+  /**
+   * Runs the search to its end.
+   * @throws LayoutMismatch, or the error from `onProgress`, in which case the checkpoint is saved first
+   */
   run(): void {
     this.started = performance.now();
     this.saved = this.started;
@@ -125,7 +128,7 @@ export class ParallelSearch implements Explored {
 
   private saved = 0;
 
-  /** Saves the search, if it is to be. */
+  /** Saves a checkpoint, if checkpoints are enabled. */
   private save(): void {
     const { checkpoint } = this.setup;
     if (checkpoint === undefined || this.worker.queue.ended) return;
@@ -142,11 +145,11 @@ export class ParallelSearch implements Explored {
       };
       saveCheckpoint(folder, head, this.parts());
     });
-    // Saving is to take a small part of the time.
+    // Delay the next checkpoint, so that saving takes a small share of the time.
     this.saved = performance.now() + 10 * (performance.now() - started);
   }
 
-  /** Reports, and calls for help once the search has taken a while. */
+  /** Does the periodic work: starts helpers, reads their messages, saves and reports progress. */
   private look(): void {
     const now = performance.now();
     if (now - this.spoken < REPORT) return;
@@ -157,7 +160,7 @@ export class ParallelSearch implements Explored {
     try {
       this.report(now);
     } catch (error) {
-      // Whoever is told may want to stop; no block is in hand now.
+      // `onProgress` throws to stop the search. Saving is safe here, because this thread holds no block.
       this.save();
       throw error;
     }
@@ -201,7 +204,7 @@ export class ParallelSearch implements Explored {
     gate.enter();
   }
 
-  /** Takes what the helpers have said so far. */
+  /** Handles the helpers' pending messages. */
   private hear(): void {
     for (const helper of this.helpers) hearHelper(helper, (message: WorkerMessage) => this.take(message));
   }
@@ -217,7 +220,7 @@ export class ParallelSearch implements Explored {
     else this.failure ??= unpackError(message.error);
   }
 
-  /** Waits for the helpers that take part, and lets the others go. */
+  /** Waits for the helpers that have joined, and terminates all helpers. */
   private collect(): void {
     const { control, gate } = this;
     gate.leave();
@@ -289,7 +292,7 @@ export class ParallelSearch implements Explored {
     return traceOf(this.program, this.worker.states, this.worker.expander.canonical, this.stop);
   }
 
-  /** To be called when nothing more is asked. */
+  /** Closes the files. Call it after reading the results. */
   close(): void {
     this.worker.close();
   }

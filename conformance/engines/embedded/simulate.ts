@@ -1,7 +1,4 @@
-/**
- * Random simulation by several threads. Each goes through other behaviours of a round; what they tell is put together in the order of the behaviours,
- * so the result is that of one thread.
- */
+/** Random simulation by several threads. Each runs different behaviours of a round. The results are merged in order, so they are the same as with one thread. */
 import { availableParallelism } from 'node:os';
 import { Heap, type Model, type SimulateOptions, type SimulateResult, simulateModel } from '../../checker/index.ts';
 import { type Counted, type Crew, type Duty, every, type Run, walkAlone } from '../../checker/internal.ts';
@@ -20,18 +17,21 @@ import {
 } from './runs.ts';
 
 export interface ParallelSimulateOptions extends SimulateOptions {
-  /** Threads; default: as many as the machine has processors. */
+  /** The number of threads. Default: the number of processors. */
   readonly workers?: number;
-  /** Milliseconds before other threads are started; 0: they are waited for. Default: 300. */
+  /** Milliseconds until helper threads are started. With 0, the simulation waits for them. Default: 300. */
   readonly alone?: number;
 }
 
-/** Milliseconds between two looks at the clock of who waits. */
-const PATIENCE = 50;
-/** How often who works looks at the clock, in steps. */
+/** Milliseconds between progress reports while this thread waits. */
+const REPORT_EVERY = 50;
+/** Steps between checks of the clock. */
 const LOOK_EVERY = 16;
 
-/** As `simulateModel`, by several threads, with the same result; by one where there is a reason (`whyInOrder`). @throws TlaError */
+/**
+ * Like `simulateModel`, with several threads and the same result. It uses one thread if `whyInOrder` gives a reason.
+ * @throws TlaError
+ */
 export function simulateInParallel(model: Model, sources: ModelSources, options: ParallelSimulateOptions): SimulateResult {
   const { workers = availableParallelism(), alone = ALONE } = options;
   if (workers === 1) return simulateModel(model, options);
@@ -40,7 +40,7 @@ export function simulateInParallel(model: Model, sources: ModelSources, options:
 
 interface Setup {
   readonly sources: ModelSources;
-  /** Threads in all. */
+  /** The total number of threads. */
   readonly workers: number;
   readonly alone: number;
   readonly coverage: Counted;
@@ -48,11 +48,11 @@ interface Setup {
 
 interface Member extends Helper {
   ready: boolean;
-  /** So many of the known states it has been told of. */
+  /** How many known states the helper has been sent. */
   told: number;
 }
 
-/** This thread and those that help it. One that becomes ready takes part from the next round on. */
+/** This thread and its helpers. A helper takes part from the first round after it becomes ready. */
 class Team implements Crew {
   private readonly duty: Duty;
   private readonly setup: Setup;
@@ -93,7 +93,7 @@ class Team implements Crew {
     this.helpers.forEach(dismissHelper);
   }
 
-  /** Reports, and calls for help once the simulation has taken a while. */
+  /** Reports progress, and starts helpers once the simulation has run for a while. */
   private readonly look: () => void = every(LOOK_EVERY, () => {
     const { started, setup } = this;
     if (this.helpers.length === 0 && performance.now() - started > setup.alone) this.callHelpers();
@@ -139,12 +139,12 @@ class Team implements Crew {
       const answers = Atomics.load(control, ANSWERS);
       this.hear();
       if (done()) return;
-      Atomics.wait(control, ANSWERS, answers, PATIENCE);
+      Atomics.wait(control, ANSWERS, answers, REPORT_EVERY);
       this.duty.report();
     }
   }
 
-  /** Takes what the helpers have said so far. @throws what one of them failed with */
+  /** Handles the helpers' pending messages. @throws the error of a helper that failed */
   private hear(): void {
     for (const helper of this.helpers) {
       hearHelper(helper, (message: WalkMessage) => this.take(helper, message));

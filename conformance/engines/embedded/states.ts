@@ -1,7 +1,6 @@
 /**
- * The states that were reached, known to all threads: 64-bit fingerprints in shared memory, each with a number and its parent's number. What is new is entered by
- * compare-and-swap, so that of several threads that find the same state one has found it. When there are more than memory is to hold, the fingerprints
- * go to disk, sorted, and the parents to a log.
+ * The set of visited states that all threads share. Each state is a 64-bit fingerprint with its own and its parent's number. Inserts use
+ * compare-and-swap, so exactly one thread discovers each state. When memory is full, fingerprints go to sorted files and parents to a log.
  */
 import { closeSync, openSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,36 +8,36 @@ import { type Gate, type Known, type Reached, reserve } from '../../checker/inte
 import { Archive, type SharedArchive } from './archive.ts';
 import { readAll, writeAll } from './bytes.ts';
 
-/** The buffers. They can be sent to other threads. */
+/** The shared buffers, which can be sent to other threads. */
 export interface SharedStates {
-  /** Room for tables of all sizes: the one with 2^k entries begins at word 2^k. An entry is the place of a state, plus 1. */
+  /** Space for hash tables of all sizes. The table with 2^k entries starts at word 2^k. An entry is a state's place plus 1. */
   readonly table: SharedArrayBuffer;
-  /** Three words for each place: both halves of the fingerprint, and the parent's number plus 2 (0: the place is not in use). */
+  /** Three words per place: both halves of the fingerprint, and the parent's number plus 2, or 0 if the place is unused. */
   readonly words: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
-  /** Places that a thread takes for itself at once. */
+  /** How many places a thread claims at once. */
   readonly chunk: number;
   readonly archive: SharedArchive;
 }
 
-/** Words of the control buffer: the first place that no thread has taken; the table's size; the number of the state at place 0. */
+/** Control words: the first unclaimed place, the table's size in bits, and the number of the state at place 0. */
 const NEXT = 0;
 const TABLE_BITS = 1;
 const BASE = 2;
 const CONTROL_WORDS = 4;
 
 const WORDS = 3;
-/** The file with the words of the states on disk, by their numbers. */
+/** The file with the words of the states on disk, indexed by state number. */
 const PARENTS = 'parents';
 /** Places beyond the capacity, for chunks that several threads take at the same time. */
 const SLACK = 2 ** 16;
 const MIN_TABLE_BITS = 18;
-/** More states than this are not kept in memory, whatever it has. */
+/** The maximum number of states in memory, regardless of the budget. */
 const MOST_PLACES = 2 ** 27 - SLACK;
-/** Bytes that a state takes in memory: its words, at most four entries of the table, as many in smaller tables of earlier, and its key when it is sorted. */
+/** The memory per state: its words, up to four entries in the table, as many in earlier tables, and its key during sorting. */
 const BYTES_A_STATE = WORDS * 4 + 4 * 4 + 4 * 4 + 8;
 
-/** Reserves the buffers. @param bytes how much memory the states are to take before they go to disk @param folder for the files */
+/** Reserves the buffers. @param bytes the memory budget for states, beyond which they go to `folder` */
 export function reserveStates(bytes: number, folder: string, chunk: number): SharedStates {
   const places = Math.max(chunk, Math.min(MOST_PLACES, Math.floor(bytes / BYTES_A_STATE)));
   const control = new SharedArrayBuffer(CONTROL_WORDS * 4);
@@ -52,7 +51,7 @@ export function reserveStates(bytes: number, folder: string, chunk: number): Sha
   };
 }
 
-/** One thread's access to them. */
+/** One thread's access to the visited states. */
 export class KnownStates implements Known, Reached {
   private readonly shared: SharedStates;
   private readonly gate: Gate;
@@ -63,7 +62,7 @@ export class KnownStates implements Known, Reached {
   private table: Int32Array = new Int32Array(0);
   private mask = 0;
   private base = 0;
-  /** This thread's places. */
+  /** The range of places that this thread has claimed. */
   private next = 0;
   private limit = 0;
   private isClosed = false;
@@ -74,17 +73,16 @@ export class KnownStates implements Known, Reached {
     this.control = new Int32Array(shared.control);
     this.words = new Int32Array(shared.words);
     this.archive = new Archive(shared.archive);
-    // It may be less than was asked for.
+    // The reserved buffers may be smaller than requested.
     const largest = Math.floor(Math.log2(shared.table.byteLength / 4)) - 1;
     this.capacity = Math.min(Math.floor(this.words.length / WORDS), 2 ** (largest - 1)) - SLACK;
-    // The gate outlives a search that starts again with another layout, and the files of that search are removed.
-    gate.onChange(() => (this.isClosed ? undefined : this.look()));
+    gate.onChange(() => this.look());
     this.look();
   }
 
-  /** Uses what is there now. */
+  /** Reloads the table and the archive after another thread has changed them. */
   private look(): void {
-    // The gate outlives a search that starts again, but the files of that search are gone.
+    // The gate outlives a search that restarts with another layout, but that search's files are gone.
     if (this.isClosed) return;
     this.useTable(Atomics.load(this.control, TABLE_BITS));
     const base = Atomics.load(this.control, BASE);
@@ -116,7 +114,7 @@ export class KnownStates implements Known, Reached {
   }
 
   private insert(a: number, b: number, parent: number): number {
-    // Whoever was alone may have moved what was looked for.
+    // Another thread may have grown the table or moved states to disk, so the lookup is repeated.
     if (this.gate.poll()) return this.add(a, b, parent);
     if (this.next === this.limit && this.takePlaces()) return this.add(a, b, parent);
     const { table, words, mask, next } = this;
@@ -139,7 +137,7 @@ export class KnownStates implements Known, Reached {
     return -1;
   }
 
-  /** Takes places for this thread. @returns whether the table or the places were replaced before */
+  /** Claims places for this thread. Returns true if it had to grow the table or move states to disk instead. */
   private takePlaces(): boolean {
     const full = (): boolean => Atomics.load(this.control, NEXT) >= this.capacity;
     const crowded = (): boolean => Atomics.load(this.control, NEXT) * 2 > this.mask;
@@ -163,7 +161,7 @@ export class KnownStates implements Known, Reached {
     Atomics.store(this.control, TABLE_BITS, bits);
   }
 
-  /** Fills an empty table. */
+  /** Inserts all states in memory into an empty table. */
   private enterAll(): void {
     const { table, words, mask } = this;
     const end = Atomics.load(this.control, NEXT);
@@ -197,7 +195,7 @@ export class KnownStates implements Known, Reached {
     return join(this.shared.archive.folder, PARENTS);
   }
 
-  /** Only for states in memory. */
+  /** Searches only the states in memory. */
   find(a: number, b: number): number {
     const { table, words, mask } = this;
     let s = (a ^ (b << 7)) & mask;
@@ -245,7 +243,7 @@ export class KnownStates implements Known, Reached {
     return this.base * WORDS * 4 + this.archive.diskBytes();
   }
 
-  /** What a checkpoint holds of the states in memory; the rest is in files already. */
+  /** Returns the states in memory, for a checkpoint. The other states are already in files. */
   image(): StatesImage {
     const places = Atomics.load(this.control, NEXT);
     return { base: this.base, bits: Atomics.load(this.control, TABLE_BITS), words: this.words.slice(0, places * WORDS) };
@@ -257,23 +255,23 @@ export class KnownStates implements Known, Reached {
     return [...log, ...this.archive.list()];
   }
 
-  /** Is it the name of such a file? */
+  /** Whether a file name belongs to `files`. */
   isFile(name: string): boolean {
     return name === PARENTS || Archive.isFile(name);
   }
 
-  /** What `restore` needs to know of the files. */
+  /** Describes the archive's files for `restore`. */
   archiveImage(): readonly number[] {
     return this.archive.image();
   }
 
-  /** Puts an image back, the files being there; the states must be empty. @throws RangeError where the image is larger than memory may be now */
+  /** Restores an image into an empty set. The archive's files must exist. @throws RangeError if the image exceeds the memory budget */
   restore(image: StatesImage, archive: readonly number[]): void {
     if (image.words.length / WORDS > this.capacity + SLACK || 2 ** (image.bits + 1) * 4 > this.shared.table.byteLength)
       throw new RangeError('Array buffer allocation failed: the states of the checkpoint need more memory than is given');
     this.archive.restore(archive);
     this.words.set(image.words);
-    // What was logged after the checkpoint is no part of it.
+    // The log may have grown after the checkpoint was saved.
     if (image.base > 0) truncateSync(this.logPath(), image.base * WORDS * 4);
     Atomics.store(this.control, NEXT, image.words.length / WORDS);
     Atomics.store(this.control, BASE, image.base);
@@ -295,7 +293,7 @@ export interface StatesImage {
   readonly words: Int32Array;
 }
 
-/** The fingerprints at these places as numbers of 64 bits. */
+/** Returns the fingerprints at the first `places` places as 64-bit numbers. */
 function keysOf(words: Int32Array, places: number): BigUint64Array {
   const pairs = new Int32Array(places * 2);
   let n = 0;

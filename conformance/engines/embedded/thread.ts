@@ -1,4 +1,4 @@
-/** A thread that helps with a search: it makes the model once more, over the values that all threads share, and works until the search is over. */
+/** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { Heap } from '../../checker/index.ts';
 import { compileProgram, LayoutMismatch, type Program, permutationsOf } from '../../checker/internal.ts';
@@ -37,7 +37,7 @@ function work(program: Program): WorkerMessage {
     worker.run(() => {});
     return { k: 'done', report: reportOf(program, worker) };
   } catch (error) {
-    // The others cannot go on without what this thread was at.
+    // The search must stop, because this thread's block is lost.
     Atomics.compareExchange(control, STOPPED, 0, start.index + 1);
     worker.queue.end();
     throw error;

@@ -1,4 +1,4 @@
-/** A thread that helps with a simulation: it makes the model once more, with values of its own, and goes through behaviours when it is told to. */
+/** A helper thread of a simulation. It loads the model again with its own values, and runs behaviours on request. */
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { Heap } from '../../checker/index.ts';
 import { compileProgram, Transcript, Visited, Walker } from '../../checker/internal.ts';
@@ -15,14 +15,14 @@ function say(message: WalkMessage): void {
   Atomics.notify(control, ANSWERS);
 }
 
-/** Makes all that is needed. @returns what goes through a round */
+/** Loads and compiles the model. Returns a function that runs one round. */
 function prepare(): (round: RoundMessage) => void {
   const { sources, run, options, layout, coverage, index } = start;
   const model = modelAgain(sources, new Heap(undefined, start.thresholds));
-  // As the thread does that this one helps, and at the same point: so names have the same order.
+  // The main thread seals names at the same point, so both order them alike.
   model.heap.sealNames();
   model.run.start(run);
-  // What is printed before the first behaviour is said by that thread.
+  // The main thread prints any output from before the first behaviour.
   const transcript = new Transcript(() => {});
   const program = compileProgram(model, unpackLayout(model.heap, layout), {
     coverage,

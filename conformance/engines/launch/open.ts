@@ -1,4 +1,4 @@
-/** The engines that are on this machine. */
+/** Opens the engines that are installed on this machine. */
 import { apalacheEngine } from '../apalache/engine.ts';
 import { type Apalache, apalache } from '../apalache/index.ts';
 import { embeddedEngine } from '../embedded/engine.ts';
@@ -6,7 +6,7 @@ import { type ByName, type Engine, EngineFailure, type EngineName } from '../eng
 import { tlcEngine } from '../tlc/index.ts';
 import { type Environment, type Found, javaProgram, locateApalache, locateJava, locateTlc } from '../tools/locate.ts';
 
-/** An engine, or why there is none. */
+/** An engine, or the reason why it is not available. */
 export type Opened = { readonly engine: Engine } | NotThere;
 
 export interface NotThere {
@@ -19,8 +19,8 @@ const JAVA_MISSING = 'it needs Java: install a Java runtime, or set JAVA_HOME to
 
 /**
  * Opens an engine.
- * @param asked for Apalache alone
- * @throws TlaError `usage` if the user named a place where it is not; EngineFailure if it is there and does not answer
+ * @param asked options for Apalache
+ * @throws TlaError `usage` if the user named a wrong location; EngineFailure if the engine is installed but does not respond
  */
 export async function openEngine(name: EngineName, env: Environment, asked: ByName = {}): Promise<Opened> {
   switch (name) {
@@ -33,7 +33,7 @@ export async function openEngine(name: EngineName, env: Environment, asked: ByNa
   }
 }
 
-/** Apalache as a library, for what is no check. @throws TlaError `usage` if the user named a place where it is not */
+/** Opens Apalache's own API, for commands other than a check. @throws TlaError `usage` if the user named a wrong location */
 export async function openApalache(env: Environment): Promise<{ readonly program: Apalache } | NotThere> {
   const found = locateApalache(env);
   if (found === undefined) return { why: APALACHE_MISSING };
@@ -42,8 +42,8 @@ export async function openApalache(env: Environment): Promise<{ readonly program
 }
 
 /**
- * Opens an engine that a Java runs. Whether that Java works is asked for only if the engine does not answer: each question starts a virtual machine.
- * @param missing what to do where the tool is not there
+ * Opens an engine that runs on Java. Java itself is tested only if the engine fails, because each test starts a virtual machine.
+ * @param missing the advice to give if the tool is not installed
  */
 async function withJava(
   env: Environment,

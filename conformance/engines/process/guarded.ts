@@ -1,7 +1,4 @@
-/**
- * External programs, run so that nothing of them is left behind: not the process, not what it started, not its temporary files, however the
- * process that started it ends (see guard.ts). Arguments are arrays; no shell reads them.
- */
+/** Runs external programs so that no process or temporary file is left behind, even if our process is killed (see guard.ts). No shell is involved. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
@@ -18,12 +15,12 @@ export interface Command {
   readonly args: readonly string[];
   /** Default: the scratch folder. */
   readonly cwd?: string;
-  /** In addition to the environment of this process; a variable that is undefined is removed. */
+  /** Changes to this process's environment. A value of `undefined` removes the variable. */
   readonly env?: Readonly<NodeJS.ProcessEnv>;
 }
 
 export interface Limits {
-  /** The program is killed after so many seconds. */
+  /** The program is killed after this many seconds. */
   readonly seconds?: number;
   /** The program is killed when it has written more bytes than this to stdout and stderr together; default: 256 MB. */
   readonly outputBytes?: number;
@@ -36,16 +33,16 @@ export interface Ended {
   /** Undefined if a signal ended it. */
   readonly exit: number | undefined;
   readonly signal: string | undefined;
-  /** Whether this process had it killed, and why. */
+  /** Why this process killed the program, if it did. */
   readonly cut: Cut | undefined;
   readonly seconds: number;
 }
 
 export interface RunOptions {
   readonly limits?: Limits;
-  /** Called with each line of its output, without the line feed, as it comes. */
+  /** Called with each line of output as it arrives, without the line feed. */
   readonly onLine?: (line: string, stream: 'stdout' | 'stderr') => void;
-  /** Asked ten times a second whether the user wants to stop. */
+  /** Polled ten times a second. If it returns true, the program is killed. */
   readonly interrupted?: () => boolean;
 }
 
@@ -63,7 +60,7 @@ export class CannotStart extends Error {
 
 /** A scratch folder with a guard; one program can be run in it. */
 export interface Scratch {
-  /** An absolute path; the folder is there, empty, readable by this user alone. */
+  /** The absolute path of the folder, which starts empty and is private to this user. */
   readonly folder: string;
   /** Runs the program to its end. May be called once. @throws CannotStart */
   run(command: Command, options?: RunOptions): Promise<Ended>;
@@ -74,7 +71,7 @@ export interface Scratch {
 const OUTPUT_BYTES = 256 * 2 ** 20;
 const ASK_EVERY_MS = 100;
 
-/** Makes a scratch folder for the time of `work`; afterwards the folder and whatever was started in it are gone. */
+/** Creates a scratch folder for the duration of `work`. Afterwards the folder is removed, and any program started in it is killed. */
 export async function withScratch<T>(work: (scratch: Scratch) => Promise<T>): Promise<T> {
   const guarded = new Guarded();
   try {
@@ -121,7 +118,7 @@ class Guarded implements Scratch {
     this.guard.on('message', (message: FromGuard) => this.hear(message));
   }
 
-  /** The guard is there, and the folder. */
+  /** Waits until the guard has started and created the folder. */
   async ready(): Promise<void> {
     const message = await this.next();
     if (message.k === 'failed') throw new CannotStart('The guard of external programs', message.code, message.message);
@@ -167,7 +164,7 @@ class Guarded implements Scratch {
     if (this.guard.connected) this.guard.send(message, () => {});
   }
 
-  /** The next message; if the guard ends without one, that it failed. */
+  /** Waits for the guard's next message. If the guard exits first, the result is `failed`. */
   private next(): Promise<FromGuard> {
     return new Promise((resolve) => {
       this.hear = resolve;
@@ -184,7 +181,7 @@ class Guarded implements Scratch {
       this.written += chunk.length;
       if (this.written <= most) return;
       this.kill('output limit');
-      // A line without end would otherwise be collected until the program is dead.
+      // Otherwise an endless line would be buffered until the program dies.
       source.destroy();
     });
     const ended = new Promise<void>((resolve) => source.once('close', () => resolve()));
@@ -199,7 +196,7 @@ class Guarded implements Scratch {
   private written = 0;
 }
 
-/** The environment of this process, without what would make the guard or the program something else. */
+/** Applies changes to this process's environment, and removes the variables that would affect a child Node process. */
 function environment(changes: Readonly<NodeJS.ProcessEnv>): Readonly<Record<string, string>> {
   const hidden = { NODE_OPTIONS: undefined, NODE_CHANNEL_FD: undefined, NODE_CHANNEL_SERIALIZATION_MODE: undefined };
   const all: NodeJS.ProcessEnv = { ...process.env, ...hidden, ...changes };

@@ -1,4 +1,4 @@
-/** What passes between a process and the guard of a program that it started. */
+/** The messages between a process and its guard. */
 
 export type ToGuard =
   | {
@@ -15,6 +15,6 @@ export type FromGuard =
   | { readonly k: 'failed'; readonly code: string; readonly message: string }
   | { readonly k: 'exit'; readonly code: number | null; readonly signal: string | null };
 
-/** The pipes of the program, as the guard has them: not its own stdout and stderr, which whatever it loads may use and hold open. */
+/** The guard's descriptors for the program's output. They are separate from its own stdout and stderr, which a loader may write to or keep open. */
 export const STDOUT = 4;
 export const STDERR = 5;

@@ -1,11 +1,11 @@
-/** From a run of TLC to its answer. */
+/** Converts a run of TLC to an `Answer`. */
 
-import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { orUndefined } from '../../checker/common/errors.ts';
 import { Heap, type Loc, loadModel, type Model, type ModuleReader, type Source, TlaError, type Verdict } from '../../checker/index.ts';
 import { parseConfig, type Reason, reasonsOf } from '../../checker/internal.ts';
 import { type Answer, EngineFailure, type Question } from '../engine.ts';
+import { isRegularFile } from '../files.ts';
 import type { Ended } from '../process/guarded.ts';
 import { readTextFile } from '../read.ts';
 import { readTrace } from './trace.ts';
@@ -14,7 +14,7 @@ import { CLASS, CODE, type Message, type Transcript } from './transcript.ts';
 /** A run of TLC that has ended. */
 export interface Run {
   readonly transcript: Transcript;
-  /** The first thing in its output that is no message. */
+  /** Describes the first malformed part of the output, if any. */
   readonly garbled: string | undefined;
   readonly ended: Ended;
   /** The last lines of its output. */
@@ -22,10 +22,11 @@ export interface Run {
 }
 
 /**
- * @param model as our own engine reads it, if it does
- * @param version what the program said of itself before
- * @param scratch the folder that is about to go
- * @throws EngineFailure for a run that is not one
+ * Builds the answer for a run.
+ * @param model the model as our own engine loads it, if it can
+ * @param version the version that TLC reported earlier
+ * @param scratch the scratch folder, which is about to be removed
+ * @throws EngineFailure if TLC failed or contradicted itself
  */
 export function answerOf(question: Question, model: Model | undefined, run: Run, version: string, scratch: string): Answer {
   const { transcript: t, ended } = run;
@@ -39,7 +40,7 @@ export function answerOf(question: Question, model: Model | undefined, run: Run,
   if (ended.cut === 'output limit') return fail('it wrote too much');
   if (run.garbled !== undefined) return fail(run.garbled);
   if (ended.exit === undefined && t.wrong === undefined) return fail(`it was ended by ${ended.signal ?? 'a signal'}`);
-  // A module of the library is unpacked into the scratch folder, which is about to go.
+  // Standard modules are unpacked into the scratch folder, so locations in them would soon be invalid.
   const module = (name: string): Source | undefined => {
     const path = t.modules.get(name);
     return path === undefined || path.startsWith(scratch) ? undefined : sourceOf(path);
@@ -58,7 +59,7 @@ export function answerOf(question: Question, model: Model | undefined, run: Run,
   }
 }
 
-/** What our own engine says of the violation that TLC found. With an ALIAS the states are not those of the variables. */
+/** Lets our own engine explain TLC's violation. That is impossible if an ALIAS has replaced the variables. */
 function reasonsIn(model: Model, { verdict, property, error }: Conclusion, trace: Answer['trace']): readonly Reason[] {
   const { vars, states } = trace?.itf ?? { vars: [], states: [] };
   const names = model.module.variables.map(({ name }) => name);
@@ -66,14 +67,14 @@ function reasonsIn(model: Model, { verdict, property, error }: Conclusion, trace
   return reasonsOf(model, { verdict, property, error, states: states.map(({ values }) => values) });
 }
 
-/** Of some formulas TLC says where they stand, not what they are called. */
+/** Adds the property's name if TLC reported only its location. */
 function named(found: Conclusion, model: Model | undefined): Conclusion {
   const name = nameAt(model, found.place);
   if (name === undefined) return found;
   return { ...found, property: name, message: found.message?.replace(/line \d+, col \d+ to .*? of module \w+/, name) };
 }
 
-/** A run that checked nothing is no success, whatever it is for TLC. */
+/** A run that checked nothing is incomplete, even if TLC reports success. */
 function somethingChecked(question: Question, model: Model | undefined, t: Transcript, found: Conclusion): Conclusion {
   if (found.verdict !== 'ok' || t.initial !== 0) return found;
   if (namesBehaviour(question.config))
@@ -118,19 +119,19 @@ function assembled(question: Question, run: Run, version: string, found: Conclus
   };
 }
 
-/** From what TLC said and its exit code to our verdicts. Whatever does not fit together is no verdict at all. */
+/** Our verdict, derived from TLC's messages and exit code. */
 interface Conclusion {
   readonly verdict: Verdict;
   readonly property?: string | undefined;
   readonly message?: string | undefined;
   readonly error?: TlaError | undefined;
-  /** The state that the message itself shows: there is no other one then. */
+  /** The state inside the message itself, if there is no separate trace. */
   readonly state?: string | undefined;
-  /** Where the formula stands that is false, where TLC does not tell its name. */
+  /** The location of the false formula, if TLC does not name it. */
   readonly place?: Loc | undefined;
 }
 
-/** What does not fit together. */
+/** Describes a contradiction in TLC's output, which rules out any verdict. */
 interface Nonsense {
   readonly nonsense: string;
 }
@@ -140,11 +141,11 @@ interface Texts {
   readonly config: Source | undefined;
   /** A module, by its name. */
   readonly module: (name: string) => Source | undefined;
-  /** Where the formula of an invariant stands. */
+  /** Returns the location of an invariant's formula. */
   readonly invariant: (name: string) => Loc | undefined;
 }
 
-/** A violation: its exit code with TLC, and how its message reads. Groups: the property, the state. */
+/** A kind of violation, with TLC's exit code for it. `words` matches its message, and captures the property and the state. */
 interface Violation {
   readonly verdict: Verdict;
   readonly exit: number;
@@ -153,7 +154,7 @@ interface Violation {
   readonly trace: 'finite' | 'infinite' | 'own' | 'none';
 }
 
-/** TLC exits with 13 for every PROPERTY; one that is shown by a single step is a violation of safety here (docs/adr/0005). */
+/** TLC exits with 13 for every PROPERTY. We report a violation that a single step shows as a safety violation (docs/adr/0005). */
 const VIOLATIONS: ReadonlyMap<number, Violation> = new Map<number, Violation>([
   [
     CODE.invariantInitial,
@@ -177,7 +178,7 @@ const VIOLATIONS: ReadonlyMap<number, Violation> = new Map<number, Violation>([
 const EXIT = { ok: 0, assumption: 10, actionProperty: 13, assert: 14, parse: 150, config: 151, other: 255 } as const;
 const EVALUATION_EXITS: ReadonlySet<number> = new Set([75, 76, 77]);
 const OUT_OF_MEMORY: ReadonlySet<number> = new Set([CODE.outOfMemory, CODE.outOfMemoryInitial, CODE.outOfMemoryLiveness]);
-/** What evaluation throws, as values and modules of TLC do: with exit code 255, unless the formula says which it is. */
+/** The codes of evaluation errors in TLC's values and modules. TLC may exit with 255 for them. */
 const THROWN: ReadonlySet<number> = new Set([
   ...[CODE.general, CODE.stackOverflow, 2145, 2154, 2155, 2157, 2158, 2164, 2165, 2169, 2170, 2172],
   ...[2176, 2177, 2178, 2179, 2180, 2181, 2182, 2183, 2184],
@@ -188,7 +189,6 @@ const UNSUPPORTED: ReadonlySet<number> = new Set([2156, 2213, 2214, 2249, 2251, 
 /** Errors in the configuration file, wrapped into an exception. */
 const isConfig = (code: number | undefined): boolean => code !== undefined && code >= 5001 && code <= 5006;
 
-/** @param exit TLC's exit code */
 function conclude(t: Transcript, exit: number, texts: Texts): Conclusion | Nonsense {
   if (t.wrong !== undefined) return { nonsense: t.wrong };
   const [problem] = t.problems;
@@ -218,7 +218,7 @@ function violated(t: Transcript, problem: Message, violation: Violation, exit: n
     return { nonsense: `it says: ${firstLine(problem.text)}, and shows no behaviour` };
   if ((trace === 'infinite') !== (t.ending !== undefined))
     return { nonsense: `it says: ${firstLine(problem.text)}, and shows no such behaviour` };
-  // Of a part of another definition, as in a refinement, only the place is told.
+  // For a part of another definition, as in a refinement, TLC reports only the location.
   const named = property !== undefined && /^[\w!]+$/.test(property) ? property : undefined;
   const place = named === undefined ? placeIn(firstLine(problem.text), texts) : undefined;
   return { verdict, property: named, message: firstLine(problem.text), state, place };
@@ -236,7 +236,7 @@ function failed(t: Transcript, problem: Message, exit: number, texts: Texts): Co
   if (UNSUPPORTED.has(problem.code)) return error('unsupported', text);
   const { words, place } = judged(text, texts);
   const evaluation = error('evaluation', words, nestedPlace(t.problems, texts) ?? place ?? placeIn(problem.text, texts));
-  // A formula without a value is no better than one that is false.
+  // An assumption that cannot be evaluated counts as false.
   if (exit === EXIT.assumption) return { ...evaluation, verdict: 'assumption', place: placeIn(problem.text, texts) };
   const known = EVALUATION_EXITS.has(exit) || exit === EXIT.assert || exit === EXIT.actionProperty;
   const thrown = exit === EXIT.other && THROWN.has(problem.code);
@@ -244,14 +244,14 @@ function failed(t: Transcript, problem: Message, exit: number, texts: Texts): Co
   return { nonsense: `it stopped with exit code ${exit}: ${text}` };
 }
 
-/** What was thrown while a formula was judged, and where that formula stands: the place says what TLC's first line does. */
+/** Extracts the error from a failed evaluation of a formula, and replaces TLC's heading by the formula's location. */
 function judged(text: string, texts: Texts): { readonly words: string; readonly place: Loc | undefined } {
   const [heading, invariant, words] = /^Evaluating (?:invariant (\S+)|.*) failed\.\n([\s\S]+)$/.exec(text) ?? [];
   const place = invariant === undefined ? placeIn(firstLine(heading ?? ''), texts) : texts.invariant(invariant);
   return words === undefined || place === undefined ? { words: text, place } : { words, place };
 }
 
-/** The message of what TLC wraps as an unexpected exception, and any other as it is. */
+/** Unwraps a message that TLC reports as an unexpected exception. Other messages are unchanged. */
 function ownWords(text: string): string {
   const wrapped = /\nThe exception was an? [\w.$]+\n: ([\s\S]*)$/.exec(text)?.[1];
   return (wrapped ?? text).trim();
@@ -265,7 +265,7 @@ function loc(texts: Texts, module: string, numbers: readonly (string | undefined
   const source = texts.module(module);
   const [line, col, endLine, endCol] = numbers.map(Number);
   if (source === undefined || line === undefined || col === undefined) return undefined;
-  // TLC's regions name their last character.
+  // TLC's ranges include their last character.
   return { source, line, col, endLine: endLine ?? line, endCol: (endCol ?? col) + 1 };
 }
 
@@ -282,7 +282,7 @@ function configPlace(text: string, { config }: Texts): Loc | undefined {
   return config === undefined || length === undefined ? undefined : { source: config, line, col: 1, endLine: line, endCol: length + 1 };
 }
 
-/** The innermost of the expressions that were being evaluated, in a module that has a file. */
+/** Locates the innermost expression under evaluation whose module has a file. */
 function nestedPlace(problems: readonly Message[], texts: Texts): Loc | undefined {
   const text = problems.find((p) => p.code === CODE.nestedExpression)?.text ?? '';
   const places = [...text.matchAll(/^\d+\. Line (\d+), column (\d+) to line (\d+), column (\d+) in (\w+)$/gm)];
@@ -292,7 +292,7 @@ function nestedPlace(problems: readonly Message[], texts: Texts): Loc | undefine
     .find((place) => place !== undefined);
 }
 
-/** The first error of the parser, which writes them for people. */
+/** Extracts the first error from the parser's unstructured output. */
 function parserError(lines: readonly string[], texts: Texts): { readonly message: string; readonly error: TlaError } {
   const text = lines.join('\n');
   const make = (message: string, place: Loc | undefined): { readonly message: string; readonly error: TlaError } => ({
@@ -312,14 +312,12 @@ function parserError(lines: readonly string[], texts: Texts): { readonly message
   return make(lines.find((l) => !routine.test(l))?.trim() ?? 'The specification cannot be parsed', undefined);
 }
 
-// What our own engine knows of a model that TLC is asked about: the order of variables and values, the names of assumptions.
-
-/** The text of a file; undefined if it is none. */
+/** Reads a source file. Returns `undefined` if the path is not a file. */
 function sourceOf(path: string): Source | undefined {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? { path, text: readTextFile(path) } : undefined;
+  return isRegularFile(path) ? { path, text: readTextFile(path) } : undefined;
 }
 
-/** The model as our engine reads it; undefined if it refuses it, which says nothing of what TLC does. */
+/** Loads the model with our own engine, to get variable order and formula names. Returns `undefined` if that fails, although TLC may still accept the model. */
 export async function ownModel({ spec, config, libraries }: Question): Promise<Model | undefined> {
   const [specSource, configSource] = [sourceOf(spec), sourceOf(config)];
   if (specSource === undefined || configSource === undefined) return undefined;
@@ -337,7 +335,7 @@ function namesBehaviour(config: string): boolean {
   return parsed === undefined || parsed.specification !== undefined || parsed.init !== undefined;
 }
 
-/** The name of the assumption or property whose formula stands there: TLC tells the place of one that is not a definition's whole text. */
+/** Finds the name of the assumption or property at a location that TLC reports. */
 function nameAt(model: Model | undefined, place: Loc | undefined): string | undefined {
   if (model === undefined || place === undefined) return undefined;
   const formulas = [

@@ -1,7 +1,9 @@
 /** TLC, run as a program of its own. */
+
 import { mkdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
+import { messageOf } from '../../text/message.ts';
 import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
 import { CannotStart, runProgram, type Scratch, withScratch } from '../process/guarded.ts';
 import { answerOf, ownModel, type Run } from './answer.ts';
@@ -9,18 +11,18 @@ import { readDot } from './trace.ts';
 import { MessageReader, Transcript } from './transcript.ts';
 
 export interface TlcOptions {
-  /** The path of Java's program. */
+  /** The path of the Java executable. */
   readonly java: string;
   /** A class path: `tla2tools.jar`, or several entries with the system's separator, `*` included. */
   readonly classPath: string;
-  /** Megabytes for Java's heap; default: as much as Java takes by itself. */
+  /** The size of the Java heap in megabytes. By default, Java chooses. */
   readonly heap?: number;
 }
 
-/** What the program says of itself. */
+/** The properties of an installed TLC. */
 interface Installed extends TlcOptions {
   readonly version: string;
-  /** Whether it writes a specification of each counterexample unless it is told not to, and knows how to be told. */
+  /** Whether this version supports `-noGenerateSpecTE`. Without that option it writes a specification for each counterexample. */
   readonly explains: boolean;
 }
 
@@ -29,10 +31,10 @@ const PROBE_SECONDS = 60;
 /** Lines of output that a failure shows. */
 const TAIL_LINES = 20;
 const TAIL_WIDTH = 500;
-/** Colours, in the help. */
+/** Matches the colour codes in TLC's help. */
 const ESCAPE = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*m`, 'g');
 
-/** TLC, asked for its version. @throws EngineFailure if there is no TLC in the class path */
+/** Creates the engine, and asks TLC for its version. @throws EngineFailure if the class path contains no TLC */
 export async function tlcEngine(options: TlcOptions): Promise<Engine> {
   const { java, classPath } = options;
   const { stdout, stderr } = await probing(() =>
@@ -81,12 +83,12 @@ async function check(tlc: Installed, question: Question): Promise<Answer> {
 
 const GRAPH = 'graph.dot';
 
-/** The graph that TLC wrote. @throws EngineFailure where it is none */
+/** Reads the graph that TLC wrote. @throws EngineFailure if it is missing or invalid */
 async function graphIn(folder: string): Promise<StateGraph> {
   try {
     return await readDot(join(folder, GRAPH));
   } catch (error) {
-    throw new EngineFailure('tlc', `TLC did not write its graph: ${error instanceof Error ? error.message : String(error)}`);
+    throw new EngineFailure('tlc', `TLC did not write its graph: ${messageOf(error)}`);
   }
 }
 
@@ -115,7 +117,7 @@ export function argumentsOf(tlc: Installed, question: Question, scratch: string)
   const java = [
     '-XX:+UseParallelGC',
     ...(tlc.heap === undefined ? [] : [`-Xmx${tlc.heap}m`]),
-    // Both would stand outside of the scratch folder: what tells other programs of this one, and the report of a crash.
+    // Otherwise Java would write its performance data and its crash report outside the scratch folder.
     '-XX:-UsePerfData',
     `-XX:ErrorFile=${join(scratch, 'crash.log')}`,
     `-Djava.io.tmpdir=${scratch}`,
@@ -141,7 +143,7 @@ export function argumentsOf(tlc: Installed, question: Question, scratch: string)
     join(scratch, 'meta'),
     '-workers',
     String(workers),
-    // By chance otherwise: which of its hash functions is used, and what RandomElement draws.
+    // Otherwise TLC would choose its hash function and its seed at random.
     '-fp',
     '0',
     '-seed',

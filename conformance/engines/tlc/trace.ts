@@ -13,26 +13,26 @@ import type { Ending, PrintedState } from './transcript.ts';
 
 interface TraceReading {
   readonly heap: Heap;
-  /** The order in which the variables are to stand, where it is known; TLC has one of its own. */
+  /** The order of the variables, if known. TLC prints them in its own order. */
   readonly variables: readonly string[] | undefined;
   /** What the trace shows. */
   readonly description: string | undefined;
 }
 
-/** Any name is a model value: which ones there are is not known where our own engine refuses the model. */
+/** Every name counts as a model value, because the real ones are unknown if our own engine refuses the model. */
 const contextOf = (heap: Heap, path: string, text: string): ValueContext => ({ heap, modelValues: undefined, source: { path, text } });
 
-/** @throws TlaError `usage`, with the place in the text, for what is no state. @param path what the text is called in errors */
+/** Parses a printed state. @param path the text's name in errors @throws TlaError `usage` if it is not a state */
 export function readState(heap: Heap, text: string, path: string): ReadonlyMap<string, Id> {
   const context = contextOf(heap, path, text);
   const reader = new ValueReader(context.source);
-  // Without variables there is one state, and nothing to say of it.
+  // A model without variables has one state, which is printed as nothing.
   const nodes = reader.space() ? printedState(reader) : new Map<string, TlaNode>();
   reader.end();
   return new Map([...nodes].map(([name, node]) => [name, decodeTla(context, node)]));
 }
 
-/** The action of a heading; undefined where TLC does not name one, or writes a parameter that is no value. */
+/** Parses the action in a heading. Returns `undefined` if TLC names none, or if a parameter is not a value. */
 export function readAction(heap: Heap, heading: string): ItfAction | undefined {
   const context = contextOf(heap, 'heading', heading);
   return orUndefined(() => {
@@ -49,7 +49,7 @@ export function readTrace(
 ): { readonly itf: ItfTrace; readonly heap: Heap; readonly back?: ItfAction } {
   const maps = states.map((state, i) => readState(heap, state.text, `state ${i + 1}`));
   const told = [...(maps[0]?.keys() ?? [])];
-  // With an ALIAS other names than the variables' are shown.
+  // With an ALIAS, the printed names differ from the variables.
   const vars = variables !== undefined && sameNames(variables, told) ? variables : told;
   const itfStates = states.map(({ heading }, index): ItfState => {
     const map = maps[index];
@@ -66,23 +66,20 @@ function sameNames(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((name) => b.includes(name));
 }
 
-/**
- * The state graph that TLC writes with `-dump dot,actionlabels`: read line by line, as such files are larger than a text can be.
- * Fingerprints are signed integers of 64 bits, which numbers of JavaScript cannot hold; they stay texts.
- */
+/** Fingerprints in TLC's graph are signed 64-bit integers. They stay strings, because JavaScript's numbers cannot hold them. */
 const FINGERPRINT = String.raw`(-?\d{1,20})`;
 const TEXT = String.raw`"((?:[^"\\]|\\.)*)"`;
-/** Filled are initial states, and those beyond a constraint, which have a colour. */
+/** Initial states are filled. States beyond a constraint are also filled, but have a colour. */
 const NODE = new RegExp(
   `^${FINGERPRINT} \\[label=${TEXT}(?:(,style = filled)|,tooltip=${TEXT}(?:,style = filled, fillcolor=\\w+)?)?\\];?$`,
 );
 const EDGE = new RegExp(`^${FINGERPRINT} -> ${FINGERPRINT}(?: \\[(?:label=${TEXT})?[^\\]]*\\])?;$`);
-/** What is between the graph and the end: the order of the levels, the legend of the colours. */
+/** Matches the other lines, such as the level ranks and the colour legend. */
 const OTHER = /^(strict digraph|digraph|node |edge |nodesep|color=|subgraph |\{rank = same; |[\p{L}_][\p{L}\p{N}_!]* \[label=|\}*$)/u;
 
 /**
- * Reads a graph. An edge to a state that the file does not hold is refused, and so is a file that ends before its graph does.
- * @throws TlaError `usage`, with path and line
+ * Reads the graph that TLC writes with `-dump dot,actionlabels`. It reads line by line, because the file may exceed the maximum string length.
+ * @throws TlaError `usage` if the file is truncated, or an edge refers to a missing state
  */
 export async function readDot(path: string): Promise<StateGraph> {
   const nodes = new Map<string, DotNode>();
@@ -97,7 +94,7 @@ export async function readDot(path: string): Promise<StateGraph> {
     const [, fingerprint, label, filled] = NODE.exec(line) ?? [];
     const [, from, to, action] = EDGE.exec(line) ?? [];
     if (fingerprint !== undefined && label !== undefined) {
-      // A state that was found again is written again, without its being initial.
+      // A state that is found again is written again, without the mark of an initial state.
       const initial = filled !== undefined || nodes.get(fingerprint)?.initial === true;
       nodes.set(fingerprint, { fingerprint, state: unquoted(label), initial });
     } else if (from !== undefined && to !== undefined)
@@ -116,7 +113,7 @@ function nesting(line: string): number {
   return (line.match(/\{/g)?.length ?? 0) - (line.match(/\}/g)?.length ?? 0);
 }
 
-/** Twice escaped: the state is TLA+ text, whose backslashes dot wants doubled; a line feed is `\n`. */
+/** Removes dot's escaping from a label, which doubles backslashes and writes a line feed as `\n`. */
 function unquoted(label: string): string {
   return label.replace(/\\(.)/g, (_, c: string) => (c === 'n' ? '\n' : c));
 }

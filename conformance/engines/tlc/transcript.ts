@@ -1,4 +1,4 @@
-/** What TLC said in a run, gathered from its messages as they come. Nothing is concluded here; see verdict.ts. */
+/** Collects TLC's messages during a run. answer.ts interprets them. */
 import type { Progress } from '../../checker/index.ts';
 
 /** A state of a counterexample: `<Step(p1,2) line 11, col 3 to ...>` and TLA+ text. */
@@ -17,12 +17,12 @@ interface TakenAction {
 
 interface TranscriptOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** Told of lines that belong to no message and not to the parser: what the specification prints. */
+  /** Receives the specification's own output, which is every line that belongs neither to a message nor to the parser. */
   readonly onPrint?: ((text: string) => void) | undefined;
 }
 
 const NUMBER = String.raw`(\d{1,15}|\d{1,3}(?:,\d{3}){1,4})`;
-/** Rates stand in parentheses. */
+/** Matches an optional rate in parentheses. */
 const RATE = String.raw`(?: \([^()\n]*\))?`;
 const COUNTS = `${NUMBER} states generated${RATE}, ${NUMBER} distinct states found${RATE}, ${NUMBER} states left on queue\\.`;
 const PROGRESS = new RegExp(`^Progress\\((\\d+)\\) at .{1,40}: ${COUNTS}$`);
@@ -34,7 +34,7 @@ const INITIAL = new RegExp(`^Finished computing initial states: ${NUMBER} distin
 const INITIAL_OF_MANY = new RegExp(`^Finished computing initial states: ${NUMBER} states? generated, with ${NUMBER} of them distinct`);
 const ACTION = new RegExp(`^<([^\\s(]+)(?: .*)? line \\d+, col \\d+ .*of module [^>]+>: ${NUMBER}:${NUMBER}$`);
 const PARSED_FILE = /^Parsing file (.*?)([^/\\]+)\.tla(?: \(jar:.*\))?$/;
-/** What the parser says when all is well. */
+/** Matches the parser's routine progress lines. */
 const PARSER_ROUTINE = /^(Parsing file|Parsing module|Semantic processing of module|Linting of module) /;
 
 export class Transcript implements Listener {
@@ -49,13 +49,13 @@ export class Transcript implements Listener {
   progress: Progress | undefined;
   ending: Ending | undefined;
   actions: TakenAction[] | undefined;
-  /** A message that is not as TLC writes it. */
+  /** Describes the first unexpected message, if any. */
   wrong: string | undefined;
   /** Messages of the classes error and bug, in order. */
   readonly problems: Message[] = [];
   readonly warnings: string[] = [];
   readonly states: PrintedState[] = [];
-  /** What the parser has to say. */
+  /** The parser's output, without its routine lines. */
   readonly parser: string[] = [];
   /** The files of the modules. */
   readonly modules: Map<string, string> = new Map();
@@ -72,7 +72,7 @@ export class Transcript implements Listener {
   line(text: string): void {
     const file = PARSED_FILE.exec(text);
     if (file?.[2] !== undefined) this.modules.set(file[2], `${file[1] ?? ''}${file[2]}.tla`);
-    // The parser speaks before the start is said, and the specification afterwards.
+    // The parser prints before TLC's start message, and the specification after it.
     if (this.parsing) {
       if (!PARSER_ROUTINE.test(text)) this.parser.push(text);
     } else if (this.started) this.options.onPrint?.(text);
@@ -80,7 +80,7 @@ export class Transcript implements Listener {
 
   message(message: Message): void {
     if (this.wrong !== undefined) return;
-    // How far it is another thread of TLC tells, which may be late.
+    // Progress messages come from another thread of TLC, so they may arrive after the end.
     if (this.finished && message.code !== CODE.progress && message.code !== CODE.progressSimulation) {
       this.wrong = `message ${message.code} comes after the end`;
       return;
@@ -148,13 +148,13 @@ export class Transcript implements Listener {
     const [, name, distinct, generated] = ACTION.exec(message.text.trim()) ?? [];
     if (name === undefined || distinct === undefined || generated === undefined || this.actions === undefined) return this.odd(message);
     const before = this.actions.find((a) => a.name === name);
-    // One action may stand in the next-state relation more than once.
+    // An action may occur more than once in the next-state relation.
     const sum = { name, generated: integer(generated) + (before?.generated ?? 0), distinct: integer(distinct) + (before?.distinct ?? 0) };
     if (before === undefined) this.actions.push(sum);
     else this.actions[this.actions.indexOf(before)] = sum;
   }
 
-  /** The messages that are numbers. */
+  /** Handles the messages that contain counts. */
   private count(message: Message): void {
     switch (message.code) {
       case CODE.initial:
@@ -179,7 +179,7 @@ export class Transcript implements Listener {
       case CODE.progressSimulation: {
         const [runs = -1, generated = 0] = this.numbers(message, SIMULATION_PROGRESS);
         this.runs = runs < 0 ? undefined : runs;
-        // Nothing else of a search's progress is known here.
+        // A simulation reports no other counts.
         this.progress = { generated, distinct: 0, depth: 0, queue: 0, seconds: this.seconds() };
         return;
       }
@@ -216,10 +216,7 @@ function integer(text: string): number {
   return Number(text.replaceAll(',', ''));
 }
 
-// The output of TLC with `-tool`: messages between `@!@!@STARTMSG code:class @!@!@` and `@!@!@ENDMSG code @!@!@`, and lines that belong to
-// none (what the specification prints, and what the parser says).
-
-/** The numbers of the messages that are understood here (as of `tlc2.output.EC`); others are kept as text. */
+/** The codes of the messages that are interpreted here (from `tlc2.output.EC`). Other messages are kept as text. */
 export const CODE = {
   general: 1000,
   outOfMemory: 1001,
@@ -228,7 +225,6 @@ export const CODE = {
   stackOverflow: 1005,
   nestedExpression: 2103,
   assumptionFalse: 2104,
-  notSpecifiedInitially: 2106,
   invariantInitial: 2107,
   propertyInitial: 2108,
   notSpecifiedNext: 2109,
@@ -240,8 +236,6 @@ export const CODE = {
   backToState: 2122,
   starting: 2185,
   finished: 2186,
-  mode: 2187,
-  computing: 2189,
   initial: 2190,
   initialOfMany: 2191,
   success: 2193,
@@ -259,10 +253,9 @@ export const CODE = {
   counterexample: 2264,
   postconditionFalse: 2404,
   coverageAction: 2772,
-  parsingFailed: 3002,
 } as const;
 
-/** The class of a message, as its envelope says it. */
+/** The class of a message, from its STARTMSG line. */
 export const CLASS = { none: 0, error: 1, bug: 2, warning: 3, state: 4 } as const;
 
 export interface Message {
@@ -270,7 +263,7 @@ export interface Message {
   readonly kind: number;
   /** Without the last line feed. */
   readonly text: string;
-  /** The code of the first message inside: TLC wraps what it threw itself. */
+  /** The code of the first nested message, because TLC wraps its own exceptions. */
   readonly inner: number | undefined;
 }
 
@@ -280,17 +273,20 @@ interface Listener {
   line(text: string): void;
 }
 
-/** More than this in one message is not collected: a state of a readable trace is smaller. */
+/** The maximum length of a message. Any readable state is smaller. */
 const MAX_MESSAGE = 64 * 2 ** 20;
 const START = /^@!@!@STARTMSG (\d{1,9}):(\d) @!@!@$/;
 const INNER_START = /^(.*[^"])@!@!@STARTMSG (\d{1,9}):\d @!@!@$/;
 const END = /^@!@!@ENDMSG (\d{1,9}) @!@!@$/;
 const MARK = '@!@!@';
 
-/** Takes the output apart, line by line. It never throws: what is wrong is told at the end. */
+/**
+ * Splits the output of `-tool` into messages, which are enclosed in `@!@!@STARTMSG code:class @!@!@` and `@!@!@ENDMSG code @!@!@`, and other lines. It
+ * never throws, but reports malformed output in `close`.
+ */
 export class MessageReader {
   private readonly listener: Listener;
-  /** `inside`: the codes of the messages within it that have not ended, the innermost last. */
+  /** The message being read. `inside` holds the codes of its unfinished nested messages, innermost last. */
   private open:
     | { readonly code: number; readonly kind: number; readonly lines: string[]; inner: number | undefined; readonly inside: number[] }
     | undefined;
@@ -301,7 +297,7 @@ export class MessageReader {
     this.listener = listener;
   }
 
-  /** The first thing that is not as TLC writes it. */
+  /** Describes the first malformed part of the output, if any. */
   get failure(): string | undefined {
     return this.wrong;
   }
@@ -318,7 +314,7 @@ export class MessageReader {
     else this.collect(line);
   }
 
-  /** To be called when there is no more. @returns the first thing that was wrong */
+  /** Call it at the end of the output. Returns the first problem, if any. */
   close(): string | undefined {
     if (this.wrong === undefined && this.open !== undefined) this.fail(`its output ends inside message ${this.open.code}`);
     return this.wrong;
@@ -333,7 +329,7 @@ export class MessageReader {
     if (open === undefined) {
       this.open = { code, kind, lines: [], inner: undefined, inside: [] };
       this.size = 0;
-      // What was thrown is told within an error, never within what is said of the search.
+      // Only errors may contain nested messages.
     } else if (open.kind === CLASS.error || open.kind === CLASS.bug) this.nest(code);
     else this.fail(`message ${code} begins inside message ${open.code}`);
   }

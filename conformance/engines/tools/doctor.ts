@@ -1,11 +1,13 @@
-/** What of the engines is there, whether it works, and what is missing. Nothing is taken for working that has not answered. */
+/** Diagnoses and installs the engines. An engine counts as working only after it has responded. */
+
 import { randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { checkModel, loadModel, TlaError } from '../../checker/index.ts';
+import { messageOf } from '../../text/message.ts';
 import { unsoundness } from '../apalache/version.ts';
 import type { EngineName } from '../engine.ts';
-import { reason } from '../files.ts';
+import { isRegularFile, reason } from '../files.ts';
 import { packageOf } from '../package.ts';
 import { CannotStart, type Command, runProgram } from '../process/guarded.ts';
 import { type DownloadOptions, download, InstallError, isRunning, mismatch, sha256 } from './download.ts';
@@ -25,22 +27,21 @@ import {
 } from './locate.ts';
 import { untar } from './untar.ts';
 
-/** One part: an engine, or the Java that two of them need. */
+/** The diagnosis of one engine, or of Java. */
 export interface Finding {
   readonly name: EngineName | 'java';
-  /** Broken: it is there, or should be, and cannot be used. */
+  /** `broken` means that it is installed or configured, but cannot be used. */
   readonly state: 'works' | 'missing' | 'broken';
   readonly path?: string;
   readonly origin?: Found['origin'];
-  /** As the program itself says it. */
+  /** The version that the program reports. */
   readonly version?: string;
-  /** Whether its files are those of the lock file; the user may have another version. */
+  /** Whether its files match the lock file. The user may have installed another version. */
   readonly checksum?: 'as pinned' | 'not the pinned one';
   /** A known fault of a version that otherwise works. */
   readonly warning?: string;
-  /** What is wrong. */
   readonly problem?: string;
-  /** What is not possible without it. */
+  /** The features that are unavailable without it. */
   readonly cost?: string;
   /** How to get it. */
   readonly remedy?: string;
@@ -48,7 +49,7 @@ export interface Finding {
 
 const SECONDS = 60;
 
-/** Looks at the embedded engine, Java, TLC and Apalache. */
+/** Diagnoses the embedded engine, Java, TLC and Apalache. */
 export async function examine(env: Environment, lock: ToolsLock = pinnedTools()): Promise<readonly Finding[]> {
   const java = await locateJava(env);
   return [await embedded(), javaFinding(java, lock), await tool('tlc', env, lock, java), await tool('apalache', env, lock, java)];
@@ -70,7 +71,7 @@ async function embedded(): Promise<Finding> {
     return {
       name: 'embedded',
       state: 'broken',
-      problem: error instanceof Error ? error.message : String(error),
+      problem: messageOf(error),
       remedy: 'reinstall this package',
     };
   }
@@ -117,17 +118,17 @@ async function tool(name: ToolName, env: Environment, lock: ToolsLock, java: Jav
   return { ...place, state: 'works', version: answer.version, ...(warning === undefined ? {} : { warning }) };
 }
 
-/** How what was found differs from what is pinned; undefined if it is that. */
+/** Describes how a tool differs from the pinned version. Returns `undefined` if it matches. */
 async function differenceOf(name: ToolName, found: Found, pinned: PinnedTool): Promise<string | undefined> {
   if (name === 'apalache') return found.origin === 'PATH' ? 'it was found in PATH' : damageOf(found.path, pinned);
-  if (found.path.includes(delimiter) || statSync(found.path, { throwIfNoEntry: false })?.isFile() !== true) return 'it is no single jar';
+  if (found.path.includes(delimiter) || !isRegularFile(found.path)) return 'it is no single jar';
   const digest = await sha256(found.path);
   return digest === pinned.sha256 ? undefined : `its SHA-256 is ${digest} and must be ${pinned.sha256}`;
 }
 
 type Answer = { readonly version: string } | { readonly problem: string; readonly remedy?: string };
 
-/** Has the program say its version. */
+/** Asks the program for its version. */
 async function asked(name: ToolName, found: Found, pinned: PinnedTool, isPinned: boolean, java: Java | undefined): Promise<Answer> {
   if (java === undefined) return { problem: 'there is no Java to run it with', remedy: `install Java ${pinned.java} or later` };
   if (isPinned && java.major < pinned.java)
@@ -140,7 +141,7 @@ async function asked(name: ToolName, found: Found, pinned: PinnedTool, isPinned:
       limits: { seconds: SECONDS, outputBytes: 1e6 },
     });
     if (cut !== undefined) return { problem: `it did not say its version: ${cut}` };
-    // TLC says its version and then misses a specification.
+    // TLC prints its version, and then fails because no specification was given.
     const [, version] = (name === 'tlc' ? /^TLC2 Version (.+)$/m : /^(\d+\.\d+\.\d+\S*)/m).exec(stdout) ?? [];
     if (version !== undefined && (name === 'tlc' || exit === 0)) return { version: version.trim() };
     const said = (stderr.trim() || stdout.trim()).split('\n')[0] ?? '';
@@ -152,7 +153,7 @@ async function asked(name: ToolName, found: Found, pinned: PinnedTool, isPinned:
 }
 
 function versionCommand(name: ToolName, found: Found, java: Java): Command {
-  // Without the option Java leaves a file of its own in the system's folder when it is killed.
+  // Without this option, a killed Java leaves a file in the system's temporary folder.
   const quiet = '-XX:-UsePerfData';
   if (name === 'tlc') return { program: java.program, args: [quiet, '-cp', found.path, 'tlc2.TLC'] };
   const { PATH = '' } = process.env;
@@ -161,23 +162,21 @@ function versionCommand(name: ToolName, found: Found, java: Java): Command {
   return { program: launcher, args: ['version'], env: { ...jar, JVM_ARGS: quiet, PATH: `${dirname(java.program)}${delimiter}${PATH}` } };
 }
 
-// Installs a pinned tool: it is downloaded or taken from a file, verified, unpacked aside, and appears whole or not at all.
-
 export interface InstallOptions extends DownloadOptions {
-  /** A file that was downloaded before; an absolute path. */
+  /** The absolute path of a file to install instead of downloading it. */
   readonly from?: string;
 }
 
 export interface Installed {
   /** The folder. */
   readonly path: string;
-  /** What was done: nothing, because it was there and intact; or it was put there, in place of a damaged one. */
+  /** `repaired` means that a damaged installation was replaced. */
   readonly done: 'already there' | 'installed' | 'repaired';
 }
 
 /**
- * Installs a tool into its folder below `folder`.
- * @throws InstallError with one sentence; nothing is left but what a download can go on from
+ * Installs a pinned tool atomically into a subfolder of `folder`, after verifying it.
+ * @throws InstallError, in which case at most a partial download is left behind
  */
 export async function installTool(name: ToolName, tool: PinnedTool, folder: string, options: InstallOptions = {}): Promise<Installed> {
   try {
@@ -211,11 +210,11 @@ async function install(name: ToolName, tool: PinnedTool, folder: string, options
   return { path: target, done: replaces ? 'repaired' : 'installed' };
 }
 
-/** What is wrong with an installed tool: a file that is not there or not what it was; undefined if all is as it must be. */
+/** Describes a missing or modified file of an installed tool. Returns `undefined` if the tool is intact. */
 export async function damageOf(folder: string, tool: PinnedTool): Promise<string | undefined> {
   for (const [file, digest] of Object.entries(tool.files)) {
     const path = join(folder, file);
-    if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return `there is no ${file}`;
+    if (!isRegularFile(path)) return `there is no ${file}`;
     try {
       const found = await sha256(path);
       if (found !== digest) return `the SHA-256 of ${file} is ${found} and must be ${digest}`;
@@ -226,10 +225,9 @@ export async function damageOf(folder: string, tool: PinnedTool): Promise<string
   return undefined;
 }
 
-/** A file of the user's, verified like a download. */
+/** Verifies a file from the user like a download. */
 async function taken(path: string, tool: PinnedTool): Promise<string> {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new InstallError(`The file ${path} cannot be read: there is no such file`);
+  if (!isRegularFile(path)) throw new InstallError(`The file ${path} cannot be read: there is no such file`);
   const wrong = await mismatch(path, tool);
   if (wrong === undefined) return path;
   throw new InstallError(`${path} is not ${tool.title} ${tool.version}: ${wrong}. It must be the file of ${tool.url}.`);
@@ -245,7 +243,7 @@ function stagingFolder(folder: string): string {
   return join(folder, `.${process.pid}.${randomUUID()}.new`);
 }
 
-/** Takes away what installations that were killed have left; a partial download stays for the next one. */
+/** Removes the staging folders of killed installations. Partial downloads are kept. */
 function sweep(folder: string): void {
   for (const name of readdirSync(folder)) {
     const [, owner] = /^\.(\d+)\.[0-9a-f-]{36}\.new$/.exec(name) ?? [];
@@ -253,7 +251,7 @@ function sweep(folder: string): void {
   }
 }
 
-/** Gives the folder its name. Another installation may do the same at this moment: then one of the two stays, and both are whole. */
+/** Renames the staging folder into place. If two installations race, one intact copy remains. */
 async function appear(staging: string, target: string, tool: PinnedTool, folder: string): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     try {
@@ -268,13 +266,13 @@ async function appear(staging: string, target: string, tool: PinnedTool, folder:
   }
 }
 
-/** A folder cannot be replaced in one step: what is there is renamed, and then removed. */
+/** Moves a folder aside and removes it, because a rename cannot replace a folder. */
 function putAside(target: string, folder: string): void {
   const aside = stagingFolder(folder);
   try {
     renameSync(target, aside);
   } catch {
-    // Somebody else has done so.
+    // Another installation has already moved it.
     return;
   }
   rmSync(aside, { recursive: true, force: true });

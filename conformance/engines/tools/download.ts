@@ -1,6 +1,6 @@
 /**
- * Downloads one file whose digest is known. What was received before an interruption stays beside the target, under a name that tells its owner,
- * and the next attempt goes on from there; whether the whole is what it should be decides the digest of the file as it then is on the disk.
+ * Downloads a file with a known digest. An interrupted download stays in a partial file, from which the next attempt resumes. The digest is verified on
+ * the complete file.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
@@ -17,30 +17,29 @@ export class InstallError extends Error {
 }
 
 export interface DownloadOptions {
-  /** Told how far it has come; `total` is undefined where nobody says the size. */
+  /** Reports progress. `total` is `undefined` if the size is unknown. */
   readonly onProgress?: (received: number, total: number | undefined) => void;
-  /** Told of what happens besides, one sentence each. */
+  /** Receives notes for the user, one sentence each. */
   readonly onNote?: (text: string) => void;
-  /** Asked now and then whether the user wants to stop. */
+  /** Polled periodically. If it returns true, the download stops. */
   readonly interrupted?: () => boolean;
   /** Milliseconds without a byte after which a connection counts as dead; default: a minute. */
   readonly patience?: number;
 }
 
-/** Connections that are tried before it is given up. */
+/** The maximum number of connections per download. */
 const ATTEMPTS = 4;
-const PATIENCE_MS = 60_000;
-/** How long a file of unknown size may become. */
+const IDLE_TIMEOUT_MS = 60_000;
+/** The size limit for a file of unknown size. */
 const MOST_BYTES = 1e9;
 const LOOK_MS = 100;
 
-/** The connection ended, or could not be made; another attempt may go further. */
+/** The connection failed, so another attempt may succeed. */
 class Broken extends Error {}
 
 /**
- * Downloads what the tool's lock names.
- * @param folder where the file is put, and what is left of an interruption
- * @returns the path of the file, whose size and digest are those of the lock; it is the caller's
+ * Downloads a pinned tool into `folder`, and verifies its size and digest.
+ * @returns the path of the file, which the caller must remove
  * @throws InstallError
  */
 export async function download(tool: PinnedTool, folder: string, options: DownloadOptions = {}): Promise<string> {
@@ -65,7 +64,7 @@ export async function download(tool: PinnedTool, folder: string, options: Downlo
   }
 }
 
-/** Why a file is not the one that the lock describes; undefined if it is. */
+/** Describes how a file differs from the lock. Returns `undefined` if it matches. */
 export async function mismatch(path: string, tool: PinnedTool): Promise<string | undefined> {
   const { size } = statSync(path);
   if (tool.size !== undefined && size !== tool.size) return `it has ${size} bytes and must have ${tool.size}`;
@@ -80,12 +79,12 @@ export async function sha256(path: string): Promise<string> {
   return hash.digest('hex');
 }
 
-/** A partial file is named after what it is to become, its owner (0: nobody any more), and by chance. */
+/** Names a partial file after the expected digest, the owning process (0 for none) and a random id. */
 function partFile(folder: string, tool: PinnedTool, owner: number): string {
   return join(folder, `.${tool.sha256.slice(0, 16)}.${owner}.${randomUUID()}.part`);
 }
 
-/** The partial files of a tool that nobody writes to any more. */
+/** Lists a tool's partial files whose owner has exited. */
 function abandoned(folder: string, tool: PinnedTool): readonly string[] {
   return readdirSync(folder).filter((name) => {
     const [, digest, owner] = /^\.([0-9a-f]{16})\.(\d+)\.[0-9a-f-]{36}\.part$/.exec(name) ?? [];
@@ -93,21 +92,21 @@ function abandoned(folder: string, tool: PinnedTool): readonly string[] {
   });
 }
 
-/** Whether a process is there; 0 is nobody. */
+/** Whether a process exists. The id 0 means no process. */
 export function isRunning(pid: number): boolean {
   if (pid === 0) return false;
   try {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // Somebody else's process is one too.
+    // EPERM means that the process exists but belongs to another user.
     return error instanceof Error && 'code' in error && error.code === 'EPERM';
   }
 }
 
 /**
- * Makes the longest abandoned partial file ours, and takes the others away. It is copied: should its owner live after all (in a container that
- * shares the folder), it writes on into a file that has no name any more. @returns how many bytes are there
+ * Takes over the longest abandoned partial file, removes the others, and returns its size. The file is copied, because its owner may still be writing
+ * from another container.
  */
 function claim(folder: string, tool: PinnedTool, part: string): number {
   const found = abandoned(folder, tool)
@@ -124,7 +123,7 @@ function claim(folder: string, tool: PinnedTool, part: string): number {
   return bytesOf(part);
 }
 
-/** Leaves a partial file to whoever comes next. */
+/** Releases a partial file for a later attempt. */
 function release(part: string, folder: string, tool: PinnedTool): void {
   if (bytesOf(part) > 0) renameSync(part, partFile(folder, tool, 0));
   else rmSync(part, { force: true });
@@ -134,7 +133,7 @@ function bytesOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Fills the partial file to its end, with several connections if one breaks. @throws InstallError */
+/** Completes the partial file, and reconnects if the connection breaks. @throws InstallError */
 async function receive(tool: PinnedTool, part: string, options: DownloadOptions): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const before = bytesOf(part);
@@ -159,9 +158,9 @@ function variableOf(tool: PinnedTool): string {
   return tool.unpack === 'file' ? 'set TLA2TOOLS_JAR to your own jar' : 'set APALACHE_HOME to the folder of your own Apalache';
 }
 
-/** One connection. @throws Broken, InstallError */
+/** Downloads over one connection. @throws Broken, InstallError */
 async function connect(tool: PinnedTool, part: string, options: DownloadOptions): Promise<void> {
-  const { patience = PATIENCE_MS, interrupted } = options;
+  const { patience = IDLE_TIMEOUT_MS, interrupted } = options;
   const abort = new AbortController();
   const stop = (why: string): void => abort.abort(new Broken(why));
   let lastByte = performance.now();
@@ -172,7 +171,7 @@ async function connect(tool: PinnedTool, part: string, options: DownloadOptions)
   try {
     const offset = bytesOf(part);
     const response = await request(tool, offset, abort.signal);
-    // A server that knows no ranges, or has another file by now, sends all of it.
+    // A server that does not honour the range sends the whole file.
     const start = response.status === 206 ? offset : 0;
     const total = announced(response, start, tool);
     const file = await open(part, start === 0 ? 'w' : 'a');
@@ -196,16 +195,16 @@ async function connect(tool: PinnedTool, part: string, options: DownloadOptions)
   }
 }
 
-/** Asks for the file, or for the rest of it. @throws InstallError if the server has not got it */
+/** Requests the file from `offset` on. @throws InstallError if the server does not have it */
 async function request(tool: PinnedTool, offset: number, signal: AbortSignal): Promise<Response> {
-  // Compressed on the way, its bytes could not be counted.
+  // Compression would make byte offsets meaningless.
   const headers = { 'accept-encoding': 'identity', ...(offset === 0 ? {} : { range: `bytes=${offset}-` }) };
   const response = await fetch(tool.url, { headers, signal, redirect: 'follow' });
   const range = new RegExp(`^bytes ${offset}-`).test(response.headers.get('content-range') ?? '');
   if (response.status === 200 || (response.status === 206 && offset > 0 && range)) return response;
   await response.body?.cancel();
   if (response.status === 416 && offset > 0) {
-    // There is nothing after what we have: it may be all of it, which the digest decides; or it is no part of that file.
+    // The range is empty, so the partial file is either complete, which the digest will confirm, or belongs to another file.
     return tool.size === undefined || tool.size === offset ? new Response('', { status: 206 }) : request(tool, 0, signal);
   }
   const words = `the server answers ${response.status} ${response.statusText}`.trimEnd();
@@ -213,7 +212,7 @@ async function request(tool: PinnedTool, offset: number, signal: AbortSignal): P
   throw new InstallError(broken(tool, words, offset));
 }
 
-/** The size of the whole; undefined if neither the lock nor the server says it. @throws InstallError if they do not agree */
+/** Returns the total size, if the lock or the server gives it. @throws InstallError if they disagree */
 function announced(response: Response, start: number, tool: PinnedTool): number | undefined {
   const length = response.headers.get('content-length');
   const said = length === null ? undefined : start + Number(length);
@@ -246,12 +245,12 @@ async function store(
   if (total !== undefined && received < total) throw new Broken(`it ended after ${received} of ${total} bytes`);
 }
 
-/** An error of the file and not of the connection. */
+/** Whether an error comes from the disk rather than the connection. */
 function isOfDisk(error: unknown): boolean {
   return error instanceof Error && 'code' in error && /^(ENOSPC|EDQUOT|EROFS|EACCES|EPERM|EIO|EFBIG)$/.test(String(error.code));
 }
 
-/** What `fetch` says is "fetch failed"; why is in its cause. */
+/** Returns the error's cause, because `fetch` itself only says "fetch failed". */
 function wordsOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { cause } = error;

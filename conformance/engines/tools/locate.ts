@@ -1,8 +1,10 @@
-/** Where the external engines are on this machine: what the user named, what `lockstep engines install` brought, what is in PATH. */
-import { existsSync, statSync } from 'node:fs';
+/** Finds the external engines. It tries environment variables, then the folder of `lockstep engines install`, then PATH. */
+
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
+import { isRegularFile } from '../files.ts';
 import { runProgram } from '../process/guarded.ts';
 import lock from './tools.lock.json' with { type: 'json' };
 
@@ -12,14 +14,14 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export interface Java {
   /** The path of the program. */
   readonly program: string;
-  /** 17 of 17.0.15; 8 of 1.8.0. */
+  /** The major version, such as 17 for 17.0.15 and 8 for 1.8.0. */
   readonly major: number;
   readonly version: string;
 }
 
 /** A tool, and how it was found. */
 export interface Found {
-  /** For TLC a class path, for Apalache its home folder or, found in PATH, its launcher. Absolute. */
+  /** An absolute class path for TLC. For Apalache, it is the home folder, or the launcher if it was found in PATH. */
   readonly path: string;
   readonly origin: 'TLA2TOOLS_JAR' | 'APALACHE_HOME' | 'installed' | 'PATH';
 }
@@ -29,29 +31,25 @@ export function enginesFolder(env: Environment): string {
   return resolve(env.LOCKSTEP_ENGINES || join(env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'lockstep', 'engines'));
 }
 
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-}
-
 /** The path of a program in PATH. */
 export function inPath(env: Environment, program: string): string | undefined {
   const names = process.platform === 'win32' ? [`${program}.exe`, `${program}.cmd`, `${program}.bat`] : [program];
   return foldersOf(env)
     .flatMap((folder) => names.map((name) => join(folder, name)))
-    .find(isFile);
+    .find(isRegularFile);
 }
 
 function foldersOf(env: Environment): readonly string[] {
   return (env.PATH ?? '').split(delimiter).filter((folder) => folder !== '');
 }
 
-/** The path of the Java of JAVA_HOME, or else of PATH. Whether it works is not asked. */
+/** Returns the path of Java in JAVA_HOME, or else in PATH, without testing it. */
 export function javaProgram(env: Environment): string | undefined {
   const home = env.JAVA_HOME === undefined || env.JAVA_HOME === '' ? undefined : join(env.JAVA_HOME, 'bin', 'java');
   return home !== undefined && existsSync(home) ? home : inPath(env, 'java');
 }
 
-/** The Java of JAVA_HOME, or else of PATH; undefined if there is none that answers. */
+/** Finds Java in JAVA_HOME, or else in PATH. Returns `undefined` unless it runs. */
 export async function locateJava(env: Environment): Promise<Java | undefined> {
   const program = javaProgram(env);
   if (program === undefined) return undefined;
@@ -65,9 +63,9 @@ export async function locateJava(env: Environment): Promise<Java | undefined> {
 }
 
 /**
- * TLC: the class path of TLA2TOOLS_JAR (a jar, or several entries as Java has them, `folder/*` included), or what is installed, or a
- * tla2tools.jar in a folder of PATH. A program `tlc` there is not taken: what it runs cannot be known.
- * @throws TlaError `usage` if the variable names what is not there
+ * Finds TLC: the class path in TLA2TOOLS_JAR (which may have several entries and `folder/*`), the installed version, or a tla2tools.jar in a folder of
+ * PATH. A `tlc` executable is ignored, because it could run anything.
+ * @throws TlaError `usage` if the variable names a missing file
  */
 export function locateTlc(env: Environment, lock: ToolsLock = pinnedTools()): Found | undefined {
   const named = env.TLA2TOOLS_JAR;
@@ -76,19 +74,19 @@ export function locateTlc(env: Environment, lock: ToolsLock = pinnedTools()): Fo
   if (installed !== undefined) return { path: join(installed, 'tla2tools.jar'), origin: 'installed' };
   const jar = foldersOf(env)
     .map((folder) => resolve(folder, 'tla2tools.jar'))
-    .find(isFile);
+    .find(isRegularFile);
   return jar === undefined ? undefined : { path: jar, origin: 'PATH' };
 }
 
 /**
- * Apalache: the folder of APALACHE_HOME, or what is installed, or the launcher in PATH.
- * @throws TlaError `usage` if the variable names a folder that does not hold it
+ * Finds Apalache: the folder in APALACHE_HOME, the installed version, or the launcher in PATH.
+ * @throws TlaError `usage` if the variable names a folder without Apalache
  */
 export function locateApalache(env: Environment, lock: ToolsLock = pinnedTools()): Found | undefined {
   const named = env.APALACHE_HOME;
   if (named !== undefined && named !== '') {
     const home = resolve(named);
-    const lacking = ['bin/apalache-mc', 'lib/apalache.jar'].find((file) => !isFile(join(home, file)));
+    const lacking = ['bin/apalache-mc', 'lib/apalache.jar'].find((file) => !isRegularFile(join(home, file)));
     if (lacking !== undefined)
       throw new TlaError('usage', `APALACHE_HOME names ${named}, which holds no ${lacking}; it must be the folder of an unpacked release`);
     return { path: home, origin: 'APALACHE_HOME' };
@@ -99,7 +97,7 @@ export function locateApalache(env: Environment, lock: ToolsLock = pinnedTools()
   return launcher === undefined ? undefined : { path: resolve(launcher), origin: 'PATH' };
 }
 
-/** The entries of a class path, each of which must be there, as absolute paths: the programs run in folders of their own. */
+/** Checks that a class path's entries exist, and makes them absolute, because the programs run in their own folders. */
 function classPath(text: string): string {
   const entries = text.split(delimiter).filter((entry) => entry !== '');
   const missing = entries.find((entry) => !existsSync(entry.endsWith('*') ? dirname(entry) : entry));
@@ -108,13 +106,13 @@ function classPath(text: string): string {
   return entries.map((entry) => resolve(entry)).join(delimiter);
 }
 
-/** The folder of the pinned version, where all of its files are; whether they are intact `lockstep engines doctor` says. */
+/** Returns the pinned version's folder if all its files exist. Only `lockstep engines doctor` verifies their digests. */
 function locateInstalled(env: Environment, name: ToolName, lock: ToolsLock): string | undefined {
   const folder = toolFolder(enginesFolder(env), name, lock[name]);
-  return Object.keys(lock[name].files).every((file) => isFile(join(folder, file))) ? folder : undefined;
+  return Object.keys(lock[name].files).every((file) => isRegularFile(join(folder, file))) ? folder : undefined;
 }
 
-/** The pinned tools: what `lockstep engines install` fetches, and by what it is recognised. */
+/** The tools that `lockstep engines install` can fetch. */
 export const TOOL_NAMES = ['tlc', 'apalache'] as const;
 export type ToolName = (typeof TOOL_NAMES)[number];
 
@@ -122,15 +120,15 @@ export interface PinnedTool {
   readonly title: string;
   readonly version: string;
   readonly url: string;
-  /** Of what is downloaded, in lower-case hexadecimal digits. */
+  /** The digest of the download, in lower-case hexadecimal digits. */
   readonly sha256: string;
-  /** Of what is downloaded, in bytes, where it is known. */
+  /** The size of the download in bytes, if known. */
   readonly size?: number;
   /** The oldest major version of Java that runs it. */
   readonly java: number;
-  /** A file that is kept as it is, or a gzipped tar archive with one folder at the top, whose contents are kept. */
+  /** `file` keeps the download as it is. `tgz` unpacks the contents of the archive's single top-level folder. */
   readonly unpack: 'file' | 'tgz';
-  /** What must be there once it is installed: path -> SHA-256. */
+  /** The SHA-256 of each file that an installation must contain, by path. */
   readonly files: Readonly<Record<string, string>>;
   /** Where the digests come from. */
   readonly note: string;
@@ -138,7 +136,7 @@ export interface PinnedTool {
 
 export type ToolsLock = Readonly<Record<ToolName, PinnedTool>>;
 
-/** What tools.lock.json beside this module says. */
+/** Returns the contents of tools.lock.json. */
 export function pinnedTools(): ToolsLock {
   return {
     tlc: { ...lock.tlc, unpack: unpackOf(lock.tlc) },
@@ -146,7 +144,7 @@ export function pinnedTools(): ToolsLock {
   };
 }
 
-/** The compiler reads of a text in JSON only that it is one. */
+/** Narrows the type, because TypeScript types a JSON string only as `string`. */
 function unpackOf({ unpack }: { readonly unpack: string }): PinnedTool['unpack'] {
   if (unpack !== 'file' && unpack !== 'tgz') throw new Error(`internal: tools.lock.json has ${JSON.stringify(unpack)} for unpack`);
   return unpack;

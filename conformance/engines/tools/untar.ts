@@ -1,19 +1,21 @@
 /**
- * Unpacks a gzipped tar archive (POSIX ustar, pax and GNU's long names) of plain files and folders. What else an archive can hold is refused:
- * links, devices, and names that lead out of the folder; a program for archives would follow them.
+ * Unpacks a gzipped tar archive (POSIX ustar, pax and GNU long names). It accepts only plain files and folders, and refuses links, devices, and names
+ * that escape the target folder.
  */
+
 import { mkdirSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { messageOf } from '../../text/message.ts';
 import { InstallError } from './download.ts';
 
 const BLOCK = 512;
-/** Of all files together. */
+/** The limits for the whole archive. */
 const MOST_BYTES = 2e9;
 const MOST_FILES = 20_000;
-/** Of a pax header or a long name. */
+/** The size limit of a pax header or a long name. */
 const MOST_META = 2 ** 20;
 
 /** One entry's header. */
@@ -25,9 +27,9 @@ interface Header {
 }
 
 /**
- * Unpacks an archive whose files all are in one folder; that folder's name is dropped.
- * @param source the archive; @param target a folder that is there
- * @throws InstallError for an archive that is damaged or holds what is refused
+ * Unpacks an archive with a single top-level folder, and strips that folder's name.
+ * @param target an existing folder
+ * @throws InstallError if the archive is damaged or contains a refused entry
  */
 export async function untar(source: Readable, target: string): Promise<void> {
   const gunzip = createGunzip();
@@ -52,7 +54,7 @@ async function unpack(blocks: Blocks, target: string): Promise<void> {
   let files = 0;
   for (;;) {
     const block = await blocks.take(BLOCK);
-    // The end: blocks of zeros, and then the checksum of the compressed whole.
+    // Zero blocks end the archive. The rest is read so that gzip's checksum is verified.
     if (block.every((byte) => byte === 0)) return blocks.skipRest();
     const header = readHeader(block);
     bytes += header.size;
@@ -86,7 +88,7 @@ async function unpack(blocks: Blocks, target: string): Promise<void> {
   }
 }
 
-/** The name without the topmost folder, below the target. @throws InstallError for a name that leads elsewhere */
+/** Resolves an entry's name below `target`, without its top-level folder. @throws InstallError if the name escapes */
 function placeOf(name: string, target: string): string {
   const parts = name.split('/').filter((part, index) => part !== '.' && (part !== '' || index === 0));
   const wrong = parts.some((part) => part === '..' || part === '' || /[\\:\0]/.test(part));
@@ -97,10 +99,10 @@ function placeOf(name: string, target: string): string {
 async function writeEntry(blocks: Blocks, path: string, { size, mode }: Header): Promise<void> {
   let file: FileHandle;
   try {
-    // A name that is there twice would write over the first.
+    // `wx` keeps a duplicate name from overwriting the first file.
     file = await open(path, 'wx', (mode & 0o111) === 0 ? 0o644 : 0o755);
   } catch (error) {
-    throw new InstallError(`The archive's file ${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`);
+    throw new InstallError(`The archive's file ${path} cannot be written: ${messageOf(error)}`);
   }
   try {
     for (let left = size; left > 0; ) {
@@ -114,7 +116,7 @@ async function writeEntry(blocks: Blocks, path: string, { size, mode }: Header):
   await blocks.take(padding(size));
 }
 
-/** The contents of an entry that speaks of the next one. */
+/** Reads an entry that contains metadata for the next entry. */
 async function meta(blocks: Blocks, { size }: Header): Promise<string> {
   if (size > MOST_META) throw new InstallError('The archive is damaged: a header is too long');
   const text = (await blocks.take(size)).toString('utf8');
@@ -139,7 +141,7 @@ function readHeader(block: Buffer): Header {
     if (!/^[0-7]*$/.test(digits)) throw new InstallError('The archive is damaged: a number in a header is none');
     return digits === '' ? 0 : Number.parseInt(digits, 8);
   };
-  // The sum of all bytes, its own field counted as spaces.
+  // The checksum is the sum of all bytes, with its own field counted as spaces.
   const sum = block.reduce((total, byte, index) => total + (index >= 148 && index < 156 ? 32 : byte), 0);
   if (sum !== octal(148, 8)) throw new InstallError('The archive is damaged: the checksum of a header is wrong');
   const prefix = text(257, 5) === 'ustar' && block[263] === 0x30 ? text(345, 155) : '';
@@ -151,7 +153,7 @@ function readHeader(block: Buffer): Header {
   };
 }
 
-/** A stream, in pieces of the lengths that are asked for. */
+/** Reads a stream in pieces of any requested length. */
 class Blocks {
   private readonly chunks: AsyncIterator<Buffer>;
   private rest: Buffer = Buffer.alloc(0);
@@ -160,7 +162,7 @@ class Blocks {
     this.chunks = stream[Symbol.asyncIterator]();
   }
 
-  /** So many bytes. */
+  /** Reads exactly `length` bytes. */
   async take(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     for (let left = length; left > 0; ) {
@@ -182,7 +184,7 @@ class Blocks {
     }
   }
 
-  /** At least one byte and at most so many. */
+  /** Reads between 1 and `most` bytes. */
   async some(most: number): Promise<Buffer> {
     while (this.rest.length === 0) {
       const { done, value } = await this.chunks.next();

@@ -1,6 +1,8 @@
 /** The page: the start, or what is open, as the address says it. */
+
 import type { JSX } from 'preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { messageOf } from '../../text/message.ts';
 import { type Link, parseLink } from '../api/link.ts';
 import type { Library, Subject, TextFile } from '../api/types.ts';
 import { Explorer, type Opened } from './explorer.tsx';
@@ -18,8 +20,6 @@ type Screen =
   | { readonly kind: 'typing' }
   /** `visit` tells one opening from the next. */
   | { readonly kind: 'open'; readonly opened: Opened; readonly visit: number };
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Files can be dropped anywhere. @returns whether some are above the page */
 function useDrop(onFiles: (files: readonly File[]) => void): boolean {

@@ -1,5 +1,7 @@
 /** Where the page begins. */
+
 import { render } from 'preact';
+import { messageOf } from '../../text/message.ts';
 import { App } from './app.tsx';
 import { openLibrary } from './library.ts';
 
@@ -8,6 +10,6 @@ if (root === null) throw new Error('The page has lost its root.');
 openLibrary().then(
   (library) => render(<App library={library} />, root),
   (error: unknown) => {
-    root.textContent = `The explorer could not start: ${error instanceof Error ? error.message : String(error)}`;
+    root.textContent = `The explorer could not start: ${messageOf(error)}`;
   },
 );

@@ -1,6 +1,8 @@
 /** Searches for a state: a question that is ready, or any expression of TLA+. */
+
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { messageOf } from '../../text/message.ts';
 import type { Path, Session } from '../api/types.ts';
 import { Dialog } from './parts.tsx';
 import { questionsFor } from './questions.ts';
@@ -37,7 +39,7 @@ function useSearch({ session, from, onFound }: Props): { readonly progress: Prog
         : `Not found in ${counted(result.states)}, but the search was incomplete.`;
       setProgress({ kind: 'over', message, failed: false });
     } catch (error) {
-      setProgress({ kind: 'over', message: error instanceof Error ? error.message : String(error), failed: true });
+      setProgress({ kind: 'over', message: messageOf(error), failed: true });
     } finally {
       running.current = false;
     }

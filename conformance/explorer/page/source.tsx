@@ -1,6 +1,8 @@
 /** An action in the specification and in the code, side by side, with the guards that hold and that fail. The definitions that it uses open in place. */
+
 import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
+import { messageOf } from '../../text/message.ts';
 import type { About, Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
 import { definitionOf, languageOf, linesOf, neighbours, type Texts, type Token, tokens, wayTo } from './definitions.ts';
 import { Icon, Scroll } from './parts.tsx';
@@ -50,7 +52,7 @@ function useSource(session: Session, explained: Explained | undefined): Loaded {
       try {
         return { texts, guards: await session.guards(explained.path, explained.action, explained.parameters), problem: undefined };
       } catch (error) {
-        return { texts, guards: [], problem: error instanceof Error ? error.message : String(error) };
+        return { texts, guards: [], problem: messageOf(error) };
       }
     };
     load().then(

@@ -1,6 +1,7 @@
 /** Where someone is: the path so far, how much of it is taken, and what the network did to messages on the way. Nothing here changes a value. */
 
 import { useCallback, useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { messageOf } from '../../text/message.ts';
 import type { Mark, Trail } from '../api/link.ts';
 import type { MessageScene, Path, Session, View } from '../api/types.ts';
 
@@ -156,7 +157,7 @@ export function useTravel(session: Session, start: Beginning): Travel {
         },
         (error: unknown) => {
           if (latest.current === to) latest.current = from;
-          say(error instanceof Error ? error.message : String(error));
+          say(messageOf(error));
         },
       );
     },

@@ -1,6 +1,8 @@
 /** A page on which one types a specification and has it checked, without installing anything. */
+
 import type { JSX } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
+import { messageOf } from '../../text/message.ts';
 import type { Checked, Library, Subject, TextFile } from '../api/types.ts';
 
 /** Two processes and a lock, with the mistake that everybody makes once. */
@@ -81,7 +83,7 @@ export function Typed({ library, onOpen }: Props): JSX.Element {
     try {
       setOutcome({ checked: await library.check(subjectOf([module, config]), progress) });
     } catch (error) {
-      setOutcome({ problem: error instanceof Error ? error.message : String(error) });
+      setOutcome({ problem: messageOf(error) });
     }
   };
   const open = (): void => {

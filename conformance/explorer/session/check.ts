@@ -3,6 +3,7 @@
 import { type CheckResult, checkModel, Heap, loadModel, TlaError, type Trace } from '../../checker/index.ts';
 import { parseConfig } from '../../checker/internal.ts';
 import { writeItfTrace } from '../../itf/index.ts';
+import { messageOf } from '../../text/message.ts';
 import { folderOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { Checked, Subject } from '../api/types.ts';
 
@@ -74,5 +75,5 @@ function sentence({ verdict, property, message, distinct, depth, trace }: CheckR
 /** The message of an error. For an error in a specification, it includes the location, the line and a caret. */
 export function errorText(error: unknown): string {
   if (error instanceof TlaError) return error.render();
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }

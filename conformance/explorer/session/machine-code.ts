@@ -2,6 +2,7 @@
  * A specification and its code, side by side. A walk follows the code, and what the specification's variables are is read off the
  * code's state: so a mutant can be watched as it breaks an invariant. Where the two part, the steps say so.
  */
+
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/internal.ts';
 import type { Binding } from '../../lockstep/binding.ts';
@@ -9,6 +10,7 @@ import { initialPairs } from '../../lockstep/initial.ts';
 import { type PairCheck, pairCheck } from '../../lockstep/pair.ts';
 import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, Sides, STUTTER } from '../../lockstep/sides.ts';
 import { stateDifferences } from '../../report/diff.ts';
+import { messageOf } from '../../text/message.ts';
 import { functionPlace } from '../api/host.ts';
 import type { Guard, Place } from '../api/types.ts';
 import type { Variant } from '../code/variant.ts';
@@ -112,7 +114,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
   private withoutCode(from: Pair<S>, m: Mismatch<S, A>): readonly Labelled<S>[] {
     if (m.kind === 'code-failed' || m.kind === 'broken') {
       const { label } = this.sides.labelFor(m.action, from.state);
-      const why = m.kind === 'broken' ? m.text : m.error instanceof Error ? m.error.message : String(m.error);
+      const why = m.kind === 'broken' ? m.text : messageOf(m.error);
       const difference = `The code fails: ${why}`;
       return [{ label, ...this.called(label, m.action), side: 'code', difference, to: undefined }];
     }

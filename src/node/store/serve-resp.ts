@@ -10,7 +10,7 @@ import * as reply from './resp/replies.ts';
 import { ServerScripts } from './resp/script/scripts.ts';
 import { type Serving, Waits } from './resp/waits.ts';
 
-/** What `INFO` shows beside the state of the server. */
+/** The figures in `INFO` that are not part of the server's status. */
 interface Figures {
   readonly port: number;
   readonly clients: number;
@@ -37,12 +37,12 @@ function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, S
       ['connected_clients', figures.clients],
       ['maxclients', figures.maxClients],
     ],
-    // Clients wait with their commands until nothing is being loaded: here nothing ever is.
+    // Clients hold back their commands while `loading` is set. A node never sets it.
     persistence: [
       ['loading', 0],
       ['aof_enabled', 1],
     ],
-    // Nothing is removed to make room.
+    // A node never evicts keys.
     memory: [
       ['maxmemory', 0],
       ['maxmemory_policy', 'noeviction'],
@@ -51,7 +51,7 @@ function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, S
       ['total_connections_received', figures.connections],
       ['total_commands_processed', figures.commands],
     ],
-    // Any node does every command, so to a client of Redis each of them is a master.
+    // Every node accepts every command, so each reports itself as a master.
     replication: [
       ['role', 'master'],
       ['connected_slaves', 0],
@@ -71,7 +71,7 @@ function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, S
   };
 }
 
-/** The text of `INFO`. @param wanted names of sections in lower case; none, or a name for all of them: all */
+/** Formats the text of `INFO`. @param wanted lower-case section names, or none for all sections */
 function infoOf(status: Status, figures: Figures, wanted: readonly string[]): string {
   const isAll = wanted.length === 0 || wanted.some((name) => ['all', 'default', 'everything'].includes(name));
   const chosen = Object.entries(sectionsOf(status, figures)).filter(([name]) => isAll || wanted.includes(name));
@@ -83,25 +83,24 @@ function infoOf(status: Status, figures: Figures, wanted: readonly string[]): st
     .join('\r\n');
 }
 
-/** Where, and for how many, clients of Redis are served. */
 interface RespOptions {
   readonly host: string;
-  /** 0: any port that is free. */
+  /** 0 selects any free port. */
   readonly port: number;
-  /** 10,000 where nothing is said, as in Redis. */
+  /** Default: 10,000, as in Redis. */
   readonly maxClients?: number;
-  /** Who may do what; everybody may do everything where nothing is said. */
+  /** The users and their permissions. By default, everything is allowed. */
   readonly access?: Access | undefined;
-  /** Milliseconds that a script may run; 5000 where nothing is said. */
+  /** The time limit of a script, in milliseconds. Default: 5000. */
   readonly scriptLimit?: number;
 }
 
-/** All clients together may have sent so many bytes of requests whose rest is missing. */
+/** The maximum total size of all clients' incomplete requests, in bytes. */
 const MAX_HELD = 268_435_456;
 
 /**
- * Serves the key-value store to clients of Redis (RESP2, and RESP3 for those who ask for it). docs/running.md has the commands.
- * @throws Error where the port cannot be had
+ * Serves the key-value store to Redis clients, over RESP2 or RESP3. docs/running.md lists the commands.
+ * @throws Error if the port is not available
  */
 export async function serveResp(
   server: Serving,
@@ -133,7 +132,7 @@ export async function serveResp(
       );
     },
   };
-  // A client that has said all it wants to say still gets its answers.
+  // A client that has half-closed its connection still gets its answers.
   const listener = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true }, (socket) => {
     connections += 1;
     if (sockets.size >= maxClients) {

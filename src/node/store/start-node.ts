@@ -11,23 +11,20 @@ import { serveResp } from './serve-resp.ts';
 
 /** Starts a server of the key-value store, with its ports for clients of Redis and HTTP. */
 
-/** What a server of keys and values is told. */
+/** The options of `startNode`. */
 export interface NodeOptions extends ServerOptions {
-  /** Ports for clients, of Redis and of HTTP; 0: any that is free. */
+  /** The ports for Redis clients and for HTTP. 0 selects any free port. */
   readonly respPort: number;
   readonly httpPort: number;
-  /** Where it listens for clients; 127.0.0.1 where nothing is said. */
+  /** The address on which to listen for clients. Default: 127.0.0.1. */
   readonly host?: string;
-  /**
-   * Who may connect as a client, and do what: the text of a file of users as Redis has it. Everybody may do everything where neither this nor a password
-   * is given.
-   */
+  /** The contents of a Redis ACL file, which lists the users and their permissions. Without `users` or `password`, everything is allowed. */
   readonly users?: string;
-  /** Whoever knows it may do everything. */
+  /** A password that grants all permissions. */
   readonly password?: string;
 }
 
-/** A server of keys and values, and the ports that it has. */
+/** A running node of the key-value store, with its actual ports. */
 export interface RunningNode extends RunningServer<KvOp, KvResponse> {
   readonly respPort: number;
   readonly httpPort: number;
@@ -42,7 +39,7 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
   return password === undefined ? undefined : accessBy(password);
 }
 
-/** Starts a server that keeps keys and values, as `startServer` does, and serves clients. @throws Error as it does */
+/** Starts a node of the key-value store, and serves its clients. @throws the same errors as `startServer` */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { host = '127.0.0.1', respPort, httpPort, insecure = false } = options;
   const access = accessIn(options);
@@ -51,7 +48,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const clients = measured(running.server);
   const listening: Listening[] = [];
   const stop = async (): Promise<void> => {
-    // Clients that wait get their answers while the server hands over.
+    // The ports close last, so that waiting clients get their answers during the handover.
     await running.stop();
     await Promise.all(listening.map((l) => l.close()));
   };

@@ -1,6 +1,6 @@
 /** The ACL categories of commands, as `COMMAND INFO` of Redis 7.0 reports them. A test compares them with Redis. */
 
-/** All that `ACL CAT` lists, including categories of which a node has no command. */
+/** The categories that `ACL CAT` lists, including those in which a node has no command. */
 export const CATEGORIES: readonly string[] = [
   ...['@keyspace', '@read', '@write', '@set', '@sortedset', '@list', '@hash', '@string', '@bitmap', '@hyperloglog', '@geo', '@stream'],
   ...['@pubsub', '@admin', '@fast', '@slow', '@blocking', '@dangerous', '@connection', '@transaction', '@scripting'],
@@ -60,7 +60,7 @@ const BY_COMMAND: ReadonlyMap<string, readonly string[]> = new Map(
   TABLE.flatMap(([categories, commands]) => commands.split(' ').map((name) => [name, categories.split(' ')] as const)),
 );
 
-/** @param name in lower case; a subcommand is `client|id` @returns undefined where a node has no such command */
+/** Returns `undefined` for an unsupported command. @param name in lower case, with a subcommand written as `client|id` */
 export function categoriesOf(name: string): readonly string[] | undefined {
   return BY_COMMAND.get(name);
 }

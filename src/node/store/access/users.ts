@@ -3,44 +3,44 @@ import { OptionError } from '../../server/options.ts';
 import { matcher } from '../parsing/pattern.ts';
 import { CATEGORIES, categoriesOf } from './categories.ts';
 
-/** Who may connect as a client, and what each may do: a file of access control lists as Redis has it (`aclfile`), as far as its rules have a meaning here. */
+/** Client authentication and permissions, read from a Redis ACL file (`aclfile`). Only the rules that apply to this store are supported. */
 
-/** What a user may do, as rules have it. */
+/** A user's permissions as plain data. */
 export interface Rights {
   readonly patterns: readonly string[];
-  /** The last one that is about a command decides. */
+  /** The last rule that matches a command decides. */
   readonly commands: readonly { readonly isAllowed: boolean; readonly of: string }[];
 }
 
 export interface User {
   readonly name: string;
-  /** With them another thread has the same user. */
+  /** Another thread can rebuild the user from these. */
   readonly rights: Rights;
   /** @param command in lower case @param argument its first argument, which may name a subcommand */
   mayRun(command: string, argument?: string): boolean;
   mayUse(key: string): boolean;
-  /** Everything, on all keys: what operators need. */
+  /** Whether the user may run every command on every key, as operators must. */
   readonly isFree: boolean;
 }
 
 export interface Access {
-  /** The user of a connection that has not said who it is; `undefined`: it has to. */
+  /** The user of an unauthenticated connection. It is `undefined` if authentication is required. */
   readonly guest: User | undefined;
-  /** @param password its bytes (latin1) @returns undefined where there is no such user, it is off, or has another password */
+  /** Authenticates a user. Returns `undefined` if the user is unknown or disabled, or the password (as latin1 bytes) is wrong. */
   enter(name: string, password: string): User | undefined;
 }
 
-/** A user while its rules are read. */
+/** A user whose rules are being parsed. */
 interface Draft extends Rights {
   readonly isOn: boolean;
   readonly needsPassword: boolean;
-  /** As SHA-256. */
+  /** SHA-256 hashes. */
   readonly passwords: readonly Buffer[];
 }
 
 const NEW: Draft = { isOn: false, needsPassword: true, passwords: [], patterns: [], commands: [] };
 
-/** What rules of one word change. */
+/** The effect of each single-word rule. */
 const WORDS: ReadonlyMap<string, Partial<Draft>> = new Map<string, Partial<Draft>>([
   ['on', { isOn: true }],
   ['off', { isOn: false }],
@@ -79,7 +79,7 @@ function passwordIn(rule: string): Buffer | undefined {
   return /^[#!][\da-f]{64}$/i.test(rule) ? Buffer.from(rule.slice(1), 'hex') : undefined;
 }
 
-/** @returns undefined where it is no rule */
+/** Applies a rule. Returns `undefined` if it is invalid. */
 function ruled(draft: Draft, rule: string): Draft | undefined {
   const word = WORDS.get(rule.toLowerCase());
   if (word !== undefined) return { ...draft, ...word };
@@ -107,7 +107,7 @@ export function userOf(name: string, { patterns, commands }: Rights): User {
   const mayRun = (command: string, argument = ''): boolean => {
     const full = `${command}|${argument.toLowerCase()}`;
     const names = ['@all', command, full, ...(categoriesOf(full) ?? categoriesOf(command) ?? [])];
-    // Redis does not know CAS, so its files forbid only SET.
+    // Redis has no CAS command, so a rule that forbids SET also forbids CAS.
     const isAbout = ({ of, isAllowed }: Rights['commands'][number]): boolean =>
       names.includes(of) || (command === 'cas' && of === 'set' && !isAllowed);
     return commands.findLast(isAbout)?.isAllowed === true;
@@ -117,10 +117,7 @@ export function userOf(name: string, { patterns, commands }: Rights): User {
   return { name, rights: { patterns, commands }, mayRun, mayUse: (key) => matches.some((test) => test(key)), isFree };
 }
 
-/**
- * Reads a file of users: lines of `user NAME RULE...`.
- * @throws OptionError where a line is none
- */
+/** Parses an ACL file, whose lines have the form `user NAME RULE...`. @throws OptionError if a line is invalid */
 export function accessOf(text: string): Access {
   const drafts = new Map<string, Draft>();
   for (const [n, line] of text
@@ -154,7 +151,7 @@ export function accessOf(text: string): Access {
   };
 }
 
-/** Everybody who knows the password may do everything. */
+/** Grants all permissions to any client that knows the password. */
 export function accessBy(password: string): Access {
   return accessOf(`user default on #${hashOf(Buffer.from(password)).toString('hex')} ~* +@all`);
 }

@@ -5,35 +5,34 @@ import { parsed } from '../../../replica/records.ts';
 import { decodePart, type Part } from '../kv/commands/serialize.ts';
 
 /**
- * A backup: lines of JSON, of which the first says what it is, and the last how many keys there are and the checksum of all bytes before it.
- * docs/operating.md describes it. Every later version has to read what this one writes: whoever adds a field that matters, or changes the meaning
- * of one, raises the version.
+ * The backup format (docs/operating.md): JSON lines, with a header first and the key count and a checksum last. Every later version must be able to read
+ * it. Raise the version when you add a significant field or change a field's meaning.
  */
 
 const FORMAT = 'lockstep-backup';
-/** The first version has texts alone, and is still what is written where there is nothing else. */
+/** Version 1 supports only strings, and is still written if there are no structures. */
 const VERSION = { texts: 1, structures: 2 } as const;
 
-/** What the first line says of the cluster, beside the format and its version. */
+/** The header's fields other than the format and its version. */
 export interface Head {
-  /** So many keys follow. */
+  /** The number of keys in the backup. */
   readonly keys: number;
   readonly protocol: string;
   readonly groups: number;
   /** When the backup was made. */
   readonly time: string;
-  /** Is there more than text? */
+  /** Whether any value is a structure rather than a string. */
   readonly hasStructures?: boolean;
 }
 
-/** A key with its value: bytes, each of which is a character (src/node/store/kv/operations.ts); or with a part of a structure, those before it being in the rows before. */
+/** A key with its string value (as latin1 bytes), or with one part of its structure. The parts of a structure are in consecutive rows. */
 export type Row = {
   readonly key: string;
-  /** Milliseconds since 1970 after which the key is gone; absent: it stays. */
+  /** The expiry time in milliseconds since 1970, if the key expires. */
   readonly expires?: number;
 } & ({ readonly value: string } | { readonly part: Part });
 
-/** Does a key begin with this row? */
+/** Whether this is the first row of its key. */
 export const isFirst = (row: Row): boolean => !('part' in row) || row.part.from === 0;
 
 /** A key for a message: quoted, and cut if it is long. */
@@ -47,7 +46,7 @@ interface End {
   readonly sha256: string;
 }
 
-/** What should be a backup is none, or not as it was written. */
+/** A backup is invalid, truncated or modified. */
 export class BackupError extends Error {
   constructor(message: string) {
     super(message);
@@ -55,12 +54,12 @@ export class BackupError extends Error {
   }
 }
 
-/** Is it the same in UTF-8? This takes a tenth of the time that a regular expression does. */
+/** Tests for ASCII, ten times as fast as a regular expression would. */
 function isAscii(bytes: string): boolean {
   return Buffer.byteLength(bytes) === bytes.length;
 }
 
-/** Bytes as a field of JSON: text where they are UTF-8, otherwise base64, under another name. */
+/** Encodes bytes as a JSON field: as a string if they are valid UTF-8, and otherwise as base64 under another name. */
 function fieldOf(name: string, bytes: string): string {
   if (isAscii(bytes)) return `"${name}":${JSON.stringify(bytes)}`;
   const buffer = Buffer.from(bytes, 'latin1');
@@ -90,7 +89,6 @@ function unshown(x: unknown): unknown {
   return base64 === undefined ? x : bytesIn(undefined, base64);
 }
 
-/** A row as JSON. */
 export function rowText(row: Row): string {
   const { key, expires } = row;
   const content = 'part' in row ? JSON.stringify({ ...row.part, items: shown(row.part.items) }).slice(1, -1) : fieldOf('value', row.value);
@@ -101,7 +99,7 @@ function endLine({ keys, sha256 }: End): string {
   return `${JSON.stringify({ end: true, keys, sha256 })}\n`;
 }
 
-/** The first line. @throws BackupError where it is none, or of a later version */
+/** Parses the header. @throws BackupError if it is invalid or from a later version */
 function headIn(line: unknown): Head {
   const { peek, index, text } = read;
   const version = index(peek(line, 'version'));
@@ -116,7 +114,8 @@ function headIn(line: unknown): Head {
   return { keys, protocol, groups, time };
 }
 
-function bytesIn(text: unknown, base64: unknown): string | undefined {
+/** Decodes a value that is given either as a string or as base64 to latin1 bytes. */
+export function bytesIn(text: unknown, base64: unknown): string | undefined {
   if (typeof text === 'string' && base64 === undefined) return isAscii(text) ? text : Buffer.from(text).toString('latin1');
   if (text !== undefined || typeof base64 !== 'string' || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64) || base64.length % 4 > 0) return undefined;
   return Buffer.from(base64, 'base64').toString('latin1');
@@ -132,7 +131,7 @@ function contentIn(x: object): { readonly value: string } | { readonly part: Par
   return part === undefined || value !== undefined ? undefined : { part };
 }
 
-/** A row; `undefined` where it is none. */
+/** Validates a row. Returns `undefined` if it is invalid. */
 export function rowIn(x: unknown): Row | undefined {
   const { peek } = read;
   if (typeof x !== 'object' || x === null || !Object.keys(x).every((name) => FIELDS.has(name))) return undefined;
@@ -144,17 +143,17 @@ export function rowIn(x: unknown): Row | undefined {
   return typeof expires === 'number' && Number.isSafeInteger(expires) ? { key, ...content, expires } : undefined;
 }
 
-/** The last line; `undefined` where it is another one. */
+/** Parses the last line. Returns `undefined` for any other line. */
 function endIn(x: unknown): End | undefined {
   const [end, keys, sha256] = read.fieldsOf(x, ['end', 'keys', 'sha256']) ?? [];
   const found = [read.index(keys), read.text(sha256)] as const;
   return end === true && read.all(found) ? { keys: found[0], sha256: found[1] } : undefined;
 }
 
-/** So many characters go into a piece, or one row that is longer: between two pieces a server does what else it has to do. */
+/** The target length of a piece, in characters. The server does other work between two pieces. */
 const PIECE = 65_536;
 
-/** A backup as bytes. Each piece is made when it is asked for, so that there is never more than one of them in memory. */
+/** Serializes a backup lazily, so that only one piece is in memory at a time. */
 export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
   const hash = createHash('sha256');
   let [text, keys] = [headLine(head), 0];
@@ -164,7 +163,7 @@ export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
     text = '';
     return bytes;
   };
-  // The first line by itself: it may be all that somebody wants to know.
+  // The header is its own piece, because some clients read nothing else.
   yield piece();
   for (const row of rows) {
     text += `${rowText(row)}\n`;
@@ -179,7 +178,7 @@ export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
 export const LONGEST_LINE = 67_108_864;
 const NEWLINE = 10;
 
-/** What is known of a backup so far. */
+/** The state of a backup that is being read. */
 interface Progress {
   readonly hash: Hash;
   head: Head | undefined;
@@ -187,7 +186,7 @@ interface Progress {
   end: End | undefined;
 }
 
-/** Reads whole lines. @returns the rows in them */
+/** Parses complete lines, and returns their rows. */
 function readLines(bytes: Buffer, at: Progress): readonly Row[] {
   const lines = bytes.toString().split('\n').slice(0, -1);
   const rows: Row[] = [];
@@ -214,8 +213,8 @@ function readLines(bytes: Buffer, at: Progress): readonly Row[] {
 }
 
 /**
- * Reads a backup, and hands over its rows as they come.
- * @throws BackupError where it is none, or was cut off or changed: which shows at the end alone, so read it once before anything is done with it
+ * Reads a backup, and passes its rows to `take` as they arrive.
+ * @throws BackupError if it is invalid, truncated or modified. That may show only at the end, so read it once before using its rows.
  */
 export async function readBackup(
   source: AsyncIterable<Buffer>,
@@ -242,7 +241,7 @@ export async function readBackup(
   return head;
 }
 
-/** The first line alone, of a backup whose source is then left. @throws BackupError */
+/** Reads only the header, and abandons the source. @throws BackupError */
 export async function readHead(source: AsyncIterable<Buffer>): Promise<Head> {
   let text = '';
   for await (const chunk of source) {

@@ -3,15 +3,12 @@ import type { KvResponse, StoreOp } from '../kv/operations.ts';
 import type { Answer } from './requests.ts';
 
 /** Milliseconds in which a read must be answered. An election usually takes less. */
-const PATIENCE = 2000;
+const TIMEOUT = 2000;
 
-/**
- * Finds out whether a node can serve, by reading a key of each group. Knowing a leader is not enough, because a leader without a majority, and its
- * followers, still take it for the leader.
- */
+/** Checks whether a node can serve, by reading a key of each group. Knowing a leader is not enough, because that leader may have lost its majority. */
 export class Health {
   private readonly server: Server<StoreOp, KvResponse>;
-  /** The read that is under way in each group. Requests share it, because anybody may ask as often as they like. */
+  /** The pending read of each group. Requests share it, because `/health` needs no authentication and could be flooded. */
   private readonly reads: Map<number, Promise<boolean>> = new Map();
 
   constructor(server: Server<StoreOp, KvResponse>) {
@@ -30,7 +27,7 @@ export class Health {
     const read =
       this.reads.get(group) ??
       new Promise<boolean>((resolve) => {
-        const timer = setTimeout(() => resolve(false), PATIENCE).unref();
+        const timer = setTimeout(() => resolve(false), TIMEOUT).unref();
         // Leaders of every version know this operation.
         this.server.submit({ type: 'exists', key: from }, ({ type }) => {
           clearTimeout(timer);

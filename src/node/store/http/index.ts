@@ -16,13 +16,13 @@ import { type Answer, bodyOf, checkOrigin, checkUser, HttpError } from './reques
 
 interface HttpOptions {
   readonly host: string;
-  /** 0: any port that is free. */
+  /** 0 selects any free port. */
   readonly port: number;
-  /** What is known of how long operations take. */
+  /** Returns the measured latencies of operations. */
   readonly latencies?: () => Latencies;
-  /** Who may do what; everybody may do everything where nothing is said. */
+  /** The users and their permissions. By default, everything is allowed. */
   readonly access?: Access | undefined;
-  /** All keys and values, as they are at one moment. */
+  /** Takes a consistent snapshot of all groups, for backups. */
   readonly cut: Cutting<Store>['cut'];
   /** The server for the reads of `/health`, which must not count as operations of clients. */
   readonly unmeasured?: Server<StoreOp, KvResponse>;
@@ -32,15 +32,14 @@ interface Context extends HttpOptions {
   readonly health: Health;
 }
 
-/** The most connections at once. */
 const MAX_CONNECTIONS = 1000;
-/** Milliseconds in which a whole request has to come. */
-const PATIENCE = 30_000;
+/** The time limit for receiving a request, in milliseconds. */
+const TIMEOUT = 30_000;
 
-/** What is done at a path, by method. */
+/** The handlers of a path, by method. */
 type Methods = Readonly<Record<string, () => Answer | Promise<Answer>>>;
 
-/** @param key the one that the path names, as it stands there */
+/** @param key the key in the path, still percent-encoded */
 function methodsAt(
   path: string,
   key: string | undefined,
@@ -95,7 +94,7 @@ async function answer(request: IncomingMessage, server: Server<StoreOp, KvRespon
 
 function respond(request: IncomingMessage, response: ServerResponse, { status, body, pieces, type, allow }: Answer): void {
   const text = type === undefined ? `${JSON.stringify(body)}\n` : String(body);
-  // The client may not send the rest of a body that was refused, and its next request would be taken for that rest.
+  // The client may never send the rest of a refused body, so its next request would be misread as that rest.
   if (!request.complete) response.setHeader('connection', 'close');
   if (allow !== undefined) response.setHeader('allow', allow);
   response.writeHead(status, {
@@ -116,12 +115,12 @@ function respond(request: IncomingMessage, response: ServerResponse, { status, b
 }
 
 /**
- * Serves the state of a node, its metrics, operators' changes, and the key-value store, over HTTP. docs/running.md has the paths.
- * @throws Error where the port cannot be had
+ * Serves a node's status, metrics, operator commands and keys over HTTP. docs/running.md lists the paths.
+ * @throws Error if the port is not available
  */
 export async function serveHttp(server: Server<StoreOp, KvResponse>, options: HttpOptions): Promise<Listening> {
   const context = { ...options, health: new Health(options.unmeasured ?? server) };
-  const listener = createServer({ requestTimeout: PATIENCE }, (request, response) => {
+  const listener = createServer({ requestTimeout: TIMEOUT }, (request, response) => {
     answer(request, server, context).then(
       (given) => respond(request, response, given),
       (error: unknown) => {

@@ -2,10 +2,11 @@ import { isUtf8 } from 'node:buffer';
 import { match, P } from 'ts-pattern';
 import { asRecord } from '../../../core/assert.ts';
 import type { Result, Server } from '../../server/server.ts';
+import { bytesIn } from '../backup/backup.ts';
 import { type KvResponse, refusalOf, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
 
-/** Keys and values over HTTP: text is UTF-8, and what is none is base64. */
+/** Keys and values over HTTP. Values are UTF-8 strings, or base64 for other bytes. */
 
 function bytesOf(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1');
@@ -18,17 +19,15 @@ function shown(value: string): { readonly value: string } | { readonly base64: s
 }
 
 function valueIn(body: Readonly<Record<string, unknown>>): string {
-  const { value, base64 } = body;
-  if (typeof value === 'string' && base64 === undefined) return bytesOf(value);
-  if (typeof base64 === 'string' && value === undefined && /^[A-Za-z0-9+/]*={0,2}$/.test(base64) && base64.length % 4 === 0)
-    return Buffer.from(base64, 'base64').toString('latin1');
+  const value = bytesIn(body.value, body.base64);
+  if (value !== undefined) return value;
   throw new HttpError(400, 'bad-body', 'the body needs "value", a text, or "base64", bytes');
 }
 
-/** The longest time that a key may be given: 1000 years. */
+/** The maximum lifetime of a key, which is 1000 years. */
 const MAX_SECONDS = 31_536_000_000;
 
-/** `{"value": ..., "when": "absent", "seconds": 60}`, or `"expected"`: the value that there must be, `null`: none. */
+/** Parses the body of a PUT, such as `{"value": "a", "when": "absent", "seconds": 60}`. `"expected"` gives the required old value, or `null` for none. */
 export function putOf(key: string, body: unknown): StoreOp {
   const fields = asRecord(Object(body));
   const unknown = Object.keys(fields).find((name) => !['value', 'base64', 'when', 'expected', 'seconds'].includes(name));
@@ -47,7 +46,7 @@ export function putOf(key: string, body: unknown): StoreOp {
   return { type: 'put', key, value, due: { after: seconds * 1000 }, ...condition };
 }
 
-/** The key in a path. @throws HttpError */
+/** Decodes the key in a path. @throws HttpError */
 export function keyIn(path: string): string {
   try {
     return bytesOf(decodeURIComponent(path));
@@ -69,7 +68,7 @@ function answerTo(op: StoreOp, response: KvResponse): Answer {
     .otherwise(([, { type }]) => refuse(500, 'internal', `an answer of another kind: ${type}`));
 }
 
-/** Does an operation on one key. A client may repeat it after 503, but not after 504: then it may have been done. */
+/** Executes an operation on one key. A client may retry after 503, but not after 504, because the operation may have been executed. */
 export async function operate(server: Server<StoreOp, KvResponse>, op: StoreOp): Promise<Answer> {
   const refusal = 'key' in op ? refusalOf(op) : undefined;
   if (refusal !== undefined) throw new HttpError(400, 'refused', refusal);

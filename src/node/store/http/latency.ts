@@ -1,19 +1,19 @@
 import type { Server } from '../../server/server.ts';
 
-/** How long operations take, as clients of a server see it. */
+/** Measures the latency of a server's operations. */
 
-/** Upper bounds in seconds; what takes longer than the last is in one more bucket. */
+/** The upper bounds of the histogram's buckets, in seconds. One more bucket holds slower operations. */
 export const BOUNDS: readonly number[] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** What has been measured since the start. */
+/** A histogram of latencies since the start. */
 export interface Latencies {
   /** How many operations are in each bucket. */
   readonly counts: readonly number[];
-  /** Seconds of all of them together. */
+  /** The sum of all latencies, in seconds. */
   readonly sum: number;
 }
 
-/** The least bound that so great a share of the operations was done within; infinity: not even the last; `undefined`: there were none. */
+/** Returns the upper bound of the bucket that contains the quantile. It is infinity for the last bucket, and `undefined` if there were no operations. */
 export function quantile(counts: readonly number[], share: number): number | undefined {
   const all = counts.reduce((a, b) => a + b, 0);
   if (all === 0) return undefined;
@@ -25,7 +25,7 @@ export function quantile(counts: readonly number[], share: number): number | und
   return BOUNDS[bucket] ?? Number.POSITIVE_INFINITY;
 }
 
-/** The same server, whose operations are measured. */
+/** Wraps a server so that `submit` is measured. */
 export function measured<O, R>(server: Server<O, R>): { readonly server: Server<O, R>; latencies(): Latencies } {
   const counts = Array.from({ length: BOUNDS.length + 1 }, () => 0);
   let sum = 0;

@@ -11,7 +11,7 @@ import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv
 import { BOUNDS, type Latencies } from './latency.ts';
 import { type Answer, HttpError } from './requests.ts';
 
-/** What operators and their monitors ask of a node: who takes part, who leads, and its figures. */
+/** The HTTP endpoints for operators: membership, leadership, metrics, backup and restore. */
 
 const CHANGES: Readonly<Record<string, (Wanted | NewVoters)['type']>> = {
   'add-learner': 'AddLearner',
@@ -28,7 +28,7 @@ export function membershipIn(body: unknown): (Wanted | NewVoters)['type'] {
   return type;
 }
 
-/** @throws HttpError where it does not name the servers */
+/** @throws HttpError if the body does not name the servers */
 function wantedIn(type: (Wanted | NewVoters)['type'], body: unknown): Wanted | NewVoters {
   const { server: j, servers: voters } = asRecord(Object(body));
   if (type === 'ChangeVoters') {
@@ -40,12 +40,12 @@ function wantedIn(type: (Wanted | NewVoters)['type'], body: unknown): Wanted | N
   return { type, j };
 }
 
-/** Seconds that a change may wait for a moment in which the leader takes it. */
+/** The maximum `wait` of a change, in seconds. */
 const LONGEST = 60;
-/** Milliseconds until it is asked again. While clients write, such a moment is short: a learner has just caught up. */
+/** Milliseconds between retries. The interval is short, because under write load a learner is caught up only briefly. */
 const AGAIN = 5;
 
-/** Asks the group for a change, again and again if it may wait. Taken is not committed: `/status` shows when it is. */
+/** Requests a change, and retries for up to `wait` seconds. An accepted change is not committed yet, which `/status` shows later. */
 export async function change(server: Server<unknown, unknown>, type: (Wanted | NewVoters)['type'], body: unknown): Promise<Answer> {
   const { group = 0, wait = 0 } = asRecord(Object(body));
   const wanted = wantedIn(type, body);
@@ -65,7 +65,7 @@ export async function change(server: Server<unknown, unknown>, type: (Wanted | N
   return { status: 202, body: { taken: true } };
 }
 
-/** The type that the format of Prometheus asks for (https://prometheus.io/docs/instrumenting/exposition_formats). */
+/** The content type of Prometheus's text format (https://prometheus.io/docs/instrumenting/exposition_formats). */
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 type Labels = Readonly<Record<string, string | number>>;
@@ -141,12 +141,10 @@ export function metricsOf(status: Status, latencies: Latencies | undefined): str
   return all.filter((text) => text !== undefined).join('');
 }
 
-// Backups over HTTP: all keys as they are at one moment, and many keys to be written at once.
+/** Milliseconds without progress after which a backup download is aborted, because it keeps an old state in memory. */
+const TIMEOUT = 60_000;
 
-/** Milliseconds without progress after which a client that takes a backup is given up: what it has not taken stays in memory. */
-const PATIENCE = 60_000;
-
-/** So many characters a part of a structure has, or a little more. */
+/** The target length of one part of a structure, in characters. */
 const PART = 65_536;
 
 function* rowsOf(stores: readonly Store[]): Generator<Row> {
@@ -159,7 +157,7 @@ function* rowsOf(stores: readonly Store[]): Generator<Row> {
     }
 }
 
-/** All keys and values. @throws HttpError where the cluster does not serve */
+/** Returns a backup of all keys at one moment. @throws HttpError if the cluster is unavailable */
 export async function backup(cut: Cutting<Store>['cut'], server: Server<StoreOp, KvResponse>): Promise<Answer> {
   const result = await new Promise<Result<readonly Store[]>>((resolve) => cut(resolve));
   if (result.type !== 'done') throw new HttpError(503, 'cluster-down', result.message);
@@ -170,9 +168,9 @@ export async function backup(cut: Cutting<Store>['cut'], server: Server<StoreOp,
   return { status: 200, type: 'application/x-ndjson', pieces: backupOf(head, rowsOf(result.response)) };
 }
 
-/** Sends pieces as fast as they are taken. Between two of them the server does what else has come in. */
+/** Sends pieces as fast as the client reads them, and lets the server do other work in between. */
 export async function pour(response: ServerResponse, pieces: Iterable<Buffer>): Promise<void> {
-  response.setTimeout(PATIENCE, () => response.destroy());
+  response.setTimeout(TIMEOUT, () => response.destroy());
   let goOn = (): void => {};
   response.on('drain', () => goOn()).on('close', () => goOn());
   try {
@@ -183,12 +181,12 @@ export async function pour(response: ServerResponse, pieces: Iterable<Buffer>): 
         await new Promise<void>((resolve) => {
           goOn = resolve;
         });
-      // A client that is quick enough makes room before anything else has its turn.
+      // Yield explicitly, because a fast client could otherwise starve other work.
       await setImmediate();
     }
     response.end();
   } catch {
-    // It has begun, so it can only be cut off, and whoever takes it sees that.
+    // The status is already sent, so the only way to signal an error is to cut the response off.
     response.destroy();
   }
 }
@@ -216,7 +214,7 @@ const refused = ({ key }: StoreKeyOp, why: string): HttpError => new HttpError(4
 
 /** Writes rows of one group. @throws HttpError */
 async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKeyOp[]): Promise<void> {
-  // A structure that has expired is not stored, so the store refuses its later parts. The group's time tells that from a real failure.
+  // An expired structure is not stored, so the store refuses its later parts. The group's time distinguishes that from a real failure.
   const expiring = rows.find((op) => op.type === 'fill' && op.due !== undefined);
   const ops: readonly StoreKeyOp[] = expiring === undefined ? rows : [...rows, { type: 'time', key: expiring.key }];
   const result = await new Promise<Result<KvResponse>>((resolve) => server.submit({ type: 'pipeline', ops }, resolve));
@@ -232,7 +230,7 @@ async function write(server: Server<StoreOp, KvResponse>, rows: readonly StoreKe
   }
 }
 
-/** Writes rows of a backup: all of them, or, where it fails, perhaps some. To do it again does no harm. */
+/** Writes rows of a backup. After a failure some rows may be written, and it is safe to repeat the request. */
 export async function restore(server: Server<StoreOp, KvResponse>, body: unknown): Promise<Answer> {
   const byGroup = new Map<number, StoreKeyOp[]>();
   const ops = opsIn(body);

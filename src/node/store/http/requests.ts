@@ -4,17 +4,17 @@ import { isIP } from 'node:net';
 import { messageOf } from '../../server/world/errors.ts';
 import type { Access, User } from '../access/users.ts';
 
-/** What every request goes through before anything is done for it: where it comes from, whose it is, and its body; and what an answer is. */
+/** Checks the origin, the user and the body of every HTTP request. */
 
-/** JSON, but for metrics and backups. */
+/** An HTTP response. The body is JSON unless `type` is set. */
 export interface Answer {
   readonly status: number;
   readonly body?: unknown;
-  /** A body that is too long to be made at once; `type` says of what type it is. */
+  /** A streamed body, of the content type `type`. */
   readonly pieces?: Iterable<Buffer>;
-  /** A body that is text of this type, and not JSON. */
+  /** The content type of a body that is not JSON. */
   readonly type?: string;
-  /** The methods that there are, where it is none of them. */
+  /** The allowed methods, for status 405. */
   readonly allow?: string;
 }
 
@@ -28,7 +28,7 @@ export class HttpError extends Error {
   }
 }
 
-/** The longest body: a value of the greatest length as JSON, at its worst. */
+/** The maximum size of a body, which fits the longest value with worst-case JSON escaping. */
 const MAX_BODY = 8_388_608;
 
 function hostOf(authority: string): string {
@@ -37,8 +37,8 @@ function hostOf(authority: string): string {
 }
 
 /**
- * Refuses what a web page could make a browser send here. A page that has its own name point to this machine (DNS rebinding) still has that
- * name in `Host`, so only addresses, `localhost` and the name that the server listens by are taken; a page of another origin says so.
+ * Refuses requests that a web page could make a browser send. Against DNS rebinding, `Host` must be an IP address, `localhost` or the name that the
+ * server listens on. Against cross-origin requests, `Origin` must match it.
  * @throws HttpError
  */
 export function checkOrigin({ headers }: IncomingMessage, listensOn: string): void {
@@ -51,7 +51,7 @@ export function checkOrigin({ headers }: IncomingMessage, listensOn: string): vo
     throw new HttpError(403, 'forbidden-origin', `a request from a page of ${JSON.stringify(origin)}`);
 }
 
-/** The body as JSON. @throws HttpError where it is none, or too long */
+/** Reads the body as JSON. @throws HttpError if it is invalid or too long */
 export async function bodyOf(request: IncomingMessage, limit: number = MAX_BODY): Promise<unknown> {
   const type = request.headers['content-type'] ?? '';
   if (!/^application\/json\s*(;|$)/i.test(type)) throw new HttpError(415, 'unsupported-type', 'the body must be application/json');
@@ -74,10 +74,10 @@ export async function bodyOf(request: IncomingMessage, limit: number = MAX_BODY)
   }
 }
 
-/** What a method does with a key, as a command. */
+/** The Redis command whose permission each method needs. */
 const COMMANDS: Readonly<Record<string, string>> = { GET: 'get', HEAD: 'get', PUT: 'set', DELETE: 'del' };
 
-/** The users of the commands of Redis are those of HTTP, too: by `Authorization: Basic`. */
+/** Authenticates a request with `Authorization: Basic`, against the same users as Redis clients. */
 function userOf({ headers }: IncomingMessage, access: Access): User | undefined {
   const [, encoded] = /^basic\s+(\S+)$/i.exec(headers.authorization ?? '') ?? [];
   if (encoded === undefined) return access.guest;
@@ -86,8 +86,8 @@ function userOf({ headers }: IncomingMessage, access: Access): User | undefined 
 }
 
 /**
- * Refuses what the user of a request may not do. Everybody may ask whether the node is well.
- * @param key the key that it is about, if it is about one
+ * Checks the permissions of a request's user. `/health` is open to everyone.
+ * @param key the key that the request is about, if any
  * @throws HttpError
  */
 export function checkUser(request: IncomingMessage, path: string, key: string | undefined, access: Access): void {
@@ -99,7 +99,7 @@ export function checkUser(request: IncomingMessage, path: string, key: string | 
   if (!may) throw new HttpError(403, 'not-allowed', `${user.name} may not do that`);
 }
 
-/** What monitors need. */
+/** Whether the path is a read-only one for monitoring. */
 function isOnlyRead(path: string): boolean {
   return path === '/status' || path === '/metrics';
 }

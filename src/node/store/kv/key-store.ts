@@ -42,7 +42,7 @@ function put(store: Store, op: Of<'put'>): Executed<Store, KeyResponse> {
   return { value: placed(store, key, value, due === 'kept' ? store.due(key) : timeOf(store, due)), response };
 }
 
-/** What is due already is not there. */
+/** Sets a key, or deletes it if its expiry time has passed. */
 function placed(store: Store, key: string, value: Value, due: number = NEVER): Store {
   return due <= store.now ? store.delete(key) : store.set(key, value, due);
 }
@@ -80,7 +80,7 @@ function dueOf(store: Store, { key, as }: Of<'due'>): number {
 function write(store: Store, { key, value, at }: Of<'write'>): Executed<Store, KeyResponse> {
   const old = store.get(key) ?? '';
   const from = at ?? old.length;
-  // As in Redis, nothing that is written somewhere makes no key, but nothing at the end does.
+  // As in Redis, SETRANGE with an empty string does not create the key, but APPEND does.
   const isNothing = at !== undefined && value === '';
   const text = isNothing ? old : old.slice(0, from).padEnd(from, '\0') + value + old.slice(from + value.length);
   if (text.length > MAX_VALUE)
@@ -95,13 +95,13 @@ function scan(store: Store, { from, count, match, kind }: Of<'scan'>): KeyRespon
   return { type: 'value', value: JSON.stringify({ keys, next } satisfies Scan) };
 }
 
-/** How long the texts are that a command says. */
+/** The total length of the strings in a reply. */
 function sizeOf(said: unknown): number {
   if (typeof said === 'string') return said.length;
   return typeof said === 'object' && said !== null ? Object.values(said).reduce<number>((sum, one) => sum + sizeOf(one), 0) : 0;
 }
 
-/** A command on structures: all of it, or nothing. */
+/** Executes a command on structures atomically. */
 function call(store: Store, { type, words: [name = '', ...args], seed = 0, now = 0 }: Of<'ask' | 'call'>): Executed<Store, KeyResponse> {
   const found = calls.get(name);
   if (found === undefined || (type === 'ask' && found.writes)) return { value: store, response: error(`unknown command '${name}'`) };
@@ -169,17 +169,17 @@ function execute(store: Store, op: StoreOp): Executed<Store, KvResponse> {
   return op.type === 'pipeline' ? executePipeline(store, op.ops, executeUnit) : executeUnit(store, op);
 }
 
-/** So many operations on keys are in an operation. */
+/** Counts the single-key operations in an operation. */
 function countOf(op: StoreOp): number {
   return 'ops' in op ? op.ops.reduce((sum, one) => sum + countOf(one), 0) : 1;
 }
 
-/** So many characters of keys and values a piece of a snapshot has, or a little more. */
+/** The target length of a snapshot piece, in characters. */
 const PIECE = 131_072;
 
 /**
- * Keys and values in turn, as in log format 1; those that expire apart from them, each with its time; structures in parts. Last, where there was one, how
- * many changes of structures there were.
+ * Serializes the store. Plain strings are alternating keys and values, as in log format 1. Expiring strings and parts of structures have their own
+ * pieces. The last piece holds the revision, if it is above 0.
  */
 function* save(store: Store): Generator<readonly string[] | Readonly<Record<string, unknown>>> {
   let [plain, expiring, length]: [string[], (string | number)[], number] = [[], [], 0];
@@ -201,7 +201,7 @@ function* save(store: Store): Generator<readonly string[] | Readonly<Record<stri
   if (store.revision > 0) yield { revisions: store.revision };
 }
 
-/** The store with what a piece has; `undefined` where it is none. @param size so many elements each key has, itself included */
+/** Loads a piece of strings. Returns `undefined` if it is invalid. @param size the number of elements per key, including the key */
 function withTexts(store: Store, piece: readonly unknown[], size: 2 | 3): Store | undefined {
   let filled = store;
   if (piece.length % size > 0) return undefined;
@@ -237,11 +237,11 @@ function load(pieces: readonly unknown[]): Store | undefined {
   return store;
 }
 
-/** The store of a node. To `keyValue` it is the same, on the wire and on the disk, as long as no key expires. */
+/** The store that a node replicates. Its messages and stored data match those of `keyValue` as long as only `KvOp` is used. */
 export const keyStore: Application<Store, StoreOp, KvResponse> = {
   machine: {
     init: Store.EMPTY,
-    // More is removed than can be added: what is due does not pile up.
+    // Each operation sweeps more keys than it can add, so expired keys do not pile up.
     execute: (store, op, time = store.now) => execute(store.at(time).swept(2 * countOf(op)), op),
     query: (store, op, time = store.now) => execute(store.at(time), op).response,
   },

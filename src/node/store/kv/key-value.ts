@@ -18,19 +18,19 @@ import {
   type TransactionResponse,
 } from './operations.ts';
 
-/** What operations do to keys and values, whatever those are kept in; and a store for programs that run servers of their own. */
+/** Executes the basic operations on any map, and provides `keyValue`, a simple store for programs that run their own servers. */
 
-/** Keys with their values. They never change: each change makes others. */
+/** An immutable map of keys to string values. */
 export interface Values<S> {
   get(key: string): string | undefined;
   has(key: string): boolean;
-  /** @param due when the key is gone, where keys expire; otherwise, and where nothing is said, never */
+  /** @param due the expiry time, if the map supports expiry. By default, the key does not expire. */
   set(key: string, value: string, due?: number): S;
   due?(key: string): number | undefined;
   delete(key: string): S;
 }
 
-/** What an operation makes of a store. */
+/** The new store and the response after an operation. */
 export interface Executed<S, R> {
   readonly value: S;
   readonly response: R;
@@ -48,7 +48,7 @@ export function valueAt<S extends Values<S>>(store: S, key: string): KeyResponse
 function incremented<S extends Values<S>>(store: S, key: string, by: number): Executed<S, KeyResponse> {
   const n = integerOf(store.get(key) ?? '0');
   if (n === undefined) return { value: store, response: error(NO_INTEGER) };
-  // Zero has no sign in a store.
+  // Adding 0 turns -0 into 0.
   const sum = n + by + 0;
   if (!Number.isSafeInteger(sum)) return { value: store, response: error('increment or decrement would overflow') };
   return { value: store.set(key, String(sum), store.due?.(key)), response: { type: 'integer', value: sum } };
@@ -78,7 +78,7 @@ export function executeOne<S extends Values<S>>(store: S, op: KeyOp): Executed<S
   }
 }
 
-/** Is the key there, or not there, as an operation wants it? */
+/** Whether the operation's `when` condition holds. */
 export function isWanted<S extends Values<S>>(
   store: S,
   { key, when }: { readonly key: string; readonly when?: 'absent' | 'present' },
@@ -86,13 +86,13 @@ export function isWanted<S extends Values<S>>(
   return when === undefined || store.has(key) === (when === 'present');
 }
 
-/** So many bytes of values are in a response. */
+/** The total size of the values in a response, in bytes. */
 function lengthOf(response: KvResponse): number {
   if ('responses' in response) return response.responses.reduce((sum, r) => sum + lengthOf(r), 0);
   return response.type === 'value' ? (response.value?.length ?? 0) : 0;
 }
 
-/** All of the operations, or none if their answers are too long. */
+/** Executes all operations, or none if their responses are too long. */
 export function executeTransaction<S, O>(
   store: S,
   ops: readonly O[],
@@ -110,7 +110,7 @@ export function executeTransaction<S, O>(
   return { value, response: { type: 'transaction', responses } };
 }
 
-/** As many of the operations as have answers that are not too long, but one at least. */
+/** Executes operations until their responses get too long. The first one is always executed. */
 export function executePipeline<S, O>(
   store: S,
   ops: readonly O[],
@@ -128,7 +128,7 @@ export function executePipeline<S, O>(
   return { value, response: { type: 'pipeline', responses } };
 }
 
-/** The store: each command makes another one, which shares with the old one what both have. */
+/** The state of `keyValue`, which is an immutable map. */
 export type KvValue = ImmutableMap<string, string>;
 
 function executeUnit(store: KvValue, op: KeyOp | Transaction): Executed<KvValue, KeyResponse | TransactionResponse> {
@@ -139,10 +139,10 @@ function execute(store: KvValue, op: KvOp): Executed<KvValue, KvResponse> {
   return op.type === 'pipeline' ? executePipeline(store, op.ops, executeUnit) : executeUnit(store, op);
 }
 
-/** So many characters of keys and values a piece of a snapshot has, or a little more. */
+/** The target length of a snapshot piece, in characters. */
 const PIECE = 131_072;
 
-/** Keys and values in turn. */
+/** Each piece holds alternating keys and values. */
 function* save(store: KvValue): Generator<readonly string[]> {
   let [piece, length]: [string[], number] = [[], 0];
   for (const [key, value] of store) {
@@ -168,7 +168,7 @@ function load(pieces: readonly unknown[]): KvValue | undefined {
   return store.asImmutable();
 }
 
-/** A key-value store as what a group replicates, for programs that run servers of their own. Nodes have `keyStore`. */
+/** A simple key-value store as an `Application`, for programs that run their own servers. Nodes use `keyStore` instead. */
 export const keyValue: Application<KvValue, KvOp, KvResponse> = {
   machine: { init: ImmutableMap(), execute, query: (store, op) => execute(store, op).response },
   isRead,

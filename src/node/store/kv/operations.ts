@@ -5,32 +5,29 @@ import { keysIn } from './commands/call.ts';
 import { all, decodePart, type Part } from './commands/serialize.ts';
 import { calls } from './commands/table.ts';
 
-/**
- * What clients may ask of the key-value store, and what it says. Keys and values are bytes: text each of whose characters is one byte
- * (latin1), so that any bytes can be kept.
- */
+/** The operations and responses of the key-value store. Keys and values are byte strings, with one character per byte (latin1). */
 
 /** An operation on one key. */
 export type KeyOp =
   | { readonly type: 'get'; readonly key: string }
   | { readonly type: 'exists'; readonly key: string }
-  /** `when`: only if the key is there, or only if it is not. `old`: the response is the value that there was, as to `get`. */
+  /** `when` requires the key to be absent or present. With `old`, the response is the previous value. */
   | { readonly type: 'set'; readonly key: string; readonly value: string; readonly when?: 'absent' | 'present'; readonly old?: true }
   | { readonly type: 'delete'; readonly key: string; readonly old?: true }
-  /** Adds to a value that is an integer in decimal digits; a key that is not there counts as 0. */
+  /** Adds to a decimal integer. A missing key counts as 0. */
   | { readonly type: 'increment'; readonly key: string; readonly by: number }
-  /** Sets the value if it is `expected`; `null`: if the key is not there. */
+  /** Sets the value if it equals `expected`. `null` expects a missing key. */
   | { readonly type: 'compareAndSet'; readonly key: string; readonly expected: string | null; readonly value: string };
 
-/** Several operations, one after another, with nothing of anybody else in between. All keys are of one group: that of the first. */
+/** Operations that are executed atomically, in order. All keys must belong to the first key's group. */
 export interface Transaction {
   readonly type: 'transaction';
   readonly ops: readonly KeyOp[];
 }
 
 /**
- * What a client has sent without waiting for answers: as one operation it keeps its order, and takes one round. Only so much of it is done,
- * from the beginning on, as has answers of `MAX_ANSWER` together, but one at least. All keys are of one group.
+ * Operations that a client sent without waiting for answers. They are executed in order, in one round, until their responses reach `MAX_ANSWER`. The
+ * first is always executed. All keys must belong to one group.
  */
 interface Pipeline {
   readonly type: 'pipeline';
@@ -39,24 +36,24 @@ interface Pipeline {
 
 export type KvOp = KeyOp | Transaction | Pipeline;
 
-/** What an operation on one key leads to. */
+/** The response to an operation on one key. */
 export type KeyResponse =
-  /** To `get`; `null`: the key is not there. */
+  /** For `get`. `null` means that the key is missing. */
   | { readonly type: 'value'; readonly value: string | null }
-  /** To `exists`: is it there? To `set`, `delete` and `compareAndSet`: did it do what it says? */
+  /** For `exists`, whether the key exists. For `set`, `delete` and `compareAndSet`, whether the operation took effect. */
   | { readonly type: 'done'; readonly changed: boolean }
-  /** To `increment`: the new value. */
+  /** For `increment`, the new value. */
   | { readonly type: 'integer'; readonly value: number }
   /** Nothing was changed. */
   | { readonly type: 'error'; readonly message: string };
 
-/** To each of its operations. In place of it there is an error if the values in it would be longer than `MAX_ANSWER`: nothing was changed. */
+/** One response per operation. If the values would exceed `MAX_ANSWER`, the transaction changes nothing and returns an error instead. */
 export interface TransactionResponse {
   readonly type: 'transaction';
   readonly responses: readonly KeyResponse[];
 }
 
-/** To those of its operations that were done. */
+/** The responses to the operations that were executed. */
 export interface PipelineResponse {
   readonly type: 'pipeline';
   readonly responses: readonly (KeyResponse | TransactionResponse)[];
@@ -74,7 +71,7 @@ export const MAX_KEY = 4096;
 export const MAX_VALUE = 1_048_576;
 export { MAX_ANSWER } from './commands/call.ts';
 
-/** Is there a character that is no byte? */
+/** Matches a character that is not a byte. */
 const NO_BYTES = /[^\0-\xff]/;
 
 function refusalOfValue(value: string): string | undefined {
@@ -82,7 +79,7 @@ function refusalOfValue(value: string): string | undefined {
   return NO_BYTES.test(value) ? 'a value is made of bytes' : undefined;
 }
 
-/** Why an operation cannot be done, whatever the store has in it; `undefined`: it can. */
+/** Returns why an operation is invalid regardless of the store's contents, or `undefined` if it is valid. */
 export function refusalOf(op: {
   readonly key: string;
   readonly value?: string;
@@ -96,21 +93,18 @@ export function refusalOf(op: {
   return op.value === undefined ? undefined : refusalOfValue(op.value);
 }
 
-/**
- * What a node's store can do beyond `KvOp`: keys expire, and hold structures. These operations need log format 2 (formats.ts).
- * Times are those of the log, in milliseconds.
- */
+/** The operations below extend `KvOp` with expiry and structures, and need log format 2 (formats.ts). Times are log times, in milliseconds. */
 
-/** When a key is gone: after so long, or from a time since 1970 on. */
+/** An expiry time, either relative or in milliseconds since 1970. */
 export type Due = { readonly after: number } | { readonly at: number };
 
-/** Is there no time at which the key is gone, or is there one; is the new one later, or earlier? A key that does not expire is due last of all. */
+/** The conditions NX, XX, GT and LT of Redis's EXPIRE, in this order. A key without expiry counts as expiring last. */
 export type DueCondition = 'never' | 'some' | 'later' | 'earlier';
 
 /** An operation on one key. */
 export type StoreKeyOp =
   | KeyOp
-  /** `set` with a time at which the key is gone; `kept`: the one that it has. */
+  /** Like `set`, with an expiry time. `kept` keeps the current one. */
   | {
       readonly type: 'put';
       readonly key: string;
@@ -119,7 +113,7 @@ export type StoreKeyOp =
       readonly when?: 'absent' | 'present';
       readonly old?: true;
     }
-  /** Another time at which the key is gone, if all conditions hold; `null`: never. `old`: the response is the value, as to `get`. */
+  /** Changes the expiry time if all conditions hold. `null` removes it. With `old`, the response is the value. */
   | {
       readonly type: 'expire';
       readonly key: string;
@@ -127,39 +121,36 @@ export type StoreKeyOp =
       readonly when?: readonly DueCondition[];
       readonly old?: true;
     }
-  /** The time at which the key is gone, or how much of it is left: an integer, -1 for never, -2 where there is no such key. */
+  /** Returns the expiry time or the remaining time as an integer. It is -1 for a key without expiry, and -2 for a missing key. */
   | { readonly type: 'due'; readonly key: string; readonly as: 'at' | 'left' }
-  /** Writes over a part of the value, from a byte on or, where none is said, at its end; what is missing before it becomes zeros. The response is the new length. */
+  /** Overwrites the value from the offset `at`, or appends to it, and pads any gap with zeros. The response is the new length. */
   | { readonly type: 'write'; readonly key: string; readonly value: string; readonly at?: number }
-  /**
-   * What the key has, and until when, as a short text; `null`: there is no such key. Two states of a key have two marks, and who finds the same mark
-   * again finds the same state. The response is a value.
-   */
+  /** Returns a short string that identifies the key's value and expiry time, or `null` for a missing key. Equal marks mean equal states. */
   | { readonly type: 'mark'; readonly key: string }
   | CallOp
-  /** Gives the key a structure, or a part more of it. To do it again changes nothing. `due`: when it is gone. */
+  /** Restores one part of a structure, with the expiry time `due`. Repeating it is harmless. */
   | { readonly type: 'fill'; readonly key: string; readonly part: Part; readonly due?: number }
   | RangeOp;
 
 /**
- * A command on structures, in its words (structures/calls.ts); with `ask` it changes nothing. The response is a value: `Said` as JSON. `key`: the first
- * that it names.
+ * A command on structures, given as its words (commands/table.ts). `ask` is read-only, and `key` is the command's first key. The response is a value
+ * that holds `Said` as JSON.
  */
 export interface CallOp {
   readonly type: 'ask' | 'call';
   readonly key: string;
   readonly words: readonly string[];
-  /** For what is drawn by chance. */
+  /** The seed for random choices. */
   readonly seed?: number;
-  /** The time by which it is done, if the log knows no later one: who has been told the answer already was told it by that time. */
+  /** The time at which to execute it, unless the log's time is later. A script sets it to the time of its dry run, so the result matches its reply. */
   readonly now?: number;
 }
 
-/** An operation on all keys of a group, which is that of `key`, or on none of them. */
+/** An operation on a whole group. `key` only selects the group. */
 export type RangeOp =
   /**
-   * Looks at about `count` keys, beginning where the one before has ended (`from`; at first 0). The response is a value: `Scan` as JSON. `match`: a
-   * pattern, as in Redis. `kind`: only keys of this type.
+   * Examines about `count` keys from the cursor `from`, which starts at 0. `match` is a Redis pattern, and `kind` filters by type. The response is a
+   * value that holds `Scan` as JSON.
    */
   | {
       readonly type: 'scan';
@@ -169,14 +160,14 @@ export type RangeOp =
       readonly match?: string;
       readonly kind?: string;
     }
-  /** How many keys there are: an integer. */
+  /** Counts the keys. */
   | { readonly type: 'size'; readonly key: string }
-  /** Removes all of them. */
+  /** Removes all keys. */
   | { readonly type: 'clear'; readonly key: string }
-  /** The time by which keys are due there, in milliseconds since 1970: an integer. */
+  /** Returns the time that decides expiry, in milliseconds since 1970. */
   | { readonly type: 'time'; readonly key: string };
 
-/** The keys that were found, and where to go on; `null`: those were all. */
+/** The keys that a scan found, and the next cursor, which is `null` at the end. */
 export interface Scan {
   readonly keys: readonly string[];
   readonly next: number | null;
@@ -190,10 +181,7 @@ export interface Expected {
 
 export type StoreTransaction =
   | { readonly type: 'transaction'; readonly ops: readonly StoreKeyOp[] }
-  /**
-   * Is done only if all keys have the marks that are expected, which may be other keys than those of the operations. Otherwise nothing is changed, and
-   * the response is `done`: false.
-   */
+  /** Executed only if every key in `expected` has the given mark. Otherwise nothing changes, and the response is `done` with `changed: false`. */
   | { readonly type: 'conditional'; readonly expected: readonly Expected[]; readonly ops: readonly StoreKeyOp[] };
 
 interface StorePipeline {
@@ -209,14 +197,14 @@ export function isRead(op: StoreOp): boolean {
   return 'ops' in op ? op.ops.every(isRead) : READS.includes(op.type);
 }
 
-/** By what an operation finds its group: its first key. */
+/** Returns an operation's first key, which selects its group. */
 export function keyOf(op: StoreOp): string {
   if (!('ops' in op)) return op.key;
   const [first] = op.ops;
   return first === undefined ? '' : keyOf(first);
 }
 
-/** How long the keys and values are that an operation carries. */
+/** The total length of an operation's keys and values. */
 export function lengthOf(op: StoreKeyOp): number {
   if ('words' in op) return op.words.reduce((sum, word) => sum + word.length, 0);
   return op.key.length + ('value' in op ? op.value.length : 0);
@@ -229,9 +217,9 @@ export function keysOf(op: StoreKeyOp): readonly string[] {
   return call === undefined ? [op.key] : keysIn(op.words, call.keys);
 }
 
-// What follows reads operations and responses from data of unknown origin: JSON that another server has sent, or that the log has.
+// The decoders below validate untrusted JSON from other servers or from the log.
 
-/** What a list consists of; `undefined` where it is none, or empty, or one of its elements is not what it should be. */
+/** Decodes a non-empty list. Returns `undefined` if it or any element is invalid. */
 function several<T>(x: unknown, element: (x: unknown) => T | undefined): readonly T[] | undefined {
   return Array.isArray(x) && x.length > 0 ? all(x, element) : undefined;
 }
@@ -261,7 +249,7 @@ function decodeKeyOp(x: unknown): KeyOp | undefined {
   }
 }
 
-/** Several operations as one of this type. */
+/** Decodes a transaction or a pipeline of the type `wanted`. */
 function decodeSeveral<T extends string, O>(
   x: unknown,
   wanted: T,
@@ -276,7 +264,6 @@ function decodeUnit(x: unknown): KeyOp | Transaction | undefined {
   return decodeSeveral(x, 'transaction', decodeKeyOp) ?? decodeKeyOp(x);
 }
 
-/** An operation. */
 export function decode(x: unknown): KvOp | undefined {
   return decodeSeveral(x, 'pipeline', decodeUnit) ?? decodeUnit(x);
 }
@@ -304,7 +291,6 @@ function decodeUnitResponse(x: unknown): KeyResponse | TransactionResponse | und
   return found && { type, responses: found };
 }
 
-/** A response. */
 export function decodeResponse(x: unknown): KvResponse | undefined {
   const { type, responses } = asRecord(Object(x));
   if (type !== 'pipeline') return decodeUnitResponse(x);
@@ -389,12 +375,11 @@ function decodeStoreUnit(x: unknown): StoreKeyOp | StoreTransaction | undefined 
   return expected && { ...conditional, expected };
 }
 
-/** An operation of a node's store. */
 export function decodeStoreOp(x: unknown): StoreOp | undefined {
   return decodeSeveral(x, 'pipeline', decodeStoreUnit) ?? decodeStoreUnit(x);
 }
 
-/** What a `scan` has found, from its text. */
+/** Parses the response to a `scan`. */
 export function decodeScan(text: string): Scan | undefined {
   const { keys, next } = asRecord(Object(parsed(text)));
   const found = Array.isArray(keys) ? keys.filter((key) => typeof key === 'string') : undefined;

@@ -1,30 +1,30 @@
 /**
- * Numbers as Redis has them in INCRBYFLOAT and HINCRBYFLOAT: the long doubles of x86, with 64 binary digits. One is an integer here, namely so many times
- * the unit below, so that every server comes to the same digits as Redis.
+ * An x86 long double with a 64-bit mantissa, which Redis uses in INCRBYFLOAT and HINCRBYFLOAT. It is emulated as an integer multiple of a tiny unit, so
+ * that every server computes the same digits as Redis.
  */
 export type LongDouble = bigint;
 
-/** The unit is 2^-16447: a quarter of the smallest long double, so that what is cut off there decides how it is rounded. */
+/** The unit is 2^-16447, a quarter of the smallest long double, which leaves two bits for rounding. */
 const SCALE = 16_447n;
 const DIGITS = 64;
-/** From here on there are no numbers. */
+/** Values from here on count as infinite. */
 const INFINITY: LongDouble = 1n << (16_384n + SCALE);
-/** Redis reads no longer texts. */
+/** The longest number that Redis parses. */
 const LONGEST = 5119;
-/** Exponents further away lead out of all numbers, whatever digits a text of that length has. */
+/** A larger exponent always overflows or underflows, given that length. */
 const FURTHEST = 40_000;
 
-/** Numbers that people use have more binary digits than these, which need not be looked at. */
+/** Ordinary numbers are wider than this many bits, so `widthOf` can skip them. */
 const LOWEST = 16_000;
 
-/** How many binary digits a positive integer has. */
+/** The bit length of a positive integer. */
 function widthOf(n: bigint): number {
   const high = n >> BigInt(LOWEST);
   const digits = (high > 0n ? high : n).toString(16);
   return (high > 0n ? LOWEST : 0) + digits.length * 4 - Math.clz32(Number.parseInt(digits.charAt(0), 16)) + 28;
 }
 
-/** To a multiple of a power of two: the nearest, and of two the one that is even. */
+/** Divides by 2^width, rounding half to even. */
 function roundedAt(n: bigint, width: bigint): bigint {
   const [whole, rest, half] = [n >> width, n & ((1n << width) - 1n), 1n << (width - 1n)];
   return rest > half || (rest === half && (whole & 1n) === 1n) ? whole + 1n : whole;
@@ -36,10 +36,10 @@ function nearest(n: bigint): LongDouble {
   return roundedAt(n, width) << width;
 }
 
-/** The nearest to a fraction; `undefined`: it is too far away from all, or too near to zero. */
+/** Rounds a fraction to the nearest long double. Returns `undefined` on overflow or underflow. */
 function quotient(above: bigint, below: bigint): LongDouble | undefined {
   const n = above << SCALE;
-  // What is left makes a half more than a half.
+  // A remainder sets the lowest bit, so that it breaks a rounding tie.
   const found = nearest((n / below) | (n % below === 0n ? 0n : 1n));
   return (found === 0n && above !== 0n) || found >= INFINITY ? undefined : found;
 }
@@ -62,7 +62,7 @@ function magnitudeOf(text: string): LongDouble | undefined {
   return exponent < 0 ? quotient(n, factor) : quotient(n * factor, 1n);
 }
 
-/** The number that a text is, as `strtold` reads it; `undefined`: it is none. */
+/** Parses a number as `strtold` does. Returns `undefined` if it is invalid. */
 export function longDoubleOf(text: string): LongDouble | undefined {
   if (text.length > LONGEST) return undefined;
   const magnitude = magnitudeOf(text.replace(/^[+-]/, ''));
@@ -73,7 +73,7 @@ export function isNumber(n: LongDouble): boolean {
   return n < INFINITY && n > -INFINITY;
 }
 
-/** `undefined`: there is no such number. */
+/** Returns `undefined` unless the operands and the sum are finite. */
 export function sum(a: LongDouble, b: LongDouble): LongDouble | undefined {
   const found = nearest(a + b);
   return isNumber(a) && isNumber(b) && isNumber(found) ? found : undefined;
@@ -82,7 +82,7 @@ export function sum(a: LongDouble, b: LongDouble): LongDouble | undefined {
 /** Decimal digits after the point. */
 const PLACES = 17;
 
-/** As `%.17Lf`, without zeros at the end. */
+/** Formats a number like `%.17Lf`, without trailing zeros. */
 export function longDoubleText(n: LongDouble): string {
   const digits = roundedAt((n < 0n ? -n : n) * 10n ** BigInt(PLACES), SCALE)
     .toString()

@@ -1,12 +1,12 @@
 /** Numbers as Redis reads and writes them. */
 
-/** The integer that a text is: digits, no zeros before them, no `+`; as far as numbers are exact. */
+/** Parses a safe integer in canonical form, without leading zeros or `+`. */
 export function integerOf(text: string): number | undefined {
   const n = Number(text);
   return Number.isSafeInteger(n) && String(n) === text ? n : undefined;
 }
 
-/** Integers are exact up to 2^53 - 1, both ways. */
+/** Integers are supported up to 2^53 - 1 in magnitude. */
 export const NO_INTEGER = 'value is not an integer or out of range';
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
@@ -14,7 +14,7 @@ const HEXADECIMAL = /^[+-]?0x(?=\.?[\da-f])([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?
 const INFINITE = /^[+-]?inf(?:inity)?$/i;
 const HAS_DIGITS = /^[+-]?(?:0x[0.]*[1-9a-f]|[0.]*[1-9])/i;
 
-/** The double that is nearest to digits times a power of two; of two that are as near, the even one. */
+/** Returns the double nearest to `digits` times 2^exponent, rounding half to even. */
 function hexadecimal(digits: string, exponent: number): number {
   const all = BigInt(`0x${digits}`);
   const size = all.toString(2).length;
@@ -26,7 +26,7 @@ function hexadecimal(digits: string, exponent: number): number {
   return Number(isUp ? kept + 1n : kept) * 2 ** (exponent + cut);
 }
 
-/** What `strtod` of C makes of a whole text. What is too great is infinite, and what is too small is 0. No text is "not a number". */
+/** Parses a whole string like C's `strtod`, except that NaN is not accepted. Overflow gives infinity, and underflow gives 0. */
 export function nearestDoubleOf(text: string): number | undefined {
   if (DECIMAL.test(text)) return Number(text);
   const sign = text.startsWith('-') ? -1 : 1;
@@ -37,24 +37,24 @@ export function nearestDoubleOf(text: string): number | undefined {
   return sign * hexadecimal(whole + part, Number(exponent) - 4 * part.length);
 }
 
-/** The double that a text is. */
+/** Parses a double. Returns `undefined` if it is invalid, overflows or underflows. */
 export function doubleOf(text: string): number | undefined {
   const n = nearestDoubleOf(text);
   const isLost = n === 0 ? HAS_DIGITS.test(text) : !Number.isFinite(n) && !INFINITE.test(text);
   return isLost ? undefined : n;
 }
 
-/** 17 digits, of which the first stands before the point: enough for every double. */
+/** Returns up to 17 significant digits and the exponent, which is enough for every double. */
 function digitsOf(n: number): readonly [digits: string, exponent: number] {
   const [rounded = '', power = ''] = n.toExponential(16).split('e');
   const exponent = Number(power);
-  // Where two are as near, JavaScript takes the greater one, and C the even one. Only then the double has 18 digits, and is such a multiple.
+  // On a tie, JavaScript rounds up and C rounds to even. A tie needs exactly 18 significant digits, which the integer test detects.
   const exact = Number.isInteger(n * 2 ** (17 - exponent)) ? n.toExponential(60) : '';
   const isEven = /^50*e/.test(exact.slice(rounded.length)) && /[02468]$/.test(exact.slice(0, rounded.length));
   return [(isEven ? exact.slice(0, rounded.length) : rounded).replace('.', '').replace(/0+$/, ''), exponent];
 }
 
-/** A double as `%.17g` of C writes it. */
+/** Formats a double like C's `%.17g`. */
 export function doubleText(n: number): string {
   if (Number.isSafeInteger(n)) return Object.is(n, -0) ? '-0' : String(n);
   if (n < 0) return `-${doubleText(-n)}`;

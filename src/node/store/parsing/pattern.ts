@@ -1,11 +1,11 @@
-/** Patterns for names, as in Redis: `*`, `?`, `[a-z]`, `[^a]`, and `\` before what stands for itself. Everything matches something: there is no wrong pattern. */
+/** Redis's glob patterns, with `*`, `?`, `[a-z]`, `[^a]` and `\` as the escape. Every string is a valid pattern. */
 
-/** One character, or, for a star, any number of them. */
+/** A star, or a test for one character. */
 type Part = '*' | ((c: number) => boolean);
 
 const BACKSLASH = 92;
 
-/** The characters between brackets. Where the closing one is missing, the pattern ends there. @param from after the opening bracket */
+/** Parses a character class. A missing `]` is implied at the pattern's end. @param from the index after the `[` */
 function setAt(pattern: string, from: number): readonly [part: Part, end: number] {
   const isNot = pattern.charAt(from) === '^';
   const ranges: (readonly [low: number, high: number])[] = [];
@@ -43,12 +43,12 @@ function partsOf(pattern: string): readonly Part[] {
   return parts;
 }
 
-/** A test for names. It takes a time that grows with the length of the name and that of the pattern, whatever they are. */
+/** Compiles a pattern. Matching takes at most the name's length times the pattern's length. */
 export function matcher(pattern: string): (name: string) => boolean {
   const parts = partsOf(pattern);
   return (name) => {
     let [at, n] = [0, 0];
-    // After the last star, and what it stands for ends here: only this star has to be tried again.
+    // The last star and the end of its match. Only this star ever needs backtracking.
     let [star, tried] = [-1, 0];
     while (at < name.length) {
       const part = parts[n];

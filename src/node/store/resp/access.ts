@@ -4,18 +4,18 @@ import { keyCommands } from './key-commands.ts';
 import { type Client, type Plan, refuse, say } from './plan.ts';
 import * as reply from './replies.ts';
 
-/** What the user of a connection may do, in the words of Redis. */
+/** Checks a connection's permissions, with Redis's error messages. */
 
-/** Those by which a client says who it is, or leaves. */
+/** The commands that are allowed before authentication. */
 const FREE: ReadonlySet<string> = new Set(['auth', 'hello', 'quit']);
 
-/** Where the keys of a command stand, if it names any. @param name in lower case */
+/** Returns the key positions of a command, if it has keys. @param name in lower case */
 export function placesOf(name: string): KeyPlaces | undefined {
   if (name === 'watch') return [1, -1, 1];
   return /^eval(sha)?(_ro)?$/.test(name) ? { count: 2 } : keyCommands.get(name)?.keys;
 }
 
-/** What a user may not do of what it asks for: run the command, or name one of its keys. */
+/** Returns whether the user lacks permission for the command or for one of its keys, or `undefined` if it is allowed. */
 export function denied(request: readonly string[], user: User): 'command' | 'key' | undefined {
   const name = request[0]?.toLowerCase() ?? '';
   if (!user.mayRun(name, request[1])) return 'command';
@@ -23,7 +23,7 @@ export function denied(request: readonly string[], user: User): 'command' | 'key
   return places === undefined || keysIn(request, places).every((key) => user.mayUse(key)) ? undefined : 'key';
 }
 
-/** Why a client may not do what it asks for; `undefined`: it may. */
+/** Returns the error for a request that the client may not make, or `undefined` if it is allowed. */
 export function forbidden(request: readonly string[], { user }: Client): Plan | undefined {
   const name = request[0]?.toLowerCase() ?? '';
   if (FREE.has(name)) return undefined;
@@ -38,8 +38,8 @@ const NO_PASSWORD =
   'AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?';
 
 /**
- * Lets a client in. Where everybody may do everything there is one user, who has any password, as in a Redis without passwords.
- * @param words a password, or a name and a password @returns why not
+ * Authenticates a client, and returns the error if that fails. Without configured users, `default` accepts any password, as in Redis.
+ * @param words a password, or a name and a password
  */
 export function enter(words: readonly string[], client: Client, access: Access | undefined): Plan | undefined {
   const [name = '', password = ''] = words.length === 1 ? ['default', ...words] : words;

@@ -1,15 +1,15 @@
-import { isList, type KeyPlaces, keysIn, type Said, SYNTAX } from '../kv/commands/call.ts';
+import { isList, keysIn, type Said, SYNTAX, TWO } from '../kv/commands/call.ts';
 import { idText } from '../kv/commands/stream-ids.ts';
 import { readRequest, type StreamRequest } from '../kv/commands/stream-request.ts';
 import type { Store } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';
 import type { StoreKeyOp } from '../kv/operations.ts';
 import { type KeyCommand, one, type Plan, type Read, refuse, told } from './plan.ts';
-import type { Awaited, Patience } from './waits.ts';
+import type { Awaited, Blocking } from './waits.ts';
 
-/** The commands of Redis that wait until there is something. Each is one that does not wait, which is asked again and again. */
+/** The blocking Redis commands. Each is implemented by retrying its non-blocking counterpart. */
 
-/** Milliseconds from seconds; a text says why they are none. */
+/** Parses a timeout in seconds to milliseconds. Returns a message if it is invalid. */
 function limitOf(text: string): number | string {
   const seconds = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text) ? Number(text) : Number.NaN;
   if (Number.isNaN(seconds)) return 'timeout is not a float or out of range';
@@ -20,12 +20,12 @@ function limitOf(text: string): number | string {
 
 const asIs = told();
 
-/** A list of lists as one. */
+/** Flattens nested lists. */
 function flat(said: Said): readonly Said[] {
   return isList(said) ? said.flatMap(flat) : [said];
 }
 
-/** The first item, without the list that it stands in. */
+/** Flattens the reply of LMPOP or ZMPOP into that of BLPOP or BZPOPMIN. */
 const first = told((said) => (isList(said) ? flat(said) : said));
 
 type Pop = 'lmpop' | 'zmpop';
@@ -33,7 +33,7 @@ type Pop = 'lmpop' | 'zmpop';
 function waiting(limit: number | string, type: StructureType, op: StoreKeyOp, awaited: readonly Awaited[], read: Read): Plan {
   if (typeof limit === 'string') return refuse(limit);
   const plan = one(op, read);
-  return plan.refusal === undefined ? { ...plan, patience: { limit, takes: true, type, awaited } } : plan;
+  return plan.refusal === undefined ? { ...plan, blocking: { limit, takes: true, type, awaited } } : plan;
 }
 
 const call = (key: string, words: readonly string[]): StoreKeyOp => ({ type: 'call', key, words });
@@ -47,13 +47,11 @@ function pop(name: Pop, timeout: string, args: readonly string[], read: Read): P
   return waiting(limitOf(timeout), name === 'lmpop' ? 'list' : 'zset', call(keys[0] ?? '', [name, ...args]), awaited, read);
 }
 
-/** Waits for the source alone. */
+/** A blocking move waits only for its source. */
 function move(name: string, timeout: string, from: string, ...args: readonly string[]): Plan {
   const op = call(from, [name, from, ...args]);
   return waiting(limitOf(timeout), 'list', op, [{ key: from, op }], asIs);
 }
-
-const BOTH: KeyPlaces = [1, 2, 1];
 
 /** Takes one item of the first key that has some: `BLPOP key... timeout`. */
 function takeFirst(name: Pop, side: string): KeyCommand {
@@ -71,31 +69,31 @@ const takeSeveral = (name: Pop): KeyCommand => ({
   plan: ([timeout = '', ...args]) => pop(name, timeout, args, asIs),
 });
 
-/** The last ID that a stream has given. */
+/** Returns a stream's last ID. */
 function lastOf(store: Store, key: string): string {
   const value = store.value(key);
   return typeof value === 'object' && value.type === 'stream' ? idText(value.last) : '0-0';
 }
 
-/** The same command, which waits if its words say so. */
-export function patient(name: string, command: KeyCommand): KeyCommand {
+/** Adds support for BLOCK to XREAD and XREADGROUP. Other commands are returned unchanged. */
+export function withBlockOption(name: string, command: KeyCommand): KeyCommand {
   if (name !== 'xread' && name !== 'xreadgroup') return command;
   return {
     ...command,
     plan: (args) => {
-      const [plan, patience] = [command.plan(args), patienceOf(name, args)];
-      return patience === undefined || plan.refusal !== undefined ? plan : { ...plan, patience };
+      const [plan, blocking] = [command.plan(args), blockingOf(name, args)];
+      return blocking === undefined || plan.refusal !== undefined ? plan : { ...plan, blocking };
     },
   };
 }
 
-/** How long `XREAD` or `XREADGROUP` waits; `undefined`: not at all. */
-function patienceOf(name: 'xread' | 'xreadgroup', args: readonly string[]): Patience | undefined {
+/** Returns how `XREAD` or `XREADGROUP` blocks, or `undefined` if it does not. */
+function blockingOf(name: 'xread' | 'xreadgroup', args: readonly string[]): Blocking | undefined {
   let request: StreamRequest;
   try {
     request = readRequest(name, args);
   } catch {
-    // The command says what is wrong.
+    // The command itself reports the error.
     return undefined;
   }
   const { block, streams, count, group, isDone } = request;
@@ -113,14 +111,13 @@ function patienceOf(name: 'xread' | 'xreadgroup', args: readonly string[]): Pati
   });
   const each = (some: StreamRequest['streams']): readonly Awaited[] => some.map((stream) => ({ key: stream[0], op: read([stream]) }));
   if (name === 'xreadgroup') return { limit, takes: true, type: 'stream', hasGroup: true, awaited: each(streams) };
-  const from: Patience['from'] = (store) => {
+  const from: Blocking['from'] = (store) => {
     const known = streams.map(([key, id]) => [key, id === '$' ? lastOf(store, key) : id] as const);
     return [read(known), each(known)];
   };
   return { limit, takes: false, type: 'stream', awaited: each(streams), ...(streams.some(([, id]) => id === '$') && { from }) };
 }
 
-/** By name. */
 export const blockingCommands: readonly (readonly [name: string, command: KeyCommand])[] = [
   ['blpop', takeFirst('lmpop', 'left')],
   ['brpop', takeFirst('lmpop', 'right')],
@@ -134,7 +131,7 @@ export const blockingCommands: readonly (readonly [name: string, command: KeyCom
       arity: 4,
       writes: true,
       waits: true,
-      keys: BOTH,
+      keys: TWO,
       plan: ([from = '', to = '', timeout = '']) => move('rpoplpush', timeout, from, to),
     },
   ],
@@ -144,7 +141,7 @@ export const blockingCommands: readonly (readonly [name: string, command: KeyCom
       arity: 6,
       writes: true,
       waits: true,
-      keys: BOTH,
+      keys: TWO,
       plan: ([from = '', to = '', side = '', toSide = '', timeout = '']) =>
         [side, toSide].every((word) => /^(left|right)$/i.test(word)) ? move('lmove', timeout, from, to, side, toSide) : refuse(SYNTAX),
     },

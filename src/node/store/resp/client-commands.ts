@@ -21,10 +21,10 @@ import * as reply from './replies.ts';
 import { scriptCommands } from './script-commands.ts';
 import { BRACKETS } from './transaction.ts';
 
-/** The commands of Redis that are about the connection, or the server, and no key. */
+/** The Redis commands about the connection or the server. */
 
 const SERVER = 'lockstep';
-/** The version of Redis whose protocol and commands this is, as far as it goes: what clients look at to know what they may ask. */
+/** The Redis version that a node reports. Clients use it to decide which commands they may send. */
 export const REDIS_VERSION = '7.0.0';
 
 const hello: Run = (args, client, { access }) => {
@@ -72,7 +72,7 @@ function rename(name: string, client: Client): Plan {
   return say(reply.OK);
 }
 
-/** What `CLIENT LIST` says of a client. */
+/** A client's line in `CLIENT LIST`. */
 const lineOf = ({ id, address, name, version }: Client): string => `id=${id} addr=${address} name=${name} resp=${version}\n`;
 
 const about = parted(
@@ -81,7 +81,7 @@ const about = parted(
     ['id', [0, 0, (_, client) => say(reply.integer(client.id))]],
     ['getname', [0, 0, (_, client) => say(client.name === '' ? reply.nothing(client.version) : reply.bulk(client.name))]],
     ['setname', [1, 1, ([name = ''], client) => rename(name, client)]],
-    // The name and the version of the client's library: nobody asks for them here.
+    // The name and version of the client's library are accepted but not stored.
     ['setinfo', [2, 2, () => say(reply.OK)]],
     ['info', [0, 0, (_, client) => say(reply.text(lineOf(client), client.version))]],
     ['list', [0, 0, (_, { version }, { clients }) => say(reply.text([...clients].map(lineOf).join(''), version))]],
@@ -112,13 +112,13 @@ const [, , command, commandParts] = parted(
   'command',
   new Map<string, ServerCommand>([
     ['count', [0, 0, () => say(reply.integer(allCommands().size))]],
-    // redis-cli has descriptions of its own where it is given none.
+    // redis-cli uses its built-in descriptions if this reply is empty.
     ['docs', [0, Number.POSITIVE_INFINITY, (_, client) => say(reply.map([], client.version))]],
     ['info', [0, Number.POSITIVE_INFINITY, describeSome]],
   ]),
 );
 
-/** What programs ask for before they begin; redis-benchmark does. */
+/** Returns the few settings that programs such as redis-benchmark ask for at startup. */
 const getConfig: Run = (names, client, host) => {
   const known = { save: '', appendonly: 'yes', maxclients: String(host.maxClients), databases: '1' };
   const wanted = names.map((name) => name.toLowerCase());
@@ -140,12 +140,12 @@ const config = parted(
 );
 
 function ping([text, ...more]: readonly string[]): Plan {
-  // In a transaction Redis finds this only when it does the command.
+  // In a transaction, Redis reports this error only at execution.
   if (more.length > 0) return refuse("wrong number of arguments for 'ping' command");
   return say(text === undefined ? reply.simple('PONG') : reply.bulk(text));
 }
 
-/** There is one database, as in a cluster of Redis. */
+/** There is only one database, as in Redis Cluster. */
 function select([index = '']: readonly string[]): Plan {
   if (index === '0') return say(reply.OK);
   if (!isInteger(index)) return refuse(NO_INTEGER);
@@ -153,7 +153,7 @@ function select([index = '']: readonly string[]): Plan {
   return refuse(isSmall ? 'DB index is out of range' : 'value is out of range, value must between -2147483648 and 2147483647');
 }
 
-/** Seconds and microseconds, by the clock by which keys expire. */
+/** Returns seconds and microseconds of the clock that decides expiry. */
 const time = (): Plan =>
   one({ type: 'time', key: '' }, (response, version) => {
     if (response.type !== 'integer') return plain(response, version);
@@ -161,7 +161,7 @@ const time = (): Plan =>
     return reply.array([Math.floor(value / 1000), (value % 1000) * 1000].map((n) => reply.bulk(String(n))));
   });
 
-/** Those that need to know neither the connection nor the server: scripts have them, too. */
+/** The commands that need neither the connection nor the server, so scripts can use them too. */
 export const plainCommands: ReadonlyMap<string, readonly [least: number, most: number, run: (args: readonly string[]) => Plan]> = new Map([
   ['ping', [0, Number.POSITIVE_INFINITY, ping]],
   ['echo', [1, 1, ([text = '']) => say(reply.bulk(text))]],
@@ -169,7 +169,6 @@ export const plainCommands: ReadonlyMap<string, readonly [least: number, most: n
   ['time', [0, 0, time]],
 ]);
 
-/** By name. */
 export const clientCommands: ReadonlyMap<string, ServerCommand> = new Map([
   ...scanCommands,
   ...scriptCommands,
@@ -204,7 +203,7 @@ export const clientCommands: ReadonlyMap<string, ServerCommand> = new Map([
   ],
 ] satisfies readonly (readonly [string, ServerCommand])[]);
 
-/** What a request comes to. */
+/** Builds the plan for a request. */
 export function planOf([word = '', ...args]: readonly string[], client: Client, host: Host): Plan {
   const name = word.toLowerCase();
   const wrong = (): Plan => misread(`wrong number of arguments for '${name}' command`);

@@ -5,7 +5,7 @@ import type { KeyCommand, ServerCommand } from './plan.ts';
 
 /** Describes commands in the ten fields of `COMMAND` (https://redis.io/docs/latest/commands/command). */
 
-/** How many words a command has, and each of its subcommands. */
+/** The arity of a command and of each of its subcommands. */
 export type Shape = Pick<KeyCommand, 'arity' | 'parts'>;
 
 export function shapeOf([least, most, , parts]: ServerCommand): Shape {
@@ -28,7 +28,7 @@ const step = (type: string, spec: readonly Said[]): Said => ({ map: ['type', typ
 const index = (at: number): Said => step('index', ['index', at]);
 const range = (last: number, distance: number, limit = 0): Said => step('range', ['lastkey', last, 'keystep', distance, 'limit', limit]);
 
-/** For each run of keys: where the search begins, and how the keys are found from there. */
+/** For each run of keys, describes where the search begins and how the keys are found. */
 function searchesOf(name: string, places: KeyPlaces): readonly (readonly [begin: Said, find: Said])[] {
   // The group or the consumer of XREADGROUP may be called STREAMS.
   if ('after' in places) return [[step('keyword', ['keyword', places.after, 'startfrom', name === 'xreadgroup' ? 4 : 1]), range(-1, 1, 2)]];
@@ -40,7 +40,7 @@ function searchesOf(name: string, places: KeyPlaces): readonly (readonly [begin:
   return [[index(first), range(last < 0 ? last : last - first, distance)]];
 }
 
-/** The first key, the last key and their distance, as far as they do not depend on other words. */
+/** Returns the first key, the last key and the step, as far as they are fixed. */
 function fixedOf(places: KeyPlaces | undefined): readonly number[] {
   if (places === undefined || 'after' in places) return [0, 0, 0];
   if (!('count' in places)) return places;
@@ -51,7 +51,7 @@ function fieldsOf(name: string, arity: number, places: KeyPlaces | undefined, su
   const categories = categoriesOf(name) ?? [];
   const flags = name.endsWith('_ro') ? ['readonly'] : FLAGS.flatMap(([category, flag]) => (categories.includes(category) ? [flag] : []));
   const isMovable = places !== undefined && ('count' in places || 'after' in places);
-  // Redis has flags for each key. These are the most that the command does with any of its keys.
+  // Redis has flags for each key. Here all keys get the strongest access that the command needs.
   const use = words(flags.includes('readonly') || name === 'watch' ? ['RO', 'access'] : ['RW', 'access', 'update']);
   const specs = (places === undefined ? [] : searchesOf(name, places)).map(
     ([begin, find]): Said => ({ map: ['flags', use, 'begin_search', begin, 'find_keys', find] }),
@@ -70,7 +70,7 @@ function fieldsOf(name: string, arity: number, places: KeyPlaces | undefined, su
   ];
 }
 
-/** @param name in lower case; a subcommand is `client|id` @returns null where there is no such command */
+/** Returns `null` for an unknown command. @param name in lower case, with a subcommand written as `client|id` */
 export function description(name: string, all: ReadonlyMap<string, Shape>): Said {
   const [command = '', ...rest] = name.split('|');
   const { arity, parts } = all.get(command) ?? {};

@@ -18,9 +18,9 @@ import { type Limits, type Request, RequestReader } from './requests.ts';
 import { expectedOf, Transaction } from './transaction.ts';
 import { isNothing } from './waits.ts';
 
-/** A connection of a client, the commands of it that are being done, and what is asked of the cluster for them. */
+/** A Redis client's connection, which turns its commands into operations on the cluster. */
 
-/** A command that has been planned, and its answer as soon as there is one. */
+/** A planned command, and its answer once it is known. */
 class Command {
   answer: string | undefined;
   private readonly plan: Plan;
@@ -33,7 +33,7 @@ class Command {
     if (this.missing === 0 && plan.run === undefined) this.answer = plan.answer([], version);
   }
 
-  /** @param places which of the operations of the plan the response is to */
+  /** @param places the indices of the plan's operations that the response covers */
   respond(places: readonly number[], response: KeyResponse | TransactionResponse): void {
     const all = response.type === 'transaction' ? response.responses : places.map(() => response);
     for (const [n, place] of places.entries()) {
@@ -44,46 +44,46 @@ class Command {
     if (this.missing === 0) this.answer ??= this.plan.answer(this.responses, this.version);
   }
 
-  /** It has this answer, whatever its plan would make of responses. */
+  /** Sets the answer directly, without the plan. */
   settle(answer: string): void {
     this.answer ??= answer;
   }
 
-  /** A transaction was not done, as the keys that it watches have changed. */
+  /** Answers a transaction that was aborted because a watched key changed. */
   lapse(): void {
     this.answer ??= reply.noArray(this.version);
   }
 }
 
-/** What is asked of one group for a command. */
+/** The operations of a command that go to one group. */
 interface Part {
   readonly command: Command;
   readonly group: number;
   readonly op: StoreKeyOp | StoreTransaction;
-  /** Which of the operations of the command's plan these are. */
+  /** The indices of these operations in the command's plan. */
   readonly places: readonly number[];
   /** The length of its keys and values. */
   readonly size: number;
-  /** The marks that are expected, for which something may have been asked before that has no answer yet. */
+  /** The watched keys. Their marks may still be awaited from an earlier WATCH. */
   readonly watched?: Watched;
 }
 
-/** What is done for a command by somebody who asks for more than one thing: see `Plan`. */
-interface Errand {
+/** A command that needs several round trips. See `Plan.run`. */
+interface Task {
   readonly command: Command;
   run(gone: AbortSignal): Promise<string>;
 }
 
-/** The parts of a command: one for each group that has some of its keys. */
-function partsOf(command: Command, plan: Plan, { server, waits }: Shared): readonly (Part | Errand)[] {
-  const { run, ops, watched, patience } = plan;
+/** Splits a command into one part per group. */
+function partsOf(command: Command, plan: Plan, { server, waits }: Shared): readonly (Part | Task)[] {
+  const { run, ops, watched, blocking } = plan;
   const groupOf = (key: string): number => server.groupOf(key);
   if (run !== undefined) return [{ command, run }];
   const [first] = ops;
   if (first === undefined) return [];
-  if (patience !== undefined) {
+  if (blocking !== undefined) {
     const wait = async (gone: AbortSignal): Promise<string> => {
-      const result = await waits.perform(first, patience, gone);
+      const result = await waits.perform(first, blocking, gone);
       if (result.type !== 'done') return reply.failureOf(result);
       if (isNothing(result.response)) return reply.noArray(command.version);
       return 'responses' in result.response ? '' : plan.answer([result.response], command.version);
@@ -111,12 +111,12 @@ function partsOf(command: Command, plan: Plan, { server, waits }: Shared): reado
   });
 }
 
-/** One round: so many operations, and so many bytes, unless there is only one. */
+/** The limits of one round, in operations and in bytes. A single operation may exceed them. */
 const MAX_PARTS = 1000;
 const MAX_SIZE = 1_048_576;
 
-/** The parts at the head of the queue that can be one operation: those of one group, and none whose condition depends on an answer that is missing. */
-function nextRound(queue: readonly (Part | Errand)[]): readonly Part[] {
+/** Takes the leading parts that can be sent as one operation. They must share a group, and a conditional part must come first, because it needs earlier answers. */
+function nextRound(queue: readonly (Part | Task)[]): readonly Part[] {
   const round: Part[] = [];
   let size = 0;
   for (const part of queue) {
@@ -138,7 +138,7 @@ function operationOf(round: readonly Part[]): StoreOp | undefined {
   return round.length === 1 ? first && asked(first) : { type: 'pipeline', ops: round.map(asked) };
 }
 
-/** Gives the commands their responses. Returns how many parts of the round are done; those after them have to be asked for again. */
+/** Passes the responses to the commands. Returns the number of completed parts. The remaining parts must be sent again. */
 function distribute(round: readonly Part[], result: Result<KvResponse>): number {
   if (result.type !== 'done') {
     const answer = reply.failureOf(result);
@@ -155,17 +155,17 @@ function distribute(round: readonly Part[], result: Result<KvResponse>): number 
   return all.length;
 }
 
-/** A word may be longer than a value: what is refused has an answer, and the connection goes on. */
+/** The limit is above the maximum value, so that an oversized value gets its own error. */
 const LIMITS: Limits = { words: 65_536, request: 8_388_608 };
-/** So many commands may wait before no more are read. */
+/** Reading pauses while more than this many commands are unanswered. */
 const MAX_WAITING = 10_000;
-/** So many bytes of answers may wait to be read by the client before nothing more is done for it. */
+/** Execution pauses while the client has more than this many bytes of answers to read. */
 const MAX_UNREAD = 8_388_608;
 
 /** Milliseconds in which a client may finish sending after an error that ends its connection. */
 const LINGER = 5000;
 
-/** What all connections share. */
+/** The state that all connections share. */
 export interface Shared extends Host {
   readonly server: Server<StoreOp, KvResponse>;
   /** Bytes of incomplete requests. */
@@ -175,20 +175,20 @@ export interface Shared extends Host {
 }
 
 /**
- * A client's connection. Its commands are done in their order: what has come in while others were on their way is asked for as one operation,
- * when those are done. So a later command never happens before an earlier one, and a read sees the writes before it.
+ * A client's connection. Its commands are executed in order, one round at a time. The commands that arrive during a round are sent together as the next
+ * operation, so a read sees all earlier writes.
  */
 export class Connection {
   private readonly socket: Socket;
   private readonly shared: Shared;
   private readonly client: Client;
   private readonly reader: RequestReader = new RequestReader(LIMITS);
-  /** Commands that the client has no answer to, in their order, and what is to be asked for them. */
+  /** The unanswered commands in order. `parts` holds their unfinished operations. */
   private commands: Command[] = [];
-  private parts: (Part | Errand)[] = [];
+  private parts: (Part | Task)[] = [];
   private isAsking = false;
   private hasEnded = false;
-  /** The server ends the connection with an error. */
+  /** Set if the server is closing the connection because of an error. */
   private isRefused = false;
   private readonly gone: AbortController = new AbortController();
   private readonly transaction: Transaction;
@@ -201,7 +201,7 @@ export class Connection {
     socket.on('drain', () => this.advance());
     socket.on('end', () => {
       this.hasEnded = true;
-      // Who has closed the connection, and who has only said all it wants to say, look the same. Neither waits for what may come some day.
+      // A closed connection looks the same as a half-closed one, so blocking commands are aborted in both cases.
       this.gone.abort();
       this.advance();
     });
@@ -247,11 +247,11 @@ export class Connection {
     const bracket = transaction.bracket(request);
     if (bracket !== undefined) return this.add(bracket);
     const plan = this.inOneGroup(planOf(request, client, shared));
-    // Who leaves does not wait for the end of a transaction.
+    // QUIT is not queued in a transaction.
     this.add(client.isLeaving ? plan : transaction.keep(plan));
   }
 
-  /** A command that moves something from one key to another needs both in one group. */
+  /** Refuses a command on structures whose keys are in different groups. */
   private inOneGroup(plan: Plan): Plan {
     const { server } = this.shared;
     const isAcross = plan.ops.some((op) => 'words' in op && new Set(keysOf(op).map((key) => server.groupOf(key))).size > 1);
@@ -264,7 +264,7 @@ export class Connection {
     this.parts.push(...partsOf(command, plan, this.shared));
   }
 
-  /** Sends the answers that are there, asks for the next round, and reads on, or waits with that. */
+  /** Sends the ready answers, starts the next round, and pauses or resumes reading. */
   private advance(): void {
     this.flush();
     const isBehind = this.socket.writableLength > MAX_UNREAD;
@@ -297,7 +297,7 @@ export class Connection {
     });
   }
 
-  private wait({ command, run }: Errand): void {
+  private wait({ command, run }: Task): void {
     this.isAsking = true;
     void run(this.gone.signal).then((answer) => {
       command.settle(answer);
@@ -321,7 +321,7 @@ export class Connection {
   }
 }
 
-/** A web page can make a browser send this to a port of this machine, with commands in the lines that follow. */
+/** Detects an HTTP request, with which a web page could make a browser send commands to this port. */
 function isOfBrowser([word = '']: Request): boolean {
   return /^(post|host:)$/i.test(word);
 }

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { type Call, keysIn } from '../kv/commands/call.ts';
+import { type Call, keysIn, SYNTAX } from '../kv/commands/call.ts';
 import { calls } from '../kv/commands/table.ts';
 import {
   type Due,
@@ -15,7 +15,7 @@ import {
   type StoreKeyOp,
 } from '../kv/operations.ts';
 import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
-import { blockingCommands, patient } from './blocking-commands.ts';
+import { blockingCommands, withBlockOption } from './blocking-commands.ts';
 import {
   count,
   isInteger,
@@ -44,11 +44,11 @@ const lengthOf: Read = (response, version) =>
 
 function increment(key: string, by: string, sign: 1 | -1): Plan {
   const n = integerOf(by);
-  // `+ 0`: zero has no sign.
+  // Adding 0 turns -0 into 0.
   return n === undefined ? refuse(NO_INTEGER) : one({ type: 'increment', key, by: sign * n + 0 });
 }
 
-/** A part of a value; places from its end are negative. */
+/** `GETRANGE`. Negative indices count from the end. */
 function getRange([key = '', first = '', last = '']: readonly string[]): Plan {
   const [start, end] = [integerOf(first), integerOf(last)];
   if (start === undefined || end === undefined) return refuse(NO_INTEGER);
@@ -88,15 +88,13 @@ function getMany(keys: readonly string[]): Plan {
 
 const removes: KeyCommand = { ...writes(-2, (keys) => count(keys.map((key) => ({ type: 'delete', key })))), keys: [1, -1, 1] };
 
-/** The commands of Redis by which keys expire. */
-
-/** Is a time counted in seconds, and is it one since 1970, or from now on? */
+/** The unit of a time argument, and whether it is relative or absolute. */
 interface Unit {
   readonly milliseconds: 1 | 1000;
   readonly is: 'after' | 'at';
 }
 
-/** By the option of `SET` and `GETEX` that has it; the names of commands differ by no more than that. */
+/** The units by their option in `SET` and `GETEX`. */
 const UNITS = {
   EX: { milliseconds: 1000, is: 'after' },
   PX: { milliseconds: 1, is: 'after' },
@@ -105,10 +103,10 @@ const UNITS = {
 } as const satisfies Readonly<Record<string, Unit>>;
 const isUnit = (option: string): option is keyof typeof UNITS => Object.hasOwn(UNITS, option);
 
-/** Times that are further away are refused, so that all sums are exact: 140,000 years. */
+/** Times beyond about 140,000 years are refused, so that all sums stay exact. */
 const FURTHEST = 2 ** 52;
 
-/** A time as an argument; a text says why it is none. */
+/** Parses a time argument. Returns a message if it is invalid. */
 function dueOf(text: string, { milliseconds, is }: Unit, command: string): Due | string {
   if (!isInteger(text)) return NO_INTEGER;
   const time = Number(text) * milliseconds;
@@ -116,23 +114,21 @@ function dueOf(text: string, { milliseconds, is }: Unit, command: string): Due |
   return is === 'at' ? { at: time } : { after: time };
 }
 
-/** The same where the key is to be there for a while. */
+/** Like `dueOf`, but the time must be positive. */
 function positiveDueOf(text: string, unit: Unit, command: string): Due | string {
   const due = dueOf(text, unit, command);
   const isPast = typeof due === 'object' && ('at' in due ? due.at : due.after) <= 0;
   return isPast ? `invalid expire time in '${command}' command` : due;
 }
 
-/** What `SET` and `GETEX` are told beside keys and values. */
+/** The options of `SET` and `GETEX`. */
 interface Options {
   readonly due?: Due | 'kept' | null;
   readonly when?: 'absent' | 'present';
   readonly old?: true;
 }
 
-const SYNTAX = 'syntax error';
-
-/** @param words of which the command knows these, beside those for times */
+/** @param known the options that the command accepts in addition to times */
 function optionsOf(command: string, words: readonly string[], known: readonly string[]): Options | string {
   let options: Options = {};
   let time: readonly [option: keyof typeof UNITS, text: string] | undefined;
@@ -160,7 +156,7 @@ function optionsOf(command: string, words: readonly string[], known: readonly st
   return typeof due === 'string' ? due : { ...options, due };
 }
 
-/** To `SET`: OK, or nothing where its condition did not hold. */
+/** The reply of `SET`: OK, or null if its condition failed. */
 const okOrNothing: Read = (response, version) => {
   if (response.type !== 'done') return plain(response, version);
   return response.changed ? reply.OK : reply.nothing(version);
@@ -170,7 +166,7 @@ function set([key = '', value = '', ...words]: readonly string[]): Plan {
   const options = optionsOf('set', words, ['NX', 'XX', 'GET', 'KEEPTTL']);
   if (typeof options === 'string') return refuse(options);
   const { due, ...rest } = options;
-  // Without a time it is what all versions know.
+  // Without an expiry time, `set` is used because all versions support it.
   return one(
     due === undefined || due === null ? { type: 'set', key, value, ...rest } : { type: 'put', key, value, due, ...rest },
     okOrNothing,
@@ -187,7 +183,7 @@ function setUntil(command: string, unit: Unit): KeyCommand {
 function getUntil([key = '', ...words]: readonly string[]): Plan {
   const options = optionsOf('getex', words, ['PERSIST']);
   if (options === SYNTAX) return refuse(options);
-  // As in Redis, nobody minds what the time of a key would be that is not there.
+  // As in Redis, an invalid time is not an error if the key is missing.
   if (typeof options === 'string')
     return one({ type: 'get', key }, (response, version) =>
       response.type === 'value' && response.value !== null ? reply.error('ERR', options) : plain(response, version),
@@ -215,7 +211,7 @@ function expire(command: string, unit: Unit): KeyCommand {
   });
 }
 
-/** How a time reads that is an integer of milliseconds, or less than 0 where there is none. */
+/** Rounds milliseconds to seconds. Negative results are passed through. */
 const inSeconds: Read = (response, version) => {
   if (response.type !== 'integer' || response.value < 0) return plain(response, version);
   return reply.integer(Math.floor((response.value + 500) / 1000));
@@ -223,7 +219,7 @@ const inSeconds: Read = (response, version) => {
 
 const showDue = (as: 'at' | 'left', read?: Read): KeyCommand => reads(2, ([key = '']) => one({ type: 'due', key, as }, read));
 
-/** A command that the log has in its words. */
+/** Adapts a command that the log stores as words. */
 function callOf(name: string, { arity, writes, keys, parts, isDrawn }: Call): KeyCommand {
   const type = writes ? 'call' : 'ask';
   const plan = (args: readonly string[]): Plan => {
@@ -234,7 +230,6 @@ function callOf(name: string, { arity, writes, keys, parts, isDrawn }: Call): Ke
   return { arity, writes, keys, parts, plan };
 }
 
-/** By name. */
 export const keyCommands: ReadonlyMap<string, KeyCommand> = new Map<string, KeyCommand>([
   ['set', writes(-3, set)],
   ['setex', setUntil('setex', UNITS.EX)],
@@ -267,15 +262,13 @@ export const keyCommands: ReadonlyMap<string, KeyCommand> = new Map<string, KeyC
   ['decrby', writes(3, ([key = '', by = '']) => increment(key, by, -1))],
   ['mget', reads(-2, getMany)],
   ['mset', { ...writes(-3, setMany), keys: [1, -1, 2] }],
-  // Not of Redis: sets the value if it is the expected one, and says whether it did.
+  // CAS is not a Redis command. It sets the value if it equals the expected one, and returns whether it did.
   ['cas', writes(4, ([key = '', expected = '', value = '']) => one({ type: 'compareAndSet', key, expected, value }))],
-  ...[...calls].map(([name, call]) => [name, patient(name, callOf(name, call))] as const),
+  ...[...calls].map(([name, call]) => [name, withBlockOption(name, callOf(name, call))] as const),
   ...blockingCommands,
 ]);
 
-/** The commands of Redis that are about all keys, whichever group they are in. */
-
-/** A place in the order of all keys is the number of a group, and one of 32 bits within it. */
+/** A SCAN cursor is the group's number times this, plus the 32-bit cursor within the group. */
 const PLACES = 2 ** 32;
 
 const everywhere = (keys: readonly string[], op: (key: string) => RangeOp, answer: Plan['answer']): Plan => planned(keys.map(op), answer);
@@ -289,7 +282,7 @@ const sizeOfAll: Run = (_, __, host) =>
   );
 
 const clearAll: Run = ([how = 'SYNC', ...more], _, host) => {
-  if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse('syntax error');
+  if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse(SYNTAX);
   return everywhere(
     host.firstKeys(),
     (key) => ({ type: 'clear', key }),
@@ -326,15 +319,15 @@ const scan: Run = ([cursor = '', ...options], _, host) => {
   let kind: string | undefined;
   for (let n = 0; n < options.length; n += 2) {
     const [name, value] = [options[n]?.toUpperCase(), options[n + 1]];
-    if (value === undefined) return refuse('syntax error');
+    if (value === undefined) return refuse(SYNTAX);
     if (name === 'COUNT') {
       const wanted = integerOf(value);
       if (wanted === undefined) return refuse(NO_INTEGER);
-      if (wanted < 1) return refuse('syntax error');
+      if (wanted < 1) return refuse(SYNTAX);
       count = wanted;
     } else if (name === 'MATCH') match = value;
     else if (name === 'TYPE') kind = value.toLowerCase();
-    else return refuse('syntax error');
+    else return refuse(SYNTAX);
   }
   if (match !== undefined && match.length > MAX_KEY) return refuse(TOO_LONG);
   const group = Math.floor(Number(cursor) / PLACES);
@@ -362,7 +355,7 @@ const scan: Run = ([cursor = '', ...options], _, host) => {
   );
 };
 
-/** By name. */
+/** The commands that cover the keys of all groups. */
 export const scanCommands: readonly (readonly [name: string, command: ServerCommand])[] = [
   ['dbsize', [0, 0, sizeOfAll]],
   ['keys', [1, 1, keys]],

@@ -3,64 +3,64 @@ import { decodeSaid, type KeyPlaces, type Said } from '../kv/commands/call.ts';
 import { type KeyResponse, keysOf, MAX_KEY, refusalOf, type StoreKeyOp } from '../kv/operations.ts';
 import * as reply from './replies.ts';
 import type { ScriptStep, Scripts } from './script-transaction.ts';
-import type { Patience, Waits } from './waits.ts';
+import type { Blocking, Waits } from './waits.ts';
 
-/** What commands come to: what is asked of the store, and how its responses read. */
+/** A command's plan gives the operations to send to the store, and how to turn their responses into a reply. */
 
-/** Keys with the marks that they had; `undefined`: that is not known, or not yet. */
+/** Watched keys with their marks. A mark is `undefined` while it is unknown. */
 export type Watched = ReadonlyMap<string, string | null | undefined>;
 
-/** A script, and the keys that it says it needs. */
+/** A script, and the keys that it declares. */
 export interface Script {
   readonly step: ScriptStep;
   readonly keys: readonly string[];
-  /** The answer, from what the script has said. */
+  /** Builds the reply from the script's result. */
   read(said: string): string;
 }
 
-/** What a command comes to. */
+/** How to execute a command. */
 export interface Plan {
-  /** Nothing is done, and this is why. */
+  /** Set if the command is refused. */
   readonly refusal?: string;
-  /** It is no command at all, or lacks words: a transaction with it is not done. Any other refusal stands among the answers, as in Redis. */
+  /** Set for an unknown command or a wrong arity, which aborts a transaction. As in Redis, other refusals only appear among its replies. */
   readonly aborts?: true;
   readonly ops: readonly StoreKeyOp[];
-  /** It is done only if these keys are as they were. */
+  /** The operations are executed only if these keys are unchanged. */
   readonly watched?: Watched;
-  /** The answer, from the responses to `ops`. */
+  /** Builds the reply from the responses to `ops`. */
   answer(responses: readonly KeyResponse[], version: reply.Version): string;
   /**
-   * In place of operations and an answer: more is to be asked for than can be said now. Returns the answer; the commands after it wait for that.
-   * @param gone the client has left
+   * Replaces `ops` and `answer` for a command that needs several round trips. Later commands wait for its reply.
+   * @param gone aborted when the client disconnects
    */
   readonly run?: (gone: AbortSignal) => Promise<string>;
-  /** The operation finds nothing now, and is done again when there may be something. In a transaction it is done once. */
-  readonly patience?: Patience;
-  /** It is a script, which a transaction may have among its commands. */
+  /** Set for a blocking command, which is retried until it finds something. In a transaction it is executed only once. */
+  readonly blocking?: Blocking;
+  /** Set for a script, so that a transaction can include it. */
   readonly script?: Script;
 }
 
 /** A command, as `COMMAND` describes them. */
 export interface KeyCommand {
-  /** How many words it has, its name included; negative: at least so many. */
+  /** The number of words, including the name. A negative number is a minimum. */
   readonly arity: number;
   readonly writes: boolean;
   readonly keys: KeyPlaces;
   /** As in `Call`. */
   readonly parts?: ReadonlyMap<string, number> | undefined;
-  /** Does it always wait? Scripts do not have it. */
+  /** Set if the command always blocks, so scripts cannot use it. */
   readonly waits?: true;
-  /** @param args the words after the name, as many as there must be */
+  /** @param args the words after the name, already checked against `arity` */
   plan(args: readonly string[]): Plan;
 }
 
-/** Does a command have as many words as it must have? @param args those after its name */
+/** Whether a command has the right number of words. @param args the words after its name */
 export function fits({ arity }: Pick<KeyCommand, 'arity'>, args: readonly string[]): boolean {
   const words = args.length + 1;
   return arity < 0 ? words >= -arity : words === arity;
 }
 
-/** What is wrong with a command of several parts: there is no such part, or it has other words. */
+/** Checks a subcommand. Returns `name` if it is unknown, and `words` if its arity is wrong. */
 export function misfit({ parts }: Pick<KeyCommand, 'parts'>, args: readonly string[]): 'name' | 'words' | undefined {
   const name = args[0]?.toLowerCase() ?? '';
   if (parts === undefined || (name === 'help' && args.length === 1)) return undefined;
@@ -69,26 +69,26 @@ export function misfit({ parts }: Pick<KeyCommand, 'parts'>, args: readonly stri
   return fits({ arity }, args) ? undefined : 'words';
 }
 
-/** What a connection is, and what it is told by its client. */
+/** The state of a client's connection. */
 export interface Client {
   readonly id: number;
   readonly address: string;
   name: string;
   version: reply.Version;
-  /** Asked to be closed, once it has all its answers. */
+  /** Set once the connection should close after its pending answers. */
   isLeaving: boolean;
-  /** Who it is; of no use where everybody may do everything. */
+  /** The authenticated user. It is ignored if no users are configured. */
   user?: User | undefined;
 }
 
-/** What the server says of itself. */
+/** The parts of the server that commands use. */
 export interface Host {
-  /** The text of `INFO`. @param sections in lower case; none: all */
+  /** Returns the text of `INFO`. @param sections lower-case names, or none for all sections */
   info(sections: readonly string[]): string;
   readonly maxClients: number;
-  /** Those that are connected. */
+  /** The connected clients. */
   readonly clients: ReadonlySet<Client>;
-  /** `undefined`: everybody may do everything. */
+  /** If it is `undefined`, everything is allowed. */
   readonly access?: Access | undefined;
   /** The first key of each group. */
   firstKeys(): readonly string[];
@@ -96,10 +96,10 @@ export interface Host {
   readonly waits: Waits;
 }
 
-/** A command that is about no key, or about all. */
+/** A command that names no keys, with the range of its argument count. */
 export type ServerCommand = readonly [least: number, most: number, run: Run, parts?: ReadonlyMap<string, ServerCommand> | undefined];
 
-/** @param args the words after the name, as many as there may be */
+/** @param args the words after the name, already checked against that range */
 export type Run = (args: readonly string[], client: Client, host: Host) => Plan;
 
 /** A plan that does nothing but answer. */
@@ -112,7 +112,7 @@ export function refuse(message: string, code = 'ERR'): Plan {
   return { refusal: answer, ops: [], answer: () => answer };
 }
 
-/** Refuses what is no command, or has not as many words as it must have. */
+/** Refuses an unknown command or a wrong number of arguments. */
 export function misread(message: string): Plan {
   return { ...refuse(message), aborts: true };
 }
@@ -125,7 +125,7 @@ const unknownPart = (command: string, word: string): Plan =>
 
 const otherWords = (command: string, part: string): Plan => misread(`wrong number of arguments for '${command}|${part}' command`);
 
-/** Why a command of several parts is not done, or what there is to say of them; `undefined`: it is done. */
+/** Returns the plan for an invalid subcommand or for HELP, and `undefined` for a subcommand to execute. */
 export function unlessPart(command: string, parts: ReadonlyMap<string, number>, args: readonly string[]): Plan | undefined {
   const [word = ''] = args;
   const wrong = misfit({ parts }, args);
@@ -134,7 +134,7 @@ export function unlessPart(command: string, parts: ReadonlyMap<string, number>, 
   return word.toLowerCase() === 'help' ? helpOf(parts) : undefined;
 }
 
-/** A command whose first argument says which of these is meant. */
+/** Builds a command that dispatches to subcommands. */
 export function parted(command: string, parts: ReadonlyMap<string, ServerCommand>): ServerCommand {
   const choose: Run = ([word = '', ...args], client, host) => {
     const name = word.toLowerCase();
@@ -150,7 +150,7 @@ export function parted(command: string, parts: ReadonlyMap<string, ServerCommand
 
 export type Read = (response: KeyResponse, version: reply.Version) => string;
 
-/** How a response reads where the command has no way of its own. */
+/** The default conversion of a response to a reply. */
 export const plain: Read = (response, version) => {
   switch (response.type) {
     case 'value':
@@ -164,7 +164,7 @@ export const plain: Read = (response, version) => {
   }
 };
 
-/** How the answer of a command on structures reads, which the response has as JSON. @param show what is said of it */
+/** Converts the JSON response of a command on structures to a reply. @param show transforms it first */
 export function told(show: (said: Said) => Said = (said) => said): Read {
   return (response, version) => {
     const said = response.type === 'value' && response.value !== null ? decodeSaid(response.value) : undefined;
@@ -172,7 +172,7 @@ export function told(show: (said: Said) => Said = (said) => said): Read {
   };
 }
 
-/** The error among the responses, or else what `f` makes of them. */
+/** Returns the first error among the responses, or else `f()`. */
 export function unlessFailed(responses: readonly KeyResponse[], f: () => string): string {
   const failed = responses.find((r) => r.type === 'error');
   return failed === undefined ? f() : plain(failed, 2);
@@ -192,14 +192,14 @@ export function one(op: StoreKeyOp, read: Read = plain): Plan {
   return planned([op], ([response], version) => (response === undefined ? '' : read(response, version)));
 }
 
-/** Of several keys: how many of them there were. */
+/** Builds a plan whose reply counts the keys that existed. */
 export function count(ops: readonly StoreKeyOp[]): Plan {
   return planned(ops, (responses) =>
     unlessFailed(responses, () => reply.integer(responses.filter((r) => r.type === 'done' && r.changed).length)),
   );
 }
 
-/** Is it an integer to Redis: of 64 bits, without zeros before it? */
+/** Whether Redis would accept the text as an integer, which needs 64 bits at most and no leading zeros. */
 export function isInteger(text: string): boolean {
   return /^(0|-?[1-9]\d{0,18})$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }

@@ -1,6 +1,6 @@
 import { isList, type Said } from '../kv/commands/call.ts';
 
-/** What clients of Redis are told: RESP2, or RESP3 where they have asked for it. All of it is text whose characters are bytes (latin1). */
+/** Encodes replies in RESP2 or RESP3, as strings with one character per byte (latin1). */
 
 /** The version of the protocol. */
 export type Version = 2 | 3;
@@ -11,7 +11,7 @@ export function simple(text: string): string {
   return `+${text}\r\n`;
 }
 
-/** Errors of the store that have a code of their own, as their first word. */
+/** Matches the store's errors that start with their own error code. */
 const CODED = /^(WRONGTYPE|NOGROUP|BUSYGROUP|UNBLOCKED) /;
 
 /** An error of the store. */
@@ -20,7 +20,7 @@ export function refused(message: string): string {
   return code === undefined ? error('ERR', message) : error(code, message.slice(code.length + 1));
 }
 
-/** What a command on structures says. */
+/** Encodes the reply of a command on structures. */
 export function said(value: Said, version: Version): string {
   if (value === null) return nothing(version);
   if (typeof value === 'string') return bulk(value);
@@ -55,17 +55,17 @@ export function bulk(text: string): string {
   return `$${text.length}\r\n${text}\r\n`;
 }
 
-/** Text for people. */
+/** A verbatim string, meant for people. */
 export function text(text: string, version: Version): string {
   return version === 3 ? `=${text.length + 4}\r\ntxt:${text}\r\n` : bulk(text);
 }
 
-/** There is no such thing. */
+/** A null reply. */
 export function nothing(version: Version): string {
   return version === 3 ? '_\r\n' : '$-1\r\n';
 }
 
-/** There is nothing where an array would be. */
+/** A null reply in place of an array. */
 export function noArray(version: Version): string {
   return version === 3 ? '_\r\n' : '*-1\r\n';
 }
@@ -74,18 +74,18 @@ export function bulkOrNothing(text: string | null, version: Version): string {
   return text === null ? nothing(version) : bulk(text);
 }
 
-/** @param elements each a reply */
+/** @param elements encoded replies */
 export function array(elements: readonly string[]): string {
   return `*${elements.length}\r\n${elements.join('')}`;
 }
 
-/** What has names. In RESP2 it is an array, each name before its value. @param fields names, and each value a reply */
+/** Encodes a map, which in RESP2 is an array of alternating names and values. The values must already be encoded. */
 export function map(fields: readonly (readonly [name: string, value: string])[], version: Version): string {
   const size = version === 3 ? `%${fields.length}` : `*${fields.length * 2}`;
   return `${size}\r\n${fields.map(([name, value]) => bulk(name) + value).join('')}`;
 }
 
-/** The first word of an answer says what became of the command: a client may do it again after CLUSTERDOWN, but not after UNKNOWN. */
+/** Encodes a failure. A client may retry after CLUSTERDOWN, but not after UNKNOWN. */
 export function failureOf({ type, message }: { readonly type: string; readonly message: string }): string {
   return type === 'timeout' ? error('CLUSTERDOWN', message) : error('UNKNOWN', message);
 }

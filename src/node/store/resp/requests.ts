@@ -1,17 +1,17 @@
 /**
- * What clients of Redis send (https://redis.io/docs/latest/develop/reference/protocol-spec): arrays of bulk strings, or lines as typed by
- * hand. The bytes are read as text of one character each (latin1): one conversion for all that has come in.
+ * Parses Redis requests (https://redis.io/docs/latest/develop/reference/protocol-spec), which are arrays of bulk strings or inline commands. The input
+ * is decoded as latin1, with one character per byte.
  */
 
 /** A command and its arguments. */
 export type Request = readonly string[];
 
-/** Stands for a request beyond the limits. Its bytes are skipped, so the client gets an error and the connection goes on. */
+/** Replaces a request that exceeds the limits. Its bytes are skipped, so the client gets an error and the connection stays usable. */
 export interface Oversized {
   readonly refusal: string;
 }
 
-/** What one client may send. */
+/** The limits of one request. */
 export interface Limits {
   /** Words of a request. */
   readonly words: number;
@@ -19,13 +19,13 @@ export interface Limits {
   readonly request: number;
 }
 
-/** As in Redis, a greater number in a head is a protocol error. */
+/** As in Redis, a greater length in a header is a protocol error. */
 const MAX_HEAD = { multibulk: 2 ** 31 - 1, bulk: 536_870_912 } as const;
 
-/** The longest line; as in Redis. */
+/** The maximum length of an inline command, as in Redis. */
 const MAX_LINE = 65_536;
 
-/** A word of a line, which may end in quotes: `set key "a b\x00"`. What is space is said by C, not by Unicode: a byte 0xa0 is none. */
+/** Matches a word of an inline command, which may end in quotes, as in `set key "a b\x00"`. Whitespace follows C, so the byte 0xa0 is not a space. */
 const LINE_WORD = /[ \t-\r]*(?:([^ \t-\r"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')|([^ \t-\r"']+))(?=[ \t-\r]|$)/sy;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
@@ -35,7 +35,7 @@ function unescaped(text: string): string {
   );
 }
 
-/** The words of a line; `undefined` where quotes do not match. */
+/** Splits an inline command into words. Returns `undefined` if its quotes are unbalanced. */
 function wordsOf(line: string): Request | undefined {
   const words: string[] = [];
   let end = line.length;
@@ -50,30 +50,30 @@ function wordsOf(line: string): Request | undefined {
   return words;
 }
 
-/** Text of its own, that does not keep in memory what it was cut from, or put together from. */
+/** Copies a string, so that V8 can free the larger strings that it was sliced from or concatenated from. */
 function copied(text: string): string {
   return Buffer.from(text, 'latin1').toString('latin1');
 }
 
-/** The longest number in a head, `*3` or `$5`. */
+/** The maximum number of digits in a header such as `*3` or `$5`. */
 const MAX_DIGITS = 16;
-/** After so many chunks that completed nothing, their text is put together. */
+/** The buffered text is flattened after this many chunks that completed no request. */
 const MAX_PIECES = 1024;
 const CR = 13;
 
-/** Finds the requests in the bytes of a connection, however they are cut into chunks. */
+/** Splits a byte stream into requests. */
 export class RequestReader {
-  /** What was wrong: nothing can be read any more, as nobody knows where the next request begins. */
+  /** A protocol error. Nothing more is read after it, because the start of the next request is unknown. */
   error: string | undefined;
   private readonly limits: Limits;
   private text = '';
   private at = 0;
-  /** There is nothing to do before so many characters are there. */
+  /** How many characters must be buffered before parsing can continue. */
   private wanted = 1;
-  /** There is nothing to do before a line has its end. */
+  /** Whether parsing waits for the end of a line. */
   private inLine = false;
   private pieces = 0;
-  /** The array that is being read, and how many of its words are to come. */
+  /** The words of the current array. `missing` counts the words still to come. */
   private words: string[] = [];
   private missing = 0;
   private length = 0;
@@ -85,12 +85,12 @@ export class RequestReader {
     this.limits = limits;
   }
 
-  /** So many bytes wait for the rest of their request. */
+  /** The number of bytes buffered for an incomplete request. */
   get held(): number {
     return this.text.length + this.length;
   }
 
-  /** The requests that are complete with this chunk. */
+  /** Adds a chunk, and returns the requests that it completes. */
   push(chunk: string): readonly (Request | Oversized)[] {
     if (this.error !== undefined) return [];
     this.text = this.text === '' ? chunk : this.text + chunk;
@@ -108,7 +108,7 @@ export class RequestReader {
     return requests;
   }
 
-  /** Keeps what is incomplete, and no more than that. @param known so many of the words are kept already */
+  /** Releases everything but the incomplete request. @param known how many of its words are already copied */
   private keep(known: number): void {
     for (let n = known; n < this.words.length; n++) this.words[n] = copied(this.words[n] ?? '');
     if (this.at === 0) return;
@@ -117,13 +117,13 @@ export class RequestReader {
     this.at = 0;
   }
 
-  /** Reads a line, or the head of an array. Each of these methods says whether there may be more to read. */
+  /** Reads an inline command or an array's header. Like the methods below, it returns whether there may be more to read. */
   private begin(requests: (Request | Oversized)[]): boolean {
     if (this.at >= this.text.length) return false;
     if (this.text.charAt(this.at) !== '*') return this.inline(requests);
     const count = this.head('multibulk');
     if (count === undefined) return false;
-    // An array without words asks for nothing, and gets no answer.
+    // An empty array gets no answer.
     [this.missing, this.words, this.length] = [count, [], 0];
     this.refusal = count > this.limits.words ? `a request of ${count} words is too long: at most ${this.limits.words}` : undefined;
     return true;
@@ -155,7 +155,7 @@ export class RequestReader {
     }
     const end = this.at + size;
     if (end + 2 > text.length) {
-      // The head is read again when the rest is there.
+      // The header is parsed again when the rest has arrived.
       [this.at, this.wanted] = [at, end + 2];
       return false;
     }
@@ -179,7 +179,7 @@ export class RequestReader {
     return true;
   }
 
-  /** The number in a head, which it steps over; `undefined`: there is no more to read. */
+  /** Consumes a header, and returns its number. Returns `undefined` if the header is incomplete or invalid. */
   private head(kind: keyof typeof MAX_HEAD): number | undefined {
     const { text } = this;
     const first = this.at + 1;
@@ -189,7 +189,7 @@ export class RequestReader {
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
-    // Where it ends is not there yet.
+    // The header's end has not arrived yet.
     if (at === text.length && at - first < MAX_DIGITS) return undefined;
     if (at === first || n > MAX_HEAD[kind] || text.charCodeAt(at) !== CR) {
       this.fail(`invalid ${kind} length`);

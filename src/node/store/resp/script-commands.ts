@@ -1,14 +1,14 @@
 import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
 import { type Client, type Host, type Plan, parted, type Run, refuse, type Script, type ServerCommand, say } from './plan.ts';
 import * as reply from './replies.ts';
-import { wholeOf } from './transaction.ts';
+import { atomicPlan } from './transaction.ts';
 
-/** The commands of Redis by which scripts run, and are kept. */
+/** The Redis commands that run and cache scripts. */
 
-/** What scripts say of themselves in their first line, as far as Redis knows it. */
+/** The flags that Redis accepts in a script's shebang line. */
 const FLAGS: readonly string[] = ['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys'];
 
-/** The flags of the first line, if it begins with `#!`. A text says what is wrong with it. */
+/** Parses the flags of a script's shebang line, if it has one. Returns a message if the line is invalid. */
 function flagsOf(script: string): readonly string[] | undefined | string {
   if (!script.startsWith('#!')) return undefined;
   const end = script.indexOf('\n');
@@ -22,10 +22,10 @@ function flagsOf(script: string): readonly string[] | undefined | string {
   return strange === undefined ? flags : `Unexpected flag in script shebang: ${strange}`;
 }
 
-/** What Lua reads: without the first line, whose end stays, as errors count lines. */
+/** Removes the shebang line, but keeps its line feed so that errors have the right line numbers. */
 const bodyOf = (script: string): string => (script.startsWith('#!') ? script.slice(script.indexOf('\n')) : script);
 
-/** Lua says this of what is no script. */
+/** The start of the reply to a script that does not compile. */
 const UNREADABLE = '-ERR Error compiling script';
 
 const NO_SCRIPT = 'No matching script. Please use EVAL.';
@@ -56,10 +56,10 @@ function scriptOf({ step, keys, read }: Script, hash: string, client: Client, ho
     return read(said);
   };
   const alone = { ops: [], script: { step, keys, read: judge }, answer: () => '' };
-  return { ...alone, ...wholeOf([alone], client, host, ([answer = '']) => answer) };
+  return { ...alone, ...atomicPlan([alone], client, host, ([answer = '']) => answer) };
 }
 
-/** Keeps a script if Lua can read it. */
+/** Caches a script if it compiles. */
 const load: Run = ([text = ''], client, host) => {
   const flags = flagsOf(text);
   if (typeof flags === 'string') return refuse(flags);
@@ -97,7 +97,6 @@ const script = parted(
   ]),
 );
 
-/** By name. */
 export const scriptCommands: readonly (readonly [name: string, command: ServerCommand])[] = [
   ['eval', [2, Number.POSITIVE_INFINITY, evaluate(false, false)]],
   ['evalsha', [2, Number.POSITIVE_INFINITY, evaluate(true, false)]],

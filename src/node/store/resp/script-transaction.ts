@@ -1,7 +1,7 @@
 import type { Rights } from '../access/users.ts';
 import type { Expected, KeyResponse, StoreKeyOp } from '../kv/operations.ts';
 
-/** What commands ask for who have scripts. */
+/** The interface between the commands and the script runner. */
 
 /** A script, as `redis.lua` takes it. */
 export interface ScriptStep {
@@ -10,32 +10,32 @@ export interface ScriptStep {
 }
 
 /** A script, or a transaction that has scripts among its commands. */
-export interface Whole {
+export interface ScriptTransaction {
   readonly steps: readonly (ScriptStep | readonly StoreKeyOp[])[];
-  /** It is done only if these are so. */
+  /** The steps are executed only if these marks match. */
   readonly expected: readonly Expected[];
-  /** Of the user for whom it is done; `undefined`: everything may be done. */
+  /** The user's permissions. If they are `undefined`, everything is allowed. */
   readonly rights: Rights | undefined;
 }
 
-/** What has come of a whole. */
+/** The outcome of a `ScriptTransaction`. */
 export type Result =
-  /** What each step says. */
+  /** The result of each step. */
   | { readonly said: readonly (string | readonly KeyResponse[])[] }
-  /** What it expects was not so. */
+  /** A watched key had changed. */
   | { readonly lapsed: true }
-  /** It was not done: the answer that says why. */
+  /** It failed with this error reply. */
   | { readonly failure: string };
 
-/** The scripts of one server: those that its clients name by their hashes, and those that run. */
+/** One server's script cache and script runner. */
 export interface Scripts {
-  /** @returns its hash */
+  /** Caches a script, and returns its hash. */
   keep(script: string): string;
   find(hash: string): string | undefined;
   forget(hash: string): void;
   forgetAll(): void;
-  /** Ends the script that is running. @returns false where none is */
+  /** Kills the running script. Returns false if there is none. */
   kill(): boolean;
-  /** Does a whole. @param keys that it says it needs */
-  run(whole: Whole, keys: readonly string[]): Promise<Result>;
+  /** @param keys the keys that the transaction declares */
+  run(transaction: ScriptTransaction, keys: readonly string[]): Promise<Result>;
 }

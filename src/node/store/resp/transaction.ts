@@ -2,22 +2,22 @@ import { type Expected, keysOf } from '../kv/operations.ts';
 import { type Client, type Host, misread, type Plan, planned, refuse, say, unlessFailed, type Watched } from './plan.ts';
 import * as reply from './replies.ts';
 
-/** Commands that are done as one whole: those between `MULTI` and `EXEC`, and those with scripts among them. */
+/** Transactions: `MULTI`, `EXEC` and `WATCH`, with or without scripts. */
 
 /** No key has this mark. */
 const UNKNOWN = '';
 
-/** Marks as they are known by now. */
+/** Returns the marks that are known so far. An unknown mark never matches. */
 export function expectedOf(watched: Watched): readonly Expected[] {
   return [...watched].map(([key, mark = UNKNOWN]) => ({ key, mark }));
 }
 
 /**
- * Commands of which some are scripts, as one whole.
- * @param answer from those to the commands
- * @param watched it is done only if these keys are as they were
+ * Combines commands and scripts into one atomic plan.
+ * @param answer builds the reply from the commands' replies
+ * @param watched keys that must be unchanged
  */
-export function wholeOf(
+export function atomicPlan(
   plans: readonly Plan[],
   { version, user }: Client,
   { scripts }: Host,
@@ -42,16 +42,15 @@ export function wholeOf(
   return { ops: [], run, answer: () => '' };
 }
 
-/** So many commands a transaction has at most. */
 const MAX_COMMANDS = 10_000;
 /** Bytes of a transaction as JSON. It is one entry of the log, and a longer entry may not fit into a message between servers. */
 const MAX_SIZE = 125_829_120;
 
-/** They begin or end a transaction, or say what it depends on. */
+/** The commands that control a transaction. */
 export const BRACKETS = ['multi', 'exec', 'discard', 'watch', 'unwatch'] as const;
 type Bracket = (typeof BRACKETS)[number];
 
-/** What one connection keeps of `MULTI` and `WATCH`. */
+/** The `MULTI` and `WATCH` state of one connection. */
 export class Transaction {
   /** The commands since `MULTI`. */
   private plans: Plan[] | undefined;
@@ -67,7 +66,7 @@ export class Transaction {
     [this.client, this.host, this.groupOf] = [client, host, groupOf];
   }
 
-  /** What a command comes to that begins or ends a transaction, or is about what it depends on; `undefined`: it is another one. */
+  /** Returns the plan for a command that controls a transaction, or `undefined` for any other command. */
   bracket([word = '', ...args]: readonly string[]): Plan | undefined {
     const name = BRACKETS.find((known) => known === word.toLowerCase());
     if (name === undefined) return undefined;
@@ -78,7 +77,7 @@ export class Transaction {
     return refuse(`Transaction discarded because of: ${wrong}`, 'EXECABORT');
   }
 
-  /** What is done for a command now: in a transaction it waits for its end. */
+  /** Queues a plan if a transaction is open, and returns the plan to execute now. */
   keep(plan: Plan): Plan {
     if (this.plans === undefined) return plan;
     if (this.excess === undefined) {
@@ -118,7 +117,7 @@ export class Transaction {
   private watch(keys: readonly string[]): Plan {
     const { watched } = this;
     const added = keys.filter((key) => !watched.has(key));
-    // Where the answer is an error, nobody knows what the keys were, and the transaction will not be done.
+    // If reading a mark fails, it stays unknown, and the transaction is aborted.
     for (const key of added) watched.set(key, undefined);
     return planned(
       added.map((key) => ({ type: 'mark', key })),
@@ -130,13 +129,13 @@ export class Transaction {
     );
   }
 
-  /** The commands of a transaction as one. */
+  /** Combines a transaction's commands into one plan. */
   private together(plans: readonly Plan[], watched: Watched): Plan {
     if (plans.some((plan) => plan.aborts === true)) return refuse('Transaction discarded because of previous errors.', 'EXECABORT');
-    if (plans.some(({ script }) => script !== undefined)) return wholeOf(plans, this.client, this.host, reply.array, watched);
+    if (plans.some(({ script }) => script !== undefined)) return atomicPlan(plans, this.client, this.host, reply.array, watched);
     const ops = plans.flatMap((plan) => plan.ops);
     const [first] = watched.keys();
-    // Something has to be asked for where only the condition is about keys.
+    // A transaction without operations still needs one to check its watched keys.
     if (ops.length === 0 && first !== undefined) ops.push({ type: 'mark', key: first });
     const groups = new Set([...ops.flatMap(keysOf), ...watched.keys()].map(this.groupOf));
     if (groups.size > 1) return refuse('the keys are not all in one group', 'CROSSSLOT');

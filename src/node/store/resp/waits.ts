@@ -6,7 +6,7 @@ import { NEVER, type Store, type Value } from '../kv/data/store.ts';
 import type { StructureType } from '../kv/data/types.ts';
 import { isWrongType, type KvResponse, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 
-/** The server, and what it knows of the states of its groups. */
+/** A server with access to the states of its groups. */
 export type Serving = Server<StoreOp, KvResponse> & Pick<Cutting<Store>, 'look' | 'watch'>;
 
 /** A key that a client waits for, and the command for that key alone. */
@@ -15,11 +15,11 @@ export interface Awaited {
   readonly op: StoreKeyOp;
 }
 
-/** How an operation waits that finds nothing. */
-export interface Patience {
-  /** Milliseconds; infinity: for ever. */
+/** How a blocking operation waits. */
+export interface Blocking {
+  /** The timeout in milliseconds, which may be infinity. */
   readonly limit: number;
-  /** Does it take something away? Then one client after another has its turn; otherwise all of them have. */
+  /** Whether the operation consumes data. If so, clients are woken one at a time, and otherwise all at once. */
   readonly takes: boolean;
   /** As in Redis, a key that gets another type does not end the wait. */
   readonly type: StructureType;
@@ -38,15 +38,15 @@ interface Watched extends Awaited {
   isReady: boolean;
 }
 
-/** A client that waits until one of its keys has something. */
+/** A blocked client. */
 interface Waiting {
   readonly keys: readonly Watched[];
-  readonly patience: Patience;
-  /** Gives it its turn, for this key; `undefined`: it has its turn. */
+  readonly blocking: Blocking;
+  /** Wakes the client for a key. It is `undefined` while the client is awake. */
   wake: ((ready: Watched) => void) | undefined;
 }
 
-/** The clients of this server that wait for keys of one group. What happens to those keys it sees in its own state of the group. */
+/** This server's blocked clients for one group. The queue watches their keys in the local state. */
 class Queue {
   private readonly waiting: Set<Waiting> = new Set();
   private readonly watch: (see: (store: Store) => void) => () => void;
@@ -57,7 +57,7 @@ class Queue {
     this.watch = watch;
   }
 
-  add(awaited: readonly Awaited[], patience: Patience): Waiting {
+  add(awaited: readonly Awaited[], blocking: Blocking): Waiting {
     if (this.waiting.size === 0) this.end = this.watch((store) => this.see(store));
     const keys = awaited.map((one) => ({
       ...one,
@@ -65,7 +65,7 @@ class Queue {
       due: this.store?.due(one.key) ?? NEVER,
       isReady: false,
     }));
-    const one: Waiting = { keys, patience, wake: undefined };
+    const one: Waiting = { keys, blocking, wake: undefined };
     this.waiting.add(one);
     return one;
   }
@@ -73,14 +73,14 @@ class Queue {
   remove(one: Waiting): void {
     this.waiting.delete(one);
     if (this.waiting.size === 0) this.end();
-    // What it leaves is for the next.
+    // Data that this client left may wake the next one.
     else if (this.store !== undefined) this.see(this.store);
   }
 
-  /** Waits for a turn. @returns what ends that */
+  /** Waits until a key is ready. Returns a function that cancels the wait. */
   sleep(one: Waiting, wake: (ready: Watched) => void): () => void {
     one.wake = wake;
-    // Others may have waited for what it had its turn for.
+    // Other clients may have been waiting while this one was awake.
     if (this.store !== undefined) this.see(this.store);
     return () => {
       one.wake = undefined;
@@ -90,37 +90,37 @@ class Queue {
   private see(store: Store): void {
     this.store = store;
     const taken = new Set<string>();
-    for (const { wake, patience, keys } of this.waiting)
+    for (const { wake, blocking, keys } of this.waiting)
       for (const one of keys) {
-        if (wake === undefined && patience.takes) taken.add(one.key);
+        if (wake === undefined && blocking.takes) taken.add(one.key);
         const value = store.value(one.key);
-        const due = patience.hasGroup ? (store.due(one.key) ?? NEVER) : one.due;
+        const due = blocking.hasGroup ? (store.due(one.key) ?? NEVER) : one.due;
         if (value === one.seen && due === one.due) continue;
         [one.seen, one.due] = [value, due];
-        one.isReady = patience.hasGroup === true || (typeof value === 'object' && value.type === patience.type);
+        one.isReady = blocking.hasGroup === true || (typeof value === 'object' && value.type === blocking.type);
       }
     for (const one of this.waiting) {
-      const { wake, patience, keys } = one;
-      const ready = wake && keys.find(({ key, isReady }) => isReady && !(patience.takes && taken.has(key)));
+      const { wake, blocking, keys } = one;
+      const ready = wake && keys.find(({ key, isReady }) => isReady && !(blocking.takes && taken.has(key)));
       if (ready === undefined) continue;
-      if (patience.takes) taken.add(ready.key);
+      if (blocking.takes) taken.add(ready.key);
       [one.wake, ready.isReady] = [undefined, false];
       wake?.(ready);
     }
   }
 }
 
-/** Milliseconds between questions about a stream that has expired by this server's clock, but not yet by the leader's. */
+/** Milliseconds between polls of a stream that has expired by this server's clock, but not yet by the leader's. */
 const EXPIRY_POLL = 100;
 
-/** The longest time of a timer. Who waits longer is woken for nothing. */
+/** The maximum delay of a timer. A longer wait uses several timers. */
 const LONGEST = 2 ** 31 - 1;
 
-/** Has a command found nothing? */
+/** Whether a response is empty. */
 export const isNothing = (response: KvResponse): boolean =>
   response.type === 'value' && (response.value === null || response.value === 'null' || response.value === '{"none":"list"}');
 
-/** The clients of a server that wait for something to come. */
+/** Runs the blocking operations of a server's clients. */
 export class Waits {
   private readonly server: Serving;
   /** By group. */
@@ -130,21 +130,21 @@ export class Waits {
     this.server = server;
   }
 
-  /** Does an operation until it finds something, time is over, or the client is gone. @returns what it found last */
-  async perform(op: StoreKeyOp, patience: Patience, gone: AbortSignal): Promise<Result<KvResponse>> {
+  /** Retries an operation until it finds something, times out, or the client disconnects. Returns the last result. */
+  async perform(op: StoreKeyOp, blocking: Blocking, gone: AbortSignal): Promise<Result<KvResponse>> {
     const group = this.server.groupOf(op.key);
-    const end = performance.now() + patience.limit;
+    const end = performance.now() + blocking.limit;
     const queue = this.queues.get(group) ?? new Queue((see) => this.server.watch(group, see));
     this.queues.set(group, queue);
-    const state = patience.from && (await new Promise<Result<Store>>((done) => this.server.look(group, done)));
+    const state = blocking.from && (await new Promise<Result<Store>>((done) => this.server.look(group, done)));
     if (state !== undefined && state.type !== 'done') return state;
-    const [first, awaited] = (state && patience.from?.(state.response)) ?? [op, patience.awaited];
-    const one = queue.add(awaited, patience);
+    const [first, awaited] = (state && blocking.from?.(state.response)) ?? [op, blocking.awaited];
+    const one = queue.add(awaited, blocking);
     try {
       let result = await this.ask(first);
       while (result.type === 'done' && isNothing(result.response) && !gone.aborted && performance.now() < end) {
         const ready = await turn(queue, one, Math.min(end - performance.now(), LONGEST), gone);
-        if (ready !== undefined && !gone.aborted) result = await this.retry(ready, patience);
+        if (ready !== undefined && !gone.aborted) result = await this.retry(ready, blocking);
       }
       return result;
     } finally {
@@ -152,8 +152,8 @@ export class Waits {
     }
   }
 
-  /** Asks for a key that has changed. It may have changed again by then, so the same entry of the log also asks for its type. */
-  private async retry({ key, op }: Awaited, { type, hasGroup }: Patience): Promise<Result<KvResponse>> {
+  /** Retries for a key that has changed. The same log entry also reads the key's type, because the key may have changed again. */
+  private async retry({ key, op }: Awaited, { type, hasGroup }: Blocking): Promise<Result<KvResponse>> {
     const result = await this.ask({ type: 'pipeline', ops: [op, { type: 'ask', key, words: ['type', key] }] });
     if (result.type !== 'done' || result.response.type !== 'pipeline') return result;
     const [response = NOTHING, found] = result.response.responses;
@@ -171,14 +171,14 @@ export class Waits {
 }
 
 const NOTHING: KvResponse = { type: 'value', value: null };
-/** Clients recognize these errors of Redis by their words. */
+/** Clients recognize these Redis errors by their text. */
 const STREAM_GONE: KvResponse = { type: 'error', message: 'UNBLOCKED the stream key no longer exists' };
 const GROUP_GONE: KvResponse = { type: 'error', message: 'NOGROUP the consumer group this client was blocked on no longer exists' };
 
-/** Waits until it is the client's turn, time is over, or the client is gone. @returns the key to ask for, if any */
+/** Waits until a key is ready, the time is up, or the client disconnects. Returns the key to retry, if any. */
 function turn(queue: Queue, one: Waiting, milliseconds: number, gone: AbortSignal): Promise<Awaited | undefined> {
-  // An idle log does not show that a key has expired, so a consumer asks for its stream at that time.
-  const expiring = one.patience.hasGroup && one.keys.reduce((a, b) => (b.due < a.due ? b : a));
+  // An idle log does not show that a key has expired, so a consumer retries at its stream's expiry time.
+  const expiring = one.blocking.hasGroup && one.keys.reduce((a, b) => (b.due < a.due ? b : a));
   const left = expiring ? Math.max(EXPIRY_POLL, expiring.due - Date.now()) : NEVER;
   return new Promise((resolve) => {
     let stop = (): void => {};
@@ -191,7 +191,7 @@ function turn(queue: Queue, one: Waiting, milliseconds: number, gone: AbortSigna
     const leave = (): void => go(undefined);
     const timer = left < milliseconds ? setTimeout(go, left, expiring) : setTimeout(leave, milliseconds);
     gone.addEventListener('abort', leave);
-    // It may be its turn at once.
+    // `sleep` may call `go` at once.
     stop = queue.sleep(one, go);
   });
 }

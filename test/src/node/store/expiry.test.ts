@@ -46,7 +46,7 @@ interface Seen {
 }
 
 /** Clients set keys that expire soon, and read them, while machines, networks, disks and clocks fail. */
-class Trial {
+class DryRun {
   readonly reads: Map<string, Seen[]> = new Map();
   readonly machines: Machines<Server<StoreOp, KvResponse>>;
   private readonly random: Random;
@@ -141,7 +141,7 @@ describe.each(PROTOCOLS)('servers with %s', (protocol) => {
   it('never bring a key back, whatever fails, and remove all in the end', () => {
     const changed = { seen: 0, gone: 0 };
     for (const seed of [4, 5]) {
-      const trial = new Trial(protocol, seed);
+      const trial = new DryRun(protocol, seed);
       trial.run();
       for (const [k, reads] of trial.reads) {
         const gone = Math.min(...reads.filter(({ isGone }) => isGone).map(({ answered }) => answered));

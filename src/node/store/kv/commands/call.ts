@@ -2,11 +2,11 @@ import { parsed } from '../../../../replica/records.ts';
 import { integerOf, NO_INTEGER } from '../../parsing/numbers.ts';
 import { type Keys, Refusal } from './keys.ts';
 
-/** What commands on structures are, and what they say. */
+/** The types and helpers for commands on structures. */
 
 /**
- * What a command says, as plain data: a text, an integer, nothing, or several of these. What clients that speak RESP3 are told in another way has the name
- * of that: `double` is a number as Redis writes it, `map` has names and values in turn, `pairs` are lists of two only there.
+ * A command's reply as plain data. Types that RESP3 distinguishes are tagged: `double` is a formatted number, `map` has alternating names and values,
+ * and `pairs` is a flat list that RESP3 groups in twos.
  */
 export type Said =
   | string
@@ -18,16 +18,16 @@ export type Said =
   | { readonly map: readonly Said[] }
   | { readonly set: readonly Said[] }
   | { readonly pairs: readonly Said[] }
-  /** Names and values in turn: a map, and where there is none, a list with a list for each name. */
+  /** Alternating names and values. RESP3 gets a map, and RESP2 a list of pairs. */
   | { readonly named: readonly Said[] }
-  /** Nothing, where there would be a list. */
+  /** A null in place of a list. */
   | { readonly none: 'list' };
 
 export function isList(value: Said): value is readonly Said[] {
   return Array.isArray(value);
 }
 
-/** What a command has said, from its text; `undefined` where it is none. */
+/** Parses a reply from JSON. Returns `undefined` if it is invalid. */
 export function decodeSaid(text: string): Said | undefined {
   const x = parsed(text);
   return isSaid(x) ? x : undefined;
@@ -44,29 +44,26 @@ function isSaid(x: unknown): x is Said {
 }
 
 /**
- * Which words are keys, the command itself being word 0: from which, to which (negative: from the end), and in what distance; or which word says how many
- * follow it; or after which word they are the first half of all.
+ * The positions of a command's keys, where its name is word 0. They are a range with a step (a negative end counts from the end), or follow the word at
+ * `count` that gives their number, or are the first half of the words after the keyword `after`.
  */
 export type KeyPlaces =
   | readonly [first: number, last: number, step: number]
   | { readonly count: number; readonly first?: number }
-  /** The options that may stand before that word, in upper case, with how many words follow each. */
+  /** The options that may precede the keyword, in upper case, each with its number of arguments. */
   | { readonly after: string; readonly options: Readonly<Record<string, number>> };
 
-/**
- * A command on structures. The log has its words, so what a command makes of words and of what there was must stay the same for ever: servers read old logs,
- * and not all of them have the same version.
- */
+/** A command on structures. Its behaviour must never change, because the log stores its words, and servers of different versions replay old logs. */
 export interface Call {
-  /** How many words it has, its name included; negative: at least so many. */
+  /** The number of words, including the name. A negative number is a minimum. */
   readonly arity: number;
   readonly writes: boolean;
   readonly keys: KeyPlaces;
-  /** It draws something by chance: the operation carries a seed. */
+  /** Set if the command uses randomness. The operation then carries a seed. */
   readonly isDrawn?: true;
-  /** Where its first word says which of several commands is meant: how many words each has, both names included. */
+  /** The arity of each subcommand, counting both names. */
   readonly parts?: ReadonlyMap<string, number>;
-  /** @param args the words after the name, as many as there must be @throws Refusal, WrongType */
+  /** @param args the words after the name, already checked against `arity` @throws Refusal, WrongType */
   run(keys: Keys, args: readonly string[]): Said;
 }
 
@@ -77,35 +74,48 @@ export const reads = (arity: number, run: Call['run'], keys: KeyPlaces = ONE): C
 export const writes = (arity: number, run: Call['run'], keys: KeyPlaces = ONE): Call => ({ arity, writes: true, keys, run });
 export const draws = (call: Call): Call => ({ ...call, isDrawn: true });
 
-/** So many bytes the values have that one operation is answered with. */
+/** The maximum total size of the values in one response, in bytes. */
 export const MAX_ANSWER = 4_194_304;
 export const TOO_LONG: string = `the values are too long for one answer: at most ${MAX_ANSWER}`;
 
 export const OK: Said = { ok: 'OK' };
 export const SYNTAX = 'syntax error';
 
-/** A command of several parts has other words than any of them. */
+/** The error for an unknown subcommand or wrong arguments. */
 export const misread = (command: string, part: string): Refusal =>
   new Refusal(`unknown subcommand or wrong number of arguments for '${part.slice(0, 128)}'. Try ${command} HELP.`);
 
-/** @throws Refusal where the text is no integer */
+/** @throws Refusal if the text is not an integer */
 export function integer(text: string, otherwise: string = NO_INTEGER): number {
   const n = integerOf(text);
   if (n === undefined) throw new Refusal(otherwise);
   return n;
 }
 
+/** @throws Refusal with `message` if the text is not an integer of at least `least` */
+export function atLeast(least: number, text: string, message: string): number {
+  const n = integer(text, message);
+  if (n < least) throw new Refusal(message);
+  return n;
+}
+
+/** Parses an argument such as `numkeys`. @throws Refusal */
+export const positive = (text: string, name: string): number => atLeast(1, text, `${name} should be greater than 0`);
+
+/** Parses the count of a pop command. @throws Refusal */
+export const popCount = (text: string): number => atLeast(0, text, 'value is out of range, must be positive');
+
 function keysAfter(words: readonly string[], after: string, options: Readonly<Record<string, number>>): readonly string[] {
   let at = 1;
   for (let word = words[at]?.toUpperCase(); word !== after; word = words[at]?.toUpperCase()) {
-    // Such a command is refused, whatever it is about.
+    // The command will be refused anyway, so its keys do not matter.
     if (word === undefined || !Object.hasOwn(options, word)) return [];
     at += 1 + (options[word] ?? 0);
   }
   return words.slice(at + 1, at + 1 + Math.floor((words.length - at - 1) / 2));
 }
 
-/** The words of a command that are keys. @param words all of them, its name first */
+/** Returns a command's keys. @param words the whole command, starting with its name */
 export function keysIn(words: readonly string[], places: KeyPlaces): readonly string[] {
   if ('count' in places) {
     const count = Math.max(0, integerOf(words[places.count] ?? '') ?? 0);

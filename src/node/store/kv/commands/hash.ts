@@ -26,16 +26,16 @@ function withoutField(hash: Hash | undefined, key: string): Hash | undefined {
 
 const valueIn = (hash: Hash | undefined, field: string): string | undefined => find(hash?.fields, field)?.value;
 
-/** @param say from how many fields are new */
-function set(command: string, say: (added: number) => Said): Call['run'] {
-  return (keys, [key = '', ...words]) => {
+/** @param say builds the reply from the number of new fields */
+function set(command: string, say: (added: number) => Said): Call {
+  return writes(-4, (keys, [key = '', ...words]) => {
     if (words.length % 2 === 1) throw new Refusal(`wrong number of arguments for '${command}' command`);
     const before = keys.get(key, 'hash');
     let hash = before;
     for (let n = 0; n < words.length; n += 2) hash = withField(hash, words[n] ?? '', words[n + 1] ?? '');
     keys.put(key, hash);
     return say((hash?.size ?? 0) - (before?.size ?? 0));
-  };
+  });
 }
 
 function setNew(keys: Keys, [key = '', field = '', value = '']: readonly string[]): Said {
@@ -84,55 +84,30 @@ function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Sai
   const hash = keys.get(key, 'hash');
   if (hash === undefined) return [];
   if (option === undefined) return drawn(hash.fields, hash.size, n, keys.seed, name);
-  return { pairs: drawn(hash.fields, hash.size, n, keys.seed, ({ key, value }) => [key, value]) };
+  return { pairs: drawn(hash.fields, hash.size, n, keys.seed, withValue) };
 }
 
-/** What is told of all fields. */
-function all(show: (field: Field) => readonly string[]): (keys: Keys, args: readonly string[]) => readonly string[] {
-  return (keys, [key = '']) => [...entriesOf(keys.get(key, 'hash')?.fields)].flatMap(show);
+/** Builds a command that lists all fields. */
+function all(show: (field: Field) => readonly string[], say: (words: readonly string[]) => Said = (words) => words): Call {
+  return reads(2, (keys, [key = '']) => say([...entriesOf(keys.get(key, 'hash')?.fields)].flatMap(show)));
 }
 
-const both = all(({ key, value }) => [key, value]);
+const withValue = ({ key, value }: Field): readonly string[] => [key, value];
 
 function getMany(keys: Keys, [key = '', ...fields]: readonly string[]): Said {
   const hash = keys.get(key, 'hash');
   return fields.map((field) => valueIn(hash, field) ?? null);
 }
 
-/** By name. */
 export const hashCalls: readonly (readonly [name: string, call: Call])[] = [
-  [
-    'hset',
-    writes(
-      -4,
-      set('hset', (added) => added),
-    ),
-  ],
-  [
-    'hmset',
-    writes(
-      -4,
-      set('hmset', () => OK),
-    ),
-  ],
+  ['hset', set('hset', (added) => added)],
+  ['hmset', set('hmset', () => OK)],
   ['hsetnx', writes(4, setNew)],
   ['hget', reads(3, (keys, [key = '', field = '']) => valueIn(keys.get(key, 'hash'), field) ?? null)],
   ['hmget', reads(-3, getMany)],
-  ['hgetall', reads(2, (keys, args) => ({ map: both(keys, args) }))],
-  [
-    'hkeys',
-    reads(
-      2,
-      all(({ key }) => [key]),
-    ),
-  ],
-  [
-    'hvals',
-    reads(
-      2,
-      all(({ value }) => [value]),
-    ),
-  ],
+  ['hgetall', all(withValue, (map) => ({ map }))],
+  ['hkeys', all(({ key }) => [key])],
+  ['hvals', all(({ value }) => [value])],
   ['hdel', writes(-3, remove)],
   ['hexists', reads(3, (keys, [key = '', field = '']) => (valueIn(keys.get(key, 'hash'), field) === undefined ? 0 : 1))],
   ['hlen', reads(2, (keys, [key = '']) => keys.get(key, 'hash')?.size ?? 0)],
@@ -140,5 +115,5 @@ export const hashCalls: readonly (readonly [name: string, call: Call])[] = [
   ['hincrby', writes(4, increment)],
   ['hincrbyfloat', writes(4, incrementFloat)],
   ['hrandfield', draws(reads(-2, draw))],
-  ['hscan', scans('hash', ({ fields, size }, words) => scanElements(fields, size, words, ({ key, value }) => [key, value]))],
+  ['hscan', scans('hash', ({ fields, size }, words) => scanElements(fields, size, words, withValue))],
 ];

@@ -1,7 +1,7 @@
 import { type Store, WrongType } from '../data/store.ts';
 import { isOf, type Of, type Structure, type StructureType } from '../data/types.ts';
 
-/** Why a command is not done, as Redis says it. Where no code is named it is ERR. */
+/** A command's error, in Redis's words. The default error code is ERR. */
 export class Refusal extends Error {
   constructor(message: string) {
     super(message);
@@ -9,9 +9,9 @@ export class Refusal extends Error {
   }
 }
 
-/** The keys of a store as one command finds and leaves them. What it throws, it has not done. */
+/** The store as one command reads and changes it. If the command throws, its changes are discarded. */
 export class Keys {
-  /** Where a command draws by chance, all servers have to draw the same. */
+  /** The seed for random choices, which must be the same on all servers. */
   readonly seed: number;
   private current: Store;
 
@@ -28,7 +28,7 @@ export class Keys {
     return this.current.now;
   }
 
-  /** @throws WrongType where the key has something else */
+  /** @throws WrongType if the key holds another type */
   get<T extends StructureType>(key: string, type: T): Of<T> | undefined {
     const value = this.current.value(key);
     if (value === undefined) return undefined;
@@ -36,12 +36,12 @@ export class Keys {
     return value;
   }
 
-  /** Another value for a key, which is due when it was before; `undefined`: it is gone. */
+  /** Sets a key's value and keeps its expiry time. `undefined` deletes the key. */
   put(key: string, value: Structure | undefined): void {
     this.current = value === undefined ? this.current.delete(key) : this.current.set(key, value, this.current.due(key));
   }
 
-  /** In place of whatever the key has, a value that does not expire, unless a time is said. */
+  /** Replaces a key's value and expiry time. Without `due`, the key does not expire. */
   replace(key: string, value: Structure | string | undefined, due?: number): void {
     this.current = value === undefined ? this.current.delete(key) : this.current.set(key, value, due);
   }

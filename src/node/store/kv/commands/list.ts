@@ -1,5 +1,5 @@
 import { concat, itemAt, itemsOf, lengthOf, replaced, type Sequence, sequenceOf, slice, withItem, without } from '../data/sequence.ts';
-import { type Call, integer, OK, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import { atLeast, type Call, integer, OK, popCount, positive, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 
 /** The commands of Redis on lists. */
@@ -16,7 +16,7 @@ function push(side: Side, mustBe: boolean): Call['run'] {
   return (keys, [key = '', ...added]) => {
     const items = itemsAt(keys, key);
     if (mustBe && items === undefined) return 0;
-    // Those that come first are pushed first, and so are the last ones from the left.
+    // Items are pushed one by one, so a push on the left reverses them.
     const all = side === 'right' ? concat(items, sequenceOf(added)) : concat(sequenceOf(added.toReversed()), items);
     place(keys, key, all);
     return lengthOf(all);
@@ -37,15 +37,12 @@ function pop(side: Side): Call['run'] {
   return (keys, [key = '', count, ...more]) => {
     if (more.length > 0) throw new Refusal(`wrong number of arguments for '${side === 'left' ? 'lpop' : 'rpop'}' command`);
     if (count === undefined) return take(keys, key, side, 1)[0] ?? null;
-    const n = integer(count, OUT_OF_RANGE);
-    if (n < 0) throw new Refusal(OUT_OF_RANGE);
+    const n = popCount(count);
     return itemsAt(keys, key) === undefined ? { none: 'list' } : take(keys, key, side, n);
   };
 }
 
-const OUT_OF_RANGE = 'value is out of range, must be positive';
-
-/** The places that a command means with two integers, of which negative ones count from the end: from the first up to, but without, the second. */
+/** Converts an inclusive Redis range, whose negative indices count from the end, to a half-open range. */
 export function rangeOf(first: string, last: string, length: number): readonly [from: number, to: number] {
   const [start, stop] = [integer(first), integer(last)];
   const from = Math.max(0, start < 0 ? length + start : start);
@@ -54,7 +51,7 @@ export function rangeOf(first: string, last: string, length: number): readonly [
 }
 
 function range(keys: Keys, [key = '', first = '', last = '']: readonly string[]): Said {
-  // As in Redis, the integers are looked at before the key.
+  // As in Redis, the integers are validated before the key.
   rangeOf(first, last, 0);
   const items = itemsAt(keys, key);
   return [...itemsOf(slice(items, ...rangeOf(first, last, lengthOf(items))))];
@@ -77,7 +74,7 @@ function set(keys: Keys, [key = '', index = '', value = '']: readonly string[]):
   return OK;
 }
 
-/** The places of items, from one end on. */
+/** Yields the indices of the items that equal `value`, from one end. */
 function* placesOf(items: Sequence<string>, value: string, isBackwards: boolean): Generator<number> {
   const length = lengthOf(items);
   let n = 0;
@@ -96,7 +93,7 @@ function remove(keys: Keys, [key = '', count = '', value = '']: readonly string[
     found.push(at);
     if (found.length === limit) break;
   }
-  // From the end on, places before stay as they are.
+  // Removing from the end keeps the earlier indices valid.
   const left = found.toSorted((a, b) => b - a).reduce((rest, at) => without(rest, at), items);
   if (found.length > 0) place(keys, key, left);
   return found.length;
@@ -120,7 +117,7 @@ function index(keys: Keys, [key = '', text = '']: readonly string[]): Said {
   return itemAt(items, n < 0 ? lengthOf(items) + n : n) ?? null;
 }
 
-/** What `LPOS` is told beside the key and the item. */
+/** Parses the options of `LPOS`. */
 function optionsOfPosition(words: readonly string[]): { readonly rank: number; readonly count?: number; readonly most: number } {
   let [rank, count, most]: [number, number | undefined, number] = [1, undefined, 0];
   for (let n = 0; n < words.length; n += 2) {
@@ -132,13 +129,9 @@ function optionsOfPosition(words: readonly string[]): { readonly rank: number; r
         throw new Refusal(
           "RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
         );
-    } else if (name === 'COUNT') {
-      count = integer(text, "COUNT can't be negative");
-      if (count < 0) throw new Refusal("COUNT can't be negative");
-    } else if (name === 'MAXLEN') {
-      most = integer(text, "MAXLEN can't be negative");
-      if (most < 0) throw new Refusal("MAXLEN can't be negative");
-    } else throw new Refusal(SYNTAX);
+    } else if (name === 'COUNT') count = atLeast(0, text, "COUNT can't be negative");
+    else if (name === 'MAXLEN') most = atLeast(0, text, "MAXLEN can't be negative");
+    else throw new Refusal(SYNTAX);
   }
   return { rank, most, ...(count !== undefined && { count }) };
 }
@@ -176,19 +169,16 @@ function sideOf(word: string): Side {
 
 /** Takes items from the first list that has some. */
 function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
-  const n = integer(count, 'numkeys should be greater than 0');
-  if (n <= 0) throw new Refusal('numkeys should be greater than 0');
+  const n = positive(count, 'numkeys');
   const [where, option, wanted, ...more] = words.slice(n);
   if (where === undefined || more.length > 0 || (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined)))
     throw new Refusal(SYNTAX);
   const side = sideOf(where);
-  const most = wanted === undefined ? 1 : integer(wanted, 'count should be greater than 0');
-  if (most <= 0) throw new Refusal('count should be greater than 0');
+  const most = wanted === undefined ? 1 : positive(wanted, 'count');
   const key = words.slice(0, n).find((one) => itemsAt(keys, one) !== undefined);
   return key === undefined ? { none: 'list' } : [key, take(keys, key, side, most)];
 }
 
-/** By name. */
 export const listCalls: readonly (readonly [name: string, call: Call])[] = [
   ['lpush', writes(-3, push('left', false))],
   ['rpush', writes(-3, push('right', false))],

@@ -2,9 +2,9 @@ import { entriesOf, itemAfter, type Keyed, type Trie } from '../data/trie.ts';
 import { MAX_ANSWER, TOO_LONG } from './call.ts';
 import { Refusal } from './keys.ts';
 
-/** What commands draw by chance: all servers have to draw the same. */
+/** Random choices for commands. They depend only on a seed, so all servers choose the same. */
 
-/** Whole numbers that look random and follow from a seed (the finalizer of Chris Wellons' hash-prospector, on a counter). */
+/** Seeded pseudo-random integers (a finalizer from Chris Wellons' hash-prospector, applied to a counter). */
 class Chance {
   private state: number;
 
@@ -12,7 +12,7 @@ class Chance {
     this.state = seed | 0;
   }
 
-  /** From 0 on, and less than `limit`, which is 2^32 at most. */
+  /** Returns an integer in [0, limit). `limit` is at most 2^32. */
   below(limit: number): number {
     this.state = (this.state + 0x9e37_79b9) | 0;
     let n = Math.imul(this.state ^ (this.state >>> 16), 0x21f0_aaad);
@@ -21,13 +21,13 @@ class Chance {
   }
 }
 
-/** Of so many neighbours one is drawn: the places of entries are random, and so are the distances between them, which this evens out. */
+/** A draw picks among this many consecutive entries, which evens out the random gaps between their hashes. */
 const NEIGHBOURS = 64;
 
-/** Of no more than 64 entries each is drawn as often as any other; of more, nearly so. */
+/** Draws one entry. The choice is uniform for up to 64 entries, and nearly uniform for more. */
 function oneOf<E extends Keyed<E>>(table: Trie<E>, size: number, chance: Chance): E | undefined {
   let entry = itemAfter(table, chance.below(2 ** 32), chance.below(Math.min(size, NEIGHBOURS)));
-  // Few keys have the same number.
+  // Choose among the few keys that share this hash.
   let seen = 1;
   for (let other = entry?.next; other !== undefined; other = other.next) {
     seen += 1;
@@ -36,10 +36,10 @@ function oneOf<E extends Keyed<E>>(table: Trie<E>, size: number, chance: Chance)
   return entry;
 }
 
-/** To draw one of many entries takes as long as to pass so many of them. */
+/** One draw costs as much as iterating over this many entries. */
 const PASSED = 50;
 
-/** Different entries. */
+/** Draws distinct entries. */
 function several<E extends Keyed<E>>(table: Trie<E>, size: number, count: number, chance: Chance): readonly E[] {
   const found = new Map<string, E>();
   if (count >= size / PASSED) {
@@ -57,10 +57,10 @@ function several<E extends Keyed<E>>(table: Trie<E>, size: number, count: number
   return [...found.values()];
 }
 
-/** Where the same may be drawn again, each word counts as so many characters more. */
+/** The overhead per word when measuring a reply with repetitions, in characters. */
 const WORD = 64;
 
-/** Entries that may be the same. */
+/** Draws entries with repetition. */
 function* repeated<E extends Keyed<E>>(table: Trie<E>, size: number, count: number, chance: Chance): Generator<E> {
   const all = count >= size / PASSED ? [...entriesOf(table)] : undefined;
   for (let n = 0; n < count; n++) {
@@ -70,9 +70,9 @@ function* repeated<E extends Keyed<E>>(table: Trie<E>, size: number, count: numb
 }
 
 /**
- * What is told of entries that are drawn.
- * @param size of the table
- * @param count so many different ones, or all; negative: so many, of which some may be the same
+ * Draws entries, and returns their words.
+ * @param size the number of entries in the table
+ * @param count the maximum number of distinct entries. If it is negative, exactly `-count` entries are drawn with repetition.
  */
 export function drawn<E extends Keyed<E>>(
   table: Trie<E>,

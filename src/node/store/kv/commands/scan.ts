@@ -5,18 +5,18 @@ import type { Of, StructureType } from '../data/types.ts';
 import { type Call, integer, reads, type Said, SYNTAX } from './call.ts';
 import { Refusal } from './keys.ts';
 
-/** What HSCAN, SSCAN and ZSCAN have in common: they go through a structure in several steps, and find each element that is there all the time. */
+/** The shared part of HSCAN, SSCAN and ZSCAN. A scan finds every element that exists for its whole duration. */
 
-/** As in Redis, a small structure is told at once, whatever COUNT says. */
+/** As in Redis, a structure up to this size is returned at once, regardless of COUNT. */
 const SMALL = 128;
-/** So many characters one answer has, unless one element has more. */
+/** The target length of one reply, in characters. */
 const LONGEST = 2_097_152;
-/** To try a pattern takes a time that grows with its length. */
+/** Patterns are limited because matching time grows with their length. */
 const LONGEST_PATTERN = 4096;
 
 const NOTHING_LEFT: Said = ['0', []];
 
-/** The place that a cursor means. Redis reads unsigned numbers of 64 bits, and takes a sign, or no digits at all. @throws Refusal */
+/** Parses a cursor. Like Redis, it reads an unsigned 64-bit number, and accepts a sign or an empty string. @throws Refusal */
 function placeOf(cursor: string): number {
   const [, sign, digits = ''] = /^(?:([+-]?)(\d+))?$/.exec(cursor) ?? [undefined, undefined, 'none'];
   if (digits === 'none' || BigInt(digits) >= 2n ** 64n) throw new Refusal('invalid cursor');
@@ -46,10 +46,10 @@ function optionsOf(words: readonly string[]): Options {
 }
 
 /**
- * A part of the elements, and the cursor with which the client goes on.
- * @param size of the table
- * @param words the cursor, and options
- * @param show what the client is told of an element
+ * Returns the next cursor and some elements.
+ * @param size the number of entries in the table
+ * @param words the cursor and the options
+ * @param show returns the words for an element
  */
 export function scanElements<E extends Keyed<E>>(
   table: Trie<E>,
@@ -67,7 +67,7 @@ export function scanElements<E extends Keyed<E>>(
   return [String(next), found];
 }
 
-/** A command that does so. As in Redis, a wrong cursor matters more than a wrong type, and where there is nothing, nobody looks at the options. */
+/** Builds a scan command. As in Redis, the cursor is checked before the type, and the options are ignored for a missing key. */
 export function scans<T extends StructureType>(type: T, scan: (value: Of<T>, words: readonly string[]) => Said): Call {
   return reads(-3, (keys, [key = '', ...words]) => {
     placeOf(words[0] ?? '');

@@ -21,22 +21,22 @@ import { withScore } from './sorted-set.ts';
 import { groupOf, owed, pendingAt, seen, withGroup } from './stream-groups.ts';
 
 /**
- * Structures as plain data: for snapshots, for backups, and for who restores one. A long one is several parts, of which each says how many items are
- * before it: so to write one again changes nothing.
+ * A structure as plain data, for snapshots and backups. A long structure is split into parts. Each part gives the index of its first item in `from`, so
+ * writing a part twice is harmless.
  */
 export interface Part {
   readonly type: StructureType;
   readonly from: number;
   readonly items: readonly unknown[];
-  /** What a stream knows beside its entries. */
+  /** A stream's metadata. */
   readonly head?: unknown;
 }
 
-/** How a type is written, and read: from data of unknown origin, so `undefined` says that it is none. */
+/** Serializes one type of structure. `add` gets untrusted data, and returns `undefined` if it is invalid. */
 interface Form<T> {
   items(value: T): Iterable<unknown>;
   head?(value: T): unknown;
-  /** @param before what the parts before have */
+  /** @param before the structure built from the earlier parts */
   add(before: T | undefined, part: Part): T | undefined;
 }
 
@@ -48,7 +48,7 @@ function entryIn(x: unknown): StreamEntry | undefined {
   return found !== undefined && fields.length > 0 && fields.length % 2 === 0 && fields.every(isText) ? { id: found, fields } : undefined;
 }
 
-/** All items; `undefined` where one of them is none. */
+/** Decodes all items. Returns `undefined` if any is invalid. */
 export function all<T>(items: readonly unknown[], read: (x: unknown) => T | undefined): readonly T[] | undefined {
   const found: T[] = [];
   for (const x of items) {
@@ -59,7 +59,7 @@ export function all<T>(items: readonly unknown[], read: (x: unknown) => T | unde
   return found;
 }
 
-/** Those that were there before a part, and the new ones. */
+/** Keeps the first `from` items, and appends the new ones. */
 const extended = <T>(before: Sequence<T>, from: number, items: readonly T[]): Sequence<T> =>
   concat(slice(before, 0, from), sequenceOf(items));
 
@@ -67,7 +67,7 @@ const textIn = (x: unknown): string | undefined => (isText(x) ? x : undefined);
 const fieldIn = (x: unknown): readonly [string, string] | undefined =>
   Array.isArray(x) && x.length === 2 && isText(x[0]) && isText(x[1]) ? [x[0], x[1]] : undefined;
 
-/** JSON has no numbers without end. */
+/** JSON cannot represent infinity. */
 const scoreOut = (score: number): number | string => (Number.isFinite(score) ? score : score > 0 ? 'inf' : '-inf');
 
 function scoredIn(x: unknown): readonly [string, number] | undefined {
@@ -140,7 +140,7 @@ function* partsIn<T extends Structure>(value: T, { items, head }: Form<T>, lengt
   yield { type: value.type, from, items: part, ...about };
 }
 
-/** @param length of a part: so many characters, or a little more */
+/** Splits a structure into parts of about `length` characters. */
 export function partsOf(value: Structure, length: number): Generator<Part> {
   switch (value.type) {
     case 'list':
@@ -158,7 +158,7 @@ export function partsOf(value: Structure, length: number): Generator<Part> {
 
 const isType = (x: unknown): x is StructureType => isText(x) && Object.hasOwn(FORMS, x);
 
-/** A part, from data of unknown origin. What its items are is seen when they are added. */
+/** Validates untrusted data as a part. Its items are validated when they are added. */
 export function decodePart(x: unknown): Part | undefined {
   const { type, from, items, head } = asRecord(Object(x));
   if (!isType(type) || !isCount(from) || !Array.isArray(items)) return undefined;
@@ -171,14 +171,12 @@ function added<T extends StructureType>(type: T, before: Structure | undefined, 
   return part.from > 0 && own === undefined ? undefined : form.add(own, part);
 }
 
-/** A structure with one part more; `undefined` where its items are none, or a part before it is missing. */
+/** Adds a part to a structure. Returns `undefined` if its items are invalid, or the earlier parts are missing. */
 export function withPart(before: Structure | undefined, part: Part): Structure | undefined {
   return added(part.type, before, part);
 }
 
-// The groups of a stream as plain data. They follow its entries: a group, and then each of its consumers, with what is pending for it.
-
-/** A consumer for whom more than that is pending is there several times, so that no item is long. */
+/** A consumer with more pending entries than this is split into several items, so that no item is long. */
 const SOME = 100;
 
 function* groupItems({ groups }: Stream): Generator<unknown> {
@@ -200,10 +198,9 @@ function* groupItems({ groups }: Stream): Generator<unknown> {
   }
 }
 
-/** Is it one of these, and no entry? */
+/** Whether an item describes a group or a consumer rather than an entry. */
 const isGroupItem = (x: unknown): boolean => !Array.isArray(x);
 
-/** A number of things, or milliseconds. */
 const isCount = (x: unknown): x is number => typeof x === 'number' && Number.isSafeInteger(x) && x >= 0;
 
 export function idIn(x: unknown): StreamId | undefined {
@@ -217,7 +214,7 @@ function pendingIn(x: unknown, consumer: string): Pending | undefined {
   return id !== undefined && isCount(at) && isCount(count) && more.length === 0 ? { id, consumer, at, count } : undefined;
 }
 
-/** A stream with what an item says, which is of unknown origin; `undefined`: it is none. */
+/** Adds an untrusted group or consumer item to a stream. Returns `undefined` if it is invalid. */
 function withGroupItem(stream: Stream, x: unknown): Stream | undefined {
   const { group: name, last, read, consumer, seen: time, pending } = asRecord(Object(x));
   if (typeof name !== 'string') return undefined;

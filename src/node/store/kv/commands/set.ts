@@ -1,6 +1,6 @@
 import { entriesOf, find, withEntry, withoutEntry } from '../data/trie.ts';
 import type { Member, Members } from '../data/types.ts';
-import { type Call, draws, integer, type KeyPlaces, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import { atLeast, type Call, draws, integer, type KeyPlaces, popCount, positive, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
@@ -25,7 +25,7 @@ function* namesIn(set: Members | undefined): Generator<string> {
   for (const { key } of entriesOf(set?.members)) yield key;
 }
 
-/** @returns how many members it has more, or less */
+/** @returns the number of members added or removed */
 function changed(
   keys: Keys,
   key: string,
@@ -56,15 +56,12 @@ function move(keys: Keys, [from = '', to = '', member = '']: readonly string[]):
 
 function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
   if (more.length > 0) throw new Refusal(SYNTAX);
-  const n = count === undefined ? 1 : integer(count, MUST_BE_POSITIVE);
-  if (n < 0) throw new Refusal(MUST_BE_POSITIVE);
+  const n = count === undefined ? 1 : popCount(count);
   const set = keys.get(key, 'set');
   const members = set === undefined ? [] : drawn(set.members, set.size, n, keys.seed, nameOf);
   if (members.length > 0) keys.put(key, members.length === set?.size ? undefined : members.reduce(withoutMember, set));
   return count === undefined ? (members[0] ?? null) : { set: members };
 }
-
-const MUST_BE_POSITIVE = 'value is out of range, must be positive';
 
 function draw(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
   if (more.length > 0) throw new Refusal(SYNTAX);
@@ -79,7 +76,7 @@ type Sets = readonly (Members | undefined)[];
 const setsAt = (keys: Keys, names: readonly string[]): Sets => names.map((key) => keys.get(key, 'set'));
 const bySize = (sets: Sets): Sets => sets.toSorted((a, b) => (a?.size ?? 0) - (b?.size ?? 0));
 
-/** What all of the sets have: the members of the smallest that are in the others. */
+/** Yields the intersection, by testing the members of the smallest set. */
 function* common(sets: Sets): Generator<string> {
   const [least, ...others] = bySize(sets);
   for (const name of namesIn(least)) if (others.every((set) => has(set, name))) yield name;
@@ -93,13 +90,13 @@ function withAll(set: Members | undefined, names: Iterable<string>): Members | u
   return all;
 }
 
-/** The largest, with what the others have. */
+/** Adds the other sets' members to the largest set. */
 function union(sets: Sets): Members | undefined {
   const [largest, ...others] = bySize(sets).toReversed();
   return others.reduce((all, set) => withAll(all, namesIn(set)), largest);
 }
 
-/** What only the first has. One goes through it, or through the others, whatever is less. */
+/** Computes the difference by iterating over the first set or over the others, whichever is smaller. */
 function difference([first, ...others]: Sets): Members | undefined {
   const size = others.reduce((sum, set) => sum + (set?.size ?? 0), 0);
   if (first === undefined || size === 0) return first;
@@ -129,16 +126,13 @@ function stored(combine: (sets: Sets) => Members | undefined): Call {
 }
 
 function countCommon(keys: Keys, [count = '', ...words]: readonly string[]): Said {
-  const wrong = 'numkeys should be greater than 0';
-  const n = integer(count, wrong);
-  if (n < 1) throw new Refusal(wrong);
+  const n = positive(count, 'numkeys');
   if (n > words.length) throw new Refusal("Number of keys can't be greater than number of args");
   let limit = 0;
   for (let at = n; at < words.length; at += 2) {
     const value = words[at + 1];
     if (words[at]?.toUpperCase() !== 'LIMIT' || value === undefined) throw new Refusal(SYNTAX);
-    limit = integer(value, "LIMIT can't be negative");
-    if (limit < 0) throw new Refusal("LIMIT can't be negative");
+    limit = atLeast(0, value, "LIMIT can't be negative");
   }
   let found = 0;
   for (const _ of common(setsAt(keys, words.slice(0, n)))) {
@@ -148,7 +142,6 @@ function countCommon(keys: Keys, [count = '', ...words]: readonly string[]): Sai
   return found;
 }
 
-/** By name. */
 export const setCalls: readonly (readonly [name: string, call: Call])[] = [
   ['sadd', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withMember))],
   ['srem', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withoutMember))],

@@ -12,7 +12,7 @@ import { show, withoutPlaces } from './sorted-set.ts';
 type Order = Sequence<Scored>;
 type By = 'place' | 'score' | 'name';
 
-/** Which places a range has in an order: from the first up to, but without, the second. */
+/** Finds the half-open range of ranks in a sorted set. */
 type Range = (order: Order, isBackwards?: boolean) => readonly [from: number, to: number];
 
 /** Where a range begins or ends. */
@@ -24,10 +24,10 @@ interface Bound {
 const NO_SCORES = 'min or max is not a float';
 const NO_NAMES = 'min or max not valid string range item';
 
-/** A score, without that itself after `(`. */
+/** Parses a score bound. A leading `(` makes it exclusive. */
 function scoreBound(word: string): Bound {
   const isOpen = word.startsWith('(');
-  // As in Redis, what follows a zero byte does not count, and nothing is 0.
+  // As in Redis, everything after a zero byte is ignored, and an empty string is 0.
   const [text = ''] = word.slice(isOpen ? 1 : 0).split('\0', 1);
   const bound = text === '' ? 0 : nearestDoubleOf(text.replace(/^[ \t-\r]+/, ''));
   if (bound === undefined) throw new Refusal(NO_SCORES);
@@ -37,7 +37,7 @@ function scoreBound(word: string): Bound {
   };
 }
 
-/** A name, without that itself after `(`, and with it after `[`; or one of the ends. */
+/** Parses a name bound, which is exclusive after `(` and inclusive after `[`. `-` and `+` are the two ends. */
 function nameBound(word: string): Bound {
   if (word === '-') return { isBelow: () => false, isAbove: () => true };
   if (word === '+') return { isBelow: () => true, isAbove: () => false };
@@ -62,7 +62,7 @@ function between(min: Bound, max: Bound): Range {
   };
 }
 
-/** In so many items, from the first on, something is so. */
+/** Counts the leading items that satisfy a predicate. */
 function leading(items: Iterable<Scored>, isSo: (one: Scored) => boolean): number {
   let count = 0;
   for (const one of items) {
@@ -73,8 +73,8 @@ function leading(items: Iterable<Scored>, isSo: (one: Scored) => boolean): numbe
 }
 
 /**
- * Names are in order only where all scores are the same. As Redis does with small sets, one by one is looked at elsewhere, from the end from which the
- * range is read, so that nothing outside of the bounds is taken for a member of the range.
+ * Names are sorted only if all scores are equal. Otherwise this scans linearly from the end at which reading starts, as Redis does for small sets, so
+ * that no member outside the bounds is included.
  */
 function betweenNames(min: Bound, max: Bound): Range {
   return (order, isBackwards = false) => {
@@ -91,7 +91,7 @@ function betweenNames(min: Bound, max: Bound): Range {
   };
 }
 
-/** @throws Refusal where the words are no bounds */
+/** @throws Refusal if the bounds are invalid */
 function parsedRange(by: By, min: string, max: string): Range {
   if (by === 'score') return between(scoreBound(min), scoreBound(max));
   if (by === 'name') return betweenNames(nameBound(min), nameBound(max));
@@ -115,7 +115,7 @@ const remove = (by: By): Call =>
     return to - from;
   });
 
-/** What a command has decided by its name, and what words may decide. */
+/** The options that a command's name fixes. The others may come from its arguments. */
 interface Ranging {
   readonly by?: By;
   readonly isBackwards?: boolean;
@@ -127,7 +127,7 @@ interface Options {
   readonly isBackwards: boolean;
   readonly hasScores: boolean;
   readonly offset: number;
-  /** Negative: all. */
+  /** A negative limit means no limit. */
   readonly limit: number;
 }
 
@@ -149,7 +149,7 @@ function optionsOf(words: readonly string[], own: Ranging): Options {
   return { by: by ?? 'place', isBackwards: isBackwards ?? false, hasScores, offset, limit };
 }
 
-/** The part of a range that a limit leaves, counted from the end where the range is read from there. */
+/** Applies LIMIT to a range. A reversed range is counted from its end. */
 function limited([from, to]: readonly [from: number, to: number], { by, isBackwards, offset, limit }: Options): readonly [number, number] {
   if (by === 'place') return [from, to];
   if (offset < 0) return [0, 0];
@@ -158,7 +158,7 @@ function limited([from, to]: readonly [from: number, to: number], { by, isBackwa
   return [Math.min(to, from + offset), Math.min(to, from + offset + most)];
 }
 
-/** The members of a range in their order, and how they are to be said. */
+/** Returns the members of a range in ascending order, and the parsed options. */
 function membersIn(keys: Keys, [key = '', first = '', last = '', ...words]: readonly string[], own: Ranging): readonly [Order, Options] {
   const options = optionsOf(words, own);
   const { by, isBackwards } = options;
@@ -175,7 +175,7 @@ const range = (own: Ranging): Call =>
     return show(itemsOf(members, isBackwards ? lengthOf(members) - 1 : 0, isBackwards), hasScores);
   });
 
-/** A set of members that are in their order. */
+/** Builds a sorted set from members that are already in order. */
 export function sortedSetOf(order: Order): SortedSet | undefined {
   let members: SortedSet['members'];
   for (const one of itemsOf(order)) members = withEntry(members, one.key, (next) => ({ ...one, next }));
@@ -188,7 +188,6 @@ function store(keys: Keys, [to = '', ...args]: readonly string[]): Said {
   return lengthOf(members);
 }
 
-/** By name. */
 export const sortedSetRangeCalls: readonly (readonly [name: string, call: Call])[] = [
   ['zcount', count('score')],
   ['zlexcount', count('name')],

@@ -2,12 +2,12 @@ import { itemsOf, lengthOf, sequenceOf } from '../data/sequence.ts';
 import { WrongType } from '../data/store.ts';
 import { entriesOf, find } from '../data/trie.ts';
 import type { Scored } from '../data/types.ts';
-import { type Call, integer, type KeyPlaces, reads, type Said, SYNTAX, writes } from './call.ts';
+import { atLeast, type Call, integer, type KeyPlaces, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { double, isBefore, show } from './sorted-set.ts';
 import { sortedSetOf } from './sorted-set-ranges.ts';
 
-/** The commands of Redis that make one sorted set of several, among which there may be sets: their members have the score 1. */
+/** The Redis commands that combine sorted sets. A plain set may be an input, and its members then have the score 1. */
 
 type Operation = 'union' | 'inter' | 'diff';
 type Aggregate = 'SUM' | 'MIN' | 'MAX';
@@ -48,7 +48,7 @@ interface Options {
   readonly weights: readonly number[] | undefined;
   readonly aggregate: Aggregate;
   readonly hasScores: boolean;
-  /** So many members are counted at most; 0: all. */
+  /** The maximum number of members to count, or 0 for no limit. */
   readonly limit: number;
 }
 
@@ -64,14 +64,6 @@ function aggregateOf(word: string): Aggregate {
   return name;
 }
 
-function limitOf(word: string): number {
-  const limit = integer(word, NEGATIVE);
-  if (limit < 0) throw new Refusal(NEGATIVE);
-  return limit;
-}
-
-const NEGATIVE = "LIMIT can't be negative";
-
 function optionsOf(words: readonly string[], count: number, operation: Operation, { isStored, isCounted }: Known): Options {
   let options: Options = { weights: undefined, aggregate: 'SUM', hasScores: false, limit: 0 };
   const isScored = operation !== 'diff' && !isCounted;
@@ -82,13 +74,14 @@ function optionsOf(words: readonly string[], count: number, operation: Operation
       n += count;
     } else if (option === 'AGGREGATE' && isScored && left > 0) options = { ...options, aggregate: aggregateOf(words[++n] ?? '') };
     else if (option === 'WITHSCORES' && !isStored && !isCounted) options = { ...options, hasScores: true };
-    else if (option === 'LIMIT' && isCounted && left > 0) options = { ...options, limit: limitOf(words[++n] ?? '') };
+    else if (option === 'LIMIT' && isCounted && left > 0)
+      options = { ...options, limit: atLeast(0, words[++n] ?? '', "LIMIT can't be negative") };
     else throw new Refusal(SYNTAX);
   }
   return options;
 }
 
-/** To Redis, what is no number is 0. */
+/** Redis treats NaN as 0. */
 const numberOf = (score: number): number => (Number.isNaN(score) ? 0 : score);
 
 function aggregated(a: number, b: number, how: Aggregate): number {
@@ -128,7 +121,7 @@ function* diff([first, ...others]: readonly Weighted[]): Generator<Member> {
   for (const one of first?.[0].members() ?? []) if (others.every(([source]) => source.scoreOf(one.key) === undefined)) yield one;
 }
 
-/** The members that a command makes of its sources, in no order, and how it is to answer. */
+/** Returns the combined members, unsorted, and the parsed options. */
 function combined(
   keys: Keys,
   [count = '', ...words]: readonly string[],
@@ -144,7 +137,7 @@ function combined(
   const { weights, aggregate } = options;
   const all = sources.map((source, i): Weighted => [source, weights?.[i] ?? 1]);
   if (operation === 'diff') return [diff(all), options];
-  // The smallest first: sums of doubles depend on their order.
+  // Sort the sources by size, because sums of doubles depend on their order.
   const sorted = all.toSorted(([a], [b]) => a.size - b.size);
   return [operation === 'union' ? union(sorted, aggregate) : inter(sorted, aggregate), options];
 }
@@ -164,7 +157,7 @@ function shows(name: string, operation: Operation): readonly [string, Call] {
 function stores(name: string, operation: Operation): readonly [string, Call] {
   const run: Call['run'] = (keys, [to = '', ...args]) => {
     const [members] = combined(keys, args, name, operation, { isStored: true });
-    // A zero that is kept has no sign.
+    // Adding 0 turns -0 into 0.
     const set = sortedSetOf(sequenceOf(ordered(members).map(({ key, score }) => ({ key, score: score + 0, next: undefined }))));
     keys.replace(to, set);
     return lengthOf(set?.order);
@@ -182,7 +175,6 @@ function count(keys: Keys, args: readonly string[]): Said {
   return found;
 }
 
-/** By name. */
 export const sortedSetUnionCalls: readonly (readonly [name: string, call: Call])[] = [
   shows('zunion', 'union'),
   shows('zinter', 'inter'),

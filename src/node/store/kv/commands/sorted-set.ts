@@ -2,19 +2,19 @@ import { doubleOf, doubleText, NO_DOUBLE } from '../../parsing/numbers.ts';
 import { countWhile, itemsOf, lengthOf, type Sequence, slice, withItem, without } from '../data/sequence.ts';
 import { find, withEntry, withoutEntry } from '../data/trie.ts';
 import type { Scored, SortedSet } from '../data/types.ts';
-import { type Call, draws, integer, reads, type Said, SYNTAX, writes } from './call.ts';
+import { type Call, draws, integer, popCount, positive, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
 
 /** Sorted sets, and the commands of Redis on their members. */
 
-/** Members stand in the order of their scores, and those of one score in that of their bytes. */
+/** Orders members by score, and then by their bytes. */
 export function isBefore(a: Pick<Scored, 'key' | 'score'>, b: Pick<Scored, 'key' | 'score'>): boolean {
   return a.score < b.score || (a.score === b.score && a.key < b.key);
 }
 
-/** How many members stand before this one. */
+/** Returns a member's rank. */
 function placeOf(order: Sequence<Scored>, one: Scored): number {
   return countWhile(order, (other) => isBefore(other, one));
 }
@@ -22,7 +22,7 @@ function placeOf(order: Sequence<Scored>, one: Scored): number {
 export function withScore(set: SortedSet | undefined, key: string, score: number): SortedSet {
   const old = find(set?.members, key);
   if (set !== undefined && old?.score === score) return set;
-  // A zero that is kept has no sign.
+  // Adding 0 turns -0 into 0.
   const one: Scored = { key, score: score + 0, next: undefined };
   const rest = old === undefined ? set?.order : without(set?.order, placeOf(set?.order, old));
   return {
@@ -32,7 +32,7 @@ export function withScore(set: SortedSet | undefined, key: string, score: number
   };
 }
 
-/** The set without the members from one place up to, but without, another; `undefined`: none is left. */
+/** Removes the members with ranks in [from, to). Returns `undefined` if none is left. */
 export function withoutPlaces(set: SortedSet, from: number, to: number): SortedSet | undefined {
   const order = without(set.order, from, to);
   if (order === undefined) return undefined;
@@ -41,7 +41,7 @@ export function withoutPlaces(set: SortedSet, from: number, to: number): SortedS
   return { type: 'zset', members, order };
 }
 
-/** What is said of members: their names, or with each its score. */
+/** Builds the reply for members, with or without their scores. */
 export function show(members: Iterable<Pick<Scored, 'key' | 'score'>>, hasScores: boolean): Said {
   const shown: Said[] = [];
   for (const { key, score } of members) {
@@ -55,7 +55,7 @@ const shownInScan = ({ key, score }: Scored): readonly string[] => [key, doubleT
 
 const said = (score: number): Said => ({ double: doubleText(score) });
 
-/** @throws Refusal where the text is no number */
+/** @throws Refusal if the text is not a number */
 export function double(text: string, otherwise: string = NO_DOUBLE): number {
   const n = doubleOf(text);
   if (n === undefined) throw new Refusal(otherwise);
@@ -66,7 +66,7 @@ const OPTIONS = ['NX', 'XX', 'GT', 'LT', 'CH', 'INCR'] as const;
 type Option = (typeof OPTIONS)[number];
 type Options = ReadonlySet<Option>;
 
-/** The options at the beginning of words. */
+/** Parses the leading options. */
 function optionsOf(words: readonly string[]): readonly Option[] {
   const found: Option[] = [];
   for (const word of words) {
@@ -85,7 +85,7 @@ function check(options: Options, count: number): void {
   if (options.has('INCR') && count > 1) throw new Refusal('INCR option supports a single increment-element pair');
 }
 
-/** The score that a member is to have; `undefined`: the options leave it as it is. */
+/** Returns a member's new score, or `undefined` if the options prevent the update. */
 function scoreOf(old: number | undefined, given: number, options: Options): number | undefined {
   if (old === undefined) return options.has('XX') ? undefined : given;
   if (options.has('NX')) return undefined;
@@ -159,15 +159,11 @@ function take(keys: Keys, key: string, end: End, count: number): readonly Scored
   return end === 'min' ? taken : taken.toReversed();
 }
 
-const OUT_OF_RANGE = 'value is out of range, must be positive';
-
 function pop(end: End): Call['run'] {
   return (keys, [key = '', count, ...more]) => {
     if (more.length > 0) throw new Refusal(SYNTAX);
     if (count === undefined) return take(keys, key, end, 1).flatMap((one) => [one.key, said(one.score)]);
-    const n = integer(count, OUT_OF_RANGE);
-    if (n < 0) throw new Refusal(OUT_OF_RANGE);
-    return show(take(keys, key, end, n), true);
+    return show(take(keys, key, end, popCount(count)), true);
   };
 }
 
@@ -175,14 +171,6 @@ function endOf(word: string): End {
   const end = word.toLowerCase();
   if (end !== 'min' && end !== 'max') throw new Refusal(SYNTAX);
   return end;
-}
-
-/** At least 1. */
-function positive(text: string, what: string): number {
-  const message = `${what} should be greater than 0`;
-  const n = integer(text, message);
-  if (n < 1) throw new Refusal(message);
-  return n;
 }
 
 /** Takes members from the first sorted set that has some. */
@@ -211,7 +199,6 @@ function draw(keys: Keys, [key = '', count, option, ...more]: readonly string[])
   );
 }
 
-/** By name. */
 export const sortedSetCalls: readonly (readonly [name: string, call: Call])[] = [
   ['zadd', writes(-4, (keys, args) => add(keys, args))],
   ['zincrby', writes(4, (keys, args) => add(keys, args, ['INCR']))],

@@ -1,12 +1,12 @@
 import { itemAt, itemsOf, lengthOf, slice } from '../data/sequence.ts';
 import type { Group, Pending, Stream, StreamId } from '../data/types.ts';
-import { type Call, integer, reads, type Said, SYNTAX, writes } from './call.ts';
+import { atLeast, type Call, integer, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { entryAt, entrySaid } from './stream-entries.ts';
 import { consumerOf, groupOf, owed, pendingAt, seen, settled, withGroup } from './stream-groups.ts';
 import { compareIds, exact, type IdRange, idIn, idText, NO_ID, oneMore, placesIn, rangeIn } from './stream-ids.ts';
 
-/** The commands of Redis on what is pending in groups: who has it, and who takes it over. */
+/** The Redis commands on a consumer group's pending entries: XPENDING, XCLAIM and XAUTOCLAIM. */
 
 /** @throws Refusal, WrongType */
 function groupAt(keys: Keys, key: string, name: string): readonly [Stream, Group] {
@@ -16,7 +16,7 @@ function groupAt(keys: Keys, key: string, name: string): readonly [Stream, Group
   return [stream, group];
 }
 
-/** How much is pending, from where to where, and for whom. */
+/** The summary form of XPENDING: the count, the ID range and the count per consumer. */
 function summary({ pending, consumers }: Group): Said {
   const [first, last] = [itemAt(pending, 0), itemAt(pending, lengthOf(pending) - 1)];
   if (first === undefined || last === undefined) return [0, null, null, { none: 'list' }];
@@ -59,13 +59,13 @@ function pending(keys: Keys, [key = '', name = '', ...words]: readonly string[])
 }
 
 interface Claim {
-  /** Since when it is pending, and how often it was read; otherwise now, and once more. */
+  /** The new delivery time and count. By default, they are now and one more than before. */
   at?: number;
   count?: number;
   last: StreamId;
-  /** Also what is not pending. */
+  /** Also claims entries that are not pending. */
   isForced: boolean;
-  /** Says the IDs alone, and does not count as reading. */
+  /** Returns only the IDs, and does not count as a delivery. */
   onlyIds: boolean;
 }
 
@@ -98,7 +98,7 @@ function claimIn(words: readonly string[], now: number): Claim {
   return claim;
 }
 
-/** What becomes of an entry that a consumer takes over. */
+/** Returns a pending entry after a consumer has claimed it. */
 function taken({ at, count = -1, onlyIds }: Claim, before: Pending, consumer: string, now: number): Pending {
   const isTime = at !== undefined && at >= 0 && at <= now;
   return { id: before.id, consumer, at: isTime ? at : now, count: count >= 0 ? count : onlyIds ? before.count : oneMore(before.count) };
@@ -131,8 +131,7 @@ function searchIn(words: readonly string[]): { readonly count: number; readonly 
   for (let n = 0; n < words.length; n++) {
     const [option, next] = [words[n]?.toUpperCase(), words[n + 1]];
     if (option === 'COUNT' && next !== undefined) {
-      count = integer(next, 'COUNT must be > 0');
-      if (count < 1) throw new Refusal('COUNT must be > 0');
+      count = atLeast(1, next, 'COUNT must be > 0');
       n += 1;
     } else if (option === 'JUSTID') onlyIds = true;
     else throw new Refusal(SYNTAX);
@@ -140,8 +139,8 @@ function searchIn(words: readonly string[]): { readonly count: number; readonly 
   return { count, onlyIds };
 }
 
-/** So many times as much as is wanted is looked at. */
-const PATIENCE = 10;
+/** XAUTOCLAIM examines at most this many times COUNT entries. */
+const SCAN_FACTOR = 10;
 
 /** `XAUTOCLAIM` */
 function claimNext(keys: Keys, [key = '', name = '', consumer = '', idle = '', start = '', ...words]: readonly string[]): Said {
@@ -154,7 +153,7 @@ function claimNext(keys: Keys, [key = '', name = '', consumer = '', idle = '', s
   const [from] = placesIn(before.pending, range);
   let next = from;
   for (const one of itemsOf(before.pending, from)) {
-    if (said.length + gone.length === most || next - from === most * PATIENCE) break;
+    if (said.length + gone.length === most || next - from === most * SCAN_FACTOR) break;
     next += 1;
     const entry = entryAt(stream.entries, one.id);
     if (entry === undefined) {
@@ -170,7 +169,6 @@ function claimNext(keys: Keys, [key = '', name = '', consumer = '', idle = '', s
   return [idText(itemAt(before.pending, next)?.id ?? NO_ID), said, gone];
 }
 
-/** By name. */
 export const claimCalls: readonly (readonly [name: string, call: Call])[] = [
   ['xpending', reads(-3, pending)],
   ['xclaim', writes(-6, claim)],

@@ -67,7 +67,7 @@ function remove(keys: Keys, [key = '', ...words]: readonly string[]): Said {
   return lengthOf(stream.entries) - lengthOf(entries);
 }
 
-/** The number after `COUNT`, where there is one. */
+/** Returns the argument of `COUNT`, or infinity. */
 function countIn(words: readonly string[]): number {
   let count = Number.POSITIVE_INFINITY;
   for (let n = 0; n < words.length; n += 2) {
@@ -114,7 +114,7 @@ function read(keys: Keys, words: readonly string[]): Said {
   return named.length === 0 ? { none: 'list' } : { named };
 }
 
-/** Another last ID, and what else a stream knows beside its entries. */
+/** `XSETID` */
 function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): Said {
   const id = idIn(text);
   let [added, removed]: [number | undefined, StreamId] = [undefined, NO_ID];
@@ -145,7 +145,6 @@ function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): 
   return OK;
 }
 
-/** By name. */
 export const entryCalls: readonly (readonly [name: string, call: Call])[] = [
   ['xadd', writes(-5, add)],
   ['xlen', reads(2, (keys, [key = '']) => lengthOf(keys.get(key, 'stream')?.entries))],
@@ -157,11 +156,11 @@ export const entryCalls: readonly (readonly [name: string, call: Call])[] = [
   ['xsetid', writes(-3, setId)],
 ];
 
-/** What `XADD` and `XTRIM` are told before anything else: how much of a stream is kept. */
+/** The trimming options of `XADD` and `XTRIM`. */
 interface Trim {
-  /** So many entries, or those from an ID on. */
+  /** The number of entries to keep, or the lowest ID to keep. */
   readonly keep: number | StreamId;
-  /** So many are removed at most. */
+  /** The maximum number of entries to remove. */
   readonly limit: number;
 }
 
@@ -199,11 +198,11 @@ function trimOf({ keep, isAbout, limit }: Found, isAdding: boolean): Trim | unde
   return keep === undefined ? undefined : { keep, limit: limit || Number.POSITIVE_INFINITY };
 }
 
-/** What stands between the key and the fields. */
+/** The parsed arguments between the key and the fields. */
 interface Options {
   readonly trim: Trim | undefined;
   readonly mustBe: boolean;
-  /** `undefined`: the words have ended before there was one. */
+  /** `undefined` if the arguments contain no ID. */
   readonly id: WantedId | undefined;
   readonly rest: readonly string[];
 }
@@ -229,7 +228,7 @@ function readOptions(words: readonly string[], isAdding: boolean): Options {
   return { trim: trimOf(found, isAdding), mustBe: found.mustBe, id: found.id, rest: words.slice(at) };
 }
 
-/** A stream without its first entries. They do not count as removed ones. */
+/** Removes a stream's oldest entries. Unlike XDEL, this does not update `removed`. */
 function trimmed(stream: Stream, { keep, limit }: Trim): Stream {
   const length = lengthOf(stream.entries);
   const unwanted = typeof keep === 'number' ? length - keep : placeOf(stream.entries, keep);

@@ -19,11 +19,11 @@ import {
 import { exact, idIn, idText, NO_ID, oneMore, placesAfter } from './stream-ids.ts';
 import { readRequest, STREAMS } from './stream-request.ts';
 
-/** The commands of Redis on groups of consumers, and by which these read. */
+/** The Redis commands that manage consumer groups, read through them, and describe streams. */
 
 const noGroup = (key: string, name: string): Refusal => new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
 
-/** What `XGROUP CREATE` and `SETID` are told after the ID. */
+/** Parses the options of `XGROUP CREATE` and `XGROUP SETID`. */
 function optionsIn(part: string, words: readonly string[]): { readonly read: number | undefined; readonly creates: boolean } {
   let [read, creates]: [number | undefined, boolean] = [undefined, false];
   for (let n = 0; n < words.length; n++) {
@@ -92,7 +92,7 @@ function manage(keys: Keys, [part = '', ...words]: readonly string[]): Said {
   }
 }
 
-/** New entries, which are pending from now on unless nobody has to acknowledge them. */
+/** Delivers new entries, which become pending unless NOACK is given. */
 function readNew(stream: Stream, before: Group, consumer: string, count: number, isDone: boolean, now: number): readonly [Group, Said] {
   let group = before;
   const entries = entriesAfter(stream, before.last, count);
@@ -103,7 +103,7 @@ function readNew(stream: Stream, before: Group, consumer: string, count: number,
   return [group, entries.map(entrySaid)];
 }
 
-/** What is pending for a consumer, again. Of entries that are gone it is told the IDs. */
+/** Delivers a consumer's pending entries again. For deleted entries it returns only the IDs. */
 function readAgain(stream: Stream, before: Group, consumer: string, after: StreamId, count: number, now: number): readonly [Group, Said] {
   let group = before;
   const own = consumerOf(before, consumer)?.pending;
@@ -163,16 +163,13 @@ const PARTS: ReadonlyMap<string, number> = new Map([
   ['delconsumer', 5],
 ]);
 
-/** By name. */
 export const groupCalls: readonly (readonly [name: string, call: Call])[] = [
   ['xgroup', { ...writes(-2, manage, [2, 2, 1]), parts: PARTS }],
   ['xreadgroup', writes(-7, read, STREAMS)],
   ['xack', writes(-4, acknowledge)],
 ];
 
-// `XINFO`: what there is to know of a stream.
-
-/** How many entries are told; `undefined`: it is to be short. */
+/** Parses `FULL [COUNT n]` of `XINFO STREAM`. Returns `undefined` for the short form. */
 function countIn(part: string, [full, option, text, ...more]: readonly string[]): number | undefined {
   if (full === undefined) return undefined;
   const isWhole = full.toUpperCase() === 'FULL' && more.length === 0;
@@ -181,7 +178,7 @@ function countIn(part: string, [full, option, text, ...more]: readonly string[])
   return count < 0 ? 10 : count === 0 ? Number.POSITIVE_INFINITY : count;
 }
 
-/** Redis keeps so many entries in a node of its tree. */
+/** The number of entries per node of Redis's radix tree. */
 const NODE = 100;
 
 const first = <T>(items: Sequence<T>, count: number): readonly T[] => [...itemsOf(slice(items, 0, Math.min(count, lengthOf(items))))];
@@ -241,7 +238,7 @@ function info(keys: Keys, [part = '', key = '', ...words]: readonly string[]): S
   if (wanted === 'groups') return [...itemsOf(stream.groups)].map((group) => groupSaid(stream, group));
   const [name = ''] = words;
   const group = groupOf(stream, name);
-  if (group === undefined) throw new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
+  if (group === undefined) throw noGroup(key, name);
   return [...itemsOf(group.consumers)].map((one) => ({
     map: ['name', one.name, 'pending', lengthOf(one.pending), 'idle', Math.max(0, keys.now - one.seen)],
   }));
@@ -253,5 +250,4 @@ const ABOUT: ReadonlyMap<string, number> = new Map([
   ['stream', -3],
 ]);
 
-/** By name. */
 export const infoCalls: readonly (readonly [name: string, call: Call])[] = [['xinfo', { ...reads(-2, info, [2, 2, 1]), parts: ABOUT }]];

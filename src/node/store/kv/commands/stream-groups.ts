@@ -2,7 +2,7 @@ import { itemAt, itemsOf, lengthOf, type Sequence } from '../data/sequence.ts';
 import type { Consumer, Group, Pending, Stream, StreamId } from '../data/types.ts';
 import { byId, compareIds, found, NO_ID, oneMore, placed, removed, type Side } from './stream-ids.ts';
 
-/** Groups of consumers as values: who has read what, and what of it is not acknowledged. */
+/** Immutable consumer groups, which track delivered and unacknowledged entries. */
 
 const byName =
   (name: string): Side<{ readonly name: string }> =>
@@ -24,14 +24,14 @@ const withConsumer = (group: Group, consumer: Consumer): Group => ({
   consumers: placed(group.consumers, byName(consumer.name), consumer),
 });
 
-/** A consumer is there as soon as it is named. */
+/** Records that a consumer was seen, and creates it if it is new. */
 export function seen(group: Group, name: string, now: number): Group {
   return withConsumer(group, { name, pending: consumerOf(group, name)?.pending, seen: now });
 }
 
 export const pendingAt = (group: Group, id: StreamId): Pending | undefined => found(group.pending, byId(id));
 
-/** An entry is pending no more. */
+/** Removes an entry from the pending lists. */
 export function settled(group: Group, id: StreamId): Group {
   const pending = pendingAt(group, id);
   const owner = pending && consumerOf(group, pending.consumer);
@@ -39,7 +39,7 @@ export function settled(group: Group, id: StreamId): Group {
   return { ...withConsumer(group, { ...owner, pending: removed(owner.pending, byId(id)) }), pending: removed(group.pending, byId(id)) };
 }
 
-/** An entry is pending, and of this consumer alone, which is there. */
+/** Makes an entry pending for its consumer, which must exist, and removes it from any previous consumer. */
 export function owed(group: Group, one: Pending): Group {
   const before = pendingAt(group, one.id);
   const rest = before === undefined || before.consumer === one.consumer ? group : settled(group, one.id);
@@ -49,23 +49,23 @@ export function owed(group: Group, one: Pending): Group {
   return withConsumer(more, { ...owner, pending: placed(owner.pending, byId(one.id), { id: one.id }) });
 }
 
-/** A group without a consumer, and without all that is pending for it. */
+/** Removes a consumer and its pending entries. */
 export function withoutConsumer(group: Group, name: string): Group {
   let rest = group;
   for (const { id } of itemsOf(consumerOf(group, name)?.pending)) rest = settled(rest, id);
   return { ...rest, consumers: removed(rest.consumers, byName(name)) };
 }
 
-/** Has one been removed from among the entries, or behind them? */
+/** Whether an entry after the stream's first one has been deleted. */
 function isBroken({ entries, removed: gone }: Stream): boolean {
   const first = itemAt(entries, 0)?.id;
   return first !== undefined && compareIds(gone, NO_ID) !== 0 && compareIds(gone, first) >= 0;
 }
 
-/** Has one been removed that is not before this one? Then nobody can count from here to the end. */
+/** Whether an entry at or after `from` has been deleted, in which case the remaining entries cannot be counted. */
 const hasGap = (stream: Stream, from: StreamId): boolean => isBroken(stream) && compareIds(from, stream.removed) <= 0;
 
-/** How many entries were ever added up to an ID; `undefined`: nobody knows. */
+/** Counts the entries ever added up to an ID. Returns `undefined` if that is unknown. */
 function countTo(stream: Stream, id: StreamId): number | undefined {
   const { entries, last, added } = stream;
   if (added === 0) return 0;
@@ -76,13 +76,13 @@ function countTo(stream: Stream, id: StreamId): number | undefined {
   return side > 0 ? undefined : added - lengthOf(entries) + (side === 0 ? 1 : 0);
 }
 
-/** A group that has read an entry, and all before it. */
+/** Advances a group past an entry that it has read. */
 export function advanced(stream: Stream, group: Group, id: StreamId): Group {
   if (compareIds(id, group.last) <= 0) return group;
   return { ...group, last: id, read: group.read !== undefined && !hasGap(stream, id) ? oneMore(group.read) : countTo(stream, id) };
 }
 
-/** How many entries a group has still to read; `undefined`: nobody knows. */
+/** Counts the entries that a group has not read yet. Returns `undefined` if that is unknown. */
 export function lagOf(stream: Stream, { last, read }: Group): number | undefined {
   if (stream.added === 0) return 0;
   const count = read !== undefined && !hasGap(stream, last) ? read : countTo(stream, last);

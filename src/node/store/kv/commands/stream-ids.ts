@@ -2,15 +2,15 @@ import { countWhile, itemAt, lengthOf, replaced, type Sequence, withItem, withou
 import type { StreamId } from '../data/types.ts';
 import { Refusal } from './keys.ts';
 
-/** The numbers of entries in streams, as texts and in their order. */
+/** Parses and compares stream IDs, and searches sorted sequences. */
 
 export const NO_ID: StreamId = [0, 0];
 
-/** Numbers in texts have 64 bits. Those above 2^53 - 1 are not exact here, but greater than all that a stream has: so they do as ends of ranges. */
+/** Both parts of an ID may have 64 bits. Values above 2^53 - 1 are inexact, but exceed every stored ID, so they still work as range bounds. */
 const MOST = 2n ** 64n - 1n;
 const HIGHEST: StreamId = [Number(MOST), Number(MOST)];
 
-/** Counts end at 2^53 - 1: beyond that they would not be exact, nor be read again. */
+/** Increments a count up to 2^53 - 1, because a larger count would be inexact and could not be loaded again. */
 export const oneMore = (count: number): number => Math.min(count + 1, Number.MAX_SAFE_INTEGER);
 
 export const compareIds = (a: StreamId, b: StreamId): number => a[0] - b[0] || a[1] - b[1];
@@ -21,12 +21,12 @@ export const byId =
   (item) =>
     compareIds(item.id, id);
 
-/** How many items have an ID that is less. */
+/** Counts the items with a lower ID. */
 export function placeOf<T extends { readonly id: StreamId }>(items: Sequence<T>, id: StreamId): number {
   return countWhile(items, (item) => compareIds(item.id, id) < 0);
 }
 
-/** As in Redis, blanks, a plus and zeros may stand before it. */
+/** As in Redis, leading blanks, a plus sign and zeros are allowed. */
 function numberIn(text: string): number | undefined {
   const digits = /^[\t-\r ]*\+?(\d{1,127})$/.exec(text)?.[1];
   return digits === undefined || BigInt(digits) > MOST ? undefined : Number(digits);
@@ -34,7 +34,7 @@ function numberIn(text: string): number | undefined {
 
 const INVALID = 'Invalid stream ID specified as stream command argument';
 
-/** @param n the second number where the text has none @throws Refusal */
+/** Parses an ID. @param n the default for its second number @throws Refusal */
 export function idIn(text: string, n: number = 0): StreamId {
   const dash = text.indexOf('-');
   const [time, own] = dash < 0 ? [numberIn(text), n] : [numberIn(text.slice(0, dash)), numberIn(text.slice(dash + 1))];
@@ -42,26 +42,25 @@ export function idIn(text: string, n: number = 0): StreamId {
   return [time, own];
 }
 
-/** @throws Refusal where a stream cannot have this ID */
+/** @throws Refusal if the ID is too large to store */
 export function exact(id: StreamId): StreamId {
   if (!id.every(Number.isSafeInteger)) throw new Refusal('the numbers of a stream ID are at most 2^53 - 1 here');
   return id;
 }
 
-/** One end of a range, with the ID itself or without it. */
+/** One bound of a range. `isOut` makes it exclusive. */
 interface End {
   readonly id: StreamId;
   readonly isOut: boolean;
 }
 
-/** A bracket before an ID leaves it out. @throws Refusal */
+/** A leading `(` makes the bound exclusive. @throws Refusal */
 function endIn(text: string, n: number): End {
   if (text.length > 1 && text.startsWith('(')) return { id: idIn(text.slice(1), n), isOut: true };
   if (text === '-') return { id: NO_ID, isOut: false };
   return { id: text === '+' ? HIGHEST : idIn(text, n), isOut: false };
 }
 
-/** From which ID to which. */
 export interface IdRange {
   readonly from: End;
   readonly to: End;
@@ -76,7 +75,7 @@ export function rangeIn(first: string, last: string): IdRange {
   return { from, to };
 }
 
-/** The places of the items in a range: from the first up to, but without, the second. */
+/** Returns the half-open range of indices of the items in an ID range. */
 export function placesIn<T extends { readonly id: StreamId }>(
   items: Sequence<T>,
   { from, to }: IdRange,
@@ -86,7 +85,7 @@ export function placesIn<T extends { readonly id: StreamId }>(
   return [first, Math.max(first, last)];
 }
 
-/** The places of the first items after an ID. */
+/** Returns the half-open range of indices of the first `count` items after an ID. */
 export function placesAfter<T extends { readonly id: StreamId }>(
   items: Sequence<T>,
   id: StreamId,
@@ -96,7 +95,7 @@ export function placesAfter<T extends { readonly id: StreamId }>(
   return [from, Math.min(lengthOf(items), from + count)];
 }
 
-/** What an ID is to be: without the second number, or without both, it is the next one. */
+/** The ID argument of XADD. Omitted parts are generated. */
 export type WantedId = readonly [time?: number, n?: number];
 
 /** @throws Refusal */
@@ -107,7 +106,7 @@ export function wantedIn(text: string): WantedId {
 
 const TOO_LOW = 'The ID specified in XADD is equal or smaller than the target stream top item';
 
-/** The ID of an entry that is added now, which is above the last one. @throws Refusal */
+/** Returns the ID for a new entry, which must be above the last one. @throws Refusal */
 export function addedId([time, n]: WantedId, last: StreamId, now: number): StreamId {
   const [end, top] = last;
   if (time === undefined) {
@@ -121,9 +120,7 @@ export function addedId([time, n]: WantedId, last: StreamId, now: number): Strea
   return id;
 }
 
-// Items in an order of their own, such as that of their IDs or names, where none is twice. Each is found in a time that grows with the logarithm of their number.
-
-/** On which side of what is looked for an item stands: before it (negative), after it, or it is the one. */
+/** Compares an item of a sorted sequence with the item to find: negative if it comes before, positive if after, and 0 if it matches. */
 export type Side<T> = (item: T) => number;
 
 const firstAfter = <T>(items: Sequence<T>, side: Side<T>): number => countWhile(items, (item) => side(item) < 0);
@@ -133,7 +130,7 @@ export function found<T>(items: Sequence<T>, side: Side<T>): T | undefined {
   return item !== undefined && side(item) === 0 ? item : undefined;
 }
 
-/** With an item, which takes the place of the one that is found. */
+/** Inserts an item in order, or replaces the matching item. */
 export function placed<T>(items: Sequence<T>, side: Side<T>, item: T): Sequence<T> {
   return (found(items, side) === undefined ? withItem : replaced)(items, firstAfter(items, side), item);
 }

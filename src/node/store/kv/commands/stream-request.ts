@@ -1,19 +1,19 @@
 import { integer, type KeyPlaces, SYNTAX } from './call.ts';
 import { Refusal } from './keys.ts';
 
-/** What `XREAD` and `XREADGROUP` are asked for. */
+/** The parsed arguments of `XREAD` and `XREADGROUP`. */
 export interface StreamRequest {
   readonly count: number;
-  /** For so many milliseconds the client waits where there is nothing; 0: for ever. */
+  /** Milliseconds to block if there are no entries. 0 means no limit. */
   readonly block?: number;
   readonly group?: readonly [name: string, consumer: string];
-  /** What is read need not be acknowledged. */
+  /** Set by NOACK. */
   readonly isDone: boolean;
-  /** By key: after which ID. */
+  /** Each key, with the ID after which to read. */
   readonly streams: readonly (readonly [key: string, id: string])[];
 }
 
-/** The keys of both: the words before them are options, of which each has so many words. */
+/** The key positions of both commands. */
 export const STREAMS: KeyPlaces = { after: 'STREAMS', options: { BLOCK: 1, COUNT: 1, GROUP: 2, NOACK: 0 } };
 
 function timeoutIn(text: string): number {

@@ -3,16 +3,16 @@ import { NO_DOUBLE } from '../../parsing/numbers.ts';
 import { type Call, type Said, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 
-/** Commands of Redis on texts that no operation of their own stands for. */
+/** The Redis commands on strings that have no dedicated operation in the log. */
 
-/** @throws Refusal where the text is no number */
+/** @throws Refusal if the text is not a number */
 export function longDouble(text: string, otherwise: string = NO_DOUBLE): LongDouble {
   const n = longDoubleOf(text);
   if (n === undefined) throw new Refusal(otherwise);
   return n;
 }
 
-/** @throws Refusal where there is no such number */
+/** @throws Refusal if the sum is not finite */
 export function summed(a: LongDouble, b: LongDouble): string {
   const value = sum(a, b);
   if (value === undefined) throw new Refusal('increment would produce NaN or Infinity');
@@ -33,7 +33,6 @@ function setNew(keys: Keys, words: readonly string[]): Said {
   return 1;
 }
 
-/** By name. */
 export const textCalls: readonly (readonly [name: string, call: Call])[] = [
   ['incrbyfloat', writes(3, incrementFloat)],
   ['msetnx', writes(-3, setNew, [1, -1, 2])],

@@ -12,7 +12,7 @@ import { entryCalls } from './stream-entries.ts';
 import { groupCalls, infoCalls } from './stream-group-calls.ts';
 import { textCalls } from './string.ts';
 
-/** The commands of Redis that are about a key, whatever it has. */
+/** The table of all commands that the log stores as words, and the commands that work on keys of any type. */
 
 function typeOf(value: Value | undefined): string {
   if (value === undefined) return 'none';
@@ -48,7 +48,6 @@ function copy(keys: Keys, [from = '', to = '', ...words]: readonly string[]): Sa
   return 1;
 }
 
-/** By name. */
 const genericCalls: readonly (readonly [name: string, call: Call])[] = [
   ['type', reads(2, ({ store }, [key = '']) => ({ ok: typeOf(store.value(key)) }), ONE)],
   ['rename', writes(3, (keys, [from = '', to = '']) => rename(keys, from, to, false), TWO)],
@@ -56,7 +55,7 @@ const genericCalls: readonly (readonly [name: string, call: Call])[] = [
   ['copy', writes(-3, copy, TWO)],
 ];
 
-/** All commands that the log has as words, by their names in lower case. */
+/** The commands by name, in lower case. */
 export const calls: ReadonlyMap<string, Call> = new Map([
   ...genericCalls,
   ...textCalls,

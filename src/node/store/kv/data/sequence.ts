@@ -1,8 +1,7 @@
 /**
- * Items in an order. A sequence never changes: each change makes another one, which shares with the old one what both have. To find, insert or remove an item
- * takes a time that grows with the logarithm of the length, and so does to cut a sequence in two, and to join two.
+ * An immutable sequence with structural sharing. Lookup, insertion, removal, splitting and joining take logarithmic time.
  *
- * It is a tree that is balanced by weight, and all changes are made of `join` (Blelloch, Ferizovic, Sun: Just Join for Parallel Ordered Sets, SPAA 2016).
+ * It is a weight-balanced tree, whose operations are all built on `join` (Blelloch, Ferizovic, Sun: Just Join for Parallel Ordered Sets, SPAA 2016).
  */
 export type Sequence<T> = Tree<T> | undefined;
 
@@ -21,7 +20,7 @@ function tree<T>(before: Sequence<T>, item: T, after: Sequence<T>): Tree<T> {
   return { before, item, after, size: lengthOf(before) + lengthOf(after) + 1 };
 }
 
-/** Neither side may have less than so much of the weight, which is the length and one. From 2/11 to 1 - 1/sqrt(2) is possible. */
+/** Each subtree must have at least this share of the weight, which is the length plus one. Values from 2/11 to 1 - 1/sqrt(2) work. */
 const SHARE = 0.29;
 
 function areBalanced(a: number, b: number): boolean {
@@ -41,7 +40,7 @@ function turnedRight<T>(before: Tree<T>, item: T, after: Sequence<T>): Tree<T> {
   return tree(before.before, before.item, tree(before.after, item, after));
 }
 
-/** Where the first part is too heavy to stand beside the second. */
+/** Joins two trees when the left one is too heavy. */
 function joinRight<T>(a: Tree<T>, item: T, b: Sequence<T>): Tree<T> {
   if (areLike(a, b)) return tree(a, item, b);
   const { before } = a;
@@ -64,14 +63,14 @@ function joinLeft<T>(a: Sequence<T>, item: T, b: Tree<T>): Tree<T> {
   return turnedRight(isSingle ? before : turnedLeft(before.before, before.item, inner), b.item, after);
 }
 
-/** One after another: a sequence, an item and a sequence. */
+/** Concatenates a sequence, an item and a sequence. */
 function join<T>(a: Sequence<T>, item: T, b: Sequence<T>): Tree<T> {
   if (areLike(a, b)) return tree(a, item, b);
   if (a !== undefined && a.size > lengthOf(b)) return joinRight(a, item, b);
   return b === undefined ? tree(a, item, b) : joinLeft(a, item, b);
 }
 
-/** The first `count` items, and the others. */
+/** Splits a sequence after its first `count` items. */
 export function split<T>(s: Sequence<T>, count: number): readonly [first: Sequence<T>, rest: Sequence<T>] {
   if (s === undefined || count <= 0) return [undefined, s];
   if (count >= s.size) return [s, undefined];
@@ -101,23 +100,23 @@ export function concat<T>(a: Sequence<T>, b: Sequence<T>): Sequence<T> {
   return last === undefined ? b : join(first, last.item, b);
 }
 
-/** The items from place `from` up to, but without, place `to`. */
+/** Returns the items at the indices in [from, to). */
 export function slice<T>(s: Sequence<T>, from: number, to: number): Sequence<T> {
   return split(split(s, to)[0], from)[1];
 }
 
-/** The sequence without those items. */
+/** Removes the items at the indices in [from, to). */
 export function without<T>(s: Sequence<T>, from: number, to: number = from + 1): Sequence<T> {
   return from >= to ? s : concat(split(s, from)[0], split(s, to)[1]);
 }
 
-/** The sequence with an item more, which has this place. */
+/** Inserts an item at an index. */
 export function withItem<T>(s: Sequence<T>, place: number, item: T): Sequence<T> {
   const [first, rest] = split(s, place);
   return join(first, item, rest);
 }
 
-/** The sequence with another item in a place that it has. */
+/** Replaces the item at an existing index. */
 export function replaced<T>(s: Sequence<T>, place: number, item: T): Sequence<T> {
   if (s === undefined) return undefined;
   const own = lengthOf(s.before);
@@ -126,14 +125,14 @@ export function replaced<T>(s: Sequence<T>, place: number, item: T): Sequence<T>
   return { ...s, after: replaced(s.after, place - own - 1, item) };
 }
 
-/** Makes a sequence of many items at once. */
+/** Builds a balanced sequence from an array. */
 export function sequenceOf<T>(items: readonly T[], from: number = 0, to: number = items.length): Sequence<T> {
   const middle = (from + to) >>> 1;
   const item = items[middle];
   return from >= to || item === undefined ? undefined : tree(sequenceOf(items, from, middle), item, sequenceOf(items, middle + 1, to));
 }
 
-/** In how many items, from the first on, something is so that is so in none after them. */
+/** Counts the leading items that satisfy a predicate, by binary search. No later item may satisfy it. */
 export function countWhile<T>(s: Sequence<T>, isSo: (item: T) => boolean): number {
   let [node, count] = [s, 0];
   while (node !== undefined) {
@@ -143,11 +142,11 @@ export function countWhile<T>(s: Sequence<T>, isSo: (item: T) => boolean): numbe
   return count;
 }
 
-/** The items from a place on, or backwards from it. */
+/** Iterates from an index, forwards or backwards. */
 export function* itemsOf<T>(s: Sequence<T>, from: number = 0, isBackwards: boolean = false): Generator<T, undefined> {
   const way: Tree<T>[] = [];
   let [node, left] = [s, from];
-  // What stands on the way down, and is still to come.
+  // Collect the nodes on the path down that are still to be visited.
   while (node !== undefined) {
     const own = lengthOf(node.before);
     if (isBackwards ? left >= own : left <= own) way.push(node);

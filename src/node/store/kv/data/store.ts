@@ -18,26 +18,25 @@ import {
 } from './trie.ts';
 import type { Structure } from './types.ts';
 
-/** In place of a time: the key does not expire. */
+/** The expiry time of a key that does not expire. */
 export const NEVER: number = Number.POSITIVE_INFINITY;
 
-/** What a key has: text, or a structure. */
+/** The value of a key. */
 export type Value = string | Structure;
 
-/** A structure, and when it was changed last, in changes of structures that the store has seen: so two states of a key have two numbers. */
+/** A structure, with the store's revision at its last change. The revision identifies this state of the key. */
 interface Held {
   readonly structure: Structure;
   readonly revision: number;
 }
 
-/** A key with what it has. */
 interface Entry extends Keyed<Entry> {
   readonly value: string | Held;
-  /** From this time on (milliseconds since 1970) the key is gone. */
+  /** The expiry time, in milliseconds since 1970. */
   readonly due: number;
 }
 
-/** An operation on text has found something else. */
+/** The key holds a different type than the operation needs. */
 export class WrongType extends Error {
   constructor() {
     super('WRONGTYPE Operation against a key holding the wrong kind of value');
@@ -45,44 +44,41 @@ export class WrongType extends Error {
   }
 }
 
-/** The last second that has a number of 32 bits. */
+/** The last second that fits into 32 bits. */
 const LAST = 2 ** 32 - 1;
 
-/** In which second a key is due: the last one has all later ones, too. */
+/** The bucket of an expiry time. The last bucket also holds all later times. */
 function secondOf(time: number): number {
   return Math.min(LAST, Math.max(0, Math.floor(time / 1000)));
 }
 
-/** Values up to this length stand in a mark as they are. */
+/** Values up to this length appear in a mark without hashing. */
 const SHORT = 64;
 
-/** A text for the state of a key: its value, or a digest of that, or when that was changed; and when it is due. */
+/** Identifies a key's state by its expiry time and its value, the value's digest or its revision. */
 function markOf({ value, due }: Entry): string {
   const digest = (text: string): string => `#${createHash('sha256').update(text, 'latin1').digest('base64')}`;
   const text = typeof value !== 'string' ? `@${value.revision}` : value.length <= SHORT ? `=${value}` : digest(value);
   return due === NEVER ? text : `${due}${text}`;
 }
 
-/** What a store consists of, whatever the time is. */
+/** The store's data, independent of the current time. */
 interface Content {
   readonly entries: Trie<Entry>;
-  /** Which keys are due in a second. */
+  /** The keys that expire, by second. */
   readonly due: Trie<ImmutableSet<string>>;
   readonly count: number;
-  /** So many changes of structures there were. */
+  /** The number of changes to structures so far. */
   readonly revision: number;
 }
 
-/** Whether a read has passed over a key only because of a time that the log does not know yet. */
+/** Records whether a read missed a key that expires after `known`, the latest time in the log. */
 interface Notice {
   readonly known: number;
   isEarly: boolean;
 }
 
-/**
- * Keys with their values, at some time. Who asks for a key that is due does not find it, whether it was removed or not: so it does not matter when
- * that is done.
- */
+/** An immutable view of the keys at the time `now`. Expired keys are invisible, so it does not matter when they are actually removed. */
 export class Store {
   static readonly EMPTY: Store = new Store({ entries: undefined, due: undefined, count: 0, revision: 0 }, 0);
   readonly now: number;
@@ -101,7 +97,7 @@ export class Store {
     return firstItem(this.content.due) !== undefined;
   }
 
-  /** Does a read at another time find something gone that was there at this one? */
+  /** Whether `read`, at the time `now`, would miss a key that still exists at this store's time. */
   changes(now: number, read: (store: Store) => void): boolean {
     const first = firstItem(this.content.due)?.[0];
     if (first === undefined || first > secondOf(now)) return false;
@@ -110,13 +106,13 @@ export class Store {
     return isEarly();
   }
 
-  /** The store at another time, and whether something was found gone in it, or in what was made of it, that was there at this one. */
+  /** Returns the store at a later time. `isEarly` tells whether a read of it, or of a store derived from it, missed a key that expired in between. */
   noticing(now: number): { readonly store: Store; isEarly(): boolean } {
     const notice = { known: this.now, isEarly: false };
     return { store: new Store(this.content, now, notice), isEarly: () => notice.isEarly };
   }
 
-  /** @throws WrongType where the key has a structure */
+  /** @throws WrongType if the key holds a structure */
   get(key: string): string | undefined {
     const value = this.value(key);
     if (value === undefined || typeof value === 'string') return value;
@@ -132,12 +128,12 @@ export class Store {
     return this.find(key) !== undefined;
   }
 
-  /** When the key is due, or `NEVER`; `undefined`: it is not there. */
+  /** Returns the key's expiry time or `NEVER`, or `undefined` if the key is missing. */
   due(key: string): number | undefined {
     return this.find(key)?.due;
   }
 
-  /** See `markOf`; `null`: there is no such key. */
+  /** See `markOf`. Returns `null` if the key is missing. */
   mark(key: string): string | null {
     const entry = this.find(key);
     return entry === undefined ? null : markOf(entry);
@@ -164,26 +160,26 @@ export class Store {
     return this.changed({ entries: withoutEntry(entries, key), due: this.moved(key, old.due, NEVER), count: count - 1, revision });
   }
 
-  /** Removes keys that are due, but no more than so many: a server would stand still for all of them. */
+  /** Removes up to `limit` expired keys. Removing all at once could block the server. */
   swept(limit: number): Store {
     let store: Store = this;
     for (let n = 0; n < limit; n++) {
       const key = firstItem(store.content.due)?.[1].first();
-      // Of those that are due in this very second some may be left for the next.
+      // Keys that expire within the current second may be left for a later sweep.
       if (key === undefined || store.has(key)) break;
       store = store.delete(key);
     }
     return store;
   }
 
-  /** How many keys there are. */
+  /** Counts the keys that have not expired. */
   size(): number {
     const { count, due } = this.content;
     const last = secondOf(this.now);
     let gone = 0;
     for (const [second, keys] of itemsOf(due)) {
       if (second > last) break;
-      // One has to look at each key only in the second that is not over yet, which may be the one that has all later ones.
+      // Only the current second's bucket needs a check of each key.
       if (second === last) gone += keys.filter((key) => !this.has(key)).size;
       else {
         gone += keys.size;
@@ -193,11 +189,7 @@ export class Store {
     return count - gone;
   }
 
-  /**
-   * Keys in an order that does not depend on what else there is: who goes on from where he was sees every key that is there all the time.
-   * @param count so many keys are looked at, or a few more
-   * @param length so many characters are wanted at most, unless one key has more
-   */
+  /** Scans the keys in hash order, so a scan finds every key that exists for its whole duration. See `scanned` for `count` and `length`. */
   scan(from: number, count: number, length: number, isWanted: (key: string, type: Structure['type'] | 'string') => boolean): Scanned {
     return scanned(this.content.entries, from, count, length, ({ key, value }) => {
       const isThere = isWanted(key, typeof value === 'string' ? 'string' : value.structure.type) && this.has(key);
@@ -205,27 +197,25 @@ export class Store {
     });
   }
 
-  /** Changes of structures go on being counted where they were: who watches a key sees that it has become another one. */
+  /** Removes all keys. The revision is kept, so that WATCH notices a recreated key. */
   cleared(): Store {
     return this.changed({ ...Store.EMPTY.content, revision: this.content.revision });
   }
 
-  /** How many changes of structures there were. */
   get revision(): number {
     return this.content.revision;
   }
 
-  /** The same store after so many changes of structures. */
   withRevision(revision: number): Store {
     return this.changed({ ...this.content, revision });
   }
 
-  /** A structure as it was after so many changes. */
+  /** Restores a structure with its revision. */
   withHeld(key: string, structure: Structure, revision: number, due: number): Store {
     return this.withRevision(revision - 1).set(key, structure, due);
   }
 
-  /** All that is kept, also what is due and was not removed. `revision`: of a structure. */
+  /** Iterates over all entries, including expired ones that are not removed yet. Only structures have a `revision`. */
   *[Symbol.iterator](): Generator<readonly [key: string, value: Value, due: number, revision?: number], undefined> {
     for (const { key, value, due } of entriesOf(this.content.entries)) {
       if (typeof value === 'string') yield [key, value, due];
@@ -244,7 +234,7 @@ export class Store {
     return new Store(content, this.now, this.notice);
   }
 
-  /** The keys by when they are due, where one of them was due at another time. */
+  /** Moves a key between expiry buckets. */
   private moved(key: string, from: number = NEVER, to: number): Content['due'] {
     let { due } = this.content;
     if (from === to) return due;

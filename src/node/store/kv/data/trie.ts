@@ -1,8 +1,8 @@
 /**
- * A table from numbers of 32 bits to items. It never changes: each change makes another one, which shares with the old one what both have. It
- * is read in the order of its numbers, from any of them on, so who has read a part can go on later, in another table.
+ * An immutable map from 32-bit numbers to items, with structural sharing. It iterates in numeric order from any start, so a scan can continue in a later
+ * version of the map.
  *
- * Each branch decides by five bits, the highest first. A leaf stands as high as it is alone.
+ * Each branch consumes five bits, highest first. A leaf sits at the first level where its prefix is unique.
  */
 export type Trie<T> = Node<T> | undefined;
 
@@ -15,7 +15,7 @@ interface Leaf<T> {
 }
 
 interface Branch<T> {
-  /** Which of the 32 nodes there are. */
+  /** A bitmap of the children that exist. */
   readonly mask: number;
   readonly nodes: readonly Node<T>[];
 }
@@ -23,12 +23,12 @@ interface Branch<T> {
 const TOP = 27;
 const BITS = 5;
 
-/** Which node of a branch has this number: 0 to 31. The lowest branches have two bits left. */
+/** Returns the child index, 0 to 31, for a number. The lowest level has only two bits left. */
 function digitOf(at: number, shift: number): number {
   return (shift < 0 ? at << -shift : at >>> shift) & 31;
 }
 
-/** How many of the nodes stand before this one. */
+/** Counts the existing children before `digit`. */
 function placeOf(mask: number, digit: number): number {
   let n = mask & ((1 << digit) - 1);
   n -= (n >>> 1) & 0x5555_5555;
@@ -47,7 +47,7 @@ export function itemAt<T>(trie: Trie<T>, at: number): T | undefined {
   return undefined;
 }
 
-/** Two leaves of different numbers below one branch. */
+/** Builds the branch for two leaves with different numbers. */
 function split<T>(a: Leaf<T>, b: Leaf<T>, shift: number): Branch<T> {
   const [x, y] = [digitOf(a.at, shift), digitOf(b.at, shift)];
   if (x === y) return { mask: 1 << x, nodes: [split(a, b, shift - BITS)] };
@@ -90,14 +90,14 @@ export function withoutItem<T>(trie: Trie<T>, at: number): Trie<T> {
   return trie && remove(trie, at, TOP);
 }
 
-/** The item of the least number. */
+/** Returns the item with the lowest number. */
 export function firstItem<T>(trie: Trie<T>): readonly [at: number, item: T] | undefined {
   let node = trie;
   while (node?.nodes !== undefined) [node] = node.nodes;
   return node && [node.at, node.item];
 }
 
-/** Items with their numbers, in the order of those. @param from the first number that is wanted */
+/** Iterates over the items in numeric order, starting at the number `from`. */
 export function* itemsOf<T>(trie: Trie<T>, from: number = 0, shift: number = TOP): Generator<readonly [at: number, item: T], undefined> {
   if (trie === undefined) return;
   if (trie.nodes === undefined) {
@@ -110,7 +110,7 @@ export function* itemsOf<T>(trie: Trie<T>, from: number = 0, shift: number = TOP
   for (let n = place; n < trie.nodes.length; n++) yield* itemsOf(trie.nodes[n], n === place && isOnWay ? from : 0, shift - BITS);
 }
 
-/** The leaf that stands `count` after the first from a number on, or how many are still to be passed after all of these. */
+/** Skips `count` leaves from the number `from` on, and returns the next leaf. If the subtree ends first, it returns how many remain to be skipped. */
 function passed<T>(node: Node<T>, from: number, shift: number, count: number): Leaf<T> | number {
   if (node.nodes === undefined) {
     if (node.at < from) return count;
@@ -127,7 +127,7 @@ function passed<T>(node: Node<T>, from: number, shift: number, count: number): L
   return left;
 }
 
-/** The item that stands `count` after the first from a number on; after the last comes the first. */
+/** Skips `count` items from the number `from` on, wrapping around at the end, and returns the next item. */
 export function itemAfter<T>(trie: Trie<T>, from: number, count: number): T | undefined {
   if (trie === undefined) return undefined;
   let found = passed(trie, from, TOP, count);
@@ -135,13 +135,13 @@ export function itemAfter<T>(trie: Trie<T>, from: number, count: number): T | un
   return found.item;
 }
 
-/** What is found by its key. Others whose keys have the same number follow, in the order of their keys: so a table depends only on what is in it. */
+/** An entry of a hash table. Colliding entries are chained in key order, so a table's shape depends only on its contents. */
 export interface Keyed<E> {
   readonly key: string;
   readonly next: E | undefined;
 }
 
-/** The number of a key, by which it is found: 32 bits, the highest of which differ as well as the others do (FNV-1a, and mixed). */
+/** Hashes a key to 32 bits, with FNV-1a and a final mix that spreads the high bits. */
 export function numberOf(key: string): number {
   let n = 0x811c_9dc5;
   for (let i = 0; i < key.length; i++) n = Math.imul(n ^ key.charCodeAt(i), 0x0100_0193);
@@ -149,23 +149,20 @@ export function numberOf(key: string): number {
   return (n ^ (n >>> 12)) >>> 0;
 }
 
-/** @param number that of the key, for who has it already */
+/** @param number the key's hash, if the caller already has it */
 export function find<E extends Keyed<E>>(table: Trie<E>, key: string, number: number = numberOf(key)): E | undefined {
   let entry = itemAt(table, number);
   while (entry !== undefined && entry.key !== key) entry = entry.next;
   return entry;
 }
 
-/** The entries of one number with another one for this key. */
+/** Inserts or replaces a key's entry in a collision chain. */
 function placed<E extends Keyed<E>>(entry: E | undefined, key: string, make: (next: E | undefined) => E): E {
   if (entry === undefined || key < entry.key) return make(entry);
   return key === entry.key ? make(entry.next) : { ...entry, next: placed(entry.next, key, make) };
 }
 
-/**
- * @param make the entry for the key, with what follows it
- * @param number that of the key, for who has it already
- */
+/** @param make builds the key's entry from the next entry in its chain @param number the key's hash, if the caller already has it */
 export function withEntry<E extends Keyed<E>>(
   table: Trie<E>,
   key: string,
@@ -186,21 +183,21 @@ export function withoutEntry<E extends Keyed<E>>(table: Trie<E>, key: string): T
   return others === undefined ? withoutItem(table, number) : withItem(table, number, others);
 }
 
-/** Entries, each with its number, in an order that does not depend on what else there is. @param from the first number that is wanted */
+/** Iterates over the entries in hash order, starting at the hash `from`. */
 export function* entriesOf<E extends Keyed<E>>(table: Trie<E>, from: number = 0): Generator<E, undefined> {
   for (const [, first] of itemsOf(table, from)) for (let entry: E | undefined = first; entry !== undefined; entry = entry.next) yield entry;
 }
 
-/** A part of what a table has, and the number from which on the rest is; `undefined`: there is no more. */
+/** One step of a scan. `next` is the hash at which to continue, or `undefined` at the end. */
 export interface Scanned {
   readonly found: readonly string[];
   readonly next: number | undefined;
 }
 
 /**
- * Goes on from where the one before has ended: who does so sees every entry that is there all the time.
- * @param count so many entries are looked at, or a few more
- * @param length so many characters are wanted at most, unless one entry has more
+ * Continues a scan at the hash `from`. A complete scan sees every entry that exists for its whole duration.
+ * @param count the approximate number of entries to examine
+ * @param length the approximate maximum length of the result, in characters
  */
 export function scanned<E extends Keyed<E>>(
   table: Trie<E>,

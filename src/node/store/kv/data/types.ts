@@ -1,7 +1,7 @@
 import type { Sequence } from './sequence.ts';
 import type { Keyed, Trie } from './trie.ts';
 
-/** What a key can have beside text. None of them is ever empty: a key without anything is not there. The names of the types are those of Redis. */
+/** A value other than a string. The type names are those of Redis. Only a stream can be empty, because other empty structures are deleted. */
 export type Structure = List | Hash | Members | SortedSet | Stream;
 export type StructureType = Structure['type'];
 export type Of<T extends StructureType> = Extract<Structure, { readonly type: T }>;
@@ -37,59 +37,59 @@ export interface Scored extends Keyed<Scored> {
   readonly score: number;
 }
 
-/** Members with their scores, by name, and in their order. */
+/** Members with their scores, indexed by name and by rank. */
 export interface SortedSet {
   readonly type: 'zset';
   readonly members: Trie<Scored>;
   readonly order: Sequence<Scored>;
 }
 
-/** Milliseconds since 1970, and a number among the entries of that time. */
+/** A time in milliseconds since 1970, and a sequence number within that millisecond. */
 export type StreamId = readonly [time: number, n: number];
 
 export interface StreamEntry {
   readonly id: StreamId;
-  /** Names and values in turn. */
+  /** Alternating names and values. */
   readonly fields: readonly string[];
 }
 
-/** An entry that a consumer has been told, and has not acknowledged. */
+/** An entry that was delivered to a consumer but not acknowledged. */
 export interface Pending {
   readonly id: StreamId;
   readonly consumer: string;
-  /** When it was told last, in milliseconds since 1970, and how often. */
+  /** The last delivery time, in milliseconds since 1970. `count` is the number of deliveries. */
   readonly at: number;
   readonly count: number;
 }
 
 export interface Consumer {
   readonly name: string;
-  /** When it came last. */
+  /** When the consumer was last seen. */
   readonly seen: number;
-  /** What is pending for it, in the order of the IDs. */
+  /** Its pending entries, sorted by ID. */
   readonly pending: Sequence<{ readonly id: StreamId }>;
 }
 
 /** Consumers that share the entries of a stream. */
 export interface Group {
   readonly name: string;
-  /** The last entry that one of them was told, and how many were added up to it, where that is known. */
+  /** The last delivered entry. `read` is the number of entries added up to it, if known. */
   readonly last: StreamId;
   readonly read: number | undefined;
   readonly pending: Sequence<Pending>;
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly consumers: Sequence<Consumer>;
 }
 
-/** A stream may be without entries: it knows which numbers it has given. */
+/** A stream may be empty, because it must remember its last ID. */
 export interface Stream {
   readonly type: 'stream';
   readonly entries: Sequence<StreamEntry>;
-  /** The last number that was given, and the highest one that was removed. */
+  /** The last ID that was assigned. `removed` is the highest deleted ID. */
   readonly last: StreamId;
   readonly removed: StreamId;
-  /** So many entries were ever added. */
+  /** The number of entries ever added. */
   readonly added: number;
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly groups?: Sequence<Group>;
 }

@@ -1,10 +1,10 @@
--- For scripts that others wait for: each ends where it would take long, and begins anew elsewhere. `ask('effort', ...)` says what it
--- does, and ends it when that is too much.
+-- Limits the scripts that run on the server's own thread. `ask('effort', ...)` reports a script's work, and stops the script when it
+-- exceeds its budget. The script then starts again in the worker thread.
 local ask, closed, passed = ...
 local find, gsub, sethook = string.find, string.gsub, debug.sethook
 local pcall, tostring, type = pcall, tostring, type
 
--- Instructions between two words of them.
+-- Instructions between two reports.
 local STEPS = 10000
 
 -- Functions of C are one step, whatever they do. To find a pattern takes a time that grows with the length of the text, and once more with each part of the

@@ -7,17 +7,17 @@ import { clientCommands, plainCommands } from '../client-commands.ts';
 import { keyCommands } from '../key-commands.ts';
 import { fits, misfit, type Plan } from '../plan.ts';
 import * as reply from '../replies.ts';
-import type { Whole } from '../script-transaction.ts';
+import type { ScriptTransaction } from '../script-transaction.ts';
 import { BRACKETS } from '../transaction.ts';
 
-/** What a script may do. */
+/** The permissions of a script. */
 export interface Bounds {
-  /** `undefined`: everything, as nobody is asked who he is. */
+  /** If it is `undefined`, everything is allowed. */
   readonly user: User | undefined;
   readonly isReadOnly: boolean;
 }
 
-export function boundsOf({ rights }: Whole, isReadOnly: boolean): Bounds {
+export function boundsOf({ rights }: ScriptTransaction, isReadOnly: boolean): Bounds {
   return { user: rights && userOf('', rights), isReadOnly };
 }
 
@@ -26,13 +26,13 @@ const DENIED = {
   key: "The user executing the script can't access at least one of the keys mentioned in the command arguments",
 } as const;
 
-/** The commands that are about no key that is named, and how many words they have after their name. */
+/** The commands that name no keys, with the range of their argument count. */
 const OTHERS: ReadonlyMap<string, readonly [least: number, most: number]> = new Map([
   ...[...clientCommands].map(([name, [least, most]]) => [name, [least, most]] as const),
   ...BRACKETS.map((name) => [name, name === 'watch' ? ([1, Number.POSITIVE_INFINITY] as const) : ([0, 0] as const)] as const),
 ]);
 
-/** What a command comes to. A text says why there is none, as Redis does, and in its order. */
+/** Builds the plan for a script's command, or returns Redis's error message. The checks are in Redis's order. */
 function planOf(request: readonly string[], { user, isReadOnly }: Bounds): Plan | string {
   const [word = '', ...args] = request;
   const name = word.toLowerCase();
@@ -46,7 +46,7 @@ function planOf(request: readonly string[], { user, isReadOnly }: Bounds): Plan 
   if (no !== undefined) return DENIED[no];
   if (isReadOnly && ofKeys?.writes === true) return 'Write commands are not allowed from read-only scripts.';
   const plan = ofKeys?.plan(args) ?? plain?.[2](args) ?? '';
-  return typeof plan === 'object' && plan.patience !== undefined ? `${word} command is not allowed with BLOCK option from scripts` : plan;
+  return typeof plan === 'object' && plan.blocking !== undefined ? `${word} command is not allowed with BLOCK option from scripts` : plan;
 }
 
 /** A command names a key of another group. */
@@ -59,22 +59,22 @@ export class Elsewhere extends Error {
   }
 }
 
-/** The commands of scripts, done on a store as it was at one moment: what becomes of its keys if nobody else changes them. */
-export class Trial {
+/** Runs the commands of scripts on a snapshot of the store, and records which keys they read and how they changed them. */
+export class DryRun {
   private readonly before: Store;
   private readonly isOwn: (key: string) => boolean;
   private store: Store;
   private readonly used: Set<string> = new Set();
   private readonly written: StoreKeyOp[] = [];
-  /** Keys that have had more than text: only what was done to them can say what they have become. */
+  /** The keys that held a structure. Their changes are written by repeating the operations. */
   private readonly structured: Set<string> = new Set();
 
-  /** @param isOwn is the key in this store's group? */
+  /** @param isOwn whether a key belongs to this store's group */
   constructor(store: Store, isOwn: (key: string) => boolean) {
     [this.before, this.store, this.isOwn] = [store, store, isOwn];
   }
 
-  /** @returns what undoes all that is done from now on */
+  /** Returns a function that undoes everything after this call. */
   begin(): () => void {
     const { store, used, written, structured } = this;
     const [uses, writes, structures] = [used.size, written.length, structured.size];
@@ -92,24 +92,24 @@ export class Trial {
     return expected.every(({ key, mark }) => this.store.mark(key) === mark);
   }
 
-  /** What is said to a command. @throws Elsewhere */
+  /** Executes a command, and returns its reply. @throws Elsewhere */
   call(words: readonly string[], version: reply.Version, bounds: Bounds): string {
     const plan = planOf(words, bounds);
     return typeof plan === 'string' ? reply.error('ERR', plan) : plan.answer(this.execute(plan.ops), version);
   }
 
-  /** What the keys that the commands have named must have for all of this to be true. */
+  /** Returns the original marks of all keys used. The dry run is valid only while they are unchanged. */
   expected(): readonly Expected[] {
     return [...this.used].map((key) => ({ key, mark: this.before.mark(key) }));
   }
 
-  /** What makes the same of these keys. */
+  /** Returns operations that reproduce the changes. */
   changes(): readonly StoreKeyOp[] {
     const texts = [...this.used].filter((key) => !this.structured.has(key)).flatMap((key) => this.changeOf(key));
     return [...texts, ...this.written.filter((op) => keysOf(op).some((key) => this.structured.has(key)))];
   }
 
-  /** Operations that are one whole. @throws Elsewhere */
+  /** Executes operations atomically. @throws Elsewhere */
   execute(ops: readonly StoreKeyOp[]): readonly KeyResponse[] {
     const [first] = ops;
     if (first === undefined) return [];
@@ -127,7 +127,7 @@ export class Trial {
     this.used.add(key);
   }
 
-  /** Remembers an operation, so that it does the same at another time. */
+  /** Records a write with absolute times, so that it has the same effect when it is executed later. */
   private keep(op: StoreKeyOp): void {
     const { now } = this.store;
     if ('words' in op) {

@@ -4,9 +4,9 @@ import { createRequire } from 'node:module';
 import type { Version } from '../replies.ts';
 import { type Chunk, Lua } from './lua.ts';
 
-/** What scripts find beside Lua itself, and what is kept of them. */
+/** Runs scripts with Redis's Lua libraries, and caches compiled scripts. */
 
-/** In a clone it is where npm has put it. */
+/** When run from the sources, the WebAssembly module is loaded from node_modules. */
 const PROGRAM = import.meta.url.endsWith('.ts')
   ? createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.1.wasm')
   : new URL('./lua.wasm', import.meta.url);
@@ -20,7 +20,7 @@ const LIBRARIES = [
 const BUDGET = new URL('./budget.lua', import.meta.url);
 const REDIS = new URL('./redis.lua', import.meta.url);
 
-/** What Lua cannot do with integers of 32 bits. */
+/** The 32-bit operations that Lua 5.1 lacks. */
 const BITS: Readonly<Record<string, (a: number, b: number) => number>> = {
   band: (a, b) => a & b,
   bor: (a, b) => a | b,
@@ -30,7 +30,7 @@ const BITS: Readonly<Record<string, (a: number, b: number) => number>> = {
   arshift: (a, b) => a >> b,
 };
 
-/** A number as MessagePack has it: 32 bits, if that is exact, or 64. */
+/** Encodes a MessagePack float, in 32 bits if that is exact and otherwise in 64. */
 function floatOf(n: number): string {
   const isShort = Math.fround(n) === n || Number.isNaN(n);
   const bytes = Buffer.alloc(isShort ? 5 : 9, isShort ? 0xca : 0xcb);
@@ -45,18 +45,18 @@ function numberIn(float: string): string {
   return Object.is(n, -0) ? '-0' : String(n).replace('Infinity', 'inf');
 }
 
-/** What C writes for what is no finite number. */
+/** C's spellings of infinity. */
 const ENDLESS: Readonly<Record<string, number>> = { inf: Number.POSITIVE_INFINITY, '-inf': Number.NEGATIVE_INFINITY };
 
-/** So many characters of scripts are kept as Lua has read them. */
+/** The maximum total length of the compiled scripts that are cached. */
 const MAX_KEPT = 524_288;
-/** Of so many scripts it is known that they were run. */
+/** The maximum number of script hashes in `seen`. */
 const MAX_SEEN = 1000;
 
-/** How much of the time that a hasty script has it takes to do 10,000 steps, a command, or what is long in one step: 1 is about 5 microseconds. */
+/** A script's budget on the server's thread, and the costs of 10,000 steps, a command and a long operation. One unit is about 5 microseconds. */
 const EFFORT = { most: 1000, steps: 20, call: 1, long: 1001 } as const;
 
-/** A script would take longer than it may. */
+/** A script has exceeded its budget. */
 export class TooSlow extends Error {
   constructor() {
     super('the script takes too long here');
@@ -64,31 +64,31 @@ export class TooSlow extends Error {
   }
 }
 
-/** Runs scripts in the thread of who asks, one after another. */
+/** Runs scripts on the calling thread, one at a time. */
 export class Interpreter {
   private readonly lua: Lua;
-  /** Scripts that are kept as Lua has read them, by their hashes. */
+  /** The hashes of the compiled scripts that are cached. */
   private readonly kept: Set<string> = new Set();
   private size = 0;
-  /** Others that were run of late: one that comes again is kept. */
+  /** The hashes of other recent scripts. A script is cached when it runs a second time. */
   private readonly seen: Set<string> = new Set();
   private effort = 0;
 
   /**
-   * @param call what is said to a command; what it throws ends the script
-   * @param isHasty does somebody wait? Then a script ends after some milliseconds, and what would take long in one step does at once
+   * @param call executes a script's command. If it throws, the script ends.
+   * @param hasBudget whether to stop a script with `TooSlow` after a few milliseconds, or before a long operation
    */
-  constructor(call: (words: readonly string[], version: Version) => string, isHasty: boolean) {
-    const chunks = [...LIBRARIES, ...(isHasty ? [BUDGET] : []), REDIS];
+  constructor(call: (words: readonly string[], version: Version) => string, hasBudget: boolean) {
+    const chunks = [...LIBRARIES, ...(hasBudget ? [BUDGET] : []), REDIS];
     this.lua = new Lua(
       PROGRAM,
       chunks.map((url): Chunk => ['@redis', readFileSync(url, 'latin1')]),
       ([what, first = '', ...words]) => {
         if (what === 'call') {
-          if (isHasty) this.hurry(EFFORT.call);
+          if (hasBudget) this.spend(EFFORT.call);
           return call(words, first === '3' ? 3 : 2);
         }
-        if (what === 'effort') return this.hurry(EFFORT[first === 'steps' ? first : 'long']);
+        if (what === 'effort') return this.spend(EFFORT[first === 'steps' ? first : 'long']);
         if (what === 'seed') return String(randomInt(2 ** 32));
         if (what === 'unsigned') return BigInt.asUintN(64, BigInt(words[0] ?? 0)).toString(Number(first));
         if (what === 'bit') return String(words.map(Number).reduce(BITS[first] ?? (() => 0)) | 0);
@@ -97,32 +97,32 @@ export class Interpreter {
         return createHash('sha1').update(first, 'latin1').digest('hex');
       },
       () => {
-        if (isHasty) throw new TooSlow();
+        if (hasBudget) throw new TooSlow();
       },
     );
   }
 
-  /** @param words as `redis.lua` takes them @throws what has ended the script */
+  /** @param words the arguments of `redis.lua` @throws the error that ended the script */
   run(words: readonly string[]): string {
     this.effort = 0;
-    // What is kept is known only after that.
+    // `renew` may reset the cache, so it comes first.
     this.lua.renew();
     if (words.length > 2) this.remember(words);
-    // Lua need not have the text again.
+    // A cached script's source need not be passed again.
     const isKept = this.lua.kept > 0 && this.kept.has(words[1] ?? '');
     return this.lua.run(isKept ? ['', ...words.slice(1)] : words);
   }
 
-  private hurry(effort: number): string {
+  private spend(effort: number): string {
     this.effort += effort;
     if (this.effort > EFFORT.most) throw new TooSlow();
     return '';
   }
 
-  /** To read a script takes longer than most of them run. */
+  /** Caches a script, because compiling takes longer than most scripts run. */
   private remember([text = '', hash = '']: readonly string[]): void {
     const { lua, kept, seen } = this;
-    // Lua has begun anew.
+    // Lua was reset, so the cache is empty.
     if (lua.kept === 0) {
       kept.clear();
       this.size = 0;
@@ -133,7 +133,7 @@ export class Interpreter {
       seen.add(hash);
       return;
     }
-    // What is no script is not.
+    // A script that does not compile is not cached.
     if (!lua.keep([text, hash])) return;
     this.size += text.length;
     kept.add(hash);

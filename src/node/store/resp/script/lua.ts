@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 
-/** Lua 5.1 as it is in C, compiled to WebAssembly. It reaches nothing outside but one function: no files, no clock, no network. */
+/** The C implementation of Lua 5.1, compiled to WebAssembly. It has no access to files or the network, and calls out through one function. */
 
 type Address = number;
 
-/** What is used of the C interface of Lua, and of the program around it. */
+/** The parts of Lua's C API and of the Emscripten runtime that are used. */
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
   readonly __indirect_function_table: {
@@ -38,24 +38,24 @@ interface Exports {
   lua_tolstring(lua: Address, place: number, length: Address): Address;
 }
 
-/** A function of C as Lua calls it: it returns how many results it has left. */
+/** A C function for Lua. It returns the number of results that it has pushed. */
 type InC = (lua: Address) => number;
 
-/** Neither Node's types nor those of the language have it. */
+/** Neither Node's types nor the language's declare WebAssembly. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object, imports: Readonly<Record<string, object>>) => { readonly exports: Exports & { readonly f: InC } };
 };
 
-/** The first value that a function of C was made with. */
+/** The pseudo-index of a C closure's first upvalue. */
 const UPVALUE = -10_003;
 const ALL_RESULTS = -1;
 
 const PAGE = 65_536;
-/** So much memory a script has at most, with what Lua needs itself. */
+/** The memory limit of a script, including Lua's own memory. */
 const MAX_MEMORY = 67_108_864;
 
-/** A function of JavaScript can be called by its place only as one of a module: this one takes a function from a number to a number, and gives it out. */
+/** A tiny WebAssembly module that re-exports an imported function from number to number. Only such exports can be put into a function table. */
 const ADAPTER = new Uint8Array([
   ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
   ...[1, 6, 1, 0x60, 1, 0x7f, 1, 0x7f],
@@ -63,10 +63,10 @@ const ADAPTER = new Uint8Array([
   ...[7, 5, 1, 1, 0x66, 0, 0],
 ]);
 
-/** What the program throws where C has `longjmp`: errors of Lua. */
+/** The value that is thrown to emulate `longjmp`, which Lua uses for errors. */
 const JUMP = Number.POSITIVE_INFINITY;
 
-/** What the program would ask of a system, and does not get. */
+/** The system calls that the module imports. All of them fail. */
 const ABSENT: readonly string[] = [
   ...[
     'exit',
@@ -82,20 +82,20 @@ const ABSENT: readonly string[] = [
   ...['__syscall_renameat', '__syscall_readlinkat', 'fd_write', 'fd_read', 'fd_close', 'fd_seek', 'environ_sizes_get', 'environ_get'],
 ];
 
-/** As Lua says it. */
+/** Lua's own message. */
 const NO_MEMORY = 'not enough memory';
 
-/** A text in Lua, by the name that errors show. */
+/** Lua source code, with the name that its errors show. */
 export type Chunk = readonly [name: string, text: string];
 
-/** The memory of the program as it was, to go on from there. */
+/** A snapshot of the module's memory, from which each run starts. */
 interface Moment {
   readonly parts: readonly (readonly [at: Address, bytes: Uint8Array])[];
   readonly stack: Address;
   readonly size: number;
 }
 
-/** Texts are bytes here, too: each character is one. */
+/** A Lua state that is reset before each run. Strings have one character per byte. */
 export class Lua {
   private readonly program: object;
   private readonly chunks: readonly Chunk[];
@@ -105,14 +105,14 @@ export class Lua {
   private bytes: Buffer = Buffer.alloc(0);
   private lua: Address = 0;
   private start: Moment;
-  /** So many runs have left something to all later ones. */
+  /** The number of successful `keep` calls since the last reset. */
   kept = 0;
 
   /**
-   * @param chunks each is called with `ask`, which answers words with a word; with `closed`, which makes a function one of C to who looks at the stack; with
-   * what the one before has returned; and with an address that leads nowhere. What the last one returns is run
-   * @param answer to what is asked; what it throws ends the script
-   * @param grow is told that a script needs more memory, after which Lua has to begin anew; what it throws ends the script instead
+   * @param chunks the setup code. Each chunk is called with `ask`, which calls `answer`; `closed`, which wraps a function so that stack traces show a C
+   * function; the previous chunk's result; and a null pointer. The last chunk returns the function that `run` calls.
+   * @param answer handles `ask`. If it throws, the script ends.
+   * @param grow called when a script needs more memory, which forces a reset afterwards. If it throws, the script ends.
    */
   constructor(program: URL | string, chunks: readonly Chunk[], answer: (words: readonly string[]) => string, grow: () => void) {
     [this.program, this.chunks, this.answer, this.grow] = [new WebAssembly.Module(readFileSync(program)), chunks, answer, grow];
@@ -120,15 +120,15 @@ export class Lua {
     this.start = this.begin();
   }
 
-  /** Gives words to what the chunks have made. No run finds anything of another one. @throws what `answer` has thrown, and Error where memory ends */
+  /** Calls the last chunk's function, isolated from all other runs. @throws the error from `answer`, or an Error if memory runs out */
   run(words: readonly string[]): string {
     this.resume();
     return this.call(words);
   }
 
   /**
-   * Does the same, and all later runs find what it has left, unless something is said to it. When memory has grown, Lua begins anew, and nothing is kept.
-   * @returns whether it is kept
+   * Like `run`, but later runs start from the resulting state. That fails if the function returns a message or memory has grown.
+   * @returns whether the state was kept
    */
   keep(words: readonly string[]): boolean {
     this.resume();
@@ -185,7 +185,7 @@ export class Lua {
     return new WebAssembly.Instance(this.program, { env: imports, wasi_snapshot_preview1: imports }).exports;
   }
 
-  /** Lua with all chunks. What they have returned is on its stack. */
+  /** Initializes Lua, and runs all chunks. Their results stay on its stack. */
   private begin(): Moment {
     const { exports } = this;
     exports.emscripten_stack_init();
@@ -222,7 +222,7 @@ export class Lua {
     return this.moment();
   }
 
-  /** Where Lua finds a function of JavaScript. */
+  /** Adds a JavaScript function to the function table, and returns its index. */
   private place(f: InC): number {
     const table = this.exports.__indirect_function_table;
     const place = table.grow(1);
@@ -236,7 +236,7 @@ export class Lua {
     return this.bytes;
   }
 
-  /** What lies between the end of the stack and the first address that was never written is all that Lua has. */
+  /** Copies the used memory, except for the C stack. */
   private moment(): Moment {
     const { exports } = this;
     const words = new Int32Array(exports.memory.buffer);
@@ -254,7 +254,7 @@ export class Lua {
     };
   }
 
-  /** Memory that has grown stays so: it is given back with all the rest, and Lua begins anew. */
+  /** Creates a new instance if memory has grown, because WebAssembly memory cannot shrink. */
   renew(): void {
     if (this.exports.memory.buffer.byteLength === this.start.size) return;
     this.exports = this.instance();
@@ -268,7 +268,7 @@ export class Lua {
     this.exports.stackRestore(this.start.stack);
   }
 
-  /** Copies a text, for who frees it. @throws Error where there is no memory for it */
+  /** Copies a string into Lua's memory. The caller must free it. @throws Error if memory runs out */
   private put(text: string): Address {
     const at = this.exports.malloc(text.length + 1);
     if (at === 0) throw new Error(NO_MEMORY);

@@ -4,9 +4,9 @@ import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { messageOf } from '../../../server/world/errors.ts';
 import type { Version } from '../replies.ts';
 
-/** A thread for scripts, beside the server. */
+/** Runs slow scripts in a worker thread. */
 
-/** What the thread is given when it begins: a way to ask the server, and what changes when the server has answered. */
+/** The thread's port for commands, and the word on which it waits for their replies. */
 export interface ThreadData {
   readonly port: MessagePort;
   readonly signal: Int32Array;
@@ -15,24 +15,24 @@ export interface ThreadData {
 /** A command of a script. */
 export interface Call {
   readonly words: readonly string[];
-  /** Of the protocol in which the script wants the answer. */
+  /** The protocol version in which the script wants the reply. */
   readonly version: Version;
 }
 
-/** What has come of a script: what it says, or why it has ended. */
+/** A script's reply, or the reason why it was stopped. */
 export type Ran = { readonly said: string } | { readonly why: string };
 
-/** What the thread says: that it can have a script, and what has come of one. */
+/** A message from the thread. */
 export type Said = 'ready' | Ran;
 
 interface Waiting {
   readonly words: readonly string[];
-  /** What is said to a command; `undefined` ends the script. */
+  /** Executes a script's command. Returning `undefined` ends the script. */
   readonly answer: (call: Call) => string | undefined;
   done(ran: Ran): void;
 }
 
-/** The module of the thread: as it was built, or from the source with the loader that it needs. */
+/** Returns the URL of the thread's module, which needs a loader when it is run from the sources. */
 function program(): URL {
   const source = new URL('./worker.ts', import.meta.url);
   if (!import.meta.url.endsWith('.ts')) return new URL(source.href.replace(/\.ts$/, '.js'));
@@ -41,9 +41,9 @@ function program(): URL {
   return new URL(`data:text/javascript,${encodeURIComponent(text)}`);
 }
 
-/** Runs scripts in a thread that begins with the first of them. Whatever they do, the server goes on, and they can be ended. */
+/** Runs scripts in a thread that starts on first use. They cannot block the server, and can be killed. */
 export class ScriptThread {
-  /** Milliseconds that a script may take. */
+  /** The time limit of a script, in milliseconds. */
   private readonly limit: number;
   private worker: Worker | undefined;
   private isReady = false;
@@ -55,7 +55,7 @@ export class ScriptThread {
     this.limit = limit;
   }
 
-  /** Runs a script when those before it are done. @param words as `redis.lua` takes them */
+  /** Queues a script. @param words the arguments of `redis.lua` */
   run(words: readonly string[], answer: Waiting['answer']): Promise<Ran> {
     return new Promise((done) => {
       this.waiting.push({ words, answer, done });
@@ -63,7 +63,7 @@ export class ScriptThread {
     });
   }
 
-  /** Ends what is running. @returns false where nothing is */
+  /** Kills the running script. Returns false if there is none. */
   kill(why: string): boolean {
     if (this.running === undefined) return false;
     this.end(why);
@@ -107,7 +107,7 @@ export class ScriptThread {
     const lost = (why: string): void => {
       own.close();
       if (worker !== this.worker) return;
-      // What waits for a thread that does not even begin would wait for ever.
+      // If the thread fails to start, the next script fails too, because it would otherwise wait for ever.
       if (!this.isReady) this.running = this.waiting.shift();
       this.end(why);
       this.advance();

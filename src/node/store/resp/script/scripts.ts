@@ -5,30 +5,30 @@ import { messageOf } from '../../../server/world/errors.ts';
 import { Store } from '../../kv/data/store.ts';
 import { type KeyResponse, type KvResponse, lengthOf, type StoreKeyOp, type StoreOp } from '../../kv/operations.ts';
 import * as reply from '../replies.ts';
-import type { Result, ScriptStep, Scripts, Whole } from '../script-transaction.ts';
+import type { Result, ScriptStep, Scripts, ScriptTransaction } from '../script-transaction.ts';
 import type { Serving } from '../waits.ts';
-import { boundsOf, Elsewhere, Trial } from './dry-run.ts';
+import { boundsOf, DryRun, Elsewhere } from './dry-run.ts';
 import { Interpreter, TooSlow } from './interpreter.ts';
 import { ScriptThread } from './script-thread.ts';
 
-/** Scripts on the server's side: those that are kept for its clients, and those that run. */
+/** A server's script cache and script runner. */
 
-/** So often a whole is done, until nobody else has changed its keys meanwhile. */
+/** The maximum number of attempts when other clients keep changing a transaction's keys. */
 const MAX_RUNS = 1000;
-/** So many wholes are done at once, and so many bytes of them, unless there is only one. */
+/** The limits of one batch, in transactions and in bytes. A single transaction may exceed them. */
 const MAX_BATCH = 100;
 const MAX_SIZE = 1_048_576;
-/** The keys and values that are written at once have so many bytes. */
+/** The maximum size of the keys and values in one write, in bytes. */
 const MAX_WRITTEN = 8_388_608;
 
-/** Milliseconds after which the server does what else it has to do, before the next script. */
+/** After running scripts for this many milliseconds, the server does other work before the next one. */
 const MAX_STILL = 5;
-/** Of so many scripts it is known that they are not for the server's own thread. */
+/** The maximum number of scripts that are remembered as slow. */
 const MAX_SLOW = 1000;
 
 /**
- * Runs scripts in the server's own thread, where most are done before another thread would have heard of them. Those that would take longer end there, and
- * have a thread for themselves from then on.
+ * Runs scripts on the server's own thread, because most finish faster than a message to another thread. A script that exceeds its budget is stopped, and
+ * runs in the worker thread from then on.
  */
 class QuickScripts {
   private interpreter: Interpreter | undefined;
@@ -36,7 +36,7 @@ class QuickScripts {
   private readonly slow: Set<string> = new Set();
   private stillSince = 0;
 
-  /** @returns undefined where it has not come to its end @throws what `answer` has thrown */
+  /** Returns `undefined` if the script is too slow. @throws the error from `answer` */
   async run(words: readonly string[], answer: (words: readonly string[], version: reply.Version) => string): Promise<string | undefined> {
     const [, hash = ''] = words;
     if (this.slow.has(hash)) return undefined;
@@ -60,11 +60,11 @@ class QuickScripts {
 type Noticing = ReturnType<Store['noticing']>;
 type Failed = Exclude<Submitted<never>, { readonly type: 'done' }>;
 
-/** A whole that nobody has an answer to. */
+/** A queued transaction. */
 interface Waiting {
-  readonly whole: Whole;
+  readonly transaction: ScriptTransaction;
   readonly size: number;
-  /** Those that it says it needs. */
+  /** The keys that it declares. */
   readonly keys: readonly string[];
   runs: number;
   done(result: Result): void;
@@ -73,18 +73,18 @@ interface Waiting {
 const failed = (message: string): Result => ({ failure: reply.error('ERR', message) });
 const ACROSS: Result = { failure: reply.error('CROSSSLOT', 'the keys are not all in one group') };
 
-function sizeOf(whole: Whole): number {
-  const lengths = whole.steps.flatMap((step) => ('words' in step ? step.words.map((word) => word.length) : step.map(lengthOf)));
+function sizeOf(transaction: ScriptTransaction): number {
+  const lengths = transaction.steps.flatMap((step) => ('words' in step ? step.words.map((word) => word.length) : step.map(lengthOf)));
   return lengths.reduce((sum, length) => sum + length, 0);
 }
 
 /**
- * Scripts, and transactions with them. They are done where they were asked for, on the state that this server has of their group, and what they change is
- * written if all keys that they have named are still as they were. Otherwise they are done again. So the other servers see what a script has done, and not how.
+ * Runs scripts optimistically. A script runs on this server's copy of its group's state. Its changes are written only if all the keys that it used are
+ * unchanged, and otherwise it runs again. So other servers see only its effects.
  *
- * What waits while others are on their way is done with one look, and one write, one after another: clients of one server do not get in each other's way.
+ * Queued scripts run as one batch, with one read and one write, so the clients of one server do not conflict with each other.
  */
-class Wholes {
+class Runner {
   private readonly server: Serving;
   private readonly quick: QuickScripts = new QuickScripts();
   private readonly thread: ScriptThread;
@@ -96,9 +96,8 @@ class Wholes {
     [this.server, this.thread] = [server, thread];
   }
 
-  /** @param keys that it says it needs */
-  run(whole: Whole, keys: readonly string[]): Promise<Result> {
-    return new Promise((done) => this.add({ whole, size: sizeOf(whole), keys, runs: 0, done }));
+  run(transaction: ScriptTransaction, keys: readonly string[]): Promise<Result> {
+    return new Promise((done) => this.add({ transaction, size: sizeOf(transaction), keys, runs: 0, done }));
   }
 
   private add(one: Waiting): void {
@@ -125,17 +124,17 @@ class Wholes {
   }
 
   private async attempt(group: number, batch: readonly Waiting[]): Promise<void> {
-    // A leader most likely has the latest state. Where it has not, or leads no more, what it has done is not written, and done again.
+    // A leader's local state is probably current. If it is not, the conditional write fails and the batch runs again.
     const isSure = this.server.status().groups[group]?.role !== 'leader' || batch.some(({ runs }) => runs > 0);
     const state = isSure ? await this.latest(group) : this.own(group);
     if ('message' in state) return this.goOn(batch, () => ({ failure: reply.error('CLUSTERDOWN', state.message) }));
     const { store, isEarly } = state;
-    const trial = new Trial(store, (key) => this.server.groupOf(key) === group);
+    const dryRun = new DryRun(store, (key) => this.server.groupOf(key) === group);
     const results: (Result | Elsewhere)[] = [];
-    for (const { whole } of batch) results.push(await this.perform(trial, whole));
-    const changes = trial.changes();
-    const expected = trial.expected();
-    // Also where nothing is written: if a key was found gone only because of the time, the log has to know that time.
+    for (const { transaction } of batch) results.push(await this.perform(dryRun, transaction));
+    const changes = dryRun.changes();
+    const expected = dryRun.expected();
+    // Even a read-only batch needs a write if it saw a key expire before the log did, or if it ran on a state that may be stale.
     if (changes.length > 0 || isEarly() || (!isSure && expected.length > 0)) {
       const written = changes.reduce((sum, op) => sum + lengthOf(op), 0);
       if (written > MAX_WRITTEN) return this.apart(group, batch, `a script writes at most ${MAX_WRITTEN} bytes`);
@@ -148,7 +147,7 @@ class Wholes {
     this.goOn(batch, (_, n) => results[n]);
   }
 
-  /** The state that this server has of a group, at the time of its clock. */
+  /** Returns this server's local state of a group, at its own clock's time. */
   private own(group: number): Noticing {
     let store = Store.EMPTY;
     this.server.watch(group, (latest) => {
@@ -157,7 +156,7 @@ class Wholes {
     return store.noticing(Math.max(store.now, Date.now()));
   }
 
-  /** The state of a group with all that was acknowledged by now, at the time of its leader. */
+  /** Returns a group's state with all acknowledged writes, at the leader's time. */
   private async latest(group: number): Promise<Noticing | Failed> {
     const [state, time] = await Promise.all([
       new Promise<Submitted<Store>>((done) => this.server.look(group, done)),
@@ -168,13 +167,14 @@ class Wholes {
     return state.response.noticing(Math.max(state.response.now, time.response.type === 'integer' ? time.response.value : 0));
   }
 
-  /** Does a whole, or nothing of it. */
-  private async perform(trial: Trial, whole: Whole): Promise<Result | Elsewhere> {
-    const undo = trial.begin();
+  /** Runs a transaction, and undoes it if it fails. */
+  private async perform(dryRun: DryRun, transaction: ScriptTransaction): Promise<Result | Elsewhere> {
+    const undo = dryRun.begin();
     try {
-      if (!trial.holds(whole.expected)) return { lapsed: true };
+      if (!dryRun.holds(transaction.expected)) return { lapsed: true };
       const said: (string | readonly KeyResponse[])[] = [];
-      for (const step of whole.steps) said.push('words' in step ? await this.interpret(trial, whole, step) : trial.execute(step));
+      for (const step of transaction.steps)
+        said.push('words' in step ? await this.interpret(dryRun, transaction, step) : dryRun.execute(step));
       return { said };
     } catch (error) {
       undo();
@@ -182,17 +182,17 @@ class Wholes {
     }
   }
 
-  /** Runs a script. @throws what has ended it */
-  private async interpret(trial: Trial, whole: Whole, { words, isReadOnly }: ScriptStep): Promise<string> {
-    const bounds = boundsOf(whole, isReadOnly);
-    const undo = trial.begin();
-    const said = await this.quick.run(words, (command, version) => trial.call(command, version, bounds));
+  /** Runs a script. @throws the error that ended it */
+  private async interpret(dryRun: DryRun, transaction: ScriptTransaction, { words, isReadOnly }: ScriptStep): Promise<string> {
+    const bounds = boundsOf(transaction, isReadOnly);
+    const undo = dryRun.begin();
+    const said = await this.quick.run(words, (command, version) => dryRun.call(command, version, bounds));
     if (said !== undefined) return said;
     undo();
     let reason: unknown;
     const ran = await this.thread.run(words, (call) => {
       try {
-        return trial.call(call.words, call.version, bounds);
+        return dryRun.call(call.words, call.version, bounds);
       } catch (error) {
         reason = error;
         return undefined;
@@ -203,12 +203,12 @@ class Wholes {
     return ran.said;
   }
 
-  /** Ends those that have a result, and does the others again. */
+  /** Completes the transactions that have a result, and retries the others. */
   private goOn(batch: readonly Waiting[], resultOf: (one: Waiting, n: number) => Result | Elsewhere | undefined): void {
     for (const [n, one] of batch.entries()) {
       const result = resultOf(one, n);
       const runs = one.runs + 1;
-      // Who has named no key before is sent to the group of the first.
+      // A script that declared no keys is retried in the group of the first key that it used.
       if (result instanceof Elsewhere) {
         if (one.keys.length > 0) one.done(ACROSS);
         else this.add({ ...one, keys: [result.key], runs });
@@ -218,7 +218,7 @@ class Wholes {
     }
   }
 
-  /** What is too much for all of them may not be for each. */
+  /** Retries a failed batch one transaction at a time, because only their total may have exceeded a limit. */
   private async apart(group: number, batch: readonly Waiting[], message: string): Promise<void> {
     if (batch.length === 1) return this.goOn(batch, () => failed(message));
     for (const one of batch) await this.attempt(group, [one]);
@@ -234,20 +234,20 @@ class Wholes {
   }
 }
 
-/** So many bytes of scripts are kept. */
+/** The maximum total size of the cached scripts, in bytes. */
 const MAX_KEPT = 16_777_216;
 
 export class ServerScripts implements Scripts {
-  private readonly wholes: Wholes;
+  private readonly runner: Runner;
   private readonly thread: ScriptThread;
-  /** By hash, those first that were not used for the longest time. */
+  /** The scripts by hash, least recently used first. */
   private readonly kept: Map<string, string> = new Map();
   private size = 0;
 
   /** @param limit milliseconds that a script may run */
   constructor(server: Serving, limit: number) {
     this.thread = new ScriptThread(limit);
-    this.wholes = new Wholes(server, this.thread);
+    this.runner = new Runner(server, this.thread);
   }
 
   keep(script: string): string {
@@ -280,8 +280,8 @@ export class ServerScripts implements Scripts {
     this.size = 0;
   }
 
-  run(whole: Whole, keys: readonly string[]): Promise<Result> {
-    return this.wholes.run(whole, keys);
+  run(transaction: ScriptTransaction, keys: readonly string[]): Promise<Result> {
+    return this.runner.run(transaction, keys);
   }
 
   kill(): boolean {

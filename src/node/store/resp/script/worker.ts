@@ -4,16 +4,16 @@ import type { Version } from '../replies.ts';
 import { Interpreter } from './interpreter.ts';
 import type { Call, Said, ThreadData } from './script-thread.ts';
 
-/** The thread in which scripts run, one after another: whatever they do, the server goes on. Their commands are done by the server, while the thread waits. */
+/** The worker thread that runs slow scripts, one at a time. It blocks while the server executes a script's command. */
 
 const { port, signal }: ThreadData = workerData;
 
-/** What the server says to a command. @throws Error where it ends the script */
+/** Sends a command to the server, and waits for its reply. @throws Error if the server ends the script */
 function call(words: readonly string[], version: Version): string {
   const before = Atomics.load(signal, 0);
   port.postMessage({ words, version } satisfies Call);
   let answer: { readonly message: unknown } | undefined;
-  // A thread that a profiler looks at can wake too early.
+  // The wait is repeated because a profiler can wake the thread early.
   while (answer === undefined) {
     Atomics.wait(signal, 0, before);
     answer = receiveMessageOnPort(port);
