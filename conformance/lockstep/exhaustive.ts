@@ -96,7 +96,7 @@ class Exhaustive<S, A extends Tagged> {
     return this.result('identical', true);
   }
 
-  /** Expands one level, whose first pair has the number `first`. @returns the result if the check ends here */
+  /** Expands one level of the search, and returns a result if the check ends there. `first` is the index of the level's first pair. */
   private level(first: number): LockstepResult | undefined {
     const { comparison, options, visited } = this;
     const limit = options.maxStates ?? Infinity;

@@ -37,7 +37,7 @@ export interface Divergence {
   readonly message: string;
   /** The path from an initial state to the state where the sides differ. */
   readonly path: readonly PathStep[];
-  /** The step on which they differ. */
+  /** The step on which the two sides differ. */
   readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
   /** The states that this step leads to in the specification and in the code, as values of the specification's variables. */
   readonly spec: readonly (readonly number[])[];

@@ -251,7 +251,7 @@ export class Sides<S, A extends Tagged> {
     return new Pair(this.abstractions, state, this.abstractions.parts(state), this.hash.of(state));
   }
 
-  /** Puts a pair's spec state into the program's next state. */
+  /** Writes a pair's variables into the program's next state, where constraints are evaluated. */
   project(pair: SpecState): void {
     this.program.assign(pair.values);
   }
@@ -423,7 +423,7 @@ export class Sides<S, A extends Tagged> {
       let { parts } = from;
       try {
         state = code.next(from.state, action);
-        // A step that returns its argument changed nothing.
+        // If the step returned the same object, the parts of the previous state can be reused.
         if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
       } catch (error) {
         // A TlaError points to a mistake in the binding or the specification, so it is rethrown. The exception is a step that the

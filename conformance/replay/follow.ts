@@ -33,7 +33,7 @@ export function follow(start: Program, stepping: () => Program, trace: RecordedT
   let from: Values | undefined;
   for (const { values: recorded } of trace.states) {
     const isAt = (values: Values): boolean => order.every((i, v) => matches(recorded[i] ?? -1, values[v] ?? -1));
-    // An evaluation error ends the fit here. The replay reports it if this model is chosen.
+    // After an evaluation error, the rest of the trace counts as not fitting. The replay reports the error if this model is chosen.
     const next = orUndefined(() => {
       if (from === undefined) return { label: undefined, values: initialStatesOf(start).find(isAt) };
       isWithin &&= satisfiesConstraints(stepping(), from);

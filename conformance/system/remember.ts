@@ -13,8 +13,6 @@ import {
   type Tagged,
 } from '../../src/core/index.ts';
 
-export { kept };
-
 /**
  * Caches for searching a system. The same process, message or network occurs in thousands of states, so equal values are interned and
  * each step is computed once. This affects only object identity, because steps are pure functions.

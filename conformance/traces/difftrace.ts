@@ -15,7 +15,10 @@ export interface PrintedState extends WrittenState<TlaNode> {
 
 type Values = ReadonlyMap<string, TlaNode>;
 
-/** Signs that each state was compared with its predecessor: a release up to 1.7.4, `lockstep tlc`, a simulation, or a deadlock. */
+/**
+ * Matches output in which every state was compared with its predecessor: from TLC up to 1.7.4, `lockstep tlc`, a simulation or a
+ * deadlock.
+ */
 const COMPARES_WITH_PREDECESSOR = /TLC2 Version 2\.\d+ of \d|as lockstep has it|Simulation using seed|Deadlock reached/;
 
 /**

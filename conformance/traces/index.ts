@@ -16,7 +16,7 @@ export type { OpenTrace, RecordedTrace, TraceModel } from './trace.ts';
 /** Why a file cannot be replayed. */
 export interface NoTrace {
   readonly reason: string;
-  /** The file contains a trace, or may contain one, in a form that cannot be read. */
+  /** True if the file seems to contain a trace, but in a form that cannot be read. */
   readonly holdsTrace: boolean;
 }
 

@@ -4,13 +4,13 @@ import { openCounterexample, openSequence, printedAction, printedState, TLA_PART
 import { type OpenTrace, openStates, splitAtFirstStates, type TraceText, type WrittenState } from './trace.ts';
 import { type TlaNode, ValueReader } from './value.ts';
 
-/** `-simulate file=PREFIX`: a definition for each state, below a comment that names the action. */
+/** Matches a state in a file of `-simulate file=PREFIX`. Each state is a definition, below a comment that names the action. */
 export const SIMULATION: RegExp = /^(?:\\\* *(<.*)\r?\n\s*)?STATE_(\d+) *==/gm;
 
-/** `-dumpTrace tla`. */
+/** Matches a file of `-dumpTrace tla`. */
 export const COUNTEREXAMPLE: RegExp = /^CounterExample ==(?=\s*(?:\[\s*(?:action|state)\b|$(?![\s\S])))/gm;
 
-/** `-dumpTrace tlcplain` and `tlcTESpec`, and `*_TTrace_*.tla`: a sequence of records, without actions. */
+/** Matches `-dumpTrace tlcplain`, `-dumpTrace tlcTESpec` and `*_TTrace_*.tla`, which contain a sequence of records without actions. */
 export const SEQUENCE: RegExp = /^LOCAL INSTANCE TLC\s+Trace ==|^-{4,} MODULE \w+_TETrace -{4,}\s+EXTENDS .*\s+trace ==/gm;
 
 /** @throws TlaError `usage` */

@@ -3,7 +3,7 @@
  * `plan` returns for it, which may be empty.
  */
 import { match } from 'ts-pattern';
-import { type Assembly, at, compare, type Model, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
+import { type Assembly, at, compare, kept, type Model, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import {
   type CoreEvent,
@@ -24,7 +24,7 @@ import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../lockstep/binding.ts';
 import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { kept, perEvent, rememberingObserver } from '../../system/remember.ts';
+import { perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, specStepOf, strangersOf } from '../common/systems.ts';
 import { type Code, pullRaftConfig, pullRaftHelpers, pullRaftVariables } from './binding.ts';
 import type { Variable } from './generated.ts';

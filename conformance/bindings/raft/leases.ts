@@ -2,7 +2,7 @@
  * The binding between spec/raft/RaftLease.tla and src/raft/leases.ts. The specification calls every step that does not involve time
  * `Untimed`. The binding of Raft.tla checks those steps one by one.
  */
-import { at, type Model, mapOf } from '../../../src/core/index.ts';
+import { at, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import {
   type Lease,
   type ObservedRaft,
@@ -16,7 +16,6 @@ import { observed } from '../../../src/system/index.ts';
 import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, type Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { kept } from '../../system/remember.ts';
 import { networkOf, processesOf, specStepOf } from '../common/systems.ts';
 import { raftConfig, raftMessages, raftVariables } from './binding.ts';
 import type { Variable as RaftVariable } from './generated.ts';

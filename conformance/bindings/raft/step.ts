@@ -3,7 +3,7 @@
  * and `plan` reports which ones.
  */
 import { match } from 'ts-pattern';
-import { at, type Model, mapOf } from '../../../src/core/index.ts';
+import { at, kept, type Model, mapOf } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   delivery,
@@ -24,7 +24,7 @@ import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../lockstep/binding.ts';
 import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { kept, perEvent, rememberingObserver } from '../../system/remember.ts';
+import { perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, specStepOf, strangersOf } from '../common/systems.ts';
 import { raftConfig, raftHelpers, raftVariables } from './binding.ts';
 import type { Variable } from './generated.ts';

@@ -50,6 +50,7 @@ function actions(c: LogFileConfig): readonly LogFileAction[] {
   ];
 }
 
+/** Dispatches with `switch`, because every action is tried in every state and `match` would double the time of a check. */
 function step(c: LogFileConfig, s: LogFileState, a: LogFileAction): LogFileState | undefined {
   switch (a.type) {
     case 'WriteRecord':

@@ -43,7 +43,7 @@ export interface Machine {
 export interface LogFileConfig {
   /** `Block`: the block numbers, starting at 1. Each block stores one record. */
   readonly blocks: readonly number[];
-  /** `Value`. */
+  /** `Value`: the values that clients may append. */
   readonly values: readonly Value[];
   /** `Mapped`: if true, the kernel may write any dirty block at any time. */
   readonly mapped: boolean;

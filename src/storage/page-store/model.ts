@@ -34,6 +34,7 @@ function actions({ blocks }: PageStoreConfig): readonly PageStoreAction[] {
   ];
 }
 
+/** Dispatches with `switch`, because every action is tried in every state and `match` would double the time of a check. */
 function step(c: PageStoreConfig, s: PageStoreState, a: PageStoreAction): PageStoreState | undefined {
   switch (a.type) {
     case 'WriteData':

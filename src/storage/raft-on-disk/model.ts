@@ -53,6 +53,7 @@ function actions(c: RaftOnDiskConfig): readonly RaftOnDiskAction[] {
   ];
 }
 
+/** Dispatches with `switch`, because every action is tried in every state and `match` would double the time of a check. */
 function step(c: RaftOnDiskConfig, s: RaftOnDiskState, a: RaftOnDiskAction): RaftOnDiskState | undefined {
   switch (a.type) {
     case 'Timeout':

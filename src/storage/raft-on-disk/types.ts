@@ -15,7 +15,7 @@ export const PARTS: readonly Part[] = ['term', 'vote', 'entry'];
 export interface Content {
   readonly term: number;
   readonly vote: string | undefined;
-  /** The term of the entry, 0 for none. */
+  /** The term of the log's only entry, or 0 if the log is empty. */
   readonly entry: number;
 }
 
