@@ -191,7 +191,11 @@ class Forms {
 }
 
 /** The right sides of `v = e` and `v \in e` in a formula and in the definitions that it calls. */
-function assignments(v: VarSym, formula: X | undefined, isPrimed: boolean): readonly { readonly x: X; readonly isChoice: boolean }[] {
+export function assignments(
+  v: VarSym,
+  formula: X | undefined,
+  isPrimed: boolean,
+): readonly { readonly x: X; readonly isChoice: boolean }[] {
   const found: { x: X; isChoice: boolean }[] = [];
   const seen = new Set<X>();
   const visit = (x: X | undefined): void => {

@@ -1,5 +1,6 @@
 /** Finds the formula that an evaluation error came from. TLC's exit code depends on it, but a search does not record it. */
-import { evaluationError } from '../common/errors.ts';
+import { evaluationError, type Loc } from '../common/errors.ts';
+import { assignments } from '../compile/intervals.ts';
 import { plainLayout } from '../compile/layout.ts';
 import { compileProgram, type Predicate, type Program, type Sink } from '../compile/program.ts';
 import type { ActionInstance } from '../compile/split.ts';
@@ -34,6 +35,13 @@ export function failureIn(model: Model, trace: Trace | undefined): Failure | und
     loadValues(program, last);
     return failureWhile(program, () => program.next());
   });
+}
+
+/** Whether a location is a set literal that the initial predicate assigns to a variable. */
+export function isInitialSet({ module, init }: Model, loc: Loc | undefined): boolean {
+  return module.variables.some((v) =>
+    assignments(v, init?.x, false).some(({ x, isChoice }) => !isChoice && x.k === 'setEnum' && x.loc === loc),
+  );
 }
 
 /** Generates states, and evaluates the model's formulas on each of them. */

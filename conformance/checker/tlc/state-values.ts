@@ -1,12 +1,26 @@
-/** Prints the values of a state as TLC does. */
+/** Prints the values of a state as TLC does, which keeps sets such as `1..3` and `SUBSET S` in the form in which they were assigned. */
+import { orUndefined } from '../common/errors.ts';
 import { createGen } from '../compile/evaluate.ts';
-import { shortText, textWriter } from '../compile/intervals.ts';
+import { assignments, shortText, textWriter } from '../compile/intervals.ts';
 import { plainLayout } from '../compile/layout.ts';
+import { levelOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
+import { K_LAZY } from '../values/heap.ts';
 
-/** Returns a function that prints the value of the variable at an index. It writes `a..b` if every assignment to the variable produces an interval. */
+/** Returns a function that prints the value of the variable at an index. The engine stores sets as lists, so their form is inferred from the assignments. */
 export function variableWriter(model: Model): (index: number, value: number) => string {
-  const g = createGen(model, plainLayout(model.module));
-  const writers = model.module.variables.map((sym) => textWriter(g, { k: 'ref', sym, loc: sym.loc }, undefined, shortText));
-  return (index, value) => writers[index]?.(value) ?? g.heap.toText(value);
+  const { heap, module, init, next } = model;
+  const g = createGen(model, plainLayout(module));
+  const writers = module.variables.map((sym) => {
+    const lazyConstants = [...assignments(sym, init?.x, false), ...assignments(sym, next?.x, true)]
+      .filter(({ x, isChoice }) => !isChoice && levelOf(x) === 0)
+      .flatMap(({ x }) => g.constantOf(x) ?? [])
+      .filter((set) => heap.kind(set) >= K_LAZY);
+    const write = textWriter(g, { k: 'ref', sym, loc: sym.loc }, undefined, shortText);
+    return (value: number): string => {
+      const lazy = lazyConstants.find((set) => orUndefined(() => heap.eq(set, value)));
+      return lazy === undefined ? write(value) : heap.toText(lazy);
+    };
+  });
+  return (index, value) => writers[index]?.(value) ?? heap.toText(value);
 }

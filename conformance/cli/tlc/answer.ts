@@ -1,6 +1,6 @@
 /** Prints the verdict of a search, and returns TLC's exit code for it. */
 import type { CheckResult, Model, TlaError, Trace } from '../../checker/index.ts';
-import { aliased, type Failure, failureIn, isViolatedByCycles, placeOf, spanOf } from '../../checker/internal.ts';
+import { aliased, type Failure, failureIn, isInitialSet, isViolatedByCycles, placeOf, spanOf } from '../../checker/internal.ts';
 import { EXIT } from '../shared/host.ts';
 import type { Behaviours } from './behaviour.ts';
 import { CODE, evaluationCode, exitOf } from './codes.ts';
@@ -152,6 +152,11 @@ function tellFailure({ trace, otherError }: CheckResult, error: TlaError, tellin
   if (behaviours.mode === 'simulation' && (isInitial || kind === undefined || kind === 'action')) {
     tell(CODE.general, located(error));
     return ending(CODE.general, code === CODE.general ? 'none' : 'counts');
+  }
+  // TLC sorts a set only when it prints the failing state, so incomparable elements end its run with the general code.
+  if (isInitial && error.message.startsWith('Cannot compare') && isInitialSet(model, error.loc)) {
+    tell(CODE.general, located(error));
+    return ending(CODE.general, 'none');
   }
   if (isInitial) {
     const shown = state === undefined ? '' : `\nWhile working on the initial state:\n${behaviours.text(state.values)}`;

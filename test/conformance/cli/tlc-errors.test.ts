@@ -221,6 +221,7 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
   ],
   ['no initial predicate', 'Spec == [][Step]_x\n', 'SPECIFICATION Spec', 151, 'has no initial predicate'],
   ['an empty configuration', 'Next == Step\n', '', 151, 'gives no initial predicate'],
+  ['an initial set of mixed kinds', 'Mixed == x = {1, "a"} /\\ y = 1\n', 'INIT Mixed NEXT Step', 255, 'Cannot compare'],
   ['no steps', 'Next == Step\n', 'INIT Init', 75, 'INIT without NEXT'],
   ['a specification for an initial predicate', 'Spec == Init /\\ [][Step]_x\n', 'INIT Spec NEXT Step', 75, 'A temporal formula ([]A)'],
   [

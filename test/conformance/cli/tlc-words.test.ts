@@ -165,6 +165,12 @@ it('prints a variable as an interval if it is only assigned intervals', async ()
   expect(out.match(/ t = .*/g)).toEqual([' t = {0, 1, 2, 3}', ' t = {0, 2, 3}']);
 });
 
+it('prints a large constant set in a state as it was assigned', async () => {
+  const text = "EXTENDS Naturals\nVARIABLE s\nAll == SUBSET (1..12)\nInit == s = {}\nNext == s = {} /\\ s' = All\n";
+  folder.write({ 'Lazy.tla': `---- MODULE Lazy ----\n${text}====\n`, 'Lazy.cfg': 'INIT Init NEXT Next' });
+  expect((await folder.run(['tlc', 'Lazy.tla'])).out).toContain('\ns = SUBSET {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}\n');
+});
+
 it('takes a search for completed that the specification ends', async () => {
   const text = 'EXTENDS Naturals, TLC\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1\nStop == TLCSet("exit", TLCGet("distinct") > 9)\n';
   folder.write({ 'Ex.tla': `---- MODULE Ex ----\n${text}====\n`, 'Ex.cfg': 'INIT Init NEXT Next INVARIANT Stop' });
