@@ -4,32 +4,33 @@
 (* dynamic reconfiguration (PullLogReconfig.tla, which names the paper),   *)
 (* with messages.                                                          *)
 (*                                                                         *)
-(* Beside its log each member has a configuration: who votes, and who      *)
-(* learns without a vote.  It has a version and the term of the primary    *)
-(* that made it, and is all that a member knows of the members: it asks    *)
-(* them for votes, and counts them.  A primary sends its configuration to  *)
-(* the others.  They take it over if it is newer, and say what they have.  *)
-(* So the primary hears who has its configuration, and who is in its term. *)
+(* Besides its log, each member stores a configuration, which lists the    *)
+(* voters and the learners. It also has a version, and the term of the     *)
+(* primary that made it. A member uses only its own configuration to ask   *)
+(* for votes and to count quorums. A primary sends its configuration to    *)
+(* the others, which adopt it if it is newer and answer with the one they  *)
+(* now have. The primary thus learns which members have its configuration  *)
+(* and are in its term.                                                    *)
 (*                                                                         *)
-(* Before the first change nobody sends a configuration, and everything is *)
-(* as in PullRaft.tla.  So members get along with those that run a version *)
-(* without changes, until all can do them.                                 *)
+(* No configuration is sent before the first change, so until then the     *)
+(* members behave as in PullRaft.tla. They can therefore run beside        *)
+(* members of an older release that cannot change the membership.          *)
 (***************************************************************************)
 EXTENDS PullRaftInitialSync, Configurations
 
 CONSTANTS
     \* @type: Set(NAME);
-    InitVoter,     \* those that vote at first; Voter has all that may ever get a vote
+    InitVoter,     \* the first voters; Voter contains every member that may ever vote
     \* @type: Set([voters: Set(NAME), learners: Set(NAME)]);
-    Wanted,        \* the members for which a primary may be asked
+    Wanted,        \* the memberships that an operator may request
     \* @type: Int;
-    MaxVersion     \* how often the members may change, and one
+    MaxVersion     \* the highest version of a configuration
 
 VARIABLES
     \* @type: NAME -> [voters: Set(NAME), learners: Set(NAME), version: Int, term: Int];
-    config,        \* config[i]: who the members are, as i has heard: DURABLE
+    config,        \* config[i]: the newest configuration that i has adopted: DURABLE
     \* @type: NAME -> Set(NAME);
-    heldBy         \* heldBy[i]: those that have confirmed, in the term of i's configuration, that they have it
+    heldBy         \* heldBy[i]: the members that have confirmed i's configuration, in its term
 
 configVars == <<config, heldBy>>
 reconfigVars == <<syncVars, configVars>>
@@ -43,13 +44,13 @@ ASSUME MembersAssumption ==
 Configuration(voters, learners, version, term) ==
     [voters |-> voters, learners |-> learners, version |-> version, term |-> term]
 
-\* The configuration that everybody has at first. It is never sent.
+\* Every member starts with this configuration, so it is never sent.
 FirstConfig == Configuration(InitVoter, {}, 1, 0)
 
-\* Version and term of a configuration say which one it is.
+\* The version and the term identify a configuration.
 Id(c) == [version |-> c.version, term |-> c.term]
 
-\* The voters that i knows of: it asks them for votes, and counts them.
+\* The voters of i's own configuration. Member i asks them for votes and counts them.
 Voters(i) == config[i].voters
 IsQuorumOf(i, S) == IsMajority(S, Voters(i))
 
@@ -59,9 +60,9 @@ ReconfigInit ==
     /\ heldBy = [i \in Server |-> {}]
 
 -----------------------------------------------------------------------------
-\* Elections: as in PullRaft.tla, among the voters that the member knows of
+\* Elections work as in PullRaft.tla, among the voters of the member's own configuration
 
-\* A request for a vote says which configuration its sender has; without a word it is the first one.
+\* A request for a vote names its sender's configuration, unless that is the first one.
 \* @type: (NAME, NAME, Bool) => $message;
 VoteRequest(i, j, dryRun) ==
     LET m == RequestVoteRequest(i, j, dryRun)
@@ -70,96 +71,66 @@ VoteRequest(i, j, dryRun) ==
               config |-> Id(config[i])]
 ConfigIn(m) == IF "config" \in DOMAIN m THEN m.config ELSE Id(FirstConfig)
 
-\* Member i becomes a candidate in the next term.
-ConfigStartElection(i) ==
-    /\ currentTerm' = [currentTerm EXCEPT ![i] = @ + 1]
-    /\ votedFor' = [votedFor EXCEPT ![i] = i]
-    /\ state' = [state EXCEPT ![i] = "Candidate"]
-    /\ votesGranted' = [votesGranted EXCEPT ![i] = {i}]
-    /\ SendAll({VoteRequest(i, j, FALSE) : j \in Voters(i) \ {i}})
-    /\ UNCHANGED <<log, rollbackId, sourceVars, positionVars, reading, historyVars, base, configVars>>
+ConfigVoteRequests(i, dryRun) == {VoteRequest(i, j, dryRun) : j \in Voters(i) \ {i}}
+ConfigStartElection(i) == RunForElection(i, ConfigVoteRequests(i, FALSE)) /\ UNCHANGED <<base, configVars>>
 
-\* Who has no vote does not stand.
+\* Only a voter runs for election.
 ConfigTimeout(i) ==
     /\ MayStand(i)
     /\ i \in Voters(i)
     /\ state[i] # "Primary"
-    /\ IF DryRun
-       THEN /\ state' = [state EXCEPT ![i] = "DryRunCandidate"]
-            /\ votesGranted' = [votesGranted EXCEPT ![i] = {i}]
-            /\ UNCHANGED currentTerm
-            /\ SendAll({VoteRequest(i, j, TRUE) : j \in Voters(i) \ {i}})
-            /\ UNCHANGED <<votedFor, log, rollbackId, sourceVars, positionVars, reading, historyVars, base, configVars>>
-       ELSE ConfigStartElection(i)
+    /\ IF DryRun THEN StartDryRun(i, ConfigVoteRequests(i, TRUE)) /\ UNCHANGED <<base, configVars>> ELSE ConfigStartElection(i)
 
 ConfigBecomeCandidate(i) ==
     /\ state[i] = "DryRunCandidate"
     /\ IsQuorumOf(i, votesGranted[i])
     /\ ConfigStartElection(i)
 
-\* No vote for a member whose configuration is older.
+\* A member also refuses a candidate whose configuration is older than its own.
 ConfigHandleRequestVoteRequest(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "RequestVoteRequest" /\ m.to = i /\ m.from = j
         /\ m.term <= currentTerm[i]
-        /\ LET granted == /\ m.term = currentTerm[i]
-                          /\ m.dryRun \/ votedFor[i] \in {Nil, j}
-                          /\ ~ Newer(LastPosition(i), m.position)
-                          /\ ~ NewerConfig(config[i], ConfigIn(m))
-           IN  /\ votedFor' = [votedFor EXCEPT ![i] = IF granted /\ ~ m.dryRun THEN j ELSE @]
-               /\ Send(RequestVoteResponse(i, j, m.dryRun, granted))
-    /\ UNCHANGED <<currentTerm, log, rollbackId, electionVars, sourceVars, positionVars, reading, historyVars, base, configVars>>
+        /\ Vote(i, j, m, Grants(i, j, m) /\ ~ NewerConfig(config[i], ConfigIn(m)))
+    /\ UNCHANGED <<base, configVars>>
 
 ConfigBecomePrimary(i) ==
     /\ state[i] = "Candidate"
     /\ IsQuorumOf(i, votesGranted[i])
-    /\ state' = [state EXCEPT ![i] = "Primary"]
-    /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
-    /\ lastPosition' = [lastPosition EXCEPT ![i] = NoPositions]
-    /\ elections' = elections \cup {[term |-> currentTerm[i], primary |-> i]}
-    /\ UNCHANGED <<durableVars, sourceVars, commitPoint, reading, msgs, written, committed, asked, base, configVars>>
+    /\ TakeOver(i)
+    /\ UNCHANGED <<base, configVars>>
 
 -----------------------------------------------------------------------------
-\* What a majority decides besides
+\* Commits and reads also count the voters of the primary's configuration
 
-\* What a majority of the voters that primary i knows of has reported.
-ConfigCommittable(i) ==
-    {n \in DOMAIN log[i] : n > commitPoint[i].index /\ log[i][n].term = currentTerm[i] /\ IsQuorumOf(i, Reported(i, n))}
+ConfigCommittable(i) == CommittableBy(i, LAMBDA S : IsQuorumOf(i, S))
 
 ConfigAdvanceCommitPoint(i) ==
     /\ state[i] = "Primary"
     /\ ConfigCommittable(i) # {}
-    /\ LET n == Max(ConfigCommittable(i))
-       IN  /\ commitPoint' = [commitPoint EXCEPT ![i] = Position(currentTerm[i], n)]
-           /\ committed' = CommittedBy(i, n)
-    /\ UNCHANGED <<durableVars, electionVars, sourceVars, lastPosition, reading, msgs, elections, written, asked, base, configVars>>
+    /\ CommitUpTo(i, Max(ConfigCommittable(i)))
+    /\ UNCHANGED <<base, configVars>>
 
 ConfigAnswerReads(i) ==
-    /\ reading[i].batch # {}
     /\ IsQuorumOf(i, reading[i].acks)
-    /\ SendAll({ReadResponse(r, i) : r \in reading[i].batch})
-    /\ reading' = [reading EXCEPT ![i].batch = {}, ![i].acks = {}]
-    /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, historyVars, base, configVars>>
+    /\ AnswerBatch(i)
+    /\ UNCHANGED <<base, configVars>>
 
 -----------------------------------------------------------------------------
 \* Handing over, and restarts
 
-\* Primary i hands over to one that has a vote.
+\* A primary hands over only to a voter.
 ConfigStepDown(i, j) ==
     /\ j \in Voters(i)
     /\ StepDown(i, j)
     /\ UNCHANGED <<base, configVars>>
 
 ConfigHandleStepUpRequest(i, j) ==
-    /\ \E m \in msgs :
-        /\ m.type = "StepUpRequest" /\ m.to = i /\ m.from = j
-        /\ m.term = currentTerm[i]
-        /\ state[i] = "Secondary"
-        /\ MayStand(i)
-        /\ i \in Voters(i)
+    /\ MayStepUp(i, j)
+    /\ i \in Voters(i)
     /\ ConfigStartElection(i)
 
-\* A configuration is on the disk before anybody hears that i has it.
+\* A configuration is durable, so a restart keeps it.
 ConfigRestart(i) ==
     /\ SyncRestart(i)
     /\ heldBy' = [heldBy EXCEPT ![i] = {}]
@@ -168,8 +139,8 @@ ConfigRestart(i) ==
 -----------------------------------------------------------------------------
 \* Configurations
 
-\* Primary i brings its configuration into its own term, so that it is newer than all that others have made of it. In the paper that is a part of
-\* the election; here it may come later, but before i changes anything.
+\* Primary i stamps its configuration with its own term, which makes it newer than any configuration of an earlier primary. The
+\* paper does this during the election. Here it may happen later, but before i changes the members.
 BringConfig(i) ==
     /\ state[i] = "Primary"
     /\ config[i].term < currentTerm[i]
@@ -177,15 +148,16 @@ BringConfig(i) ==
     /\ heldBy' = [heldBy EXCEPT ![i] = {i}]
     /\ UNCHANGED syncVars
 
-\* The two quorum conditions: a majority has this configuration, so that no older one elects or commits any more; and it is in i's term, so that nobody
-\* was elected in a newer one, and goes on with an older configuration. Whoever stands in heldBy[i] has said both at once.
+\* The paper's two quorum conditions. A majority has this configuration, so no older one can elect or commit. That majority is
+\* also in i's term, so no primary of a newer term can be using an older configuration. Each member in heldBy[i] has confirmed
+\* both.
 ConfigIsHeld(i) == config[i].term = currentTerm[i] /\ IsQuorumOf(i, heldBy[i])
 
-\* The log condition: what was committed is committed by the present voters, too, by an entry of i's term.
+\* The paper's log condition. The commit point is in i's term, and a majority of the current voters has reached it.
 LogIsHeld(i) == HasCommittedInTerm(i) /\ IsQuorumOf(i, Reported(i, commitPoint[i].index))
 
-\* Primary i changes the members: who comes or goes, and who gets a vote. In the paper the primary stays. Here it may leave, as in Raft: it leads until the others
-\* have that configuration, counts them alone, and then hands over.
+\* Primary i changes the voters and learners. Unlike in the paper, it may remove itself, as in Raft. It then leads without
+\* counting itself until the others have the new configuration, and hands over.
 Reconfigure(i, wanted) ==
     /\ state[i] = "Primary"
     /\ config[i].version < MaxVersion
@@ -206,8 +178,8 @@ SendConfig(i, j) ==
     /\ Send([type |-> "ConfigRequest", to |-> j, from |-> i, term |-> currentTerm[i], config |-> config[i]])
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base, configVars>>
 
-\* Member i takes over a newer configuration, unless it is primary, and says which one it has then. A message of a newer term waits for UpdateTerm: so who
-\* has a configuration is in its term. It does not stand any more: the votes that it has are a majority of other voters.
+\* A member that is not primary adopts a newer configuration. It also abandons any election, because its votes came from the old
+\* voters. The response names the configuration that i now has. A request with a newer term waits for UpdateTerm.
 HandleConfigRequest(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "ConfigRequest" /\ m.to = i /\ m.from = j
@@ -231,7 +203,7 @@ HandleConfigResponse(i, j) ==
 
 -----------------------------------------------------------------------------
 
-\* All other steps have nothing to do with who the members are.
+\* The other steps do not depend on the configuration.
 Same ==
     /\ \/ \E i \in Server, t \in 1 .. MaxTerm : UpdateTerm(i, t)
        \/ \E i, j \in Server : HandleRequestVoteResponse(i, j)
@@ -252,7 +224,7 @@ Same ==
        \/ \E i \in Server : StartReadRound(i)
     /\ UNCHANGED <<base, configVars>>
 
-\* Nor have those with snapshots.
+\* The steps for snapshots do not depend on it either.
 SameSync ==
     /\ \/ \E i \in Server : TakeSnapshot(i)
        \/ \E i, j \in Server : SyncHandlePullEntriesRequest(i, j)
@@ -285,7 +257,7 @@ ReconfigSpec == ReconfigInit /\ [][ReconfigNext]_reconfigVars
 Ids == [version : 1 .. MaxVersion, term : Terms]
 Configs == [voters : SUBSET Voter \ {{}}, learners : SUBSET Server, version : 1 .. MaxVersion, term : Terms]
 
-\* Every variable holds what its comment says.
+\* Every variable has a value of its declared type.
 ReconfigTypeOK ==
     /\ MembersOK
     /\ config \in [Server -> Configs]
@@ -300,24 +272,25 @@ ReconfigTypeOK ==
 \* Version and term name one configuration.
 OneConfigPerId == \A i, j \in Server : Id(config[i]) = Id(config[j]) => config[i] = config[j]
 
-\* The configuration of a member does not get older, not even by a crash.
+\* A member's configuration never gets older, even after a crash.
 MonotonicConfig == [][\A i \in Server : ~ NewerConfig(config[i], config'[i])]_config
 
-\* Who is said to have a primary's configuration has said so itself, in a term that the primary knows.
+\* Every other member in heldBy[i] has confirmed i's configuration, in i's term or an earlier one.
 ConfirmedHaveAnswered ==
     \A i \in Server : \A j \in heldBy[i] \ {i} :
         \E m \in msgs :
             m.type = "ConfigResponse" /\ m.to = i /\ m.from = j /\ m.term <= currentTerm[i] /\ m.config = Id(config[i])
 
-\* Nobody tells itself of a configuration, or others of the first one, or says which one it has unless it was told.
+\* No member sends a configuration to itself or sends the first configuration, and every response answers a request.
 ConfigsAreTold ==
     \A m \in msgs :
         /\ m.type = "ConfigRequest" => m.to # m.from /\ m.config # FirstConfig
         /\ m.type = "ConfigResponse" =>
             \E r \in msgs : r.type = "ConfigRequest" /\ r.to = m.from /\ r.from = m.to /\ r.term <= m.term
 
-\* A configuration comes from another member, or a primary makes it: it brings its own into its term, or it changes the members, which a majority has
-\* confirmed in that term, once it knows what is committed.
+\* A member's configuration changes only if the member receives one, or is primary and makes one. A primary first stamps its
+\* configuration with its term. It changes the members only after a majority has confirmed that configuration and it has committed
+\* in its term.
 ConfigsHaveMakers ==
     [][\A i \in Server : config'[i] # config[i] =>
         \/ state[i] # "Primary" /\ \E m \in msgs : m.type = "ConfigRequest" /\ m.to = i /\ m.config = config'[i]
@@ -328,7 +301,7 @@ ConfigsHaveMakers ==
                    /\ IsQuorumOf(i, heldBy[i])
                    /\ HasCommittedInTerm(i)]_config
 
-\* Nobody stands without a vote, or while it leads; and after a dry run, nobody but one that a majority would elect, or that a primary told to.
+\* Only a voter that is not primary runs for election. With dry runs, it must have won a dry run or been asked by a primary.
 OnlyVotersStand ==
     [][\A i \in Server : currentTerm'[i] > currentTerm[i] /\ votedFor'[i] = i =>
         /\ i \in Voters(i)
@@ -336,7 +309,7 @@ OnlyVotersStand ==
         /\ DryRun => \/ IsQuorumOf(i, votesGranted[i])
                      \/ \E m \in msgs : m.type = "StepUpRequest" /\ m.to = i /\ m.term = currentTerm[i]]_currentTerm
 
-\* A majority of the voters that a primary knows of has elected it, has what it commits, and has confirmed that it leads when it answers a read.
+\* Elections, commits and reads each need a majority of the voters in the primary's configuration.
 MajoritiesDecide ==
     [][\A i \in Server :
         /\ state[i] # "Primary" /\ state'[i] = "Primary" => IsQuorumOf(i, votesGranted[i])
@@ -344,6 +317,6 @@ MajoritiesDecide ==
             state[i] = "Primary" /\ IsQuorumOf(i, Reported(i, commitPoint'[i].index))
         /\ \A m \in msgs' \ msgs : m.type = "ReadResponse" /\ m.from = i => IsQuorumOf(i, reading[i].acks)]_<<state, committed, msgs>>
 
-\* A primary hands over to nobody but another voter.
+\* A primary hands over only to a voter.
 HandsOverToVoter == [][\A m \in msgs' \ msgs : m.type = "StepUpRequest" => m.to \in Voters(m.from)]_msgs
 =============================================================================

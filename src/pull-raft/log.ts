@@ -197,7 +197,7 @@ const withMembers = kept((c: PullRaftConfig) =>
   kept(({ voters, learners }: MemberConfig): PullRaftConfig => ({ ...c, voters, members: [...voters, ...learners] })),
 );
 
-/** PullRaftReconfig!Among: the constants, with the voters of the member's current configuration in place of the first voters. */
+/** PullRaftReconfig!Voters: the constants, with the voters of the member's current configuration in place of the first voters. */
 export function among(c: PullRaftConfig, { config }: PullRaftState): PullRaftConfig {
   return config === undefined ? c : withMembers(c)(config);
 }

@@ -52,7 +52,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'HandleUpdatePositionRequest-pbn8s',
         reason: 'The sender only labels the step, because the report names the member of each position.',
       },
-      { id: 'AnswerReads-6v2vs', reason: 'Where no read waits nobody counts as having confirmed one.' },
     ],
     unnoticed: [
       { id: 'ChooseSyncSource-mdxvw', reason: 'A member that chooses the same source again only repeats the comparison of the logs.' },
@@ -73,7 +72,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
     ],
   },
   'pull-raft/members': {
-    implied: [{ id: 'ConfigAnswerReads-9d2px', reason: 'Where no read waits nobody counts as having confirmed one.' }],
     unnoticed: [
       { id: 'BringConfig-dy7lt', reason: 'A primary that repeats the step only has to collect the confirmations again.' },
       {
