@@ -171,8 +171,13 @@ function operatorsOf(ts: Compiler, file: SourceFile): Operator {
   const arm = ({ patterns, handler }: Arm): readonly Change[] => {
     const body = ts.isArrowFunction(handler) ? handler.body : undefined;
     const disabled = body !== undefined && ts.isCallExpression(body) ? [replaced('no-arm', body, 'undefined', body)] : [];
-    const compound = patterns.filter(ts.isObjectLiteralExpression).filter(({ properties }) => properties.length > 1);
-    return [...disabled, ...compound.flatMap((pattern) => pattern.properties.map((_, i) => withoutField('no-operand', pattern, i)))];
+    const conditions = patterns.filter(ts.isObjectLiteralExpression).flatMap((pattern) =>
+      // The `type` only selects the arm, like the label of a `case`.
+      pattern.properties.flatMap(({ name }, i, all) =>
+        all.length > 1 && name?.getText() !== 'type' ? [withoutField('no-operand', pattern, i)] : [],
+      ),
+    );
+    return [...disabled, ...conditions];
   };
 
   /** Drops each field that a spread or an `update` overrides, or adds one to its value. */

@@ -41,6 +41,7 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       ]),
     ],
     surviving: [
+      { id: 'actionsForEvent-no-arm-lbhrm', reason: 'The models of running servers have no leases, so no time elapses in them.' },
       { id: 'durable-keep-field-nef4d', reason: SHORT_LOGS },
       { id: 'TakeSnapshot-keep-field-qxh2s', reason: 'The specification does not condense the state machine. The snapshot tests do.' },
       { id: 'isBetweenServers-no-operand-gn3kq', reason: NOBODY },

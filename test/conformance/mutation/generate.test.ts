@@ -80,7 +80,6 @@ describe('the mutants of a file', () => {
     const put = (log) => log.with(0, () => first());`;
     expect(changesOf(dispatch).toSorted()).toEqual([
       '2 step: Timeout(s) becomes undefined',
-      "3 step: { type: 'Reply', ok: true } becomes { ok: true }",
       "3 step: { type: 'Reply', ok: true } becomes { type: 'Reply', }",
     ]);
   });
