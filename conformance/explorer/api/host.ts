@@ -1,4 +1,4 @@
-/** What the explorer needs from where it runs: a browser fetches it, a test reads it from the disk. */
+/** The explorer's access to files. A browser fetches them, and a test reads them from the disk. */
 import type { Loc, ModuleReader, Source } from '../../checker/index.ts';
 import type { Place } from './types.ts';
 
@@ -8,7 +8,7 @@ export type Texts = ReadonlyMap<string, string>;
 export interface Host {
   /** All modules, configurations and manifests under spec/. */
   specifications(): Promise<Texts>;
-  /** The code of the protocols and their mutants: what `codeTexts` makes when the page is built. */
+  /** The code of the protocols and their mutants, as `codeTexts` generates it when the page is built. */
   code(): Promise<Texts>;
 }
 
@@ -46,9 +46,7 @@ export function readerOf(texts: Texts, folders: readonly string[]): ModuleReader
   };
 }
 
-// Where things stand in the texts.
-
-/** What a definition has of places. */
+/** The locations of a definition. */
 interface Definition {
   readonly loc: Loc;
   readonly body: { readonly loc: Loc } | undefined;

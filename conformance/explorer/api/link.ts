@@ -1,17 +1,17 @@
-/** The address of the page: what is open, and the whole way to the state that is shown. To copy it is to share it. */
+/** The page's URL, which encodes the open subject and the path to the current state, so that it can be shared. */
 import type { Path, Subject, TextFile } from './types.ts';
 
 /** A message that the user dropped or duplicated, which is not a step of the specification. `at` is the number of earlier steps. */
 export interface Mark {
   readonly at: number;
   readonly kind: 'drop' | 'duplicate';
-  /** Its number in the scene of that state. */
+  /** The message's index in the scene of that state. */
   readonly message: number;
 }
 
 export interface Trail {
   readonly path: Path;
-  /** How many steps of the path are taken; the rest is what `forward` returns to. */
+  /** How many steps of the path are taken. `forward` replays the remaining ones. */
   readonly at: number;
   readonly marks: readonly Mark[];
 }
@@ -95,7 +95,7 @@ async function unpackSpec(packed: string): Promise<Subject> {
   return { kind: 'spec', files, module, config };
 }
 
-/** What `lockstep explore` serves of a specification, or of the logs of a cluster: the files as they are now. */
+/** Parses the files that `lockstep explore` serves, which are a specification or a cluster's logs. */
 function subjectOf(data: unknown): Subject {
   const member = (of: unknown, name: string): unknown => (typeof of === 'object' && of !== null ? Reflect.get(of, name) : undefined);
   const text = (of: unknown, name: string): string => {

@@ -1,7 +1,4 @@
-/**
- * What the page of `lockstep explore` asks, and what it is told. Everything here is plain data: the engine and the cores may run in a worker.
- * Nothing here knows of the page, or of a protocol.
- */
+/** The interface between the page of `lockstep explore` and its session. It uses only plain data, because the session may run in a worker. */
 
 /** The thing to explore: a model of one of our protocols with its code or a mutant, a specification alone, or the trace logs of a cluster. */
 export type Subject =
@@ -9,7 +6,7 @@ export type Subject =
       readonly kind: 'model';
       readonly protocol: string;
       readonly model: string;
-      /** The bug that the code has; `correct`: neither the code nor the specification has one, also where the model has a mistake of its own. */
+      /** The mutant to apply to the code. `correct` means no mutant, and also removes a bug that the model itself plants in the specification. */
       readonly mutant?: string;
     }
   | { readonly kind: 'spec'; readonly files: readonly TextFile[]; readonly module: string; readonly config: string }
@@ -32,15 +29,15 @@ export interface About {
   readonly subject: Subject;
   /** `Raft`, or the name of the module. */
   readonly title: string;
-  /** Which bounds the model has, in a sentence, where its manifest or configuration says so. */
+  /** A sentence on the model's bounds, from its manifest or configuration. */
   readonly purpose: string | undefined;
   readonly variables: readonly string[];
   /** In the order of Next. */
   readonly actions: readonly AboutAction[];
   readonly properties: readonly string[];
-  /** What a bug changes in the code. */
+  /** The mutant's changes to the code. */
   readonly changes: readonly Change[];
-  /** Where the subject is a recording, which goes one way only. */
+  /** Set if the subject is a recording, which has only one path. */
   readonly recording: Recording | undefined;
 }
 
@@ -52,17 +49,17 @@ export interface Change {
 }
 
 export interface Recording {
-  /** Of the one path that there is. */
+  /** The length of the recording. */
   readonly steps: number;
-  /** So many steps lead to what is worth a look. */
+  /** The number of steps up to the most interesting state. */
   readonly at: number;
-  /** How much it is, and whether the specification explains it. */
+  /** States the recording's size, and whether the specification explains it. */
   readonly summary: string;
 }
 
 export interface AboutAction {
   readonly name: string;
-  /** What it can be taken with: the domain of each parameter. */
+  /** The parameter values of each instance of the action. */
   readonly parameters: readonly (readonly string[])[];
   readonly spec: Place;
   /** The function of the code; undefined for a specification alone. */
@@ -93,11 +90,11 @@ export interface View {
   readonly variables: readonly { readonly name: string; readonly value: Value }[];
   /** Servers and messages, where the subject has them. */
   readonly scene: Scene | undefined;
-  /** What can be done now, on either side, in the order of Next. */
+  /** The steps that the specification or the code can take, in the order of Next. */
   readonly steps: readonly Step[];
   /** The invariants. */
   readonly properties: readonly Property[];
-  /** Properties of steps, such as that a term never falls: does the last step of the path keep them? Empty in an initial state. */
+  /** Whether the path's last step satisfies each action property, such as that terms never decrease. It is empty in an initial state. */
   readonly kept: readonly Property[];
 }
 
@@ -110,17 +107,17 @@ export interface Property {
 export interface Step {
   readonly action: string;
   readonly parameters: readonly string[];
-  /** `both`, unless there is a divergence. A step of the specification alone can be shown, and not taken, where there is code. */
+  /** `both`, unless the two diverge. If there is code, a step that only the specification has is shown but cannot be taken. */
   readonly side: 'both' | 'spec' | 'code';
-  /** What the sides say, where they take the same step to different states. */
+  /** Describes the difference if both take this step but reach different states. */
   readonly difference: string | undefined;
   /** The message that it handles, by its `id` in the scene; undefined where it needs none, or several. */
   readonly message: string | undefined;
-  /** The message stays in flight, for another step to handle: a server that hears of a higher term first adopts that. */
+  /** Whether the message stays in flight for another step, as when a server first adopts a higher term. */
   readonly keepsMessage: boolean;
-  /** Who takes it, by name, where it is one server. */
+  /** The server that takes the step, if there is exactly one. */
   readonly server: string | undefined;
-  /** `file:line` of the log that says so. */
+  /** The `file:line` of the step in the log. */
   readonly logged?: string;
 }
 
@@ -129,7 +126,7 @@ export interface Step {
  * stays, and delivering it again is a duplicate. Dropping a message only means that the user does not deliver it, so it changes no state.
  */
 export interface Scene {
-  /** What the protocol calls the numbers that its leaders have. */
+  /** The protocol's name for its leaders' numbers. */
   readonly era: 'term' | 'ballot';
   readonly servers: readonly ServerScene[];
   readonly messages: readonly MessageScene[];
@@ -141,15 +138,15 @@ export interface ServerScene {
   readonly term: number | undefined;
   readonly votedFor: string | undefined;
   readonly log: readonly { readonly term: number | undefined; readonly text: string; readonly committed: boolean }[];
-  /** The index up to which a snapshot stands for the entries; the log begins after it. Default: 0, there is none. */
+  /** The last index that the snapshot covers. The log begins after it. Default: 0. */
   readonly snapshot?: number;
   readonly commitIndex: number | undefined;
-  /** The rest, by the names of the specification. */
+  /** Other variables, by their names in the specification. */
   readonly more: readonly (readonly [name: string, text: string])[];
 }
 
 export interface MessageScene {
-  /** The same in all states; each receiver of a message has one of its own. */
+  /** The id is the same in all states, and differs for each receiver of a message. */
   readonly id: string;
   readonly type: string;
   readonly from: string;
@@ -165,14 +162,14 @@ export interface Guard {
   readonly side: 'spec' | 'code';
   readonly place: Place;
   readonly text: string;
-  /** `both`: below an \\E (a choice of a message, say), it holds for some of what there is to choose from, and fails for others. */
+  /** `both` means that the guard is under an \\E, and holds for some of the choices but not for others. */
   readonly result: 'holds' | 'fails' | 'both' | 'not reached';
 }
 
 /** An open subject. */
 export interface Session {
   readonly about: About;
-  /** The state at the end of a path. @throws Error with a clear message where the path leads nowhere */
+  /** The state at the end of a path. @throws Error if the path is invalid */
   view(path: Path): Promise<View>;
   /** All initial states, to choose from. */
   initial(): Promise<readonly View[]>;
@@ -180,14 +177,15 @@ export interface Session {
   guards(path: Path, action: string, parameters: readonly string[]): Promise<readonly Guard[]>;
   /** The text of a file that a place names. */
   text(path: string): Promise<string>;
-  /** Goes on from a path at random: the same seed, the same walk. */
+  /** Extends a path by a random walk that depends only on the seed. */
   walk(path: Path, seed: number, steps: number): Promise<Path>;
   /**
-   * The nearest state, from the path on, in which a TLA+ expression is true. `progress` is told how many states were seen; what it returns
-   * says whether to go on. @throws Error with the place, where the expression is none
+   * Finds the nearest state after a path in which a TLA+ expression is true. `progress` receives the number of states seen, and returns whether to
+   * continue.
+   * @throws Error with a location if the expression is invalid
    */
   search(path: Path, expression: string, progress: (states: number) => boolean): Promise<SearchResult>;
-  /** The path that a recorded behaviour takes: ITF, or what TLC writes. @throws Error with the place and the reason */
+  /** Finds the path of a recorded behaviour, in ITF or in TLC's formats. @throws Error with the location and the reason */
   load(file: TextFile): Promise<Path>;
 }
 
@@ -205,11 +203,11 @@ export interface Library {
     readonly mutants: readonly AboutMutant[];
   }[];
   readonly stories: readonly Story[];
-  /** A cluster at work, for who has not chosen anything. */
+  /** The running cluster that is shown before the user chooses a subject. */
   readonly running: Pick<Chapter, 'subject' | 'path'>;
-  /** Checks a specification in a thread of its own. @param progress is told of the states that were found, and says whether to go on */
+  /** Checks a specification in its own thread. @param progress receives the number of states found, and returns whether to continue */
   check(subject: Extract<Subject, { readonly kind: 'spec' }>, progress: (states: number) => boolean): Promise<Checked>;
-  /** @param progress is told of the lines that are explained, where logs are opened */
+  /** @param progress when logs are opened, receives the number of lines explained so far */
   open(subject: Subject, progress?: (lines: number) => void): Promise<Session>;
 }
 
@@ -218,9 +216,9 @@ export interface AboutMutant {
   readonly id: string;
   readonly title: string;
   readonly why: string;
-  /** The property that breaks in the end, or what else goes wrong. */
+  /** The property that the bug violates, or its other effect. */
   readonly breaks: string;
-  /** The model in which it shows after few steps. It may be one that `models` does not list. */
+  /** A model that shows the bug within a few steps. `models` may not list it. */
   readonly model: string;
 }
 
@@ -228,7 +226,7 @@ export interface AboutMutant {
 export interface Chapter {
   readonly subject: Subject;
   readonly path: Path;
-  /** What is said at the last states of the path: at all of them, unless the others were told before. */
+  /** The captions of the path's last states. Earlier states have none if another chapter covers them. */
   readonly texts: readonly string[];
 }
 
@@ -237,21 +235,21 @@ export interface Story extends Chapter {
   readonly id: string;
   readonly title: string;
   readonly summary: string;
-  /** The same way where the protocol is as it should be. Its texts are those of its last states. */
+  /** The same scenario with the correct protocol. */
   readonly cure: Cure;
 }
 
 export interface Cure extends Chapter {
-  /** The action that is not enabled at the end, or that was taken last, and the words of the specification that decide. */
+  /** The action and the guard that prevent the bug. The action is either disabled at the end or was the last one taken. */
   readonly rule: Rule;
 }
 
 export interface Rule {
   readonly action: string;
   readonly parameters: readonly string[];
-  /** In the words of the specification. */
+  /** The guard in the specification. */
   readonly text: string;
-  /** In those of the code, where that says it in one place. */
+  /** The guard in the code, if it is a single statement. */
   readonly code: string | undefined;
 }
 
@@ -261,8 +259,8 @@ export interface Checked {
   readonly counts: { readonly distinct: number; readonly generated: number; readonly depth: number };
   /** The outcome in a sentence, and the places of errors. */
   readonly said: string;
-  /** What the specification itself has printed. */
+  /** The specification's printed output. */
   readonly printed: readonly string[];
-  /** The behaviour that shows it, as ITF. */
+  /** The counterexample, as ITF. */
   readonly trace: string | undefined;
 }

@@ -1,4 +1,4 @@
-/** Makes the texts from which a page loads the code of the protocols and their mutants. Needs the compiler; runs when the page is built. */
+/** Compiles the protocols and their mutants for the page to load. It needs the TypeScript compiler, and runs when the page is built. */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
@@ -35,14 +35,14 @@ function patchesIfAny(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patc
   }
 }
 
-/** What a mutant changes in the compiled texts. */
+/** Computes a mutant's patches to the compiled code. */
 function patchesOf(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[] {
   return filesOf(mutant).map((path) =>
     patchBetween(path, texts.get(compiledPath(path)) ?? '', compiled(ts, path, mutate(mutant, path, texts.get(path) ?? ''))),
   );
 }
 
-/** From the first difference to the last one. */
+/** Returns one patch that spans all differences. */
 function patchBetween(path: string, before: string, after: string): Patch {
   const most = Math.min(before.length, after.length);
   let from = 0;
@@ -71,10 +71,10 @@ function compiled(ts: Compiler, path: string, text: string): string {
   return withListing(outputText, { guards: guards.map(({ at: _, end: __, ...guard }) => guard), ends });
 }
 
-/** A guard, and where its condition is. */
+/** A guard, with the offsets of its condition. */
 type Placed = CodeGuard & { readonly at: number; readonly end: number };
 
-/** The guards of the functions of a file: each `if (...) return undefined;` that is a statement of a function itself. */
+/** Lists the guards in a file, which are the `if (...) return undefined;` statements at the top level of its functions. */
 function listingOf(ts: Compiler, path: string, text: string): { readonly guards: readonly Placed[]; readonly ends: Listing['ends'] } {
   const guards: Placed[] = [];
   const ends: Record<string, readonly string[]> = {};

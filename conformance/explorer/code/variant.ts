@@ -1,7 +1,4 @@
-/**
- * The code of a protocol as texts, from which it is loaded in a page: as it is, or with the changes of a mutant. Each guard of an
- * action (an early `return undefined`) tells what it is found to be, so that nobody has to guess.
- */
+/** Loads a protocol's code in the page, unchanged or with a mutant. Each guard of an action (an early `return undefined`) reports its value when it is evaluated. */
 import * as pattern from 'ts-pattern';
 import * as core from '../../../src/core/index.ts';
 import { exportsOf } from '../../lockstep/cast.ts';
@@ -12,7 +9,7 @@ import type { Change } from '../api/types.ts';
 
 /** A guard in the text of an action. */
 export interface CodeGuard {
-  /** The function that it stands in. */
+  /** The function that contains it. */
   readonly within: string;
   readonly line: number;
   readonly endLine: number;
@@ -61,10 +58,10 @@ export class Variant {
   private readonly mutant: Mutant | undefined;
   private readonly patches: readonly Patch[];
   private readonly modules: Map<string, object> = new Map();
-  /** Guards that decided something since `watch` was called: by file and number, whether the action could go on. */
+  /** The guards evaluated since `watch` was called, by file and number, each with whether it held. */
   private seen: Map<string, boolean> = new Map();
 
-  /** @param texts what `codeTexts` makes @param protocol as its catalogue of mutants names it */
+  /** @param texts the output of `codeTexts` @param protocol the name in its catalogue of mutants */
   constructor(texts: Texts, protocol: string, mutant: Mutant | undefined) {
     this.texts = texts;
     this.mutant = mutant;
@@ -74,7 +71,7 @@ export class Variant {
     this.patches = patches;
   }
 
-  /** Loads a module, of whatever types it is, with all that it imports. */
+  /** Loads a module with its imports. Its type is not checked. */
   load<M>(path: string): M {
     return exportsOf(this.module(path));
   }
@@ -89,7 +86,7 @@ export class Variant {
     return this.mutant === undefined ? this.need(path) : mutate(this.mutant, path, this.need(path));
   }
 
-  /** What the mutant changes, line by line. */
+  /** The lines that the mutant changes. */
   changes(): readonly Change[] {
     const files = this.mutant === undefined ? [] : filesOf(this.mutant);
     return files.flatMap((path) => changed(path, this.need(path).split('\n'), this.source(path).split('\n')));
@@ -103,7 +100,7 @@ export class Variant {
     return listing.guards.map((guard, i) => ({ ...guard, id: `${path} ${i}` })).filter((guard) => functions.includes(guard.within));
   }
 
-  /** Runs something, and says which guards were evaluated meanwhile, by their ids: did they hold? */
+  /** Calls `run`, and returns whether each guard that it evaluated held, by the guard's id. */
   watch(run: () => void): ReadonlyMap<string, boolean> {
     this.seen = new Map();
     run();
@@ -144,7 +141,7 @@ export class Variant {
   }
 }
 
-/** The lines between the first and the last that differ. Where lines are only taken away, the place is the line after them, and has none of its own. */
+/** Returns the range of lines that differ. For a pure deletion, it is an empty range at the following line. */
 function changed(path: string, was: readonly string[], is: readonly string[]): readonly Change[] {
   const first = is.findIndex((line, n) => line !== was[n]);
   if (first < 0) return [];

@@ -1,4 +1,4 @@
-/** Which protocol is drawn by which table. Storage other than that of Raft has no processes. */
+/** The tables that draw each protocol. Of the storage specifications, only RaftOnDisk has servers to draw. */
 
 import type { Variable as ClientVariable } from '../../bindings/client/generated.ts';
 import type { Variable as MultiPaxosVariable } from '../../bindings/multi-paxos/generated.ts';
@@ -9,7 +9,7 @@ import type { Variable as RaftOnDiskVariable } from '../../bindings/storage/gene
 import type { Scene, ServerScene, Value } from '../api/types.ts';
 import { at, type Get, itemsOf, keysOf, numberOf, type Picture, picture, type SceneTable, textOf, told, unless } from './table.ts';
 
-/** Paxos.tla as a picture: proposers, acceptors and learners. A ballot stands where other protocols have a term; there is no log, but what was accepted. */
+/** Draws Paxos.tla. The ballot is shown as the term, and the accepted value as the log. */
 const paxosScene: SceneTable<PaxosVariable, 'Owner' | 'Acceptor' | 'Learner'> = {
   era: 'ballot',
   servers: (s) => [
@@ -22,7 +22,7 @@ const paxosScene: SceneTable<PaxosVariable, 'Owner' | 'Acceptor' | 'Learner'> = 
   ],
   network: {
     variable: 'msgs',
-    // Requests are for all acceptors, and their ballot says whose they are.
+    // Requests go to all acceptors, and their ballot identifies the sender.
     sent: (m, c) => {
       const owner = textOf(at(c('Owner'), textOf(at(m, 'bal'))));
       const names = (all: Value): readonly string[] => itemsOf(all).map(textOf);
@@ -58,7 +58,7 @@ function acceptor(s: Get<PaxosVariable>, a: string): ServerScene {
   return { ...none(a, 'Acceptor', numberOf(at(s('maxBal'), a))), log };
 }
 
-/** MultiPaxos.tla as a picture: a ballot stands where other protocols have a term, and a slot holds a vote. */
+/** The roles in MultiPaxos.tla. Its picture shows the ballot as the term, and each slot's vote as a log entry. */
 const ROLES: Readonly<Record<string, string>> = { idle: 'Acceptor', prepare: 'Preparing', lead: 'Leader' };
 
 const multiPaxosScene: SceneTable<MultiPaxosVariable, 'Order'> = {
@@ -66,7 +66,7 @@ const multiPaxosScene: SceneTable<MultiPaxosVariable, 'Order'> = {
   servers: (s) => keysOf(s('maxBal')).map((i) => replica(s, i)),
   network: {
     variable: 'msgs',
-    // Who sends a request owns its ballot.
+    // A request's sender is the owner of its ballot.
     sent: (m, c) => {
       const order = itemsOf(c('Order'));
       const owner = order[(numberOf(at(m, 'bal')) - 1) % order.length];
@@ -172,7 +172,7 @@ function pullRaftServer(s: Get<PullRaftVariable>, i: string): ServerScene {
   };
 }
 
-/** RaftOnDisk.tla as a picture: what each server has in memory, and what is on its disk. */
+/** Draws RaftOnDisk.tla, with each server's memory and disk. */
 const raftOnDiskScene: SceneTable<RaftOnDiskVariable> = {
   servers: (s) => keysOf(s('memory')).map((i) => raftOnDiskServer(s, i)),
   network: undefined,
@@ -194,9 +194,7 @@ function raftOnDiskServer(s: Get<RaftOnDiskVariable>, i: string): ServerScene {
   };
 }
 
-// ClientSessions.tla as a picture: clients, and the servers that apply one log.
-
-/** Clients ask whoever leads; so a request goes to the leader of the moment. */
+/** The box that receives clients' requests. It represents the current leader, with the shared log. */
 const CLUSTER = 'the cluster';
 
 const clientScene: SceneTable<ClientVariable> = {
@@ -246,7 +244,7 @@ function clientServer(s: Get<ClientVariable>, i: string): ServerScene {
   };
 }
 
-/** The first entries of the log that all have in common. */
+/** Returns the first entries of the shared log. */
 function entries(s: Get<ClientVariable>, count: number): ServerScene['log'] {
   return itemsOf(s('log'))
     .slice(0, count)
@@ -266,7 +264,7 @@ const initialSyncScene: SceneTable<PullRaftVariable | 'base'> = {
     }),
 };
 
-/** PullRaftReconfig.tla: the same, and who the members are, as each has heard. */
+/** Draws PullRaftReconfig.tla, with each member's view of the configuration. */
 const membersScene: SceneTable<PullRaftVariable | 'base' | 'config' | 'heldBy'> = {
   ...pullRaftScene,
   servers: (s) =>
@@ -312,7 +310,7 @@ const reconfigScene: SceneTable<ReconfigVariable> = {
   keep: [],
 };
 
-/** PullLogArbiters.tla: the same, and who may stand. */
+/** Draws PullLogArbiters.tla, with the members that may run for election. */
 const arbitersScene: SceneTable<ReconfigVariable | 'candidates'> = {
   ...reconfigScene,
   servers: (s, names) =>
@@ -322,10 +320,7 @@ const arbitersScene: SceneTable<ReconfigVariable | 'candidates'> = {
     }),
 };
 
-// A picture of any specification: variables that are functions over the same set of model values or strings are taken for the fields of processes, and
-// those with the usual names for their logs, terms and votes.
-
-/** Who a process is, by the key of most functions; more than this are not drawn. */
+/** A specification with more processes than this is not drawn. */
 const MAX_PROCESSES = 12;
 /** Fields that name the two ends of a message in many specifications. */
 const FROM = ['from', 'src', 'source', 'sender', 'msource', 'candidateid', 'leaderid'];
@@ -352,7 +347,7 @@ export function genericScene(variables: readonly { readonly name: string; readon
 
 type Variables = readonly { readonly name: string; readonly value: Value }[];
 
-/** What the variables of a replicated log are called in most specifications, and of what kind each is. */
+/** The usual names and types of the variables of a replicated log. */
 const PARTS = {
   role: [/./, (value) => /^"/.test(atomOf(value))],
   term: [/^(current|max)?_?(term|bal|ballot|epoch|view)$/i, isNumber],
@@ -390,13 +385,13 @@ function processOf(fields: Variables, parts: Parts, name: string): ServerScene {
   };
 }
 
-/** The index of the last entry that a snapshot stands for. */
+/** The index of the last entry that a snapshot covers. */
 function lastOfSnapshot(value: Value | undefined): number | undefined {
   const index = at(value, 'lastIncludedIndex') ?? at(value, 'lastIndex') ?? at(value, 'index');
   return isNumber(index) ? numberOf(index) : undefined;
 }
 
-/** An entry by its term and what it says: its command, if it has one by a usual name, and otherwise all the rest. */
+/** Guesses an entry's term and text. The text is its command, if a field has a usual name for that, and otherwise all other fields. */
 function anyEntry(entry: Value): Pick<ServerScene['log'][number], 'term' | 'text'> {
   if (entry.kind !== 'record') return { term: undefined, text: textOf(entry) };
   const term = entry.fields.find(([name, value]) => /^m?(term|bal|ballot|epoch|view)$/i.test(name) && isNumber(value))?.[1];
@@ -417,7 +412,7 @@ function atomOf(value: Value | undefined): string {
   return value?.kind === 'atom' ? value.text : '';
 }
 
-/** A record that names two processes in the fields for it. */
+/** Treats a record as a message if its sender and receiver fields name processes. */
 function messageOf(item: Value, names: readonly string[]): Scene['messages'] {
   if (item.kind !== 'record') return [];
   const end = (fields: readonly string[]): string | undefined => {

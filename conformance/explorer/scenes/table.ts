@@ -1,4 +1,4 @@
-/** How the state of a protocol is made into a picture: a table for each protocol, read by functions that know none. */
+/** Draws a protocol's state from a table. Only the tables are specific to a protocol. */
 import type { MessageScene, Scene, ServerScene, Value } from '../api/types.ts';
 
 /** Reads a variable of the specification in a state, or one of its constants. */
@@ -17,7 +17,7 @@ export interface SceneTable<V extends string, C extends string = never> {
   readonly network: { readonly variable: V; sent(message: Value, c: Get<C>): Sent } | undefined;
   /** Default: `term`. */
   readonly era?: Scene['era'];
-  /** Actions that are taken because of a message, and leave it for another action to handle. */
+  /** The actions that react to a message but leave it for another action to handle. */
   readonly keep: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Open something else without a file: the protocols of this package with their models and mutants. */
+/** The built-in protocols, with their models and mutants. */
 import { bindings } from '../../bindings/index.ts';
 import { catalogues } from '../../bindings/mutants.ts';
 import { type JsonNode, parseJson } from '../../itf/json.ts';
@@ -31,7 +31,7 @@ export interface Protocol {
   readonly catalogue: Catalogue;
 }
 
-/** Those whose steps are steps of the specification, one for one: only these can be walked through side by side. */
+/** The protocols whose steps match their specification's one to one, because only these can be explored side by side. */
 const protocols: readonly Protocol[] = bindings.flatMap((binding) => {
   const name = titleOf(binding);
   const catalogue = catalogues.find((c) => c.protocol === name);

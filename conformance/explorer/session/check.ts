@@ -1,4 +1,4 @@
-/** Checks a specification as `lockstep check` does, with one thread and nothing on a disk: for a page in which somebody types one. */
+/** Checks a specification that the user types into the page, like `lockstep check` with one thread and no disk. */
 
 import { type CheckResult, checkModel, Heap, loadModel, TlaError, type Trace } from '../../checker/index.ts';
 import { parseConfig } from '../../checker/internal.ts';
@@ -7,7 +7,7 @@ import { messageOf } from '../../text/message.ts';
 import { folderOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
 import type { Checked, Subject } from '../api/types.ts';
 
-/** So many states a page keeps in memory. More are for the command line. */
+/** The maximum number of states in the page. Larger models need the command line. */
 const MAX_STATES = 3_000_000;
 
 /**

@@ -1,4 +1,4 @@
-/** What the explorer can open, and how it is opened. Runs in a browser, in a worker and in Node: files come from the host. */
+/** Opens the explorer's subjects. It runs in a browser, in a worker and in Node, because all files come from the host. */
 import type { Tagged } from '../../../src/core/index.ts';
 import { traceSpecifications } from '../../bindings/traces.ts';
 import { Heap, loadModule } from '../../checker/index.ts';
@@ -43,7 +43,7 @@ export async function createLibrary(host: Host): Promise<Library> {
   };
 }
 
-/** In the place of a mutant: nothing has a mistake, not even the specification of a model that was made to show one. */
+/** A pseudo-mutant that removes all bugs, including one that the model plants in the specification. */
 const CORRECT = 'correct';
 
 /** Opens a model of a protocol, with its code or that of a mutant. */
@@ -56,7 +56,7 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
   const read = readerOf(texts, librariesOf(texts, files.spec));
   const module = loadModule(spec, read);
   const written = parseConfig(source);
-  // What the code is bound to has no mistake: there a definition may be replaced by a smaller one.
+  // A model that is bound to the code has no planted bug, so its replacements are only bounds.
   const isBound = protocol.binding.models.some(({ name }) => name === subject.model);
   const right = isBound ? written : withoutMistakes(module, written);
   const purpose = purposeOf(source.text);
@@ -68,7 +68,7 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
     const about = aboutOf(subject, machine, protocol.title, purpose);
     return new OpenSession({ about, machine, files: { config: written, read }, picture, text });
   };
-  // The mistakes of a specification have no code of their own: it is shown alone, unless a mutant makes the same mistake.
+  // A bug planted in the specification has no matching code, so the specification is shown alone unless a mutant is chosen.
   if (mutant === undefined && !isCorrect && right.replacements.length < written.replacements.length) return alone();
   const program = programOf(module, right);
   const opened = await protocol.catalogue.subject(async () => variant.load(protocol.catalogue.entry));
@@ -114,22 +114,22 @@ function openLogs(
     return variant.has(source.file) ? functionPlace(source.file, variant.source(source.file), source.name) : undefined;
   };
   const text = async (file: string): Promise<string> => texts.get(file) ?? variant.source(file);
-  // The page has the files.
+  // The contents are left out, because the page already has them.
   const named = { ...subject, files: subject.files.map((file) => ({ ...file, text: '' })) };
   return new LogSession({ subject: named, title: `${title}: logs of ${processes.join(', ')}`, behaviour, picture, code: placeOf, text });
 }
 
-/** Models with a mistake put it in place of a definition of the specification; what is put in place of a constant is a bound. */
+/** Removes planted bugs, which replace definitions. Replacements of constants are bounds, and are kept. */
 function withoutMistakes(module: ResolvedModule, config: Config): Config {
   return { ...config, replacements: config.replacements.filter(({ name }) => module.lookup(name)?.k !== 'op') };
 }
 
-/** The plainest layout fits every state; so a program never has to be made again, and fingerprints stay what they are. */
+/** Compiles with the plain layout, which fits every state, so the program is never recompiled and fingerprints stay stable. */
 function programOf(module: ResolvedModule, config: Config): Program {
   return compileProgram(buildModel(module, config, new Heap()), plainLayout(module));
 }
 
-/** What does not change while a subject is open. */
+/** Collects the facts about a subject. */
 function aboutOf<T extends State>(subject: Subject, machine: Machine<T>, title: string, purpose: string | undefined): About {
   const { model, instances, invariants } = machine.program;
   const names = [...new Set(instances.map((i) => i.name))];

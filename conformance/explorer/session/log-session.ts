@@ -1,4 +1,4 @@
-/** The logs of a cluster, open: one way through the specification, which has one next step in each state. */
+/** A session over a cluster's logs, which form a single path through the specification. */
 import type { Model } from '../../checker/index.ts';
 import { constantValue, parseConfig } from '../../checker/internal.ts';
 import type { Json } from '../../validate/json.ts';
@@ -27,10 +27,10 @@ import { arrowsOf, type Picture } from '../scenes/table.ts';
 import { placeAt, resultOf, treeOf } from './machine.ts';
 import { predicateOf } from './search.ts';
 
-/** A message that nobody has handled is taken for lost after so many lines. */
+/** An unhandled message counts as lost after this many lines. */
 const LOST = 50;
 
-/** A message on its way: from the state after one line to the one before another. */
+/** A message in flight, with the range of states in which it is shown. */
 interface Flight {
   readonly id: string;
   readonly message: Value;
@@ -38,13 +38,12 @@ interface Flight {
   until: number;
 }
 
-/** What a session is made of. */
 interface OpenedLogs {
   readonly subject: Subject;
   readonly title: string;
   readonly behaviour: LogBehaviour;
   readonly picture: Picture;
-  /** The function of an action. */
+  /** Returns the location of an action's function. */
   readonly code: (action: string) => Place | undefined;
   readonly text: (path: string) => Promise<string>;
 }
@@ -62,7 +61,7 @@ export class LogSession implements Session {
   private readonly behaviour: LogBehaviour;
   private readonly picture: Picture;
   private readonly flights: readonly Flight[];
-  /** By the number of the line: the message that it handles. */
+  /** The message that each line handles, by line number. */
   private readonly received: ReadonlyMap<number, Flight>;
   private readonly model: Model;
 
@@ -72,7 +71,7 @@ export class LogSession implements Session {
     this.model = specification.model;
     const names = new Set(events.map(({ event }) => event.action));
     if (at !== undefined) names.add(actionOf(at).name);
-    // What is given anew for each line is no part of the state.
+    // Variables that only pass a line's data to the specification are hidden.
     const [first] = events;
     const given = first === undefined ? [] : first.spec.givenFor(first.from, first.event, first.step.received);
     this.about = {
@@ -117,7 +116,7 @@ export class LogSession implements Session {
     if (next?.event.action === action) {
       const { spec, log, event, from, step } = next;
       const guards = spec.guards(from, spec.heap.str(log.header.process), event, step.received);
-      // They are those of all actions.
+      // The list has the guards of all actions, so keep only those that were evaluated.
       const reached = guards.filter((g) => g.true + g.false > 0);
       return reached.map((g) => ({ side: 'spec', place: placeAt(g.at), text: g.text, result: resultOf(g.true, g.false) }));
     }
@@ -125,7 +124,7 @@ export class LogSession implements Session {
     return at.guards.map((g) => ({ side: 'spec', place: placeAt(g.at), text: g.text, result: 'fails' }));
   }
 
-  /** There is one way to go. */
+  /** A recording has only one path. */
   async walk(path: Path, _: number, steps: number): Promise<Path> {
     const length = Math.min(this.behaviour.events.length, path.steps.length + steps);
     return { initial: 0, steps: Array.from({ length }, () => 0) };
@@ -149,7 +148,7 @@ export class LogSession implements Session {
     throw new Error('These are the logs of a cluster. Open the model of the trace, and drop it there.');
   }
 
-  /** The state after so many lines, with the specification whose heap has its values. */
+  /** Returns the state after `n` lines, with the specification whose heap holds its values. */
   private stateAt(n: number): { readonly spec: Specification; readonly state: readonly number[] } {
     const { events, specification } = this.behaviour;
     const [next, last] = [events[n], events.at(-1)];
@@ -187,7 +186,7 @@ export class LogSession implements Session {
       name === picture.network ? network : (variables.find((v) => v.name === name)?.value ?? { kind: 'set', items: [] });
     const scene = picture.draw(variable, (name) => treeOf(model.heap, constantValue(model, name)));
     const servers = new Set(scene.servers.map(({ name }) => name));
-    // Answers to clients are handled by no line.
+    // Replies to clients are not drawn, because no line handles them.
     const messages = flying.flatMap(({ id, message }): readonly MessageScene[] => {
       const [arrow] = arrowsOf(message, scene);
       return arrow === undefined || !servers.has(arrow.to) ? [] : [{ ...arrow, id }];
@@ -196,13 +195,13 @@ export class LogSession implements Session {
   }
 }
 
-/** `Timeout(n1)`, taken apart. */
+/** Parses a call such as `Timeout(n1)`. */
 function actionOf({ action }: Unexplained): { readonly name: string; readonly parameters: readonly string[] } {
   const [, name = action, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(action) ?? [];
   return { name, parameters: parameters === '' ? [] : [parameters] };
 }
 
-/** What the log says, and what the specification says to it. */
+/** Describes how the log differs from the specification. */
 function differenceOf({ message, differences, guards }: Unexplained): string {
   return [
     message,
@@ -214,7 +213,7 @@ function differenceOf({ message, differences, guards }: Unexplained): string {
   ].join('\n');
 }
 
-/** Which messages are on their way when. The same message may be sent several times. */
+/** Computes when each message is in flight. The same message may be sent several times. */
 function flightsOf(events: readonly ExplainedEvent[], keep: readonly string[]): readonly [readonly Flight[], ReadonlyMap<number, Flight>] {
   const flights: Flight[] = [];
   const received = new Map<number, Flight>();
@@ -237,9 +236,7 @@ function flightsOf(events: readonly ExplainedEvent[], keep: readonly string[]): 
   return [flights, received];
 }
 
-// The behaviour that explains the logs of a cluster: all of it is looked for, and a part of it is kept to be shown.
-
-/** So many lines are kept: the first ones; or the last ones before a line without an explanation. */
+/** The number of lines to show. They are the first lines, or the last ones before an unexplained line. */
 const SHOWN = 500;
 
 /** Milliseconds between two reports of progress. */
@@ -249,7 +246,7 @@ interface LogBehaviour {
   readonly specification: Specification;
   readonly events: readonly ExplainedEvent[];
   readonly at: Unexplained | undefined;
-  /** What was found, in a sentence or two. */
+  /** The result, in a sentence or two. */
   readonly summary: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A specification and its code, side by side. A walk follows the code, and what the specification's variables are is read off the
- * code's state: so a mutant can be watched as it breaks an invariant. Where the two part, the steps say so.
+ * Runs a specification and its code side by side. A walk follows the code, and derives the specification's variables from the code's state, so the user
+ * can watch a mutant break an invariant. Steps on which the two diverge are marked.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
@@ -39,7 +39,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     this.check = pairCheck(this.sides);
   }
 
-  /** Are the steps of the specification those that the code is bound to? A module may have others of its own, such as a schedule. */
+  /** Whether the code is bound to all actions of the specification. A module may add its own, such as a schedule. */
   isBound(): boolean {
     return this.program.instances.every(({ name }) => this.sides.actionTypes.includes(name));
   }
@@ -61,18 +61,18 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     return found.sort((a, b) => order(a) - order(b) || compareTargets(a.to, b.to));
   }
 
-  /** The function of an action. */
+  /** Returns the location of an action's function. */
   place(action: string): Place | undefined {
     const source = this.sourceOf(action);
     return source && functionPlace(source.file, this.code.variant.source(source.file), source.name);
   }
 
-  /** The guards of the code of an action, with these parameters, as the code itself finds them. */
+  /** Runs an action's code with these parameters, and reports the values of its guards. */
   guards(from: Pair<S>, action: string, parameters: readonly string[]): readonly Guard[] {
     const { telling, variant } = this.code;
     const source = this.sourceOf(action);
     if (source === undefined) return [];
-    // A new model, as one that was used remembers what its actions do, and does not ask them again.
+    // A new model is needed, because a used one caches its actions' results and would not run them again.
     const sides = new Sides(this.program, telling);
     const text = callText(action, parameters);
     const actions = [...sides.code.actions(from.state)].filter((a) => sides.labelFor(a, from.state).text === text);
@@ -91,7 +91,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     });
   }
 
-  /** What the network or a disk does of itself is no function of the protocol. */
+  /** Actions of the network or the disk have no function in the protocol. */
   private sourceOf(action: string): { readonly file: string; readonly name: string } | undefined {
     const source = this.sides.actionTypes.includes(action) ? this.code.binding.source(action) : undefined;
     return source !== undefined && this.code.variant.has(source.file) ? source : undefined;
@@ -110,7 +110,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     return { name, parameters: parameters.map((p) => p.value) };
   }
 
-  /** A step that the specification takes, and the code does not, or to another state; and one in which the code breaks down, or a rule of its binding. */
+  /** Returns a step that the code does not match, or in which the code throws or breaks a rule of its binding. */
   private withoutCode(from: Pair<S>, m: Mismatch<S, A>): readonly Labelled<S>[] {
     if (m.kind === 'code-failed' || m.kind === 'broken') {
       const { label } = this.sides.labelFor(m.action, from.state);
@@ -125,7 +125,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     return [{ label, ...this.called(label), side: 'spec', difference, to: undefined }];
   }
 
-  /** Where the code comes to another state than the specification. */
+  /** Describes how the code's state differs from the specification's. */
   private difference(spec: readonly number[], code: readonly number[]): string {
     const { heap } = this.program.model;
     const text = (id: number | undefined): string => (id === undefined ? 'nothing' : heap.toText(id));
@@ -135,7 +135,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
   }
 }
 
-/** In the order of Next, the code's step first; steps of the code alone come last. */
+/** Sorts steps in the order of Next, with the code's step first. Steps that only the code has come last. */
 function order({ label, side }: Labelled<unknown>): number {
   return label < 0 ? Number.MAX_SAFE_INTEGER : 2 * label + (side === 'spec' ? 1 : 0);
 }

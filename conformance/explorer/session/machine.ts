@@ -1,4 +1,4 @@
-/** What takes the steps: the specification alone, or the specification and the code side by side. */
+/** A machine computes the steps, either of the specification alone or of the specification and the code side by side. */
 import { withPlace } from '../../checker/common/errors.ts';
 import type { Heap, Model } from '../../checker/index.ts';
 import {
@@ -35,18 +35,18 @@ export interface Move<T extends State> {
   readonly parameters: readonly number[];
   readonly side: Step['side'];
   readonly difference: string | undefined;
-  /** Where it leads; undefined for a step of the specification alone, where there is code. */
+  /** The next state. It is undefined if the code does not take this step. */
   readonly to: T | undefined;
 }
 
 export interface Machine<T extends State> {
   readonly program: Program;
-  /** The same text for the same state, of both sides where there are two. */
+  /** A string that identifies a state, including the code's state if there is one. */
   key(state: T): string;
   initial(): readonly T[];
   /** All steps from a state, in the order of Next, and always in the same order. */
   moves(from: T): readonly Move<T>[];
-  /** Where the code of an action stands, if there is any. */
+  /** The location of an action's code, if it has any. */
   place(action: string): Place | undefined;
   /** The guards of the code of an action, with these parameters. */
   guards(from: T, action: string, parameters: readonly string[]): readonly Guard[];
@@ -67,7 +67,7 @@ export function isWithin(program: Program, from: State, to: State): boolean {
   return constraints.every((p) => p.holds()) && actionConstraints.every((p) => p.holds());
 }
 
-/** Collects what the program generates. */
+/** Collects the states that the program generates. */
 class Collector implements Sink {
   action = -1;
   readonly steps = false;
@@ -91,7 +91,7 @@ class Collector implements Sink {
   }
 }
 
-/** By fingerprint, which depends on nothing but the state: the order in which sets are enumerated may depend on what was seen before. */
+/** Sorts by fingerprint, because the order in which sets are enumerated may depend on earlier states. */
 function byFingerprint(a: State, b: State): number {
   return a.fpA - b.fpA || a.fpB - b.fpB;
 }
@@ -144,8 +144,6 @@ function distinct(states: readonly State[]): State[] {
   return [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
 }
 
-// Which guards of an action hold in a state: the specification's, counted by the engine as it evaluates the action.
-
 /** Evaluates the guards of a specification. It has a separate program, because counting guards makes a program slower. */
 export class SpecGuards {
   private readonly program: Program;
@@ -182,9 +180,6 @@ export function placeAt(at: string): Guard['place'] {
   return { path, line: Number(line), endLine: Number(line) };
 }
 
-// Which message a step handles. A specification does not say it; but where a step can be taken with one message alone in the network,
-// and not without it, this is the one.
-
 /** For each move, the message that it handles, as a value in the heap. It is undefined if the move needs no message, or several. */
 export function handledMessages(
   program: Program,
@@ -201,7 +196,7 @@ export function handledMessages(
     const to = moves[i]?.to;
     return to !== undefined && (instances[i] ?? []).some((instance) => leadsTo(program, instance, from, to, network));
   };
-  /** Makes the current state one with this message alone in the network. */
+  /** Loads the state with only this message in the network. A step handles a message if it is enabled then, but not with an empty network. */
   const alone = (message: number | undefined): void => {
     const base = heap.begin();
     if (message !== undefined) heap.push(message);
@@ -235,8 +230,8 @@ function instancesOf(program: Program, { name, parameters }: Move<State>): reado
 }
 
 /**
- * Does the instance lead from the current state to this one? What it sends tells it from the same step with another message: all of that is
- * in the network afterwards, and nothing new is there besides.
+ * Whether the instance leads from the current state to `to`. It must send exactly the messages that are new in `to`, which distinguishes it from the
+ * same step with another message.
  */
 function leadsTo(program: Program, instance: number, from: State, to: State, network: number): boolean {
   const { heap } = program.model;
@@ -256,8 +251,6 @@ function leadsTo(program: Program, instance: number, from: State, to: State, net
   program.step(instance);
   return collector.found.some(({ state }) => state.values.every((value, v) => v === network || value === to.values[v]) && isSent(state));
 }
-
-// Values of the engine as trees that can be shown, compared and sent to another thread.
 
 /** Converts a value to a tree. A lazy set becomes one atom with the text that TLC would print. */
 export function treeOf(heap: Heap, id: number): Value {

@@ -1,4 +1,4 @@
-/** The nearest state, from a path on, in which an expression is true. */
+/** Searches for states that match an expression or a recorded trace. */
 
 import { withPlace } from '../../checker/common/errors.ts';
 import { loadModule, type Model, type ModuleReader, TlaError } from '../../checker/index.ts';
@@ -15,7 +15,7 @@ export interface ModelFiles {
 }
 
 const MODULE = 'TheExpression';
-/** The line on which the expression begins, in the module that is made for it. */
+/** The number of lines before the expression in its generated module. */
 const HEAD = 3;
 
 /** Compiles a state predicate in the scope of a model's module. @throws TlaError with a location in the expression if it is not valid */
@@ -37,7 +37,7 @@ export function predicateOf(model: Model, { config, read }: ModelFiles, expressi
   });
 }
 
-/** Runs; an error has its place counted from the beginning of the expression. */
+/** Calls `run`, and makes the location of any error relative to the expression. */
 function told<T>(run: () => T): T {
   try {
     return run();
@@ -52,7 +52,7 @@ function inExpression(error: TlaError): Error {
   return new Error(`${message} (line ${Math.max(1, loc.line - HEAD)}, column ${loc.col})`);
 }
 
-/** A state that was reached, and how: by a step from another one, or as the initial state of that number. */
+/** A reached state with its predecessor. `step` is the index of the step, or of the initial state. */
 interface Reached<T> {
   readonly state: T;
   readonly from: Reached<T> | undefined;
@@ -61,9 +61,9 @@ interface Reached<T> {
 
 type Found = { readonly steps: readonly number[] } | { readonly states: number; readonly complete: boolean };
 
-/** So many states are looked at between two reports. */
+/** The number of states between two progress reports. */
 const PROGRESS_EVERY = 500;
-/** More states than this are not kept in memory. */
+/** The search stops after this many states. */
 const MAX_STATES = 1_000_000;
 
 /** Searches breadth-first, within the constraints of the model. `progress` returns whether to continue. */
@@ -98,9 +98,7 @@ function stepsTo(reached: Reached<unknown>): readonly number[] {
   return steps.reverse();
 }
 
-// The path that a recorded behaviour takes through a model.
-
-/** More ways than this to read one trace are not followed. */
+/** The maximum number of candidate paths that are followed for one trace. */
 const MAX_WAYS = 1000;
 
 /** A state, and the path that leads to it. */
@@ -122,7 +120,7 @@ export function waysThrough<T extends State>(
   let ways: readonly Reached<T>[] = [];
   for (let n = 0; n < count; n++) {
     const next = n === 0 ? starts(machine) : ways.flatMap((way) => onwards(machine, way));
-    // A recorded behaviour may stay where it is for a while.
+    // A recorded behaviour may stutter.
     const found = distinct(machine, [...ways.filter((way) => isAt(way.state, n)), ...next.filter((way) => isAt(way.state, n))]);
     if (found.length === 0) return n;
     ways = found.slice(0, MAX_WAYS);

@@ -1,4 +1,4 @@
-/** One subject, open: answers what the page asks, from a machine that takes the steps. */
+/** A session over one subject. It answers the page's requests with the steps of a machine. */
 import type { Model } from '../../checker/index.ts';
 import { constantValue, type Predicate, Random } from '../../checker/internal.ts';
 import type { About, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
@@ -7,7 +7,7 @@ import { arrowsOf, type Picture } from '../scenes/table.ts';
 import { handledMessages, isWithin, loadState, type Machine, type Move, SpecGuards, type State, treeOf } from './machine.ts';
 import { type ModelFiles, predicateOf, recordedWay, search } from './search.ts';
 
-/** What a state is known to lead to, with the path that leads to it. */
+/** A cached state with its steps. */
 interface Known<T extends State> {
   readonly state: T;
   readonly moves: readonly Move<T>[];
@@ -15,7 +15,7 @@ interface Known<T extends State> {
   readonly before: T | undefined;
 }
 
-/** So many states are remembered: those of a path and what was looked at beside it. */
+/** The maximum number of cached states. */
 const REMEMBERED = 2000;
 
 /** The parts of a session. */
@@ -23,7 +23,7 @@ export interface Opened<T extends State> {
   readonly about: About;
   readonly machine: Machine<T>;
   readonly files: ModelFiles;
-  /** How its states are drawn; without one, as a specification of which nothing is known. */
+  /** How to draw its states. Without it, `genericScene` is used. */
   readonly picture: Picture | undefined;
   /** Reads a file that a place names. */
   readonly text: (path: string) => Promise<string>;
@@ -38,7 +38,7 @@ export class OpenSession<T extends State> implements Session {
   private readonly model: Model;
   private readonly known: Map<string, Known<T>> = new Map();
   private first: readonly T[] | undefined;
-  /** Made at once: the first step would have to wait for it. */
+  /** It is built up front, so that the first step is not slow. */
   private readonly specGuards: SpecGuards;
 
   constructor({ about, machine, files, picture, text }: Opened<T>) {
@@ -92,7 +92,7 @@ export class OpenSession<T extends State> implements Session {
   async search(path: Path, expression: string, progress: (states: number) => boolean): Promise<SearchResult> {
     const isWanted = predicateOf(this.model, this.files, expression);
     const found = await search(this.machine, this.at(path).state, isWanted, async (states) => {
-      // Whoever wants to stop the search has to be heard.
+      // Yield, so that a request to stop can arrive.
       await new Promise((resume) => setTimeout(resume, 0));
       return progress(states);
     });
@@ -109,7 +109,7 @@ export class OpenSession<T extends State> implements Session {
     return this.first;
   }
 
-  /** The state at the end of a path; what was seen before is not computed again. */
+  /** Returns the state at the end of a path, using the cache. */
   private at({ initial, steps }: Path): Known<T> {
     const start = this.starts()[initial];
     if (start === undefined) throw new Error(`The path begins in initial state ${initial + 1}, but there are only ${this.starts().length}`);
@@ -175,7 +175,7 @@ export class OpenSession<T extends State> implements Session {
       // The first parameter is the process that acts.
       const server = scene?.servers.find((one) => one.name === texts[0])?.name;
       const message = messages[i];
-      // What nobody does, such as to forget messages, receives none.
+      // An action without a process, such as losing messages, receives no message.
       const arrows = message === undefined || texts.length === 0 ? [] : arrowsOf(treeOf(model.heap, message), scene);
       return {
         action: name,
@@ -190,5 +190,5 @@ export class OpenSession<T extends State> implements Session {
   }
 }
 
-/** Stands for a variable that a picture asks for and the specification does not have. */
+/** The value of a variable that a picture needs but the specification lacks. */
 const NOTHING: Value = { kind: 'set', items: [] };
