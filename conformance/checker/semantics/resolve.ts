@@ -130,7 +130,7 @@ class Resolver {
         return this.path(e.steps, s, loc);
       case 'at': {
         const at = this.at.at(-1);
-        if (at === undefined) throw new TlaError('parse', '@ used where it does not make sense: only inside EXCEPT', loc);
+        if (at === undefined) throw new TlaError('parse', '@ can be used only inside EXCEPT', loc);
         return { k: 'ref', sym: at, loc };
       }
       case 'junction':
@@ -313,8 +313,7 @@ class Resolver {
     const args = e.args.map((a) => this.expr(a, s));
     if (e.name === "'") {
       const [a] = args;
-      if (a !== undefined && levelOf(a) >= 2)
-        s.refuse(new LevelError("Level error in applying operator ': its argument already contains a prime", e.loc));
+      if (a !== undefined && levelOf(a) >= 2) s.refuse(new LevelError('This expression is primed, but it already contains a prime', e.loc));
     }
     const [action] = e.args;
     if (e.name === 'ENABLED' && action !== undefined)
