@@ -108,7 +108,7 @@ ReceiveAcceptedOfAnyBallot(i, j, s) ==
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, reading, msgs, historyVars>>
 
 \* A leader that commits a slot before those that come before it: in place of Decided.
-DecidedOutOfOrder(i) == {n \in commit[i] + 1 .. Len(votes[i]) : IsQuorum(acks[i][n - commit[i]])}
+DecidedOutOfOrder(i) == {n \in commit[i] + 1 .. Proposed(i) : IsQuorum(acks[i][n - commit[i]])}
 
 \* A replica that takes whatever it has accepted for decided, as the leader says that something is: in place of Learned.
 LearnedBySlot(i, b, n) ==

@@ -91,15 +91,15 @@ LastAgain(i) ==
     LET before == {s \in Window(i) : s <= MaxSlot /\ VotersAt(i, s) # Newest(i, commit[i])}
     IN  Min2(commit[i] + Alpha, Max({Len(best[i])} \cup before))
 
-\* Replica i leads when a majority has promised of those who vote in each of the slots that it may propose in.
+\* Replica i leads once it has promises from a quorum of every voter set of the slots in which it may propose. Only a candidate
+\* holds promises.
 BecomeLeaderOfVoters(i) ==
-    /\ phase[i] = "prepare"
     /\ \A voters \in Electorates(i, commit[i]) : Promise(promised[i], voters)
     /\ ProposeAgain(i, LastAgain(i))
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* More was reported than i could propose again at once, and some of that is decided now: it goes on.
+\* A new leader can propose only Alpha slots ahead. As those slots are committed, it proposes the remaining reported votes.
 GoOnProposing(i) ==
     /\ phase[i] = "lead"
     /\ best[i] # <<>>
@@ -122,11 +122,10 @@ DecidedByVoters(i) ==
     {n \in commit[i] + 1 .. Proposed(i) :
         \A s \in commit[i] + 1 .. n : Choose(acks[i][s - commit[i]], VotersAt(i, s))}
 
-\* Leader i has found out what was decided. Whoever has said nothing since it did that before may be away, or behind. If others vote in the next slots
-\* than before, its ballot ends: the new ones have not promised. With its last heartbeat it tells everybody what was decided, as nobody learns that from
-\* votes of another ballot.
+\* Leader i commits the decided slots. A replica that has not replied since the previous commit no longer counts as caught up.
+\* If the voters of the next slots change, i steps down, because the new voters have not promised. It sends a last heartbeat
+\* first, because replicas learn a decision only from a heartbeat at the ballot of their vote.
 CommitByVoters(i) ==
-    /\ phase[i] = "lead"
     /\ DecidedByVoters(i) # {}
     /\ LET n == Max(DecidedByVoters(i))
        IN  /\ commit' = [commit EXCEPT ![i] = n]
@@ -148,10 +147,9 @@ HearReply(i, j) ==
         /\ heard' = [heard EXCEPT ![i] = IF m.missing = 0 THEN @ \cup {j} ELSE @ \ {j}]
     /\ UNCHANGED snapshotVars
 
-\* Leader i asks j to begin a ballot, which any replica may do at any time: j votes, and misses nothing.
+\* Leader i asks j, a voter that is caught up, to start a ballot. Only a leader knows which replicas are caught up.
 HandOverMsg(i, j) == [type |-> "HandOver", to |-> j, from |-> i, bal |-> maxBal[i]]
 HandOver(i, j) ==
-    /\ phase[i] = "lead"
     /\ j \in Successor
     /\ j \in Newest(i, commit[i]) \cap current[i]
     /\ Send(HandOverMsg(i, j))
@@ -177,9 +175,9 @@ ReadOfVoters(i, r) ==
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* Another leader needs promises of those who vote in one of the next slots. So a majority of those of each has to say that there is none.
+\* Every voter set of the next slots must confirm that i leads, because any of them could elect another leader. Without a batch
+\* there are no confirmations.
 AnswerReadsOfVoters(i) ==
-    /\ reading[i].batch # {}
     /\ \A voters \in Electorates(i, commit[i]) : Choose(reading[i].acks, voters)
     /\ \A q \in reading[i].batch : q.index <= commit[i]
     /\ SendAll({ReadResponse(q.read, commit[i]) : q \in reading[i].batch})

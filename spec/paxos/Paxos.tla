@@ -179,10 +179,10 @@ HighestVotes(p) ==
 Proposable(p) ==
     IF HighestVotes(p) = {} THEN Input[p] ELSE {m.maxVal : m \in HighestVotes(p)}
 
-\* Phase 2(a), section 2.2: with promises from a quorum, proposer p asks the acceptors to accept v. It leaves the phase at
-\* once, because a second value must never be proposed at the same ballot.
+\* Phase 2(a), section 2.2: with promises from a quorum, proposer p asks the acceptors to accept v. It then discards the
+\* promises, because it must never propose a second value at the same ballot. A proposer holds promises only while it is
+\* preparing, so the action needs no guard on the phase.
 Phase2a(p, v) ==
-    /\ phase[p] = "prepare"
     /\ HasPrepareQuorum(Promised(p))
     /\ v \in Proposable(p)
     /\ phase' = [phase EXCEPT ![p] = "idle"]

@@ -122,7 +122,6 @@ export function ProposeAgain(c: MultiPaxosConfig, i: string, s: MultiPaxosState,
  * MultiPaxosMembers!BecomeLeaderOfVoters: it needs a quorum of every voter set of the slots in which it may propose.
  */
 export function BecomeLeader(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
-  if (s.phase !== 'prepare') return undefined;
   if (!Electorates(c, s).every((voters) => IsPrepareQuorum(c, s.promised, voters))) return undefined;
   return ProposeAgain(c, i, s, LastAgain(c, s));
 }
@@ -148,7 +147,6 @@ export function Propose(c: MultiPaxosConfig, i: string, s: MultiPaxosState, v: V
 
 /** MultiPaxos!Resend, section 2.2. The leader resends its uncommitted proposals, because messages can be lost. */
 export function Resend(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
-  if (s.phase !== 'lead') return undefined;
   if (s.commit >= Proposed(s)) return undefined;
   return { state: s, send: toOthers(c, i, (j) => requests(j, s, s.commit + 1, Proposed(s))).flat() };
 }
@@ -172,7 +170,6 @@ export function Phase2b(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: M
  */
 export function ReceiveAccepted(s: MultiPaxosState, m: Msg2b): Result {
   if (m.bal !== s.maxBal) return undefined;
-  if (s.phase !== 'lead') return undefined;
   const known = s.acks[m.slot - s.commit - 1];
   if (known === undefined) return undefined;
   const state = produce(s, (next) => {
@@ -199,7 +196,6 @@ function Decided(c: MultiPaxosConfig, s: MultiPaxosState): Slot {
  * replicas learn a decision only from a heartbeat at the ballot of their vote.
  */
 export function Commit(c: MultiPaxosConfig, s: MultiPaxosState): Result {
-  if (s.phase !== 'lead') return undefined;
   const n = Decided(c, s);
   if (n === s.commit) return undefined;
   if (compare(Electorates(c, s), Electorates(c, s, n)) !== 0)
@@ -238,6 +234,13 @@ export function HandleHeartbeat(c: MultiPaxosConfig, i: string, s: MultiPaxosSta
   return { state: update(See(s, m.bal), { commit }), send: [heartbeatReply(to, i, m.bal, m.round, missing)] };
 }
 
+/** Records that replica j has confirmed the current round of reads. */
+function withConfirmation(reading: Reading, j: string): Reading {
+  return produce(reading, (next) => {
+    next.acks = castDraft(insert(reading.acks, j));
+  });
+}
+
 /** Records whether replica j is caught up. */
 function withReply(reading: Reading, j: string, isCurrent: boolean): Reading {
   const { current = none(), heard = none() } = reading;
@@ -257,11 +260,9 @@ export function HandleHeartbeatReply(c: MultiPaxosConfig, s: MultiPaxosState, m:
   if (s.phase !== 'lead') return undefined;
   const last = m.missing === 0 ? -1 : Math.min(s.commit, m.missing + (c.maxEntries ?? s.commit) - 1);
   const confirms = s.reading.batch.length > 0 && m.round === s.reading.round;
-  const reading = c.alpha === undefined ? s.reading : withReply(s.reading, m.from, m.missing === 0);
-  const state = produce(update(s, { reading }), (next) => {
-    if (confirms) next.reading.acks = castDraft(insert(reading.acks, m.from));
-  });
-  return { state, send: requests(m.from, s, m.missing, last) };
+  const confirmed = confirms ? withConfirmation(s.reading, m.from) : s.reading;
+  const reading = c.alpha === undefined ? confirmed : withReply(confirmed, m.from, m.missing === 0);
+  return { state: update(s, { reading }), send: requests(m.from, s, m.missing, last) };
 }
 
 /**

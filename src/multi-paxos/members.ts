@@ -12,11 +12,10 @@ type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
 /**
  * MultiPaxosMembers!GoOnProposing. A new leader can propose only `alpha` slots ahead. As those slots are committed, it proposes the
- * remaining reported votes.
+ * remaining reported votes. The last guard also implies that `best` is not empty.
  */
 export function GoOnProposing(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase !== 'lead') return undefined;
-  if (s.best.length === 0) return undefined;
   const last = LastAgain(c, s);
   if (Proposed(s) >= last) return undefined;
   return ProposeAgain(c, i, s, last);
@@ -24,7 +23,6 @@ export function GoOnProposing(c: MultiPaxosConfig, i: string, s: MultiPaxosState
 
 /** MultiPaxosMembers!HandOver. The leader asks a voter that is caught up to start a ballot. */
 export function HandOver(c: MultiPaxosConfig, i: string, s: MultiPaxosState, j: string): Result {
-  if (s.phase !== 'lead') return undefined;
   if (!within(c.bounds?.successors, j)) return undefined;
   if (!Newest(c, s).voters.includes(j)) return undefined;
   if (s.reading.current?.includes(j) !== true) return undefined;

@@ -19,19 +19,20 @@ export function step(
   s: MultiPaxosState,
   input: MultiPaxosInput,
 ): Outcome<MultiPaxosState, MultiPaxosMessage> {
+  // The most frequent inputs come first, because `match` tries its patterns in order.
   return match(input)
+    .with({ type: 'Phase2b' }, ({ m }) => actions.Phase2b(c, i, s, m))
+    .with({ type: 'ReceiveAccepted' }, ({ m }) => actions.ReceiveAccepted(s, m))
+    .with({ type: 'HandleHeartbeat' }, ({ m }) => actions.HandleHeartbeat(c, i, s, m))
+    .with({ type: 'HandleHeartbeatReply' }, ({ m }) => actions.HandleHeartbeatReply(c, s, m))
+    .with({ type: 'Propose' }, ({ v, members }) => actions.Propose(c, i, s, v, members))
     .with({ type: 'Phase1a' }, () => actions.Phase1a(c, i, s))
     .with({ type: 'Phase1b' }, ({ m }) => actions.Phase1b(c, i, s, m))
     .with({ type: 'ReceivePromise' }, ({ m }) => actions.ReceivePromise(s, m))
     .with({ type: 'BecomeLeader' }, () => actions.BecomeLeader(c, i, s))
-    .with({ type: 'Propose' }, ({ v, members }) => actions.Propose(c, i, s, v, members))
     .with({ type: 'Resend' }, () => actions.Resend(c, i, s))
-    .with({ type: 'Phase2b' }, ({ m }) => actions.Phase2b(c, i, s, m))
-    .with({ type: 'ReceiveAccepted' }, ({ m }) => actions.ReceiveAccepted(s, m))
     .with({ type: 'Commit' }, () => actions.Commit(c, s))
     .with({ type: 'Heartbeat' }, () => actions.Heartbeat(c, i, s))
-    .with({ type: 'HandleHeartbeat' }, ({ m }) => actions.HandleHeartbeat(c, i, s, m))
-    .with({ type: 'HandleHeartbeatReply' }, ({ m }) => actions.HandleHeartbeatReply(c, s, m))
     .with({ type: 'ClientRead' }, ({ r }) => ClientRead(s, r))
     .with({ type: 'StartReadRound' }, () => StartReadRound(i, s))
     .with({ type: 'AnswerReads' }, () => AnswerReads(c, s))

@@ -45,7 +45,6 @@ export function StartReadRound(i: string, s: MultiPaxosState): Result {
  */
 export function AnswerReads(c: MultiPaxosConfig, s: MultiPaxosState): Result {
   const { batch, acks } = s.reading;
-  if (batch.length === 0) return undefined;
   if (!Electorates(c, s).every((voters) => IsQuorum(c, acks, voters))) return undefined;
   if (!batch.every((q) => q.index <= s.commit)) return undefined;
   const state = produce(s, (next) => {

@@ -34,14 +34,12 @@ function Forget(s: MultiPaxosState, n: Slot): List<Vote> {
 }
 
 /**
- * MultiPaxosSnapshots!TakeSnapshot. The replica replaces its committed slots with its state machine. A candidate waits, because `best` must
- * start at the same slot as `votes`.
- * MultiPaxosMembers!TakeSettledSnapshot: a leader with reported votes left to propose waits for the same reason. Every replica also waits
- * until all changes of voters have taken effect, because a snapshot does not record the slot of a change.
+ * MultiPaxosSnapshots!TakeSnapshot and MultiPaxosMembers!TakeSettledSnapshot. The replica replaces its committed slots with its state
+ * machine. It waits until all changes of voters have taken effect, because a snapshot does not record the slot of a change. It also waits
+ * until `best` is empty, because `best` must start at the same slot as `votes`. That guard also excludes every candidate.
  */
 export function TakeSnapshot(c: MultiPaxosConfig, i: string, s: MultiPaxosState, machine?: readonly Value[]): Result {
   if (!within(c.bounds?.compacting, i)) return undefined;
-  if (s.phase === 'prepare') return undefined;
   if (s.commit <= Base(s)) return undefined;
   if (!IsSettled(c, s)) return undefined;
   if (s.best.length > 0) return undefined;

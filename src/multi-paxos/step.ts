@@ -15,6 +15,7 @@ import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { AnswerReads } from './reads.ts';
+import { SendSnapshot } from './snapshots.ts';
 import type { Members, MultiPaxosConfig, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Value } from './types.ts';
 
 /**
@@ -112,7 +113,9 @@ function handle(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: Mult
     return andThen(take(c, i, delivery(m)), retry);
   }
   const handled = takeAndAdvance(c, i, delivery(m));
-  return asksForSlots(m) ? inTurn(take(c, i, { type: 'SendSnapshot', m }), handled) : handled;
+  if (!asksForSlots(m)) return handled;
+  const sendSnapshot = takeDirectly({ type: 'SendSnapshot', m }, (s) => SendSnapshot(c, i, s, m));
+  return inTurn(sendSnapshot, handled);
 }
 
 function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {

@@ -92,7 +92,6 @@ function Proposable(c: PaxosConfig, p: string, s: ProposerState): readonly (Valu
  * the promises, because it must never propose a second value at the same ballot.
  */
 export function Phase2a(c: PaxosConfig, p: string, s: ProposerState, v: Value): ProposerResult {
-  if (s.phase !== 'prepare') return undefined;
   if (!HasPrepareQuorum(c, Promised(s))) return undefined;
   if (!Proposable(c, p, s).includes(v)) return undefined;
   const state = produce(s, (next) => {

@@ -6,26 +6,5 @@ export { AcceptedBy, HasPrepareQuorum, HasQuorum, majorities } from './log.ts';
 export { msg1a, msg1b, msg2a, msg2b } from './messages.ts';
 export { paxos } from './next.ts';
 export { protocol } from './protocol.ts';
-export {
-  type AcceptorDurable,
-  type AcceptorState,
-  type Ballot,
-  type LearnerDurable,
-  type LearnerState,
-  type Msg1a,
-  type Msg1b,
-  type Msg2a,
-  type Msg2b,
-  NO_BALLOT,
-  type PaxosAction,
-  type PaxosConfig,
-  type PaxosDurable,
-  type PaxosInput,
-  type PaxosMessage,
-  type PaxosModelConfig,
-  type PaxosState,
-  type PaxosSystem,
-  type ProposerDurable,
-  type ProposerState,
-  type Value,
-} from './types.ts';
+export type * from './types.ts';
+export { NO_BALLOT } from './types.ts';

@@ -5,36 +5,18 @@ import type { KnownMutants } from '../common/known.ts';
 export const paxosKnown: Readonly<Record<string, KnownMutants>> = {
   paxos: {
     equivalent: [
-      {
-        id: 'AcceptedBy-no-operand-lindv',
-        reason: 'Of the other messages only a 2a has a value, and that names no acceptor: it adds nobody to a quorum.',
-      },
-      {
-        id: 'move-no-operand-ow5e7',
-        reason:
-          'The network forgets nothing, and no message has a ballot whose 1a was not sent before. The acceptor reads the ballot alone.',
-      },
+      { id: 'AcceptedBy-no-operand-lindv', reason: 'The only other message with a value is a 2a, which names no acceptor.' },
+      { id: 'move-no-operand-ow5e7', reason: 'The acceptor reads only the ballot, and the network still contains the 1a of every ballot.' },
       {
         id: 'move-no-operand-tmpg8',
-        reason:
-          'The other message that names an acceptor is a 2b, which there is only after the proposer has left the phase in which it takes promises.',
+        reason: 'The only other message that names an acceptor is a 2b, and the proposer ignores it after phase 1.',
       },
       {
         id: 'move-no-operand-a4e98',
-        reason:
-          'The other message with a ballot and a value is a 2b, which there is only after the 2a with both. The acceptor reads nothing else.',
-      },
-      {
-        id: 'Phase2a-no-guard-0rjhv',
-        reason: 'Only in this phase does a proposer hold promises, and the next guard asks for a quorum of them.',
+        reason: 'The only other message with a ballot and a value is a 2b, and the network still contains its 2a.',
       },
     ],
-    implied: [
-      { id: 'ReceivePromise-tgvas', reason: 'The acceptor only names the step: the promise says itself whose it is.' },
-      { id: 'Phase2a-o51bl', reason: 'Only in this phase does a proposer hold promises, and the next guard asks for a quorum of them.' },
-    ],
-    unnoticed: [
-      { id: 'ReceivePromise-6o81h', reason: 'It saves states: more promises than a quorum change nothing that a proposer may do.' },
-    ],
+    implied: [{ id: 'ReceivePromise-tgvas', reason: 'The parameter only labels the step, because the promise names its sender.' }],
+    unnoticed: [{ id: 'ReceivePromise-6o81h', reason: 'The guard only reduces the number of states. Extra promises are harmless.' }],
   },
 };
