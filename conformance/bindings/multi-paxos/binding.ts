@@ -31,8 +31,11 @@ import { asked, type Helper, historyOf, networkOf, processesOf } from '../common
 import type { Action, Variable } from './generated.ts';
 import { readActions, readVariables } from './reads.ts';
 
-/** Functions that replace those in src/multi-paxos/index.ts. The mutation runner passes a mutated copy of that module. */
-export type Overrides = Partial<typeof code>;
+/** The module to check. The mutation runner passes a mutated copy of it. */
+export type Module = typeof code;
+
+/** The functions that correspond to operators of the specification. */
+export type Operators = Pick<Module, 'Owner' | 'IsQuorum' | 'IsPrepareQuorum' | 'VoteAt' | 'Put' | 'Higher' | 'NoVote'>;
 
 /** An action of MultiPaxos.tla. */
 type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput>;
@@ -58,7 +61,7 @@ export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K exte
 export function multiPaxosHelpers(
   t: Tla,
   c: MultiPaxosModelConfig,
-  own: typeof code,
+  own: Operators,
 ): Readonly<Record<string, Helper<MultiPaxosState, MultiPaxosMessage>>> {
   const v = encoders(t);
   const { ofSets } = asked<MultiPaxosState, MultiPaxosMessage>(t, v.message);
@@ -263,7 +266,7 @@ export function fileOf(action: string): string {
 /** The binding of MultiPaxos. The mutation runner passes a mutated `assembly`, and the module that contains it. */
 export function multiPaxosBinding(
   assembly: typeof code.multiPaxos = code.multiPaxos,
-  overrides: Overrides = {},
+  own: Operators = code,
 ): Binding<ObservedMultiPaxos, CoreAction, Variable> {
   const core = excluding(assembly, ['TakeSnapshot', 'SendSnapshot', 'InstallSnapshot', 'GoOnProposing', 'HandOver', 'Retire']);
   return {
@@ -282,7 +285,7 @@ export function multiPaxosBinding(
       return {
         variables: multiPaxosVariables(t, config),
         actions: actions(multiPaxosSpecStep(t, config)),
-        helpers: multiPaxosHelpers(t, config, { ...code, ...overrides }),
+        helpers: multiPaxosHelpers(t, config, own),
       };
     },
     source: (name) => ({ file: fileOf(name), name }),

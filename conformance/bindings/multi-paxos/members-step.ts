@@ -19,7 +19,7 @@ import { observed } from '../../../src/system/index.ts';
 import type { Binding, Refinement } from '../../lockstep/binding.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { once, strangersOf } from '../common/systems.ts';
-import type { Overrides } from './binding.ts';
+import type { Module } from './binding.ts';
 import { type MembersVariable, membersConfig, membersSpecStep, membersVariables } from './members.ts';
 import { coreEvents, plannedSteps } from './step.ts';
 
@@ -119,7 +119,7 @@ function hasNewVoters(c: MultiPaxosModelConfig, a: Action, before: MultiPaxosSta
  * Whether every replica, including one that joined later, picks its lowest ballot above the highest that it has seen. Models reach only the
  * low ballots that are assigned by position in `order`, so this also tries the ballots that are assigned by name.
  */
-function haveBallots(own: typeof code, { bounds: _, ...c }: MultiPaxosModelConfig): boolean {
+function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): boolean {
   const [first = ''] = c.replicas;
   const order = [first, 'another'];
   const replicas = [...order, ...c.replicas.slice(1), 'n', 'n69'];
@@ -140,7 +140,7 @@ function haveBallots(own: typeof code, { bounds: _, ...c }: MultiPaxosModelConfi
 }
 
 /** Whether prepare quorums and accept quorums intersect for every `acceptSize`. */
-function haveQuorums(own: typeof code, c: MultiPaxosModelConfig): boolean {
+function haveQuorums(own: Module, c: MultiPaxosModelConfig): boolean {
   const voters = ['a', 'b', 'c', 'd'];
   const sizes = between(0, voters.length);
   return sizes.every((acceptSize) =>
@@ -151,7 +151,7 @@ function haveQuorums(own: typeof code, c: MultiPaxosModelConfig): boolean {
 type Properties = NonNullable<Refinement<ObservedMultiPaxos, Action, string>['properties']>;
 
 /** @param own the module to check */
-function runningProperties(c: MultiPaxosModelConfig, own: typeof code): Properties {
+function runningProperties(c: MultiPaxosModelConfig, own: Module): Properties {
   const of =
     (holds: (a: Action, after: MultiPaxosState, before: MultiPaxosState) => boolean): Properties[string] =>
     (a, to, from) =>
@@ -194,8 +194,7 @@ function runningProperties(c: MultiPaxosModelConfig, own: typeof code): Properti
 }
 
 /** The binding of running replicas with membership changes. */
-export function membersStepBinding(overrides: Overrides = {}): Binding<ObservedMultiPaxos, Action, MembersVariable> {
-  const own = { ...code, ...overrides };
+export function membersStepBinding(own: Module = code): Binding<ObservedMultiPaxos, Action, MembersVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'members/step',

@@ -7,7 +7,7 @@ import type { Abstraction, Binding, BoundModel, Plain, SpecStep } from '../../lo
 import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { renamed } from '../common/systems.ts';
-import { fileOf, multiPaxosSpecStep, type Overrides, perReplica, type ToSpecStep } from './binding.ts';
+import { fileOf, type Module, multiPaxosSpecStep, perReplica, type ToSpecStep } from './binding.ts';
 import { type SnapshotVariable, snapshotsConfig, snapshotsVariables } from './snapshots.ts';
 
 export type MembersVariable = SnapshotVariable | 'current' | 'heard';
@@ -63,7 +63,7 @@ export function membersSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
   };
 }
 
-export const membersModels: readonly BoundModel[] = [
+const membersModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxosMembers_small.cfg', size: 'small' },
   { name: 'reads', config: 'models/MCMultiPaxosMembers_reads.cfg', size: 'default' },
   { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'default' },
@@ -87,8 +87,7 @@ function sourceOf(type: Name): { readonly file: string; readonly name: string } 
 }
 
 /** The binding of MultiPaxos with membership changes. */
-export function membersBinding(overrides: Overrides = {}): Binding<ObservedMultiPaxos, Named, MembersVariable> {
-  const own = { ...code, ...overrides };
+export function membersBinding(own: Module = code): Binding<ObservedMultiPaxos, Named, MembersVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'members',

@@ -1,16 +1,6 @@
 /** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
-import {
-  type AnySubject,
-  anySubject,
-  type Bound,
-  boundByModels,
-  type Catalogue,
-  type LoadModule,
-  type Mutant,
-  type Story,
-} from '../../mutation/catalogue.ts';
-import type { Overrides } from './binding.ts';
-import { membersBinding, membersModels } from './members.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
+import { membersBinding } from './members.ts';
 import { membersStepBinding } from './members-step.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
@@ -142,18 +132,11 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<Overrides>();
-  return anySubject({
-    mutant: membersBinding(mutated),
-    original: membersBinding(),
-    limits: { states: 10_000, walks: 0, steps: 0 },
-    // The code's invariants assume fixed voters, so the bug models in `story` show which property each mutant violates.
-    properties: () => ({ states: {}, steps: {} }),
-  });
-}
-
-const members: Bound = { protocol: 'multi-paxos/members', spec: membersBinding().spec, models: membersModels, subject };
+const members = boundByModels('multi-paxos/members', membersBinding, {
+  limits: { states: 10_000, walks: 0, steps: 0 },
+  // The code's invariants assume fixed voters, so the bug models in `story` show which property each mutant violates.
+  properties: () => ({ states: {}, steps: {} }),
+});
 
 export const membersBounds: readonly Bound[] = [members, boundByModels('multi-paxos/members/step', membersStepBinding)];
 

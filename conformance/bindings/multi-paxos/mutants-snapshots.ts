@@ -1,9 +1,14 @@
 /** Plausible bugs in an implementation of snapshots, as edits to src/multi-paxos. */
-import { mapValues } from '../../../src/core/index.ts';
-import { invariants, type ObservedMultiPaxos, snapshotInvariants, stepProperties } from '../../../src/multi-paxos/index.ts';
-import { anySubject, type Bound, boundByModels, type Catalogue, type Mutant, type Story } from '../../mutation/catalogue.ts';
-import type { Overrides } from './binding.ts';
-import { snapshotsBinding, snapshotsConfig, snapshotsModels, snapshotsStepBinding } from './snapshots.ts';
+import type { Tagged } from '../../../src/core/index.ts';
+import {
+  invariants,
+  type MultiPaxosModelConfig,
+  type ObservedMultiPaxos,
+  snapshotInvariants,
+  stepProperties,
+} from '../../../src/multi-paxos/index.ts';
+import { type Bound, boundByModels, type Catalogue, type Mutant, propertiesOf, type Story } from '../../mutation/catalogue.ts';
+import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from './snapshots.ts';
 
 const ACTIONS = 'src/multi-paxos/actions.ts';
 const PROTOCOL = 'src/multi-paxos/protocol.ts';
@@ -98,26 +103,13 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const snapshots: Bound = {
-  protocol: 'multi-paxos/snapshots',
-  spec: snapshotsBinding().spec,
-  models: snapshotsModels,
-  async subject(load) {
-    const mutated = await load<Overrides>();
-    return anySubject({
-      mutant: snapshotsBinding(mutated),
-      original: snapshotsBinding(),
-      limits: { states: 10_000, walks: 0, steps: 0 },
-      properties: (constant) => {
-        const c = snapshotsConfig(constant);
-        return {
-          states: { ...mapValues(invariants, (holds) => (s: ObservedMultiPaxos) => holds(c, s)), ...snapshotInvariants },
-          steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
-        };
-      },
-    });
+const snapshots = boundByModels('multi-paxos/snapshots', snapshotsBinding, {
+  limits: { states: 10_000, walks: 0, steps: 0 },
+  properties: (constant) => {
+    const core = propertiesOf<MultiPaxosModelConfig, ObservedMultiPaxos, Tagged>(snapshotsConfig(constant), { invariants, stepProperties });
+    return { ...core, states: { ...core.states, ...snapshotInvariants } };
   },
-};
+});
 
 export const snapshotsBounds: readonly Bound[] = [snapshots, boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding)];
 

@@ -1,5 +1,4 @@
 /** Plausible bugs in an implementation of MultiPaxos, as edits to src/multi-paxos. */
-import { mapValues } from '../../../src/core/index.ts';
 import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
 import {
   type AnySubject,
@@ -8,9 +7,10 @@ import {
   type Catalogue,
   type LoadModule,
   type Mutant,
+  propertiesOf,
   type Story,
 } from '../../mutation/catalogue.ts';
-import { multiPaxosBinding, multiPaxosConfig, multiPaxosModels, type Overrides } from './binding.ts';
+import { type Module, multiPaxosBinding, multiPaxosConfig, multiPaxosModels } from './binding.ts';
 import { membersBounds } from './mutants-members.ts';
 import { snapshotsBounds } from './mutants-snapshots.ts';
 import { multiPaxosStepBinding } from './step.ts';
@@ -285,23 +285,17 @@ const reads: readonly Mutant[] = [
 
 /** Binds a mutated copy of src/multi-paxos/index.ts. */
 async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<Overrides>();
+  const mutated = await load<Module>();
   return anySubject({
     mutant: multiPaxosBinding(mutated.multiPaxos),
     original: multiPaxosBinding(),
     limits: { states: 50_000, walks: 300, steps: 40 },
-    properties: (constant) => {
-      const c = multiPaxosConfig(constant);
-      return {
-        states: mapValues(invariants, (holds) => (s) => holds(c, s)),
-        steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
-      };
-    },
+    properties: (constant) => propertiesOf(multiPaxosConfig(constant), { invariants, stepProperties }),
   });
 }
 
 /** Running replicas are judged by their models alone, because no property describes a skipped step. */
-const step = boundByModels('multi-paxos/step', (own?: Overrides) => multiPaxosStepBinding(own?.multiPaxosStep, own));
+const step = boundByModels('multi-paxos/step', (own?: Module) => multiPaxosStepBinding(own?.multiPaxosStep, own));
 
 /** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */
 export const multiPaxosMutants: Catalogue = {

@@ -19,10 +19,10 @@ import {
   encoders,
   excluding,
   fileOf,
+  type Module,
   multiPaxosConfig,
   multiPaxosSpecStep,
   multiPaxosVariables,
-  type Overrides,
   perReplica,
   type ToSpecStep,
 } from './binding.ts';
@@ -67,7 +67,7 @@ function snapshotsSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
   };
 }
 
-export const snapshotsModels: readonly BoundModel[] = [
+const snapshotsModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxosSnapshots_small.cfg', size: 'small' },
   { name: 'crash', config: 'models/MCMultiPaxosSnapshots_crash.cfg', size: 'default' },
   { name: 'asks', config: 'models/MCMultiPaxosSnapshots_asks.cfg', size: 'default' },
@@ -77,8 +77,7 @@ export const snapshotsModels: readonly BoundModel[] = [
 ];
 
 /** The binding of MultiPaxos with snapshots. */
-export function snapshotsBinding(overrides: Overrides = {}): Binding<ObservedMultiPaxos, Named, SnapshotVariable> {
-  const own = { ...code, ...overrides };
+export function snapshotsBinding(own: Module = code): Binding<ObservedMultiPaxos, Named, SnapshotVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'snapshots',
@@ -109,8 +108,7 @@ export function snapshotsBinding(overrides: Overrides = {}): Binding<ObservedMul
 type SnapshotsEvent = Exclude<MultiPaxosStepAction, { readonly type: (typeof MEMBERSHIP_EVENTS)[number] }>;
 
 /** The binding of running replicas with snapshots. */
-export function snapshotsStepBinding(overrides: Overrides = {}): Binding<ObservedMultiPaxos, SnapshotsEvent, SnapshotVariable> {
-  const own = { ...code, ...overrides };
+export function snapshotsStepBinding(own: Module = code): Binding<ObservedMultiPaxos, SnapshotsEvent, SnapshotVariable> {
   const assembly = excluding(own.multiPaxosSnapshotsStep, MEMBERSHIP_EVENTS);
   return {
     protocol: 'multi-paxos',

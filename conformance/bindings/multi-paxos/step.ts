@@ -2,14 +2,16 @@
  * Binds running replicas (src/multi-paxos/step.ts) to MultiPaxos.tla. Each event corresponds to a sequence of the specification's actions,
  * which the code reports through `plan`.
  */
-import { at, mapOf } from '../../../src/core/index.ts';
+import { at, mapOf, type Observer } from '../../../src/core/index.ts';
 import type {
   MultiPaxosEvent,
   MultiPaxosHistory,
+  MultiPaxosInput,
   MultiPaxosMessage,
   MultiPaxosModelConfig,
   MultiPaxosState,
   MultiPaxosStepAction,
+  MultiPaxosSystem,
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
@@ -23,7 +25,7 @@ import {
   multiPaxosHelpers,
   multiPaxosSpecStep,
   multiPaxosVariables,
-  type Overrides,
+  type Operators,
   type ToSpecStep,
 } from './binding.ts';
 import type { Variable } from './generated.ts';
@@ -42,8 +44,14 @@ type CoreEvent = Exclude<MultiPaxosStepAction, { readonly type: 'TakeSnapshot' |
 type Table = Refinement<ObservedMultiPaxos, CoreEvent, Variable>;
 type Planned = (a: { readonly i: string } & MultiPaxosEvent, from: ObservedMultiPaxos) => readonly SpecStep[];
 
+/** The functions that the binding calls. Method syntax lets a module with fewer events, as in earlier releases, match this type. */
+interface Running extends Operators {
+  plan(c: MultiPaxosModelConfig, i: string, s: MultiPaxosState, event: MultiPaxosEvent): readonly MultiPaxosInput[];
+  multiPaxosStepObserver(c: MultiPaxosModelConfig): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory>;
+}
+
 /** Maps an event to the steps of the specification that the code says it takes. */
-export function plannedSteps(config: MultiPaxosModelConfig, own: typeof code, specStep: ToSpecStep): Planned {
+export function plannedSteps(config: MultiPaxosModelConfig, own: Readonly<Running>, specStep: ToSpecStep): Planned {
   return (a, from) => own.plan(config, a.i, at(from.processes, a.i), a).map((input) => specStep({ ...input, i: a.i }));
 }
 
@@ -96,9 +104,8 @@ function farAhead(to: string, { maxBal, votes }: MultiPaxosState): MultiPaxosMes
 /** The binding of running replicas. The mutation runner passes a mutated `assembly`, and the module that contains it. */
 export function multiPaxosStepBinding(
   assembly: typeof code.multiPaxosStep = code.multiPaxosStep,
-  overrides: Overrides = {},
+  own: Readonly<Running> = code,
 ): Binding<ObservedMultiPaxos, CoreEvent, Variable> {
-  const own = { ...code, ...overrides };
   const core = excluding(assembly, ['TakeSnapshot', ...MEMBERSHIP_EVENTS]);
   return {
     protocol: 'multi-paxos',

@@ -1,7 +1,6 @@
 /** Plausible bugs in an implementation of Paxos, as edits to src/paxos. */
-import { mapValues } from '../../../src/core/index.ts';
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
-import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant } from '../../mutation/catalogue.ts';
+import { type AnySubject, anySubject, type Catalogue, type LoadModule, type Mutant, propertiesOf } from '../../mutation/catalogue.ts';
 import { paxosBinding, paxosConfig } from './binding.ts';
 
 const ACTIONS = 'src/paxos/actions.ts';
@@ -138,13 +137,7 @@ async function subject(load: LoadModule): Promise<AnySubject> {
   return anySubject({
     mutant: paxosBinding(mutated.paxos),
     original: paxosBinding(),
-    properties: (constant) => {
-      const c = paxosConfig(constant);
-      return {
-        states: mapValues(invariants, (holds) => (s) => holds(c, s)),
-        steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
-      };
-    },
+    properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
   });
 }
 

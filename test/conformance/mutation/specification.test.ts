@@ -155,7 +155,7 @@ describe('lockstep mutate --specification', () => {
     const [selection] = await selectDeletions({ ...registry, protocol: 'paxos', model: 'small' });
     const idOf = (title: string): string => selection?.guards.find((g) => g.title === title)?.id ?? expect.unreachable(title);
     const killed = idOf('Phase1b without b > maxBal[a]');
-    const idle = idOf('Phase2a without phase[p] = "prepare"');
+    const idle = idOf('ReceivePromise without m.acc = a');
     const { out, code } = await run('--json', '--only', `${killed},${idle}`);
     expect(JSON.parse(out)).toMatchObject({
       mutants: [
@@ -163,9 +163,9 @@ describe('lockstep mutate --specification', () => {
         {
           id: idle,
           verdict: 'equivalent',
-          by: 'it never decides alone in a model',
+          by: 'it forbids only steps that are also possible otherwise',
           file: 'spec/paxos/Paxos.tla',
-          guard: 'phase[p] = "prepare"',
+          guard: 'm.acc = a',
         },
       ],
     });
