@@ -306,7 +306,7 @@ const GROUPS: readonly Group[] = [
 ];
 
 /** Adds the command that the command line names. If it names none, adds a summary of each command for the main help. */
-export async function addCommands(program: Command, host: Host): Promise<void> {
+async function addCommands(program: Command, host: Host): Promise<void> {
   const [first, second] = host.argv;
   const wanted = first === 'help' ? second : first;
   const chosen = GROUPS.flatMap((group) => group.entries).find((entry) => entry.name === wanted);

@@ -125,7 +125,7 @@ function inCode(
   });
 }
 
-export function failureDocument(model: Model, { state, action, nearest, expected, path }: ReplayFailure): TraceFailureDocument {
+function failureDocument(model: Model, { state, action, nearest, expected, path }: ReplayFailure): TraceFailureDocument {
   const from = path.at(-1)?.values;
   const changes = (to: Values): Changes | null => (from === undefined || to === undefined ? null : changesOf(model, from, to));
   return {

@@ -27,7 +27,7 @@ export function isUserProject(folder: string): boolean {
   return !isInLockstep(folder) && (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'));
 }
 
-export function isLockstepRoot(folder: string): boolean {
+function isLockstepRoot(folder: string): boolean {
   try {
     const { name }: { readonly name?: unknown } = JSON.parse(readTextFile(join(folder, 'package.json')));
     return name === 'lockstep-consensus';

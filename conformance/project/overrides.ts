@@ -87,7 +87,7 @@ const KEYWORD =
   /^(INIT|NEXT|SPECIFICATION|VIEW|ALIAS|SYMMETRY|_PERIODIC|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|(ACTION_)?CONSTRAINTS?|POSTCONDITIONS?|CHECK_DEADLOCK)$/;
 
 /** Overwrites the dropped sections and constants with spaces, so that all other text keeps its position. */
-export function blankOut(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
+function blankOut(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
   const lines = config.text.split('\n');
   const starts = lines.map((_, i) => lines.slice(0, i).reduce((sum, line) => sum + line.length + 1, 0));
   const offset = ({ line, col }: { readonly line: number; readonly col: number }): number => (starts[line - 1] ?? 0) + col - 1;

@@ -116,7 +116,7 @@ export async function work({ options, seeds, logs }: Job): Promise<Tally> {
 }
 
 /** Simulates one seed. The logs are not validated if the run has already violated a property. */
-export async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
+async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
   const isValidated = validate > 0 && options.seed % validate === 0;
   if (!isValidated && folder === undefined) return simulate(options);
   const logs = new Map<string, string[]>();

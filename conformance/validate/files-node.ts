@@ -19,7 +19,7 @@ import { Validator } from './validator.ts';
 const SUFFIX = '.ndjson';
 
 /** A note for each file in a folder that looks like a log but is skipped, such as a rotated or compressed log. */
-export function skippedFiles(cwd: string, paths: readonly string[]): readonly string[] {
+function skippedFiles(cwd: string, paths: readonly string[]): readonly string[] {
   return paths
     .filter((path) => isFolder(cwd, path))
     .flatMap((path) => readdirSync(resolve(cwd, path)).map((name) => join(path, name)))
@@ -28,7 +28,7 @@ export function skippedFiles(cwd: string, paths: readonly string[]): readonly st
 }
 
 /** Replaces each folder with the logs in it. @throws TlaError `usage` */
-export function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
+function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
   return paths.flatMap((path) => {
     if (!isFolder(cwd, path)) return [path];
     const found = readdirSync(resolve(cwd, path)).filter((name) => name.endsWith(SUFFIX));
@@ -44,7 +44,7 @@ export function isEmpty(cwd: string, path: string): boolean {
 }
 
 /** Opens the log of one process, and reads only one group from it. @throws TlaError `usage` */
-export function openLog(cwd: string, path: string, group: number, onNote?: LogSource['onNote']): ProcessLog {
+function openLog(cwd: string, path: string, group: number, onNote?: LogSource['onNote']): ProcessLog {
   return new ProcessLog({ name: path, lines: linesOf(cwd, path), onNote }, group);
 }
 
@@ -108,7 +108,7 @@ function foreignValidator(
 }
 
 /** The lines of a log in a foreign format. @throws TlaError `usage` */
-export function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ForeignLine, void, void> {
+function openForeign(cwd: string, path: string, onNote?: LogSource['onNote']): Generator<ForeignLine, void, void> {
   return foreignLines({ name: path, lines: linesOf(cwd, path), onNote });
 }
 

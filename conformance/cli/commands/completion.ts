@@ -118,7 +118,7 @@ async function catalogues(protocol?: string): Promise<typeof import('../../bindi
 }
 
 /** Tells the scripts to complete paths, with `:file tla`, `:file` or `:dir`. Undefined if the argument or option is not a path. */
-export function filesFor(taker: Argument | Option): string | undefined {
+function filesFor(taker: Argument | Option): string | undefined {
   const placeholder = 'flags' in taker ? (/[<[](.*)[>\]]/.exec(taker.flags)?.[1] ?? '') : taker.name();
   const name = 'flags' in taker ? taker.long : placeholder;
   if (/^(dir|folder)\b/.test(placeholder)) return ':dir';

@@ -167,7 +167,7 @@ export interface Summary {
   readonly repeat: (subject: Subject, engine: EngineName) => string;
 }
 
-export function crosscheckDocument(summary: Summary): unknown {
+function crosscheckDocument(summary: Summary): unknown {
   const { verdict, reports, engines, absent, planned, workers, bound, seconds, command, repeat } = summary;
   return {
     verdict,
@@ -214,7 +214,7 @@ function outcomeDocument(outcome: Outcome): unknown {
 }
 
 /** The text report: a table, remarks on failures and differences, and the claim. */
-export function crosscheckText(summary: Summary, color: boolean): string {
+function crosscheckText(summary: Summary, color: boolean): string {
   const colors = colorsFor(color);
   const { reports, engines, command } = summary;
   const names = engines.map(({ name }) => name);

@@ -111,7 +111,7 @@ async function doctor(host: Host, json: boolean): Promise<number> {
 const TITLES: Readonly<Record<Finding['name'], string>> = { embedded: 'embedded engine', java: 'Java', tlc: 'TLC', apalache: 'Apalache' };
 
 /** A paragraph for each tool, and a summary line. */
-export function doctorText(findings: readonly Finding[], color: boolean): string {
+function doctorText(findings: readonly Finding[], color: boolean): string {
   const colors = colorsFor(color);
   const paint = { works: colors.green, missing: colors.yellow, broken: colors.red };
   const parts = findings.map((finding) => {
@@ -147,6 +147,6 @@ function claim(findings: readonly Finding[]): string {
 }
 
 /** The progress of a download. */
-export function downloadText(title: string, received: number, total: number | undefined): string {
+function downloadText(title: string, received: number, total: number | undefined): string {
   return `${title}: ${bytes(received)}${total === undefined ? '' : ` of ${bytes(total)}`}`;
 }

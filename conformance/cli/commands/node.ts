@@ -205,7 +205,7 @@ function parsedOption(option: Option, name: string, value: unknown): unknown {
  * @param path a file with an object whose keys are the long names of options
  * @throws TlaError `usage` if the file is missing or invalid
  */
-export function applyConfigFile(command: Command, path: string): void {
+function applyConfigFile(command: Command, path: string): void {
   let said: unknown;
   try {
     said = JSON.parse(readDataFile(path));
@@ -232,7 +232,7 @@ const PAUSE = 1000;
  * log of 1 GB. Small heaps keep the default.
  * @returns a function that stops the adjustments
  */
-export function boundSpareHeap(): () => void {
+function boundSpareHeap(): () => void {
   let known = 0;
   const timer = setInterval(() => {
     const used = getHeapStatistics().used_heap_size;

@@ -154,13 +154,13 @@ export function mergeSimulation(host: Host, shares: readonly [SavedShare, ...Sav
   return printResult(host, mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)), flags);
 }
 
-export function simulationDocument({ verdict, tallies, complete, seconds, command, story }: SimulationResult): unknown {
+function simulationDocument({ verdict, tallies, complete, seconds, command, story }: SimulationResult): unknown {
   const protocols = tallies.map(({ time, ...t }) => ({ ...t, time: Math.round(time) / 1000 }));
   return { verdict, complete, protocols, seconds: roundSeconds(seconds), command, failure: story ?? null };
 }
 
 /** The text report: tables of the runs and their faults, the first failure, and the claim. */
-export function simulationText(result: SimulationResult, withColors: boolean): string {
+function simulationText(result: SimulationResult, withColors: boolean): string {
   const { tallies, story, command, seconds } = result;
   const colors = colorsFor(withColors);
   const head = ['', ...tallies.map((t) => t.protocol)];
@@ -221,7 +221,7 @@ export function claim({ verdict, tallies, complete }: SimulationResult): string 
   }
 }
 
-export function simulationReport(result: SimulationResult): Report {
+function simulationReport(result: SimulationResult): Report {
   const { tallies, complete, command, story, seconds } = result;
   const findings = tallies.map((tally): Finding => {
     const of = { suite: 'simulation', name: tally.protocol, seconds: seconds / tallies.length };

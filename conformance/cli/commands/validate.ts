@@ -92,7 +92,7 @@ function eventsOf({ groups }: ValidateReport): number {
 }
 
 /** The first unexplained line, from the first group that has one. */
-export function firstUnexplained({ groups }: ValidateReport): Unexplained | undefined {
+function firstUnexplained({ groups }: ValidateReport): Unexplained | undefined {
   return groups.find(({ at }) => at !== undefined)?.at;
 }
 
@@ -100,7 +100,7 @@ function notesOf({ groups, notes = [] }: ValidateReport): readonly string[] {
   return [...notes, ...new Set(groups.flatMap((group) => group.notes))];
 }
 
-export function validateDocument(report: ValidateReport): unknown {
+function validateDocument(report: ValidateReport): unknown {
   const { verdict, message, protocol, processes, spec, groups, seconds, command, explorer } = report;
   const at = firstUnexplained(report);
   const unknown = groups.find((g) => g.unknown !== undefined)?.unknown;
@@ -138,7 +138,7 @@ function cut(text: string): string {
 }
 
 /** Prints an unexplained line, with the specification's values and false guards. */
-export function unexplainedText(at: Unexplained, colors: Colors): string {
+function unexplainedText(at: Unexplained, colors: Colors): string {
   const rows = at.differences.map(({ variable, log, spec }) => [
     `  ${colors.bold(oneLine(variable))}`,
     `    log:           ${log === undefined ? 'as before' : cut(JSON.stringify(log))}`,
@@ -161,7 +161,7 @@ function actionTable({ groups }: ValidateReport, colors: Colors): string {
 }
 
 /** The last line, which states the result and the logs that it covers. */
-export function validateClaim(report: ValidateReport, colors: Colors): string {
+function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
   const size = `${counted(eventsOf(report), 'action')}${of}${groups.length < 2 ? '' : ` in ${groups.length} groups`}`;
@@ -173,14 +173,14 @@ export function validateClaim(report: ValidateReport, colors: Colors): string {
   return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.`;
 }
 
-export function validateText(report: ValidateReport, colors: Colors): string {
+function validateText(report: ValidateReport, colors: Colors): string {
   const unexplained = report.groups.flatMap(({ at }) => (at === undefined ? [] : [unexplainedText(at, colors)]));
   const notes = notesOf(report).map((note) => `Note: ${note}`);
   const last = [...seeText(report.explorer), `Repeat: ${report.command}`, validateClaim(report, colors)];
   return joinBlocks([...unexplained, actionTable(report, colors), notes, last]);
 }
 
-export function validateReport(report: ValidateReport): Report {
+function validateReport(report: ValidateReport): Report {
   return {
     findings: report.groups.map((g) => groupFinding(report, g)),
     claim: validateClaim(report, colorsFor(false)),
