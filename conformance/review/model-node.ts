@@ -13,7 +13,7 @@ import { callText, Sides } from '../lockstep/sides.ts';
 import { bindingsIn } from '../project/catalogue.ts';
 import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
-import { type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples.ts';
+import { type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
   actionOf,
   type ChangeKind,

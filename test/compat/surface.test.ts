@@ -85,7 +85,8 @@ it.each(RELEASES)('every program that was written against %s has what it imports
   /** Declarations are written from the sources, which are always there. */
   const sourceOf = (types: string): string => types.replace('./dist/', root).replace(/\.d\.ts$/, '.ts');
   /** In both releases the model checker was in the folder tla-to-ts. */
-  const recordOf = (types: string): string => types.replace('./dist/', released).replace('/checker/', '/tla-to-ts/');
+  const recordOf = (types: string): string =>
+    types.replace('./dist/', released).replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest');
   const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path)));
   const program = programOf(
     [...parts.values()].flatMap((types) => [sourceOf(types), recordOf(types)]),

@@ -4,7 +4,7 @@ import { linkText } from '../../explorer/open/links-node.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Exhibits, type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { seeMarkdown } from '../../report/github.ts';
-import type { Outcome } from '../../review/examples.ts';
+import type { Outcome } from '../../review/examples-node.ts';
 import type { ModelChange } from '../../review/model-node.ts';
 import type { Counterpart, Side } from '../../review/places-node.ts';
 import { type ActionChange, changesOf, type Review, verdictOf } from '../../review/run-node.ts';
