@@ -84,7 +84,7 @@ it.each(RELEASES)('every program that was written against %s has what it imports
   const old = new Map([...record].map(([path, text]) => [released + path, text]));
   /** Declarations are written from the sources, which are always there. */
   const sourceOf = (types: string): string => types.replace('./dist/', root).replace(/\.d\.ts$/, '.ts');
-  /** In both releases the model checker was in the folder tla-to-ts. */
+  /** In both releases the model checker was in the folder tla-to-ts, and the entry point for vitest was in cli. */
   const recordOf = (types: string): string =>
     types.replace('./dist/', released).replace('/checker/', '/tla-to-ts/').replace('/vitest/index', '/cli/vitest');
   const parts = new Map([...partsOf(root)].filter(([path]) => !UNRELEASED.includes(path)));
