@@ -243,7 +243,7 @@ export function raftMessages(t: Tla, config: RaftModelConfig): (m: RaftMessage) 
 }
 
 /** The models of Raft.tla. */
-export const raftModels: readonly BoundModel[] = [
+const raftModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaft_small.cfg', size: 'default' },
   { name: 'pair', config: 'models/MCRaft_pair.cfg', size: 'small' },
   { name: 'election', config: 'models/MCRaft_election.cfg', size: 'large' },

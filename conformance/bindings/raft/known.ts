@@ -49,6 +49,7 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'entryLimits-compare-jz0mr',
         reason: 'The models then never limit the entries of a heartbeat, so they only check fewer events.',
       },
+      { id: 'actionsForEvent-no-arm-lbhrm', reason: 'The models of running servers have no leases. leases.test.ts lets time pass.' },
     ],
     implied: [
       { id: 'ForgetLeader-v1gcl', reason: 'The step changes nothing on a server that has no leader.' },

@@ -158,7 +158,7 @@ function variables(t: Tla, config: RaftModelConfig): Table['variables'] {
 }
 
 /** The models of RaftLease.tla. */
-export const raftLeaseModels: readonly BoundModel[] = [
+const raftLeaseModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaftLease_small.cfg', size: 'small' },
   { name: 'lease', config: 'MCRaftLease.cfg', size: 'default' },
   { name: 'leaves', config: 'models/MCRaftLease_leaves.cfg', size: 'default' },

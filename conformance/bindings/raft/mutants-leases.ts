@@ -50,7 +50,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     id: 'L5',
     title: 'a leader that resumes gets a lease again',
-    why: 'The message that tells another server to stand may be late. That server then stands although the leader has given up the transfer.',
+    why: 'TimeoutNow may arrive late. The successor then runs for election although the leader has given up the transfer.',
     breaks: '',
     file: LEASES,
     in: 'TimedSendTimeoutNow',
@@ -71,7 +71,7 @@ export const leaseMutants: readonly Mutant[] = [
   },
   {
     id: 'L7',
-    title: 'a server stands in spite of its promise',
+    title: 'a server runs for election in spite of its promise',
     why: 'A candidate votes for itself, and that is also a vote within the election timeout.',
     breaks: '',
     file: LEASES,

@@ -79,7 +79,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     id: 'R43',
     title: 'a server retires before its removal commits',
-    why: 'A leader that removes itself stops leading at once. The others may lack the entry, and need the vote of the old leader, which has a longer log and does not stand.',
+    why: 'A leader that removes itself stops leading at once. The others may lack the entry, and need the vote of the old leader, which has a longer log and does not run for election.',
     breaks: 'LeadsUntilRemovalCommits',
     file: MEMBERS,
     in: 'Retire',
@@ -88,8 +88,8 @@ export const memberMutants: readonly Mutant[] = [
   },
   {
     id: 'R45',
-    title: 'a server that was removed does not stand for election',
-    why: 'Only voters of the latest configuration in their own log stand. A leader that removes itself and crashes may be the only one with that entry. The others need its vote, which it refuses to shorter logs, so nobody can ever be elected.',
+    title: 'a server that was removed does not run for election',
+    why: 'Only voters of the latest configuration in their own log run for election. A leader that removes itself and crashes may be the only one with that entry. The others need its vote, which it refuses to shorter logs, so nobody can ever be elected.',
     breaks: 'SomebodyCouldWin',
     file: ACTIONS,
     in: 'Timeout',
@@ -100,7 +100,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     id: 'R46',
     title: 'a server without a vote never forgets its leader',
-    why: 'Its timer has no effect, because it may not stand. A leader that makes its learner a voter and crashes may be the only one with that entry. It needs the vote of the learner, which believes that it follows a leader, and refuses for ever.',
+    why: 'Its timer has no effect, because it may not run for election. A leader that makes its learner a voter and crashes may be the only one with that entry. It needs the vote of the learner, which believes that it follows a leader, and refuses for ever.',
     breaks: 'LeaderIsForgotten',
     file: ACTIONS,
     in: 'ForgetLeader',

@@ -2,18 +2,9 @@
 import { mapValues } from '../../../src/core/index.ts';
 import { invariants, leaseInvariants, type ObservedRaft, progress, type RaftAction, stepProperties } from '../../../src/raft/index.ts';
 import type { Plain } from '../../lockstep/binding.ts';
-import {
-  type AnySubject,
-  anySubject,
-  type Bound,
-  boundByModels,
-  type Catalogue,
-  type LoadModule,
-  type Mutant,
-  type Properties,
-} from '../../mutation/catalogue.ts';
-import { boundStory, bugStory, modelStory, raftBinding, raftConfig, raftModels } from './binding.ts';
-import { raftLeaseBinding, raftLeaseConfig, raftLeaseModels } from './leases.ts';
+import { boundByModels, type Catalogue, type Mutant, type Properties } from '../../mutation/catalogue.ts';
+import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
+import { raftLeaseBinding, raftLeaseConfig } from './leases.ts';
 import { leaseMutants } from './mutants-leases.ts';
 import { memberMutants } from './mutants-members.ts';
 import { snapshotMutants } from './mutants-snapshots.ts';
@@ -151,7 +142,7 @@ const coreMutants: readonly Mutant[] = [
   {
     id: 'R12',
     title: 'a leader grants PreVote',
-    why: 'A leader encourages another server to stand against it, although its followers hear from it.',
+    why: 'A leader encourages another server to run against it, although its followers hear from it.',
     breaks: 'LeaderIsNotDeposed',
     file: ACTIONS,
     in: 'HandleRequestPreVoteRequest',
@@ -191,7 +182,7 @@ const coreMutants: readonly Mutant[] = [
   {
     id: 'R15',
     title: 'TimeoutNow accepted in any state and term',
-    why: 'A server stands at once, without PreVote, even if the one that asked for it no longer leads, or if it leads itself.',
+    why: 'A server starts an election without PreVote, even if the sender is no longer leader, or the server is leader itself.',
     breaks: 'TermNeedsMajority',
     file: ACTIONS,
     in: 'HandleTimeoutNowRequest',
@@ -467,47 +458,28 @@ export function raftProperties(constant: (name: string) => Plain): Properties<Ob
   };
 }
 
-/** Loads a mutated copy of src/raft and binds it like the original. */
-async function subject(load: LoadModule): Promise<AnySubject> {
-  const mutated = await load<Code>();
-  return anySubject({
-    mutant: raftBinding(mutated.raft, mutated),
-    original: raftBinding(),
-    limits: { states: 50_000, walks: 300, steps: 40 },
-    properties: raftProperties,
-  });
-}
+const core = boundByModels('raft', (own?: Code) => raftBinding(own?.raft, own), {
+  limits: { states: 50_000, walks: 300, steps: 40 },
+  properties: raftProperties,
+});
 
 /** Running servers. Only the comparison with the specification judges their mutants, because the properties describe single actions. */
 const step = boundByModels('raft/step', (own?: Code) => raftStepBinding(own?.raftStep, own));
 
 /** Servers with leases. */
-const lease: Bound = {
-  protocol: 'raft/lease',
-  spec: raftLeaseBinding().spec,
-  models: raftLeaseModels,
-  async subject(load) {
-    const mutated = await load<Code>();
-    return anySubject({
-      mutant: raftLeaseBinding(mutated.raftLease),
-      original: raftLeaseBinding(),
-      limits: { states: 10_000, walks: 0, steps: 0 },
-      properties: (constant) => {
-        const c = raftLeaseConfig(constant);
-        return { states: { ...mapValues(invariants, (holds) => (s: ObservedRaft) => holds(c, s)), ...leaseInvariants }, steps: {} };
-      },
-    });
+const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.raftLease), {
+  limits: { states: 10_000, walks: 0, steps: 0 },
+  properties: (constant) => {
+    const c = raftLeaseConfig(constant);
+    return { states: { ...mapValues(invariants, (holds) => (s: ObservedRaft) => holds(c, s)), ...leaseInvariants }, steps: {} };
   },
-};
+});
 
 /** The mutants R1 to R51 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
-  protocol: 'raft',
+  ...core,
   entry: 'src/raft/index.ts',
-  spec: raftBinding().spec,
-  models: raftModels,
   mutants: [...coreMutants, ...snapshotMutants, ...memberMutants].sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true })),
-  subject,
   others: [step, lease],
 };
 
