@@ -105,14 +105,20 @@ function timedModel(
   const servers = observed(rememberingModel(assembly, config), raftLeaseObserver(config));
   const named = kept((action: RaftLeaseAction): Step => ({ type: nameOf(action), action }));
   const elapses = functions(config.servers, rates).map((d): Elapse => ({ type: 'Elapse', d }));
+  // The same server state occurs in many states of the system, so the results are cached.
+  const elapsed = kept((_: RaftState) => new Map<number, RaftState>());
+  const elapse = (i: string, p: RaftState, d: number): RaftState => {
+    const after = elapsed(p).get(d) ?? assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state ?? p;
+    elapsed(p).set(d, after);
+    return after;
+  };
   return {
     init: () => servers.init().map((s) => (startsLed ? led(config, s) : s)),
     actions: (s) => [...[...servers.actions(s)].map(named), ...elapses],
     next: (s, action) => {
       if (action.type !== 'Elapse') return servers.next(s, action.action);
-      const { type, d } = action;
-      const after = (i: string, p: RaftState): RaftState => assembly.protocol.step(config, i, p, { type, d: at(d, i) })?.state ?? p;
-      return { ...s, processes: mapOf(config.servers, (i) => after(i, at(s.processes, i))) };
+
+      return { ...s, processes: mapOf(config.servers, (i) => elapse(i, at(s.processes, i), at(action.d, i))) };
     },
   };
 }
