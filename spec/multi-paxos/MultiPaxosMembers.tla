@@ -19,19 +19,19 @@ EXTENDS MultiPaxosSnapshots
 
 CONSTANTS
     \* @type: Int;
-    Alpha,          \* what a slot decides about voters governs the slots from so many later on
+    Alpha,          \* a change of voters in slot s takes effect in slot s + Alpha
     \* @type: Set(REPLICA);
-    FirstVoters,    \* who votes at first
+    FirstVoters,    \* the initial voters
     \* @type: VALUE -> Set(REPLICA);
-    Change,         \* the commands that say who votes, and whom they name
+    Change,         \* the commands that change the voters, each with its new voters
     \* @type: Set(REPLICA);
-    Successor       \* the replicas to which the lead may be handed over
+    Successor       \* the replicas to which leadership may be transferred
 
 VARIABLES
     \* @type: REPLICA -> Set(REPLICA);
-    current,        \* current[i]: in phase "lead", who has said that it misses nothing
+    current,        \* current[i]: in phase "lead", the replicas that recently reported that they are caught up
     \* @type: REPLICA -> Set(REPLICA);
-    heard           \* heard[i]: who of them has said so since i has found out what was decided last
+    heard           \* heard[i]: the replicas in current[i] that have reported since i's last commit
 
 membersVars == <<allVars, current, heard>>
 
@@ -43,39 +43,39 @@ ASSUME MembersAssumption ==
 
 -----------------------------------------------------------------------------
 
-\* Does a command say who votes?
+\* Command v changes the voters.
 IsChange(v) == v \in DOMAIN Change
 
-\* Whom the last change among these commands names.
+\* The voters after the last change among these commands.
 \* @type: Seq(VALUE) => Set(REPLICA);
 VotersAfter(entries) ==
     LET changes == {k \in DOMAIN entries : IsChange(entries[k])}
     IN  IF changes = {} THEN FirstVoters ELSE Change[entries[Max(changes)]]
 
-\* Whom the last change up to slot n names, as replica i knows it. A change is a command, so what i has forgotten is in its snapshot.
+\* The voters after the last change up to slot n, according to i. A change is a command, so i's snapshot includes earlier changes.
 Newest(i, n) == VotersAfter(MachineAt(i, n))
 
-\* Who votes in slot s: it is known once all slots up to s - Alpha are decided. Nothing that a snapshot stands for is still to come into force.
+\* The voters of slot s, which are known once slot s - Alpha is committed. Every change in a snapshot has already taken effect.
 VotersAt(i, s) == Newest(i, Max2(s - Alpha, Base(i)))
 
-\* The slots in which i may propose something: those of which it knows who votes in them.
+\* The slots in which i may propose, because it knows their voters.
 Window(i) == commit[i] + 1 .. commit[i] + Alpha
 
-\* Who votes in the slots in which i may propose something once it knows what was decided up to slot n: more than one set of voters while a change is
-\* still to come into force.
+\* The voter sets of the slots in which i may propose after committing slot n. There is more than one set while a change has not
+\* taken effect yet.
 Electorates(i, n) == {VotersAt(i, s) : s \in n + 1 .. n + Alpha}
 
-\* A majority of these voters. What others say does not count.
+\* S contains a majority of these voters. Other members of S do not count.
 IsMajority(S, voters) == 2 * Cardinality(S \cap voters) > Cardinality(voters)
 
-\* So many of them choose, and promise. A configuration may replace both, as in MultiPaxos.
+\* The quorums that choose a value and that elect a leader. A configuration may replace both, as in MultiPaxos.
 Choose(S, voters) == IsMajority(S, voters)
 Promise(S, voters) == IsMajority(S, voters)
 
-\* All changes that i knows to be decided are in force.
+\* Every change that i has committed has taken effect.
 IsSettled(i) == Electorates(i, commit[i]) = {Newest(i, commit[i])}
 
-\* Whoever does not lead has nobody who answers it.
+\* Only a leader tracks which replicas are caught up.
 KeepCurrent ==
     /\ current' = [i \in Replica |-> IF phase'[i] = "lead" THEN current[i] ELSE {}]
     /\ heard' = [i \in Replica |-> IF phase'[i] = "lead" THEN heard[i] ELSE {}]
@@ -85,8 +85,8 @@ MembersInit == SnapshotsInit /\ current = [i \in Replica |-> {}] /\ heard = [i \
 -----------------------------------------------------------------------------
 \* Leading
 
-\* The last slot that i fills at once: all in which something was reported, and those before a change is in force, but none of which it does not know
-\* the voters.
+\* The last slot that a new leader fills right away. It fills all slots with a reported vote, and all slots before a pending
+\* change takes effect, but no slot whose voters are still unknown.
 LastAgain(i) ==
     LET before == {s \in Window(i) : s <= MaxSlot /\ VotersAt(i, s) # Newest(i, commit[i])}
     IN  Min2(commit[i] + Alpha, Max({Len(best[i])} \cup before))
@@ -108,7 +108,7 @@ GoOnProposing(i) ==
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* Leader i proposes a command, unless it does not know yet who votes in its slot. Whoever is to vote has learned before what was decided.
+\* Leader i proposes a command if it knows the voters of the next slot. Any new voter must be caught up.
 ProposeToVoters(i, v) ==
     /\ best[i] = <<>>
     /\ Len(votes[i]) < commit[i] + Alpha
@@ -117,7 +117,7 @@ ProposeToVoters(i, v) ==
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
-\* The slots up to which those who vote there have accepted what i proposed.
+\* The slots up to which each proposal of i was accepted by a quorum of that slot's voters.
 DecidedByVoters(i) ==
     {n \in commit[i] + 1 .. Proposed(i) :
         \A s \in commit[i] + 1 .. n : Choose(acks[i][s - commit[i]], VotersAt(i, s))}
@@ -139,7 +139,7 @@ CommitByVoters(i) ==
     /\ heard' = [heard EXCEPT ![i] = {}]
     /\ UNCHANGED <<maxBal, votes, cast, asked, snapshotVars>>
 
-\* The reply of j reaches leader i, as it always does; and it says whether j misses anything.
+\* Leader i handles j's reply as in MultiPaxos, and also records whether j is caught up.
 HearReply(i, j) ==
     /\ \E m \in msgs :
         /\ HandleReply(i, j, m)
@@ -156,7 +156,7 @@ HandOver(i, j) ==
     /\ UNCHANGED <<maxBal, votes, commit, leaderVars, historyVars, snapshotVars>>
     /\ KeepCurrent
 
-\* A leader without a vote leads until that is in force, and not longer.
+\* A leader that has lost its vote steps down once that change has taken effect.
 Retire(i) ==
     /\ phase[i] = "lead"
     /\ i \notin Newest(i, commit[i])
@@ -168,7 +168,7 @@ Retire(i) ==
 -----------------------------------------------------------------------------
 \* Reads, and snapshots
 
-\* Leader i takes a read once it has proposed again all that was reported: the answer has to cover that.
+\* Leader i queues a read only after it has proposed all reported votes again, because the answer must cover them.
 ReadOfVoters(i, r) ==
     /\ best[i] = <<>>
     /\ ClientRead(i, r)
@@ -185,8 +185,8 @@ AnswerReadsOfVoters(i) ==
     /\ UNCHANGED <<maxBal, votes, commit, phase, promised, best, acks, historyVars, snapshotVars>>
     /\ KeepCurrent
 
-\* A snapshot says who votes after it, but not since when: it waits until that is in force. And it waits for a leader that
-\* has to propose something again.
+\* A snapshot records the voters but not the slot of a change, so i waits until every change has taken effect. A leader also
+\* waits until it has proposed all reported votes again.
 TakeSettledSnapshot(i) ==
     /\ IsSettled(i)
     /\ best[i] = <<>>
@@ -195,7 +195,7 @@ TakeSettledSnapshot(i) ==
 
 -----------------------------------------------------------------------------
 
-\* All other steps are the same, whoever votes.
+\* All other actions do not depend on the voters.
 AsBefore ==
     /\ \/ \E i, j \in Replica : SendSnapshot(i, j)
        \/ \E i, j \in Replica : InstallSnapshot(i, j)
@@ -229,32 +229,32 @@ MembersSpec == MembersInit /\ [][MembersNext]_membersVars
 
 -----------------------------------------------------------------------------
 
-\* Every variable holds what its comment says.
+\* Every variable has its declared type.
 MembersTypeOK ==
     /\ StateTypeOK
     /\ msgs \subseteq Messages \cup [type : {"HandOver"}, to : Replica, from : Replica, bal : Ballots]
     /\ CopiesTypeOK
     /\ current \in [Replica -> SUBSET Replica] /\ heard \in [Replica -> SUBSET Replica]
 
-\* Who votes in slot s, after all that was decided. Before that is known, nobody may propose anything there.
+\* The voters of slot s according to the committed log. No replica may propose in s before they are known.
 VotersIn(s) == VotersAfter(SubSeq(committed, 1, s - Alpha))
 
-\* What was chosen in slot s: a majority of those who vote there accepted it, at one ballot.
+\* The values that a quorum of the slot's voters accepted at a single ballot.
 ChosenByVoters(s) ==
     {v \in Entries : \E b \in 1 .. MaxBallot :
         /\ s - Alpha <= Len(committed)
         /\ Choose({c.acc : c \in {d \in cast : d.slot = s /\ d.bal = b /\ d.val = v}}, VotersIn(s))}
 
-\* Two values are never both chosen in a slot, whoever votes there.
+\* Two values are never both chosen in a slot, even when the voters change.
 VotersAgree == \A s \in 1 .. MaxSlot : Cardinality(ChosenByVoters(s)) <= 1
 
-\* What a replica takes for decided was chosen.
+\* Every entry that a replica has committed was chosen.
 LearnedWasChosen == \A i \in Replica : \A s \in Base(i) + 1 .. commit[i] : VoteAt(votes[i], s).val \in ChosenByVoters(s)
 
-\* A replica proposes only where it knows who votes.
+\* A replica proposes only in slots whose voters it knows.
 ProposedInWindow == \A c \in cast : c.slot <= Len(committed) + Alpha
 
-\* What belongs to one phase is empty in the others, but for what a leader still has to propose again.
+\* A candidate's or leader's variables are empty in the other phases, except that a leader keeps best until it has proposed it.
 LeadersHaveTheirOwn ==
     \A i \in Replica :
         /\ phase[i] # "prepare" => promised[i] = {}
@@ -263,7 +263,7 @@ LeadersHaveTheirOwn ==
         /\ phase[i] # "lead" => acks[i] = <<>> /\ reading[i] = NoReading /\ current[i] = {}
         /\ heard[i] \subseteq current[i]
 
-\* Whoever gets a vote has said before that it misses nothing of what was decided, or leads itself.
+\* A new voter is either the leader or has reported that it is caught up.
 VotersHaveLearned ==
     LET said(j, ballots) == \E m \in msgs : m.type = "HeartbeatReply" /\ m.from = j /\ m.bal \in ballots /\ m.missing = 0
     IN  /\ \A i \in Replica : \A j \in current[i] : said(j, {maxBal[i]})

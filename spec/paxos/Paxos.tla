@@ -29,13 +29,13 @@
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
-\* The types are for Apalache alone. To it, one record type stands for the messages of all half-phases: each has some of the fields.
+\* The types are only for Apalache. It uses one record type for all messages, and each message has some of the fields.
 \* @typeAlias: message = [type: Str, acc: ACCEPTOR, bal: Int, val: VALUE, maxVBal: Int, maxVal: VALUE];
 Paxos_typedefs == TRUE
 
 CONSTANTS
     \* @type: Set(VALUE);
-    Value,     \* what can be chosen
+    Value,     \* the values that can be chosen
     \* @type: Set(PROPOSER);
     Proposer,  \* the processes that start ballots
     \* @type: Set(ACCEPTOR);
@@ -71,21 +71,21 @@ VARIABLES
     \* @type: Set($message);
     msgs       \* every message ever sent
 
-\* Grouped by role, so that an action says in one word which roles it leaves alone.
+\* The variables of each role, to keep UNCHANGED short.
 proposerVars == <<bal, phase, promises>>
 acceptorVars == <<maxBal, maxVBal, maxVal>>
 
 \* One name for the whole state, because [Next]_vars needs it.
 vars == <<bal, phase, promises, maxBal, maxVBal, maxVal, learned, msgs>>
 
-\* The sets of acceptors whose promises suffice to propose. A configuration may replace it; it is no constant, so that a configuration need not
-\* name it.
+\* The sets of acceptors whose promises allow a proposal. A configuration may replace this definition. It is not a constant, so
+\* that other configurations need not mention it.
 \* @type: Set(Set(ACCEPTOR));
 PrepareQuorum == Quorum
 
-\* Two groups must not reach different decisions: whoever prepares a ballot hears of what was chosen before, as a quorum of promises and one that
-\* chooses have a member in common. Two that choose need not have one: a ballot has one value (Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016).
-\* It is an operator and not only an ASSUME, so that a bug model can take it away and show what then happens.
+\* Every prepare quorum intersects every quorum, so a proposer hears of any value chosen before. Two quorums need not intersect,
+\* because a ballot has one value (Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016). This is an operator as well as an
+\* ASSUME, so that a bug model can remove it and show the consequence.
 QuorumsIntersect == \A Q \in PrepareQuorum, R \in Quorum : Q \cap R # {}
 
 \* The one fact about quorums that the algorithm rests on; that they are majorities is never used.
@@ -99,27 +99,27 @@ ASSUME OwnerAssumption == Owner \in [Ballot -> Proposer] /\ Input \in [Proposer 
 
 -----------------------------------------------------------------------------
 
-\* The messages of the four half-phases. A promise carries the second of the acceptor's numbers with its value, because
-\* that is what the proposer has to know; no other message says more than its ballot, its sender and its value.
+\* The messages of the two phases. A promise contains the acceptor's latest vote, because the proposer needs it to pick a
+\* value.
 Msg1a(b) == [type |-> "1a", bal |-> b]
 Msg1b(a, b, vb, v) == [type |-> "1b", acc |-> a, bal |-> b, maxVBal |-> vb, maxVal |-> v]
 Msg2a(b, v) == [type |-> "2a", bal |-> b, val |-> v]
 Msg2b(a, b, v) == [type |-> "2b", acc |-> a, bal |-> b, val |-> v]
 
-\* All the messages there can be, so that TypeOK can say what msgs is a set of.
+\* The set of all possible messages, for TypeOK.
 Message ==
     {Msg1a(b) : b \in Ballot}
     \cup {Msg1b(a, b, vb, v) : a \in Acceptor, b \in Ballot, vb \in Ballot \cup {-1}, v \in Value \cup {None}}
     \cup {Msg2a(b, v) : b \in Ballot, v \in Value}
     \cup {Msg2b(a, b, v) : a \in Acceptor, b \in Ballot, v \in Value}
 
-\* Sending what was sent before changes nothing: to a receiver a copy is a duplicate, which may come anyway.
+\* Sending a message again changes nothing, because the network may duplicate any message anyway.
 Send(m) == msgs' = msgs \cup {m}
 
-\* A set of acceptors decides when a quorum stands in it, however many more there are.
+\* S contains a quorum that can choose a value.
 HasQuorum(S) == \E Q \in Quorum : Q \subseteq S
 
-\* And so with promises.
+\* S contains a quorum whose promises allow a proposal.
 HasPrepareQuorum(S) == \E Q \in PrepareQuorum : Q \subseteq S
 
 -----------------------------------------------------------------------------
@@ -135,8 +135,8 @@ Init ==
     /\ learned = [l \in Learner |-> None]
     /\ msgs = {}
 
-\* Phase 1(a), section 2.2: proposer p starts ballot b, one of its own and above all that it started before, even before
-\* a crash, and asks the acceptors for promises. What it collected for a lower ballot is of no use in this one.
+\* Phase 1(a), section 2.2: proposer p starts its own ballot b, higher than any that it started before, and asks for promises.
+\* It discards the promises that it holds, because they were for a lower ballot.
 Phase1a(p, b) ==
     /\ Owner[b] = p
     /\ b > bal[p]
@@ -159,8 +159,8 @@ Phase1b(a, b) ==
 Promised(p) == {m.acc : m \in promises[p]}
 
 \* Between the phases, section 2.2: proposer p receives a's promise for ballot b. It counts only for the ballot that p is
-\* preparing now, since promises of different ballots together promise nothing; and when a quorum has promised, more are
-\* not needed. No two promises of a are for one ballot, so a and b determine the message.
+\* preparing, because promises for different ballots do not form a quorum. Once a quorum has promised, further promises are
+\* ignored. An acceptor promises each ballot at most once, so a and b determine the message.
 ReceivePromise(p, a, b) ==
     /\ \E m \in msgs :
         /\ m.type = "1b" /\ m.acc = a /\ m.bal = b
@@ -170,7 +170,7 @@ ReceivePromise(p, a, b) ==
         /\ promises' = [promises EXCEPT ![p] = @ \cup {m}]
     /\ UNCHANGED <<bal, phase, acceptorVars, learned, msgs>>
 
-\* The promises that report a vote at the highest ballot of all that p holds: none if nobody has voted yet.
+\* The promises that report a vote at the highest reported ballot. The set is empty if no promise reports a vote.
 HighestVotes(p) ==
     {m \in promises[p] : m.maxVBal # -1 /\ \A n \in promises[p] : n.maxVBal <= m.maxVBal}
 
@@ -190,8 +190,8 @@ Phase2a(p, v) ==
     /\ Send(Msg2a(bal[p], v))
     /\ UNCHANGED <<bal, acceptorVars, learned>>
 
-\* Phase 2(b), section 2.2: acceptor a accepts v at b unless it has promised not to. Both numbers move: to accept at b is
-\* also to have seen b, so that nothing lower is accepted afterwards.
+\* Phase 2(b), section 2.2: acceptor a accepts v at b unless it has promised a higher ballot. It also raises maxBal, so that it
+\* accepts no lower ballot afterwards.
 Phase2b(a, b, v) ==
     /\ Msg2a(b, v) \in msgs
     /\ b >= maxBal[a]
@@ -201,19 +201,19 @@ Phase2b(a, b, v) ==
     /\ Send(Msg2b(a, b, v))
     /\ UNCHANGED <<proposerVars, learned>>
 
-\* The acceptors that say they accepted v at b. Both are asked for: (1, v) from one acceptor and (3, v) from another are
-\* two halves of nothing.
+\* The acceptors that reported accepting v at b. Votes for the same value at different ballots, such as (1, v) and (3, v), do
+\* not form a quorum.
 AcceptedBy(b, v) == {a \in Acceptor : Msg2b(a, b, v) \in msgs}
 
-\* Learning, section 2.3: learner l has heard from a quorum that accepted v at b. Which acceptances have reached it is not
-\* kept: if too few have, the step is not taken yet, and what it collected would be volatile anyway.
+\* Learning, section 2.3: learner l has heard from a quorum that accepted v at b. The acceptances that it has received are not
+\* modelled, because the step can simply wait for a quorum, and a crash would lose them anyway.
 Learn(l, b, v) ==
     /\ HasQuorum(AcceptedBy(b, v))
     /\ learned' = [learned EXCEPT ![l] = v]
     /\ UNCHANGED <<proposerVars, acceptorVars, msgs>>
 
-\* Proposer p crashes and restarts. Its promises are gone, and with them the ballot: whether it had already proposed a
-\* value in it is forgotten too, so it may go on only with a higher one. That is why bal is durable.
+\* Proposer p crashes and restarts. It loses its promises, and no longer knows whether it has proposed a value in its ballot. So
+\* it may continue only with a higher ballot, which is why bal is durable.
 RestartProposer(p) ==
     /\ phase' = [phase EXCEPT ![p] = "idle"]
     /\ promises' = [promises EXCEPT ![p] = {}]
@@ -246,7 +246,7 @@ Next ==
     \/ \E a \in Acceptor : RestartAcceptor(a)
     \/ \E l \in Learner : RestartLearner(l)
 
-\* Safety only: nobody is obliged to act. That Paxos may never decide is not an error of it but the FLP theorem.
+\* The specification has no fairness. By the FLP theorem, no such algorithm can guarantee a decision.
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
@@ -282,10 +282,10 @@ OneValuePerBallot ==
 AcceptedWasProposed ==
     \A m \in msgs : m.type = "2b" => Msg2a(m.bal, m.val) \in msgs
 
-\* Of an acceptor's two numbers, the one it accepted at is never above the one it has seen.
+\* An acceptor never has a vote above the highest ballot that it has seen.
 VotedBelowSeen == \A a \in Acceptor : maxVBal[a] <= maxBal[a]
 
-\* The second number, with its value, is indeed the acceptor's highest vote: what a promise reports is the truth.
+\* An acceptor stores its highest vote, so its promises report the truth.
 LastVoteRemembered ==
     \A a \in Acceptor :
         /\ maxVBal[a] # -1 => Msg2b(a, maxVBal[a], maxVal[a]) \in msgs
@@ -296,15 +296,15 @@ PromisesKept ==
     \A m, n \in msgs :
         m.type = "1b" /\ n.type = "2b" /\ n.acc = m.acc => n.bal <= m.maxVBal \/ n.bal >= m.bal
 
-\* What is promised was asked for: no acceptor sees a ballot that no proposer has started.
+\* Every promise answers a prepare request.
 PromisedWasPrepared ==
     \A m \in msgs : m.type = "1b" => Msg1a(m.bal) \in msgs
 
-\* The promises that a proposer holds are for the ballot that it is preparing, and no other: of different ballots they promise nothing together.
+\* A proposer holds promises only for the ballot that it is preparing.
 PromisesAreForBallot ==
     \A p \in Proposer : \A m \in promises[p] : phase[p] = "prepare" /\ m.bal = bal[p]
 
-\* A proposer prepares a ballot of its own in which nobody has proposed yet: a second value there could be another one.
+\* A proposer prepares only its own ballots, and only those in which no value has been proposed yet.
 PreparedIsUnused ==
     \A p \in Proposer : phase[p] = "prepare" => Owner[bal[p]] = p /\ \A v \in Value : Msg2a(bal[p], v) \notin msgs
 
@@ -322,17 +322,17 @@ LearnedStable == [][\A l \in Learner : learned[l] # None => learned'[l] \in {lea
 
 -----------------------------------------------------------------------------
 
-\* The votes of Voting are the acceptances on the network: what a crash cannot take back.
+\* Voting's votes are the 2b messages, because a crash cannot take those back.
 votes == [a \in Acceptor |-> {<<m.bal, m.val>> : m \in {n \in msgs : n.type = "2b" /\ n.acc = a}}]
 
-\* Paxos is Voting with messages. An acceptor's first number is Voting's, its votes are what it sent; everything else is
-\* there to find out ShowsSafeAt from a distance.
+\* Paxos is Voting with messages. maxBal is the same in both, and an acceptor's votes are its 2b messages. The other variables
+\* let a proposer establish ShowsSafeAt without reading the acceptors' state.
 V == INSTANCE Voting
 
-\* The refinement that carries the proof; a step that Voting does not know must leave votes and maxBal alone.
+\* Safety follows from this refinement. A step that is not a step of Voting must leave votes and maxBal unchanged.
 RefinesVoting == V!Spec
 
-\* The contract, without the detour: follows from RefinesVoting, and is checked on its own because it is what users rely on.
+\* The guarantee to users. It follows from RefinesVoting, and is also checked directly.
 C == INSTANCE Consensus
 
 \* Only one choice is ever made, and it is never taken back.
