@@ -5,6 +5,10 @@ import { alike, BOUNDS, type KnownMutants, NOBODY, SHORT_LOGS } from '../common/
 export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
   'multi-paxos': {
     equivalent: [
+      {
+        id: 'delivered-no-operand-8u9b6',
+        reason: 'The answer to a read goes to a client, so no replica receives it. The compiler needs the test.',
+      },
       { id: 'VoteAt-compare-a7g84', reason: 'Slots count from 1, so no caller asks for slot 0.' },
       ...alike('The mutant builds a new log with the same contents, because a ballot has one value for each slot.', [
         'Put-no-operand-wcjgq',
@@ -63,6 +67,10 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
     surviving: [
+      ...alike('The mutant only starts more ballots, and the specification allows a ballot to start at any time.', [
+        'receive-no-operand-ma2em',
+        'receive-no-operand-brcgv',
+      ]),
       {
         id: 'Highest-without-one-bona9',
         reason: 'The proposer forgets its own last vote. Exposing that needs three replicas, three ballots and two slots.',
