@@ -374,10 +374,8 @@ function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Cours
     return match(event)
       .with({ type: 'HeartbeatTimeout' }, () => (state === 'Primary' ? sendTo(allMembers(config).filter((j) => !heldBy.includes(j))) : run))
       .with({ type: 'ElectionTimeout' }, () => (config.voters.includes(i) ? run : { ...run, state: { ...run.state, primary: undefined } }))
-      .with({ type: 'Receive', m: { type: 'RequestVoteRequest' } }, ({ m }) => replyIf(NewerConfig(config, Id(m.config)), m.from))
-      .with({ type: 'Receive', m: { type: 'HeartbeatRequest' } }, ({ m }) =>
-        replyIf(m.term === currentTerm && config.term < currentTerm, m.from),
-      )
+      .with({ m: { type: 'RequestVoteRequest' } }, ({ m }) => replyIf(NewerConfig(config, Id(m.config)), m.from))
+      .with({ m: { type: 'HeartbeatRequest' } }, ({ m }) => replyIf(m.term === currentTerm && config.term < currentTerm, m.from))
       .otherwise(() => run);
   };
 }

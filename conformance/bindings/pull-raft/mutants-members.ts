@@ -91,7 +91,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     id: 'D9',
-    title: 'a candidate takes over a configuration, and still stands',
+    title: 'a candidate adopts a configuration and continues its election',
     why: 'Its own vote may be a majority of the new voters. Then two members lead in one term.',
     breaks: 'ElectionSafety',
     file: MEMBERS,

@@ -93,7 +93,7 @@ const ARBITERS = 'src/pull-raft/arbiters.ts';
 const ofArbiters: readonly Mutant[] = [
   {
     id: 'A1',
-    title: 'a member that may stand as soon as it has a vote',
+    title: 'a new voter may run for election immediately',
     why: "The primary alone has committed something, and the arbiter elects the new member without it. MongoDB's manual gives it a vote first, and a priority later.",
     breaks: 'LeaderCompleteness',
     file: ARBITERS,

@@ -7,7 +7,7 @@ const SYNC = 'src/pull-raft/snapshots.ts';
 const mutants: readonly Mutant[] = [
   {
     id: 'I1',
-    title: 'a snapshot of all that there is',
+    title: 'a snapshot includes uncommitted entries',
     why: 'Uncommitted entries may be rolled back, and then nobody has the entries that the snapshot contains.',
     breaks: '',
     file: SYNC,
@@ -19,7 +19,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     id: 'I2',
-    title: 'an old snapshot is taken',
+    title: 'an outdated snapshot is installed',
     why: 'The member has made progress since it asked, and reported it. The old snapshot takes back entries that were counted.',
     breaks: '',
     file: SYNC,
@@ -29,7 +29,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     id: 'I3',
-    title: 'a member starts anew without its vote',
+    title: 'an initial sync erases the vote',
     why: 'It votes a second time in its term, and two members are elected.',
     breaks: '',
     file: SYNC,
@@ -40,7 +40,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     id: 'I4',
-    title: 'who asks for the last entry of a snapshot gets the next one',
+    title: 'a query for the last entry of a snapshot gets the next entry',
     why: 'The member takes the first entry for the one to compare, and its log lacks an entry from then on.',
     breaks: '',
     file: 'src/pull-raft/messages.ts',
@@ -51,7 +51,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     id: 'I5',
-    title: 'a snapshot of one that is no primary, without chaining',
+    title: 'a snapshot from a secondary is installed although chaining is off',
     why: 'If members pull only from the primary, they must also start again only from the primary.',
     breaks: '',
     file: SYNC,
@@ -61,7 +61,7 @@ const mutants: readonly Mutant[] = [
   },
   {
     id: 'I6',
-    title: 'a member that restarts does not know what its snapshot says',
+    title: 'a restarted member forgets that its snapshot is committed',
     why: 'Everything in a snapshot is committed. A member that has forgotten that may roll it back.',
     breaks: '',
     file: 'src/pull-raft/actions.ts',
