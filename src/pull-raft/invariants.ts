@@ -1,5 +1,5 @@
 import { match } from 'ts-pattern';
-import { at, compare, items, none } from '../core/index.ts';
+import { at, compare, items, kept, none } from '../core/index.ts';
 import { IsQuorum, LastIndex, LastOf, LastTerm, Newer, NoPosition } from './log.ts';
 import { protocol } from './protocol.ts';
 import type {
@@ -81,6 +81,9 @@ function isMessage(c: PullRaftModelConfig, v: Sets, m: PullRaftMessage): boolean
   return isReceiver && v.isServer(m.from) && v.isTerm(m.term) && isBody(c, v, m);
 }
 
+/** Caches the check of each message, because a message stays in the network of every later state. */
+const checked = kept((c: PullRaftModelConfig) => kept((m: PullRaftMessage) => ({ isValid: isMessage(c, setsOf(c), m) })));
+
 function isState(c: PullRaftModelConfig, v: Sets, s: PullRaftState, i: string): boolean {
   const { queue, batch, round, acks } = s.reading;
   return [
@@ -109,7 +112,7 @@ export function TypeOK(c: PullRaftModelConfig, s: ObservedPullRaft): boolean {
       const state = s.processes[i];
       return state !== undefined && isState(c, v, state, i);
     }) &&
-    s.network.every((m) => isMessage(c, v, m)) &&
+    s.network.every((m) => checked(c)(m).isValid) &&
     elections.every((e) => v.isTerm(e.term) && v.isServer(e.primary)) &&
     written.length === c.bounds.electable.length &&
     written.every((log) => log.every(v.isEntry)) &&
