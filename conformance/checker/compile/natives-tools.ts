@@ -186,7 +186,7 @@ export const VECTOR_CLOCKS: NativeTable = {
 
 // TLCExt.
 
-/** AssertError(message, expression) is true if the expression cannot be evaluated. A different message only causes a warning. */
+/** AssertError(message, expression) is true if the expression fails with that message. If the engine's message differs, the answer is unknown. */
 const assertError: Native = (g, args, ctx, loc) => {
   const words = g.tmpJs(ctx, g.id(value(args, 0), ctx));
   const inner = g.loop(ctx);
@@ -210,11 +210,15 @@ function failsWith(heap: Heap, run: Run, expected: number, evaluate: () => numbe
     if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
     // Discard the value that was being built.
     heap.sp = sp;
-    if (heap.kind(expected) !== K_STR || heap.strVal(expected) !== error.message)
-      run.warn(
-        'AssertError',
-        `AssertError accepts any evaluation error, because the messages differ from TLC's. The first was: ${error.message}`,
-      );
+    if (heap.kind(expected) === K_STR && heap.strVal(expected) === error.message) return true;
+    if (!run.assumesAnyError || run.level > 0) {
+      const message = `AssertError cannot tell whether TLC would give the expected message. The engine's message is: ${error.message}`;
+      throw new TlaError('unsupported', message, undefined, 'AssertError');
+    }
+    run.warn(
+      'AssertError',
+      `AssertError accepts any evaluation error, because the messages differ from TLC's. The first was: ${error.message}`,
+    );
     return true;
   }
 }

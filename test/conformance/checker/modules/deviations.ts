@@ -7,6 +7,7 @@ export interface Deviation {
 
 /** Expressions that the engine reports as unsupported. */
 const REFUSED: readonly string[] = [
+  'module-tlcext: AssertError("x", 1 \\div 0)',
   'language-arithmetic: 1.5',
   // There are no files and no environment where a single expression is evaluated.
   'module-ioutils: "PATH" \\in DOMAIN IOEnv',
@@ -27,8 +28,6 @@ const NOT_ENUMERABLE: readonly string[] = [
 
 /** Right answers of ours where TLC reports an error, and answers that differ in form only. */
 const ANSWERED: Readonly<Record<string, string>> = {
-  // AssertError accepts any error, because the engine's messages differ from TLC's.
-  'module-tlcext: AssertError("x", 1 \\div 0)': 'TRUE',
   // TLC has a state without variables there.
   'module-tlcext: Trace': '<<>>',
   // TLC enumerates a set in order to print it.
