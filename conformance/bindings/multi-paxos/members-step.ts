@@ -3,7 +3,7 @@
  * properties fix the rest: which change a leader proposes, when a replica starts a ballot, and when a leader steps down. They repeat the
  * rules of src/multi-paxos/step.ts independently, so that a mutant of that file cannot change them.
  */
-import { at, compare, type Model } from '../../../src/core/index.ts';
+import { at, compare, type Model, mapOf } from '../../../src/core/index.ts';
 import type {
   MultiPaxosStepAction as Action,
   Members,
@@ -18,6 +18,7 @@ import { Base, Electorates, IsSettled, LastSlot, Newest, Owner, VoteOf } from '.
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, Refinement } from '../../lockstep/binding.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { rememberingObserver } from '../../system/remember.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import type { Module } from './binding.ts';
 import { type MembersVariable, membersConfig, membersSpecStep, membersVariables } from './members.ts';
@@ -209,12 +210,15 @@ export function membersStepBinding(own: Module = code): Binding<ObservedMultiPax
     ],
     code: (constant): Model<ObservedMultiPaxos, Action> => {
       const config = membersConfig(constant);
-      return observed(rememberingModel(own.multiPaxosMembersStep, config), own.multiPaxosStepObserver(config));
+      return observed(rememberingModel(own.multiPaxosMembersStep, config), rememberingObserver(own.multiPaxosStepObserver(config)));
     },
     refinement: (t, constant) => {
       const config = membersConfig(constant);
       const specStep = membersSpecStep(t, config);
       const planned = plannedSteps(config, own, specStep);
+      const followUpsOf = mapOf(config.replicas, (i) =>
+        (['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads'] as const).map((type) => specStep({ type, i })),
+      );
       return {
         variables: membersVariables(t, config),
         actions: {
@@ -229,7 +233,7 @@ export function membersStepBinding(own: Module = code): Binding<ObservedMultiPax
         // A replica must take the requested action if it is enabled, and then every action that no later event would trigger.
         owed: (event, to, from) => {
           const { type, i, ...a } = event;
-          const followUps = (['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads'] as const).map((type) => specStep({ type, i }));
+          const followUps = at(followUpsOf, i);
           if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {
             const heard = specStep({ type: 'HandleHeartbeatReply', i, m: event.m });
             // The replica has received only this message, so the others are removed from the network.

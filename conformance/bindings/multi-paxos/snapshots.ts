@@ -14,6 +14,7 @@ import { observed } from '../../../src/system/index.ts';
 import { type Abstraction, type Binding, type BoundModel, ofPart, type Plain, type SpecStep } from '../../lockstep/binding.ts';
 import { asNames, type Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { rememberingObserver } from '../../system/remember.ts';
 import { networkOf, once, renamed, strangersOf } from '../common/systems.ts';
 import {
   encoders,
@@ -123,7 +124,7 @@ export function snapshotsStepBinding(own: Module = code): Binding<ObservedMultiP
       const config = snapshotsConfig(constant);
       return observed<MultiPaxosState, MultiPaxosMessage, SnapshotsEvent, MultiPaxosHistory>(
         rememberingModel(assembly, config),
-        own.multiPaxosStepObserver(config),
+        rememberingObserver(own.multiPaxosStepObserver(config)),
       );
     },
     refinement: (t, constant) => {

@@ -18,6 +18,7 @@ import * as code from '../../../src/multi-paxos/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep } from '../../lockstep/binding.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import {
   excluding,
@@ -52,7 +53,10 @@ interface Running extends Operators {
 
 /** Maps an event to the steps of the specification that the code says it takes. */
 export function plannedSteps(config: MultiPaxosModelConfig, own: Readonly<Running>, specStep: ToSpecStep): Planned {
-  return (a, from) => own.plan(config, a.i, at(from.processes, a.i), a).map((input) => specStep({ ...input, i: a.i }));
+  const ofReplica = perEvent((s: MultiPaxosState, a: { readonly i: string } & MultiPaxosEvent) =>
+    own.plan(config, a.i, s, a).map((input) => specStep({ ...input, i: a.i })),
+  );
+  return (a, from) => ofReplica(at(from.processes, a.i), a);
 }
 
 /** The rows of the action table that all three specifications share. */
@@ -117,7 +121,7 @@ export function multiPaxosStepBinding(
       const config = multiPaxosConfig(constant);
       return observed<MultiPaxosState, MultiPaxosMessage, CoreEvent, MultiPaxosHistory>(
         rememberingModel(core, config),
-        own.multiPaxosStepObserver(config),
+        rememberingObserver(own.multiPaxosStepObserver(config)),
       );
     },
     refinement: (t, constant): Table => {
