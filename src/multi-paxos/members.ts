@@ -1,4 +1,5 @@
-import { changeMembers, type MemberChange, none, notCaughtUp, type Outcome, within } from '../core/index.ts';
+import { none, type Outcome, within } from '../core/index.ts';
+import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
 import { ProposeAgain } from './actions.ts';
 import { Behind, ChangeSlots, IsSettled, LastAgain, LastSlot, Newest, PlaceOf, Proposed, StepDown } from './log.ts';
 import type { Members, MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState } from './types.ts';

@@ -2,7 +2,8 @@
  * The whole system for each specification: the domains of the quantifiers in its Next. Actions that handle a message come from the
  * network, and the others from the constants. Only an action's guards decide whether it is enabled.
  */
-import { type Assembly, type MemberChange, moveOf, none, received, unlessIdle } from '../core/index.ts';
+import { type Assembly, moveOf, none, received, unlessIdle } from '../core/index.ts';
+import type { MemberChange } from '../core/members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { type PullRaftEvent, type PullRaftStepAction, type RunningMember, runningProtocol, step } from './step.ts';

@@ -17,18 +17,16 @@ import { sortedSet } from '../core/collections.ts';
 import {
   andThen,
   type Course as CourseOf,
-  changeMembers,
   compare,
   insert,
   inTurn,
-  type MemberChange,
   none,
-  notCaughtUp,
   type Outcome,
   type Protocol,
   type Taken as TakenBy,
   take as takeIfEnabled,
 } from '../core/index.ts';
+import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
 import { AdvanceCommitPoint, BecomeCandidate, BecomePrimary } from './actions.ts';
 import { among, ConfigOf, HasCommittedInTerm, Id, IsQuorum, LastIndex, LastTerm, NewerConfig, Overlap, Reported } from './log.ts';
 import { ConfigIsHeld, LogIsHeld } from './members.ts';

@@ -1,5 +1,6 @@
 import { asRecord } from '../../core/assert.ts';
-import { compare, none, notCaughtUp, type Taken, whyNoSuccessor } from '../../core/index.ts';
+import { compare, none, type Taken } from '../../core/index.ts';
+import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
   decode,

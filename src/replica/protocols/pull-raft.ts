@@ -1,5 +1,6 @@
 import { match } from 'ts-pattern';
-import { none, notCaughtUp, read, whyNoSuccessor } from '../../core/index.ts';
+import { none, read } from '../../core/index.ts';
+import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
   ConfigOf,

@@ -1,5 +1,6 @@
 /** Raft as a replica runs it: src/raft/step.ts with PreVote, pipelining, and the no-op that reads and membership changes need. */
-import { assert, changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/index.ts';
+import { assert } from '../../core/index.ts';
+import { changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
   Config,
