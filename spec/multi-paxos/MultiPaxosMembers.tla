@@ -94,6 +94,7 @@ LastAgain(i) ==
 \* Replica i leads once it has promises from a quorum of every voter set of the slots in which it may propose. Only a candidate
 \* holds promises.
 BecomeLeaderOfVoters(i) ==
+    /\ phase[i] = "prepare"
     /\ \A voters \in Electorates(i, commit[i]) : Promise(promised[i], voters)
     /\ ProposeAgain(i, LastAgain(i))
     /\ UNCHANGED snapshotVars

@@ -87,7 +87,7 @@ VoteParts == IF OneRecord THEN {"term", "vote"} ELSE {"vote"}
 \* for one of the old term.
 MayWriteVote(i) == OneRecord \/ "term" \notin dirty[i]
 
-\* Is the vote of server i durable? Its term then is too, because MayWriteVote never lets the vote get ahead of the term.
+\* Is the vote of server i durable? If it has voted, its term then is too, because MayWriteVote never lets the vote get ahead of the term.
 VoteIsDurable(i) == "vote" \notin dirty[i]
 
 \* Is the log of server i durable?

@@ -122,6 +122,7 @@ export function ProposeAgain(c: MultiPaxosConfig, i: string, s: MultiPaxosState,
  * MultiPaxosMembers!BecomeLeaderOfVoters: it needs a quorum of every voter set of the slots in which it may propose.
  */
 export function BecomeLeader(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
+  if (s.phase !== 'prepare') return undefined;
   if (!Electorates(c, s).every((voters) => IsPrepareQuorum(c, s.promised, voters))) return undefined;
   return ProposeAgain(c, i, s, LastAgain(c, s));
 }

@@ -3,7 +3,7 @@ import { decode } from './decode.ts';
 import { isConfigMessage } from './messages.ts';
 import type { ConfigRequest, ConfigResponse } from './types.ts';
 
-export type { MemberChange as Change } from '../core/index.ts';
+export type { MemberChange as Change } from '../core/members.ts';
 export { pullRaftObserver, pullRaftStepObserver } from './history.ts';
 export * from './members.ts';
 export { isConfigMessage } from './messages.ts';

@@ -27,7 +27,17 @@ import {
   take as takeIfEnabled,
 } from '../core/index.ts';
 import { changeMembers, type MemberChange, notCaughtUp } from '../core/members.ts';
-import { AdvanceCommitPoint, BecomeCandidate, BecomePrimary } from './actions.ts';
+import {
+  AdvanceCommitPoint,
+  BecomeCandidate,
+  BecomePrimary,
+  GetMore,
+  HandlePullEntriesRequest,
+  HandlePullEntriesResponse,
+  HandleUpdatePositionRequest,
+  UpdatePosition,
+  UpdateTerm,
+} from './actions.ts';
 import { among, ConfigOf, HasCommittedInTerm, Id, IsQuorum, LastIndex, LastTerm, NewerConfig, Overlap, Reported } from './log.ts';
 import { ConfigIsHeld, LogIsHeld } from './members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
@@ -94,7 +104,7 @@ function take(c: PullRaftConfig, i: string, input: PullRaftInput): Course {
   return call(input, (s) => protocol.step(c, i, s, input));
 }
 
-/** Like `take`, but calls the action directly. `settle` tries four actions after most events, so it avoids the cost of dispatching them. */
+/** Like `take`, but calls the action directly. The actions that run for every write use this, to save the cost of the dispatch. */
 function call(input: PullRaftInput, action: (s: PullRaftState) => PullRaftOutcome): Course {
   return takeIfEnabled((s) => running(s, action(s)), input);
 }
@@ -104,13 +114,23 @@ function heartbeats(c: PullRaftConfig, i: string): Course {
   return inTurn(...(c.members ?? c.servers).map((j) => take(c, i, { type: 'Heartbeat', j })));
 }
 
+/** Answers a query now. */
+function sendEntries(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
+  return call({ type: 'HandlePullEntriesRequest', m }, (s) => HandlePullEntriesRequest(c, i, s, m));
+}
+
+/** Reports the known positions to the sync source. */
+function report(c: PullRaftConfig, i: string): Course {
+  return call({ type: 'UpdatePosition' }, (s) => UpdatePosition(c, i, s));
+}
+
 /** Answers the waiting queries if the end of the log has moved. */
 function answerWaiting(c: PullRaftConfig, i: string): Course {
   return (run) => {
     const due = run.state.waiting.filter((m) => m.index !== LastIndex(run.state));
     if (due.length === 0) return run;
     const waiting = run.state.waiting.filter((m) => !due.includes(m));
-    return inTurn(...due.map((m) => take(c, i, { type: 'HandlePullEntriesRequest', m })))({ ...run, state: { ...run.state, waiting } });
+    return inTurn(...due.map((m) => sendEntries(c, i, m)))({ ...run, state: { ...run.state, waiting } });
   };
 }
 
@@ -137,7 +157,7 @@ function pull(c: PullRaftConfig, i: string): Course {
 function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
   return (run) => {
     const { state } = run;
-    if (!m.exclusive || m.index !== LastIndex(state)) return take(c, i, { type: 'HandlePullEntriesRequest', m })(run);
+    if (!m.exclusive || m.index !== LastIndex(state)) return sendEntries(c, i, m)(run);
     const waiting = insert(
       state.waiting.filter((known) => known.from !== m.from),
       m,
@@ -158,10 +178,10 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
 function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   return (run) => {
     const { log, currentTerm } = run.state;
-    const taken = take(c, i, { type: 'HandlePullEntriesResponse', m })(run);
+    const taken = call({ type: 'HandlePullEntriesResponse', m }, (s) => HandlePullEntriesResponse(c, s, m))(run);
     if (taken !== run) {
-      const report = taken.state.log === log ? ignore : take(c, i, { type: 'UpdatePosition' });
-      return inTurn(report, take(c, i, { type: 'GetMore' }))(taken);
+      const getMore = call({ type: 'GetMore' }, (s) => GetMore(c, i, s));
+      return inTurn(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
     }
     const again = m.primary && m.term === currentTerm ? follow(c, i, m.from) : ignore;
     const goBack = andThen(take(c, i, { type: 'Rollback', m }), again);
@@ -179,8 +199,8 @@ function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
 /** Merges a report of positions, and forwards it to the sync source if it contains anything new. */
 function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
   return (run) => {
-    const after = take(c, i, { type: 'HandleUpdatePositionRequest', m })(run);
-    return after.state.lastPosition === run.state.lastPosition ? after : take(c, i, { type: 'UpdatePosition' })(after);
+    const after = call({ type: 'HandleUpdatePositionRequest', m }, (s) => HandleUpdatePositionRequest(c, i, s, m))(run);
+    return after.state.lastPosition === run.state.lastPosition ? after : report(c, i)(after);
   };
 }
 
@@ -217,7 +237,8 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
 /** Adopts the term of a message and then handles it. A message from a stranger, or for another member, is dropped. */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
-  return inTurn(take(c, i, { type: 'UpdateTerm', t: m.term }), handle(c, i, m));
+  const updateTerm = call({ type: 'UpdateTerm', t: m.term }, (s) => UpdateTerm(s, m.term));
+  return inTurn(updateTerm, handle(c, i, m));
 }
 
 /** Queues a read. A primary that is the only voter answers immediately, because it needs no confirmation. */

@@ -5,7 +5,7 @@ export function whyNoName(name: unknown): string | undefined {
   return name in Object.prototype || name === 'Nil' ? `${name} cannot be the name of a member: it is reserved` : undefined;
 }
 
-/** @throws TypeError */
+/** Checks the name of a replica. @throws TypeError */
 export function checkName(name: unknown): void {
   const why = whyNoName(name);
   if (why !== undefined) throw new TypeError(why);

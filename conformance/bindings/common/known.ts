@@ -8,9 +8,9 @@ export function alike(reason: string, ids: readonly string[]): readonly Equivale
   return ids.map((id) => ({ id, reason }));
 }
 
-/** The reason for a test of whether bounds exist. */
+/** Why a mutant of a check for missing bounds is equivalent. */
 export const BOUNDS = 'Every model has bounds. Only a running server has none.';
-/** The reason for a test of whether a message has a recipient. */
+/** Why a mutant of a check that a message has a recipient is equivalent. */
 export const NOBODY = 'No server sends a message without a recipient, and no server would read one.';
-/** The reason for a conversion of a log to an array. */
+/** Why a mutant that does not convert a log to an array is equivalent. */
 export const SHORT_LOGS = 'The logs of a model are short, so they are arrays already. The round-trip tests use long logs.';

@@ -76,6 +76,10 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         reason: 'The proposer forgets its own last vote. Exposing that needs three replicas, three ballots and two slots.',
       },
       { id: 'Resend-one-more-8rduw', reason: 'The network of the specification never drops a message, so resending adds nothing.' },
+      {
+        id: 'BecomeLeader-no-guard-5ixll',
+        reason: 'Exposing it needs an `acceptSize` above the number of voters. members.test.ts covers it.',
+      },
       { id: 'Phase2b-compare-k0moj', reason: 'Exposing it needs a request that is exactly a million slots ahead.' },
       { id: 'isBetweenReplicas-no-operand-tjmp6', reason: NOBODY },
       { id: 'durable-keep-field-159uz', reason: SHORT_LOGS },
@@ -96,12 +100,20 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
     implied: [
       { id: 'Phase1b-fd36n', reason: 'Every other replica is sent the same 1a.' },
       { id: 'ReceivePromise-f11db', reason: 'A promise goes to the owner of its ballot, and no other replica prepares that ballot.' },
+      {
+        id: 'BecomeLeader-xgiif',
+        reason: 'Only a replica in this phase holds promises, and the next guard needs at least one in every model.',
+      },
       { id: 'Resend-0oanq', reason: 'If every proposal is committed, the step changes nothing.' },
       { id: 'HandleReply-s6ix9', reason: 'A reply goes to the owner of its ballot, and no other replica leads at that ballot.' },
     ],
   },
   'multi-paxos/members': {
     implied: [
+      {
+        id: 'BecomeLeaderOfVoters-w1kjk',
+        reason: 'Only a replica in this phase holds promises, and the next guard needs at least one in every model.',
+      },
       { id: 'GoOnProposing-f4ld6', reason: 'The next guard implies it, except in MultiPaxosMembers_LearnedWasChosen_bug.cfg.' },
       { id: 'GoOnProposing-00lko', reason: 'If no slot can be proposed yet, the step changes nothing.' },
     ],

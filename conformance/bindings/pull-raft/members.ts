@@ -3,7 +3,8 @@
  * actions that do not depend on the membership as `Same` and `SameSync`. The other bindings tell those actions apart.
  */
 import { match } from 'ts-pattern';
-import { at, compare, type MemberChange, none, within } from '../../../src/core/index.ts';
+import { at, compare, none, within } from '../../../src/core/index.ts';
+import type { MemberChange } from '../../../src/core/members.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import {
   ConfigIsHeld,

@@ -197,11 +197,11 @@ const assertError: Native = (g, args, ctx, loc) => {
   out.parts.push(inner.block.out);
   out.line(`return ${js};\n};`);
   const result = g.name('t');
-  out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${g.ref('J', g.model.run)}, ${words}, ${f})`)};`);
+  out.line(`const ${result} = ${g.at(loc, `${shared(g, 'AssertError', failsWith)}(H, ${words}, ${f})`)};`);
   return bool(result);
 };
 
-function failsWith(heap: Heap, run: Run, expected: number, evaluate: () => number): boolean {
+function failsWith(heap: Heap, expected: number, evaluate: () => number): boolean {
   const { sp } = heap;
   try {
     evaluate();
@@ -211,15 +211,8 @@ function failsWith(heap: Heap, run: Run, expected: number, evaluate: () => numbe
     // Discard the value that was being built.
     heap.sp = sp;
     if (heap.kind(expected) === K_STR && heap.strVal(expected) === error.message) return true;
-    if (!run.assumesAnyError || run.level > 0) {
-      const message = `AssertError cannot tell whether TLC would give the expected message. The engine's message is: ${error.message}`;
-      throw new TlaError('unsupported', message, undefined, 'AssertError');
-    }
-    run.warn(
-      'AssertError',
-      `AssertError accepts any evaluation error, because the messages differ from TLC's. The first was: ${error.message}`,
-    );
-    return true;
+    const message = `AssertError cannot tell whether TLC would give the expected message. The engine's message is: ${error.message}`;
+    throw new TlaError('unsupported', message, undefined, 'AssertError');
   }
 }
 

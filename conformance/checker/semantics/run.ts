@@ -100,8 +100,6 @@ export class Run {
   counterexample: number | undefined;
   /** The number of the polynomial of TLC's fingerprints, for the operators that show them (TLC's option -fp). */
   polynomial = 0;
-  /** Whether AssertError accepts any error outside a state, with a warning. `lockstep tlc` sets it, so that test suites written as assumptions run. */
-  assumesAnyError = false;
   /** Java's system properties from the command line of `lockstep tlc`. */
   properties: ReadonlyMap<string, string> = new Map();
   /** Access to files and the environment, if the run has any. */

@@ -78,7 +78,9 @@ export function tellFormula({ property = '', message = '', error }: CheckResult,
   const formula = isPost ? `ostcondition ${property} at ${place}` : `ssumption ${place}`;
   if (error === undefined)
     return messages.error(isPost ? CODE.postconditionFalse : CODE.assumptionFalse, `${isPost ? 'P' : 'A'}${formula} is false.`);
-  const text = `Evaluating ${isPost ? 'p' : 'a'}${formula} failed.\n${nested(error, messages)}`;
+  // The first line already locates the whole formula.
+  const cause = error.loc === x?.loc ? messages.within(evaluationCode(error), error.message) : nested(error, messages);
+  const text = `Evaluating ${isPost ? 'p' : 'a'}${formula} failed.\n${cause}`;
   messages.error(isPost ? CODE.postconditionFailed : CODE.assumptionFailed, text);
 }
 

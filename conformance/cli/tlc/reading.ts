@@ -23,7 +23,6 @@ export async function readForTlc(host: Host, command: TlcCommand, messages: Mess
     const read = await parse(cwd, command, source, messages);
     allowEffects(read.model, cwd);
     read.model.run.properties = command.properties;
-    read.model.run.assumesAnyError = true;
     for (const fault of translationFaults(read.sources)) messages.warn(CODE.general, `${fault}.`);
     for (const { name } of config.periodic) messages.warn(CODE.general, `_PERIODIC ${name} has no effect: it is never evaluated.`);
     drawConstants(read.model, onPrint, 'without chance');

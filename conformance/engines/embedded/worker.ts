@@ -31,7 +31,7 @@ export interface SharedSearch {
   readonly tallies: SharedArrayBuffer;
 }
 
-/** `STOPPED` is 1 plus the index of the thread that stopped the search. The other words count the helpers that have started, are ready, and have ended. */
+/** Indexes of shared counters. `STOPPED` holds 1 plus the index of the thread that stopped the search, and the others count helper threads. */
 export const STOPPED = 0;
 export const JOINED = 1;
 export const READY = 2;

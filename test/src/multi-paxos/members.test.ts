@@ -132,3 +132,8 @@ describe('a server', () => {
       expect(decodeDurable({ ...stored, snapshot: { ...stored.snapshot, members: wrong } })).toBeUndefined();
   });
 });
+
+it('a replica that has not started a ballot does not lead, even if its prepare quorum is empty', () => {
+  const c: MultiPaxosConfig = { ...config, acceptSize: FIRST.length + 1 };
+  expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe('idle');
+});

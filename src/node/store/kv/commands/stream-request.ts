@@ -13,7 +13,7 @@ export interface StreamRequest {
   readonly streams: readonly (readonly [key: string, id: string])[];
 }
 
-/** The key positions of both commands. */
+/** Where XREAD and XREADGROUP have their keys. */
 export const STREAMS: KeyPlaces = { after: 'STREAMS', options: { BLOCK: 1, COUNT: 1, GROUP: 2, NOACK: 0 } };
 
 function timeoutIn(text: string): number {

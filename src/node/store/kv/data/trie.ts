@@ -127,7 +127,7 @@ function passed<T>(node: Node<T>, from: number, shift: number, count: number): L
   return left;
 }
 
-/** Skips `count` items from the number `from` on, wrapping around at the end, and returns the next item. */
+/** Returns the item that is `count` items after position `from`, wrapping around at the end. */
 export function itemAfter<T>(trie: Trie<T>, from: number, count: number): T | undefined {
   if (trie === undefined) return undefined;
   let found = passed(trie, from, TOP, count);
