@@ -67,7 +67,7 @@ describe('stories', () => {
       const action = session.about.actions.find((a) => a.name === rule.action);
       expect(await session.text(action?.spec.path ?? '')).toContain(rule.text);
       if (rule.code !== undefined) {
-        const files = ['actions.ts', 'effects.ts'].map((name) => (action?.code?.path ?? '').replace('actions.ts', name));
+        const files = ['actions.ts', 'log.ts'].map((name) => (action?.code?.path ?? '').replace('actions.ts', name));
         const code = await Promise.all(files.map((file) => session.text(file).catch(() => '')));
         expect(code.join()).toContain(rule.code);
       }

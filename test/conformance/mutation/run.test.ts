@@ -27,8 +27,8 @@ const endless: Mutant = {
   ...none,
   id: 'N2',
   title: 'a step without end',
-  find: 'const promises = insert(s.promises, m);',
-  replace: 'for (;;); const promises = insert(s.promises, m);',
+  find: 'const state =',
+  replace: 'for (;;); const state =',
 };
 
 function run(mutants: readonly Mutant[], options: Partial<MutationOptions> = {}): Promise<readonly MutantReport[]> {

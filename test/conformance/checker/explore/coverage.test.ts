@@ -330,7 +330,7 @@ describe('of a whole specification', () => {
 
   it('every action of Paxos fires, and every guard is both true and false', () => {
     const { coverage, ...result } = checkModel(spec('paxos', 'MCPaxos', 'models/MCPaxos_small'), { coverage: 'decisive' });
-    expect(summarizeCoverage(coverage ?? [])).toEqual({ actions: 9, fired: 9, guards: 16, both: 16, idle: 1, full: true });
+    expect(summarizeCoverage(coverage ?? [])).toEqual({ actions: 9, fired: 9, guards: 15, both: 15, idle: 0, full: true });
     expect(coverage?.map((a) => a.fired)).toEqual(result.actions.map((a) => a.generated));
   });
 
