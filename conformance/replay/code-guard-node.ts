@@ -30,6 +30,8 @@ export function returnTaken(name: string, attempt: () => unknown): number | unde
   session.connect();
   try {
     session.post('Debugger.enable');
+    // Each pause takes milliseconds, and one `match` has thousands of statements. V8 still pauses in the callbacks of these packages.
+    session.post('Debugger.setBlackboxPatterns', { patterns: ['/(ts-pattern|immer)/dist/'] });
     session.post('Debugger.pause');
     attempt();
     pauses = MAX_PAUSES;
