@@ -55,7 +55,7 @@ export function total(models: readonly ModelReport[], f: (r: ModelReport['result
   return grouped(models.reduce((s, m) => s + f(m.result), 0));
 }
 
-/** The claim for models that are all compared in the same way as the first argument. */
+/** The claim for a group of models that are all compared in the same way. */
 function shownText({ relation, result: { oneWay } }: ModelReport, models: readonly ModelReport[], task: Task): string {
   const names = namesOf(models);
   const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];

@@ -18,7 +18,7 @@ import {
 import { claim } from './claim.ts';
 import { type ConformReport, detailsOf, type ModelReport } from './result.ts';
 
-/** @param coverageRequired the coverage below which the run fails */
+/** Converts a report to findings. @param coverageRequired the coverage below which the run fails */
 export function conformReport(report: ConformReport, coverageRequired: CoverageDemand): Report {
   const bindings = [...new Set(report.models.map((m) => m.binding))];
   const findings = [
@@ -95,7 +95,7 @@ function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: rea
   return places.length > 0 ? places : otherwise;
 }
 
-/** @param whole the location to use for the initial state */
+/** The steps of a divergence, each with its location. The initial state gets the location `whole`. */
 function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
   const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
   const taken = path.map((label, i): TraceStep => ({ label: label ?? 'a step of the code alone', place: at(pathSources[i]) }));

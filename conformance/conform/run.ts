@@ -36,13 +36,13 @@ export const OUT_OF_MEMORY = 'out of memory';
 /** Receives the warnings and the progress of a job. */
 export interface Watcher {
   warn(text: string): void;
-  /** @param soFar makes the report to use if the job ends now @throws Interrupted if the user has asked to stop */
+  /** Reports progress. `soFar` makes the report to use if the job ends now. @throws Interrupted if the user has asked to stop */
   progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
 }
 
 /** Receives the warnings and the progress of a search. */
 interface Listener {
-  /** @throws Interrupted if the user has asked to stop */
+  /** Reports progress. @throws Interrupted if the user has asked to stop */
   progress(p: LockstepProgress): void;
   /** Reports a likely mistake in the binding that did not cause a divergence. */
   warn(text: string): void;

@@ -14,7 +14,7 @@ import { type Pair, Sides } from '../lockstep/sides.ts';
 import type { AnySubject } from './catalogue.ts';
 import { differenceText, type Finding, isProof } from './judge.ts';
 
-/** Identifies mutants by number. `sites` has each mutant's site, `ofMemory` lists mutants of a cache, and `alive` lists those to check. */
+/** The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those that change a cache, and `alive` the uncaught ones. */
 export interface Together {
   readonly sites: readonly number[];
   readonly ofMemory: readonly number[];

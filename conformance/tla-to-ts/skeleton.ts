@@ -64,7 +64,7 @@ export function codeText(input: SkeletonInput): string {
 import { notWritten } from 'lockstep-consensus/conformance';
 import type { ${[...used, 'State as Specified'].sort().join(', ')} } from '../types.ts';
 
-/** Begins as what the specification has. Make it what your code has, and say in binding.ts how each variable is read off it. */
+/** This starts as the specification's state. Change it to your code's state, and map it to the variables in binding.ts. */
 export type State = Specified;
 
 ${body}

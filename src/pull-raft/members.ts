@@ -35,7 +35,7 @@ export function LogIsHeld(c: PullRaftConfig, i: string, s: PullRaftState): boole
   return HasCommittedInTerm(s) && IsQuorum(among(c, s), Reported(c, i, s, s.commitPoint.index));
 }
 
-/** PullRaftReconfig!Reconfigure, the paper. The primary changes the voters and learners. It may remove itself. */
+/** PullRaftReconfig!Reconfigure, as in the paper. The primary changes the voters and learners. It may remove itself. */
 export function Reconfigure(c: PullRaftConfig, i: string, s: PullRaftState, { voters, learners }: Members): PullRaftOutcome {
   const config = ConfigOf(c, s);
   if (s.state !== 'Primary') return undefined;

@@ -89,10 +89,7 @@ function MayVote(voter: Member, candidate: Member, t: Term): boolean {
   return voter.currentTerm < t && !NewerLog(voter, candidate) && !NewerConfig(voter.config, candidate.config);
 }
 
-/**
- * PullLogReconfig!BecomePrimary, the paper. Member i is elected by Q, a majority of its configuration. It stamps that configuration with
- * its new term.
- */
+/** PullLogReconfig!BecomePrimary, as in the paper. A majority Q of its configuration elects member i, which stamps that configuration with its new term. */
 export function BecomePrimary(c: ReconfigConfig, s: ReplicaSet, i: string, Q: readonly string[]): Acted {
   const member = at(s.members, i);
   const { config } = member;
@@ -168,7 +165,7 @@ export function Commit(s: ReplicaSet, i: string, n: Index, isHeld: typeof IsHeld
 
 // Configurations.
 
-/** PullLogReconfig!TakeConfig, the paper. Member i adopts the newer configuration of member j. */
+/** PullLogReconfig!TakeConfig, as in the paper. Member i adopts the newer configuration of member j. */
 export function TakeConfig(s: ReplicaSet, i: string, j: string): Acted {
   const { config } = at(s.members, j);
   if (at(s.members, i).state !== 'Secondary') return undefined;
@@ -205,7 +202,7 @@ export function LogIsHeld(s: ReplicaSet, i: string, isHeld: typeof IsHeld = IsHe
   return own.every(({ index }) => isHeld(s, i, index));
 }
 
-/** PullLogReconfig!Reconfigure, the paper. The primary changes the members. */
+/** PullLogReconfig!Reconfigure, as in the paper. The primary changes the members. */
 export function Reconfigure(c: ReconfigConfig, s: ReplicaSet, i: string, members: readonly string[]): Acted {
   const { state, config, currentTerm: term } = at(s.members, i);
   if (state !== 'Primary') return undefined;

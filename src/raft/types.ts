@@ -172,7 +172,7 @@ export interface RaftDurable {
 export interface Lease {
   /** The remaining time of the lease. */
   readonly left: number;
-  /** The value that `left` gets if a majority confirms the current round of reads now. */
+  /** The time that the lease will last if a majority confirms the current round of reads now. */
   readonly claim: number;
   /** The leader has sent TimeoutNow, so it gets no more leases in this term. */
   readonly yielded: boolean;

@@ -12,7 +12,7 @@ export interface PackedValues {
   readonly names: readonly string[];
 }
 
-/** Collects values of a heap. */
+/** Packs values of a heap as plain data, so that they can be sent to another thread. */
 export class ValuePacker {
   private readonly heap: Heap;
   private readonly words: number[] = [];
