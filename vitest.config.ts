@@ -16,6 +16,8 @@ const REPLACING: readonly string[] = [
   ...['crosscheck', 'replay-project', 'your-own'].map((name) => `test/conformance/cli/${name}.test.ts`),
   ...['init', 'init-from'].map((name) => `test/conformance/init/${name}.test.ts`),
   ...['programs', 'stored'].map((name) => `test/compat/${name}.test.ts`),
+  // This one uses V8's debugger, which is five times slower in a worker that has run many other files.
+  'test/conformance/traces/recorded.test.ts',
 ];
 
 class LongestFirst extends BaseSequencer {
