@@ -16,7 +16,7 @@ const REPLACING: readonly string[] = [
   ...['crosscheck', 'replay-project', 'your-own'].map((name) => `test/conformance/cli/${name}.test.ts`),
   ...['init', 'init-from'].map((name) => `test/conformance/init/${name}.test.ts`),
   ...['programs', 'stored'].map((name) => `test/compat/${name}.test.ts`),
-  // This one uses V8's debugger, which is five times slower in a worker that has run many other files.
+  // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
   'test/conformance/traces/recorded.test.ts',
 ];
 

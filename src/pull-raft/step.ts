@@ -101,11 +101,11 @@ function running(s: RunningMember, outcome: PullRaftOutcome): Outcome<RunningMem
 
 /** Takes an action if it is enabled. */
 function take(c: PullRaftConfig, i: string, input: PullRaftInput): Course {
-  return call(input, (s) => protocol.step(c, i, s, input));
+  return takeDirectly(input, (s) => protocol.step(c, i, s, input));
 }
 
 /** Like `take`, but calls the action directly. The actions that run for every write use this, to save the cost of the dispatch. */
-function call(input: PullRaftInput, action: (s: PullRaftState) => PullRaftOutcome): Course {
+function takeDirectly(input: PullRaftInput, action: (s: PullRaftState) => PullRaftOutcome): Course {
   return takeIfEnabled((s) => running(s, action(s)), input);
 }
 
@@ -116,12 +116,12 @@ function heartbeats(c: PullRaftConfig, i: string): Course {
 
 /** Answers a query now. */
 function sendEntries(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
-  return call({ type: 'HandlePullEntriesRequest', m }, (s) => HandlePullEntriesRequest(c, i, s, m));
+  return takeDirectly({ type: 'HandlePullEntriesRequest', m }, (s) => HandlePullEntriesRequest(c, i, s, m));
 }
 
 /** Reports the known positions to the sync source. */
 function report(c: PullRaftConfig, i: string): Course {
-  return call({ type: 'UpdatePosition' }, (s) => UpdatePosition(c, i, s));
+  return takeDirectly({ type: 'UpdatePosition' }, (s) => UpdatePosition(c, i, s));
 }
 
 /** Answers the waiting queries if the end of the log has moved. */
@@ -137,13 +137,13 @@ function answerWaiting(c: PullRaftConfig, i: string): Course {
 /** Takes the actions that the last change may have enabled, because no later event would trigger them. */
 function settle(c: PullRaftConfig, i: string): Course {
   return inTurn(
-    call({ type: 'BecomeCandidate' }, (s) => BecomeCandidate(c, i, s)),
+    takeDirectly({ type: 'BecomeCandidate' }, (s) => BecomeCandidate(c, i, s)),
     andThen(
-      call({ type: 'BecomePrimary' }, (s) => BecomePrimary(c, s)),
+      takeDirectly({ type: 'BecomePrimary' }, (s) => BecomePrimary(c, s)),
       inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i)),
     ),
-    call({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s)),
-    call({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s)),
+    takeDirectly({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s)),
+    takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s)),
     answerWaiting(c, i),
   );
 }
@@ -178,9 +178,9 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
 function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   return (run) => {
     const { log, currentTerm } = run.state;
-    const taken = call({ type: 'HandlePullEntriesResponse', m }, (s) => HandlePullEntriesResponse(c, s, m))(run);
+    const taken = takeDirectly({ type: 'HandlePullEntriesResponse', m }, (s) => HandlePullEntriesResponse(c, s, m))(run);
     if (taken !== run) {
-      const getMore = call({ type: 'GetMore' }, (s) => GetMore(c, i, s));
+      const getMore = takeDirectly({ type: 'GetMore' }, (s) => GetMore(c, i, s));
       return inTurn(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
     }
     const again = m.primary && m.term === currentTerm ? follow(c, i, m.from) : ignore;
@@ -199,7 +199,7 @@ function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
 /** Merges a report of positions, and forwards it to the sync source if it contains anything new. */
 function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
   return (run) => {
-    const after = call({ type: 'HandleUpdatePositionRequest', m }, (s) => HandleUpdatePositionRequest(c, i, s, m))(run);
+    const after = takeDirectly({ type: 'HandleUpdatePositionRequest', m }, (s) => HandleUpdatePositionRequest(c, i, s, m))(run);
     return after.state.lastPosition === run.state.lastPosition ? after : report(c, i)(after);
   };
 }
@@ -237,7 +237,7 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
 /** Adopts the term of a message and then handles it. A message from a stranger, or for another member, is dropped. */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
-  const updateTerm = call({ type: 'UpdateTerm', t: m.term }, (s) => UpdateTerm(s, m.term));
+  const updateTerm = takeDirectly({ type: 'UpdateTerm', t: m.term }, (s) => UpdateTerm(s, m.term));
   return inTurn(updateTerm, handle(c, i, m));
 }
 

@@ -62,14 +62,14 @@ const running: Readonly<Record<string, Running>> = {
       [
         'commits',
         'settle',
-        "call({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s))",
+        "takeDirectly({ type: 'AdvanceCommitPoint' }, (s) => AdvanceCommitPoint(c, i, s))",
         'AdvanceCommitPoint(s1)',
         'MCPullRaft_step_reads',
       ],
       [
         'answers a read',
         'settle',
-        "call({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s))",
+        "takeDirectly({ type: 'AnswerReads' }, (s) => AnswerReads(c, i, s))",
         'AnswerReads(s1)',
         'MCPullRaft_step_reads',
       ],
