@@ -146,8 +146,8 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/bridge/README.md', 'Raft is Paxos: the modules'],
   ],
   'The engine': [
-    ['docs/engine.md', 'How it works'],
-    ['docs/engines.md'],
+    ['docs/model-checker.md', 'How it works'],
+    ['docs/tlc-and-apalache.md'],
     ['docs/apalache.md', 'Types for Apalache'],
     ['docs/benchmarks.md', 'Benchmarks'],
   ],
