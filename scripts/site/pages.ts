@@ -176,7 +176,7 @@ function entry(root: string, path: string, title?: string): Entry {
   return { text: title ?? heading(root, path), link: `/${page.replace(/(^|\/)index\.md$/, '$1').replace(/\.md$/, '')}` };
 }
 
-/** The pages on members, snapshots, reads and leases beside a protocol's README. */
+/** The other pages in a protocol's folder: its models and its features. */
 function featurePages(root: string, readme: string): readonly string[] {
   if (!readme.startsWith('spec/')) return [];
   const folder = posix.dirname(readme);

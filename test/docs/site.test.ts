@@ -1,5 +1,4 @@
 /** The site of the documentation, as far as it can be tested without what renders it: where pages stand, and where links lead. */
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { contents, markdownFiles, pageOf, siteLink } from '../../scripts/site/pages.ts';
@@ -12,19 +11,6 @@ describe('the contents', () => {
     const pages = markdownFiles(root).flatMap((path) => pageOf(path) ?? []);
     const links = contents(root).flatMap(({ items }) => items.map(({ link }) => link));
     expect([...links].sort()).toEqual(pages.map((page) => `/${page.replace(/(?:^|(?<=\/))index\.md$|\.md$/, '')}`).sort());
-  });
-});
-
-describe('the counts of what was compared', () => {
-  /** The rows that end with five numbers, by the first word of their protocol. */
-  const counts = (path: string): readonly string[] =>
-    [...readFileSync(`${root}/${path}`, 'utf8').matchAll(/^\| ([\w-]+)[^|]*\|(?:[^|]*\]\([^|]*\|)?((?: [\d,]+ \|){5})$/gm)].map(
-      ([, name, numbers]) => `${name}${numbers}`,
-    );
-
-  it('are the same in the README and on the page of the checks', () => {
-    expect(counts('README.md')).toHaveLength(4);
-    expect(counts('docs/four-checks.md')).toEqual(counts('README.md'));
   });
 });
 

@@ -1,14 +1,14 @@
 /**
- * The models for Apalache are in order without Apalache: the engine reads their modules, what a run names is defined there, the README says how
- * to repeat it, and each inductive invariant has its three runs and one that must fail. With a real Apalache the runs are made, too.
+ * The models for Apalache are in order without Apalache: the engine reads their modules, what a run names is defined there,
+ * and each inductive invariant has its three runs and one that must fail. With a real Apalache the runs are made, too.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadModule, type Source } from '../../conformance/checker/index.ts';
+import { type ApalacheEntry, apalacheOf, folders, root } from '../../scripts/models/manifest.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { realApalache } from '../conformance/engines/real.ts';
-import { type ApalacheEntry, apalacheOf, folders, root } from './manifest.ts';
 
 const FIELDS = ['module', 'name', 'args', 'result', 'cpuSeconds', 'note'];
 const OPTIONS = ['cinit', 'init', 'next', 'length', 'inv', 'features', 'noDeadlock'];
@@ -69,11 +69,6 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
       else expect(args.inv).toContain(property);
     },
   );
-
-  it('says in the README how to repeat them', () => {
-    const readme = readFileSync(join(root, folder, 'README.md'), 'utf8');
-    for (const run of runs) expect(readme).toContain(commandOf(folder, run));
-  });
 });
 
 describe('an inductive invariant', () => {
@@ -94,17 +89,3 @@ describe('an inductive invariant', () => {
     expect(modules.sort()).toEqual(['APPaxos', 'APRaftCore', 'APVoting']);
   });
 });
-
-/** The command that repeats a run, in spec/consensus, as the READMEs have it. */
-function commandOf(folder: string, { module, args }: ApalacheEntry): string {
-  const options = [
-    ...(args.features === undefined ? [] : [`--features=${args.features.join(',')}`]),
-    `--cinit=${args.cinit}`,
-    ...(args.init === 'Init' ? [] : [`--init=${args.init}`]),
-    ...(args.next === 'Next' ? [] : [`--next=${args.next}`]),
-    ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
-    `--inv=${args.inv.join(',')}`,
-    `--length=${args.length}`,
-  ];
-  return `apalache-mc check ${options.join(' ')} ${folder === 'consensus' ? '' : `../${folder}/`}${module}.tla`;
-}

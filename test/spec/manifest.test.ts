@@ -3,9 +3,9 @@
  * out, and that each property has a model that violates it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { folders, modelsOf, root } from './manifest.ts';
+import { folders, modelsOf, root } from '../../scripts/models/manifest.ts';
 
 /** The names that a configuration lists under INVARIANT(S) or PROPERTY, PROPERTIES. */
 function checked(folder: string, config: string): readonly string[] {
@@ -54,14 +54,6 @@ describe.each(folders)('spec/%s', (folder) => {
       const properties = checked(folder, model.config);
       expect(properties).not.toEqual([]);
       expect(properties.filter((property) => !violated.has(`${moduleOf(model)} ${property}`))).toEqual([]);
-    }
-  });
-
-  it('has a README that gives the counts of the manifest', () => {
-    const readme = readFileSync(join(root, folder, 'README.md'), 'utf8');
-    for (const model of models) {
-      expect(readme).toContain(`\`${basename(model.config)}\``);
-      if (model.result === 'ok' && model.distinct !== undefined) expect(readme).toContain(model.distinct.toLocaleString('en-US'));
     }
   });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkModel } from '../../conformance/checker/index.ts';
 import { loadSpec } from '../../conformance/project/spec-files.ts';
-import { folders, modelsOf, root } from './manifest.ts';
+import { folders, modelsOf, root } from '../../scripts/models/manifest.ts';
 
 /** Of fewer states the layout is not worth learning: without it they take a fifth less time. */
 const FEW = 4000;

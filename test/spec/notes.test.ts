@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { folders, type ModelEntry, modelsOf } from './manifest.ts';
+import { folders, type ModelEntry, modelsOf } from '../../scripts/models/manifest.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const notes = join(root, 'docs/notes');

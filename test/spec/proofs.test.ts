@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadModule, type ModuleReader } from '../../conformance/checker/index.ts';
 import { findModule } from '../../conformance/project/spec-files.ts';
-import { folders, root } from './manifest.ts';
+import { folders, root } from '../../scripts/models/manifest.ts';
 
 /**
  * What tlapm has checked: the hash of each proof with the modules of spec/ that it speaks of. When a test fails that compares it, run tlapm

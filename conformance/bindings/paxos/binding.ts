@@ -116,7 +116,7 @@ export function paxosBinding(assembly: typeof paxos = paxos): Binding<PaxosSyste
     protocol: 'paxos',
     spec: 'spec/paxos/MCPaxos.tla',
     models: [
-      { name: 'small', config: 'models/MCPaxos_small.cfg', size: 'small' },
+      { name: 'small', config: 'models/MCPaxos_small.cfg', size: 'default' },
       { name: 'votes', config: 'models/MCPaxos_votes.cfg', size: 'default' },
       { name: 'flexible', config: 'models/MCPaxos_flexible.cfg', size: 'default' },
       { name: 'default', config: 'MCPaxos.cfg', size: 'large' },

@@ -1,4 +1,4 @@
-/** Reads the manifests of spec/: for each folder, its models and what each is expected to say. */
+/** Reads the manifests of spec/: for each folder, its models and their expected results. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,18 +8,20 @@ export interface ModelEntry {
   readonly module: string;
   readonly config: string;
   readonly result: 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness';
-  /** TLC's, which is 13 and not 12 where an action property or a refinement is violated. */
+  /** TLC's exit code, which is 13 and not 12 where an action property or a refinement is violated. */
   readonly tlcExit: number;
   readonly violates?: string;
   readonly trace?: number;
   readonly generated?: number;
   readonly distinct?: number;
   readonly depth?: number;
-  /** `walks` and `steps` are for the code beside the specification: too large to be explored, and so without counts. */
+  /** `walks` and `steps` models are only used by `conform`, so they have no counts. */
   readonly size: 'small' | 'default' | 'large' | 'walks' | 'steps';
+  /** Present only if a run of TLC gave the same result and counts. The time is a rough guide, not a benchmark. */
+  readonly tlcSeconds?: number;
 }
 
-/** A run of Apalache; docs/apalache.md says what the fields mean. */
+/** A recorded run of Apalache. `args` are its command-line options. */
 export interface ApalacheEntry {
   readonly name: string;
   readonly module: string;
@@ -44,15 +46,13 @@ interface Manifest {
 
 /** The folder of the specifications. */
 export const root = fileURLToPath(new URL('../../spec/', import.meta.url));
-/** Those of its folders that have a manifest. */
+/** The subfolders that have a manifest. */
 export const folders = readdirSync(root).filter((folder) => existsSync(join(root, folder, 'manifest.json')));
 
-/** The models of one of them. */
 export function modelsOf(folder: string): readonly ModelEntry[] {
   return manifestOf(folder).models;
 }
 
-/** The runs of Apalache of one of them. */
 export function apalacheOf(folder: string): readonly ApalacheEntry[] {
   return manifestOf(folder).apalache ?? [];
 }
