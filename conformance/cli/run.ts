@@ -195,7 +195,7 @@ const GROUPS: readonly Group[] = [
     entries: [
       {
         name: 'init',
-        summary: 'write a small project: a specification, its code, and a test that compares them',
+        summary: 'create a small project: a specification, its code, and a test that compares them',
         example: 'lockstep init my-protocol',
         load: async () => (await import('./commands/init.ts')).registerInit,
       },
@@ -207,7 +207,7 @@ const GROUPS: readonly Group[] = [
       },
       {
         name: 'replay',
-        summary: "replay a model checker's traces on specification and code",
+        summary: "replay a model checker's traces against specification and code",
         example: 'lockstep replay raft traces/',
         load: async () => (await import('./commands/replay.ts')).registerReplay,
       },
@@ -219,13 +219,13 @@ const GROUPS: readonly Group[] = [
       },
       {
         name: 'review',
-        summary: 'show what a change does to the protocols before it is merged',
+        summary: 'show how a change affects the protocols, before you merge it',
         example: 'lockstep review main',
         load: async () => (await import('./commands/review.ts')).registerReview,
       },
       {
         name: 'merge',
-        summary: 'merge the results of a run that several machines shared',
+        summary: 'combine the results of a run that was split with --shard',
         example: 'lockstep merge lockstep-shards',
         load: async () => (await import('./commands/merge.ts')).registerMerge,
       },
@@ -242,13 +242,13 @@ const GROUPS: readonly Group[] = [
     entries: [
       {
         name: 'simulate',
-        summary: 'run whole clusters in a simulated world full of faults',
+        summary: 'run clusters in a deterministic simulator that injects faults',
         example: 'lockstep simulate raft --seeds 20',
         load: async () => (await import('./commands/simulate.ts')).registerSimulate,
       },
       {
         name: 'validate',
-        summary: 'check the logs of running servers against the specification',
+        summary: 'check the trace logs of servers against the specification',
         example: 'lockstep validate logs/',
         load: async () => (await import('./commands/validate.ts')).registerValidate,
       },
@@ -277,7 +277,7 @@ const GROUPS: readonly Group[] = [
       },
       {
         name: 'restore',
-        summary: 'write a backup into a running cluster',
+        summary: 'load a backup into a running cluster',
         example: 'lockstep restore monday.ndjson.gz http://127.0.0.1:6480',
         load: async () => (await import('./commands/backup.ts')).registerRestore,
       },
@@ -294,7 +294,7 @@ const GROUPS: readonly Group[] = [
       },
       {
         name: 'completion',
-        summary: 'complete commands, options and names in your shell',
+        summary: 'print a script for tab completion in your shell',
         example: 'lockstep completion bash',
         async load() {
           const { registerCompletion } = await import('./commands/completion.ts');

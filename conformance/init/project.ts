@@ -10,11 +10,11 @@ import { packageRoot } from '../project/folder.ts';
 
 /** The examples. Each has a folder of templates. */
 export const EXAMPLES = {
-  counter: 'a counter with a limit: the smallest there is',
+  counter: 'a counter with a limit: the smallest example',
   'two-phase-commit': 'two-phase commit: several processes and a network',
-  'bounded-queue': 'a bounded queue: code structured unlike its specification',
+  'bounded-queue': 'a bounded queue whose code is structured differently from its specification',
   replay: "an election whose tests replay TLC's traces and a counterexample",
-  'replicated-list': 'a replicated to-do list that uses the library, with tests on a cluster in memory',
+  'replicated-list': 'a replicated to-do list built on the library, tested on an in-memory cluster',
 } as const;
 
 export type Example = keyof typeof EXAMPLES;

@@ -19,7 +19,7 @@ interface BackupFlags {
   readonly json?: true;
 }
 
-const PASSWORD_HELP = 'the password, if the node asks clients for one; put the user name in the URL, as in http://name@127.0.0.1:6480';
+const PASSWORD_HELP = 'read the password from this file; put the user name in the URL, as in http://name@127.0.0.1:6480';
 
 const BACKUP_EXAMPLE = `
 Examples:
@@ -27,14 +27,16 @@ Examples:
   lockstep backup http://127.0.0.1:6480 --output monday.ndjson.gz
   lockstep restore monday.ndjson.gz http://127.0.0.1:6480
 
-The file has one JSON value per line, compressed if its name ends with .gz. Every later version of lockstep reads it.`;
+The file contains one JSON value per line. It is compressed if its name ends with .gz. Later versions of Lockstep can read it.`;
 
 export function registerBackup(program: Command, host: Host): void {
   program
     .command('backup')
-    .description('Writes all keys and values of a running cluster to one file, as of one moment. Ask any node. The cluster keeps serving.')
-    .argument('<url>', 'the HTTP address of a node')
-    .option('--output <file>', 'the file to write (default: lockstep-TIME.ndjson.gz in this folder)')
+    .description(
+      'Writes a consistent snapshot of all keys and values to one file. You can connect to any node, and the cluster keeps serving clients.',
+    )
+    .argument('<url>', 'the HTTP URL of any node')
+    .option('--output <file>', 'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)')
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
     .addHelpText('after', BACKUP_EXAMPLE)
@@ -86,16 +88,16 @@ const RESTORE_EXAMPLE = `
 Example:
   lockstep restore monday.ndjson.gz http://127.0.0.1:6480
 
-Restore checks the whole file before it writes anything. The new cluster may have another protocol and another number of nodes and groups.
-After an interruption, run it again with --overwrite.`;
+The command verifies the whole file before it writes anything. The new cluster may use a different protocol, and a different number of
+nodes and groups. If the command is interrupted, run it again with --overwrite.`;
 
 export function registerRestore(program: Command, host: Host): void {
   program
     .command('restore')
-    .description('Writes the keys and values of a backup into a running cluster, like any client.')
+    .description('Loads a backup into a running cluster, using ordinary client writes.')
     .argument('<file>', 'a file that lockstep backup wrote')
-    .argument('<url>', 'the HTTP address of a node')
-    .option('--overwrite', 'restore into a cluster that has keys: overwrite those in the backup, and leave the others')
+    .argument('<url>', 'the HTTP URL of any node')
+    .option('--overwrite', 'allow a cluster that is not empty; keys in the backup are overwritten, and other keys are kept')
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
     .addHelpText('after', RESTORE_EXAMPLE)

@@ -40,42 +40,73 @@ import { refuseTlcOptions } from './tlc-options.ts';
 export function registerCheck(program: Command, host: Host): void {
   const command = program
     .command('check')
-    .description('Explores every reachable state of a TLA+ model, and checks the invariants and properties that its configuration names.')
+    .description('Explores every reachable state of a TLA+ model, and checks the invariants and properties listed in its configuration.')
     .argument('<spec>', 'the specification, SPEC.tla')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
     .option('--max-states <n>', 'stop after this many distinct states; the result is incomplete', positiveInteger('--max-states'))
-    .option('--max-depth <n>', 'stop after this many levels; the result is incomplete', positiveInteger('--max-depth'))
-    .option('--workers <n>', 'number of threads, or auto for one per processor', threadCount('--workers'), 1)
-    .option('--memory <size>', 'approximate memory to use, such as 2GB; further states go to disk', byteCount('--memory'))
-    .option('--checkpoint <dir>', 'save the search here every minute and when interrupted; removed at the end')
-    .option('--resume', 'with --checkpoint: continue the search saved there')
-    .option('--no-deadlock', 'do not report a state without a successor')
+    .option('--max-depth <n>', 'stop at this search depth; the result is incomplete', positiveInteger('--max-depth'))
+    .option('--workers <n>', 'number of threads, or auto for one per CPU core', threadCount('--workers'), 1)
+    .option('--memory <size>', 'approximate memory limit, such as 2GB; states that do not fit go to disk', byteCount('--memory'))
+    .option(
+      '--checkpoint <dir>',
+      'save progress in this folder every minute and on an interrupt; the checkpoint is deleted when the search ends',
+    )
+    .option('--resume', 'with --checkpoint: continue the saved search')
+    .option('--no-deadlock', 'do not report deadlocks (states with no successor)')
     .option('--simulate <n>', 'check this many random behaviours instead of all reachable states', positiveInteger('--simulate'))
     .option('--depth <n>', `with --simulate: steps in each behaviour (default: ${DEPTH})`, positiveInteger('--depth'))
-    .option('--seed <n>', 'seed for --simulate and RandomElement, for the same choices with any --workers (default: random)', seedOption)
-    .option('--trace-out <file>', 'write the trace of a violation here, in ITF; with --simulate, a folder for all behaviours')
+    .option(
+      '--seed <n>',
+      'random seed for --simulate and RandomElement; the choices do not depend on --workers (default: random)',
+      seedOption,
+    )
+    .option('--trace-out <file>', 'write the counterexample to this file, in ITF; with --simulate, write all behaviours to this folder')
     .addOption(new Option('--engine <name>', 'the model checker').choices(ENGINE_NAMES).default('embedded'))
     .option('--length <n>', 'with --engine apalache: longest behaviour to check, in steps (default: 10)', naturalNumber('--length'))
     .option(
       '--cinit <name>',
-      'with --engine apalache: operator that assigns the constants, instead of a configuration',
+      'with --engine apalache: the operator that initializes the constants, in place of a configuration',
       operatorName('--cinit'),
     )
-    .option('--init <name>', 'initial predicate, overriding the configuration (default without one: Init)', operatorName('--init'))
-    .option('--next <name>', 'next-state relation, overriding the configuration (default without one: Next)', operatorName('--next'))
-    .option('--spec <name>', 'a specification with both and with fairness, such as Spec', operatorName('--spec'))
-    .option('--invariant <name>', 'invariant, instead of those in the configuration; repeatable', repeated(operatorName('--invariant')))
-    .option('--inv <names>', 'invariants, separated by commas; with --engine apalache, also action invariants', nameList('--inv'))
-    .option('--property <name>', 'property, instead of those in the configuration; repeatable', repeated(operatorName('--property')))
-    .option('--constant <N=value>', "value of a constant, such as N=3 or 'S={a, b}'; repeatable", repeated(String))
+    .option(
+      '--init <name>',
+      'the initial predicate; overrides the configuration (default if there is no configuration: Init)',
+      operatorName('--init'),
+    )
+    .option(
+      '--next <name>',
+      'the next-state relation; overrides the configuration (default if there is no configuration: Next)',
+      operatorName('--next'),
+    )
+    .option(
+      '--spec <name>',
+      'a temporal formula, such as Spec, that defines the initial states, the steps and fairness',
+      operatorName('--spec'),
+    )
+    .option(
+      '--invariant <name>',
+      'check this invariant instead of the configured invariants; repeatable',
+      repeated(operatorName('--invariant')),
+    )
+    .option('--inv <names>', 'like --invariant, with names separated by commas; Apalache also accepts action invariants', nameList('--inv'))
+    .option(
+      '--property <name>',
+      'check this property instead of the configured properties; repeatable',
+      repeated(operatorName('--property')),
+    )
+    .option('--constant <N=value>', "set a constant, such as N=3 or 'S={a, b}'; repeatable", repeated(String))
     .option('--features <names>', 'with --engine apalache: experimental features, such as no-rows', nameList('--features', 'features'))
-    .option('--time-limit <seconds>', 'with another engine: stop after this time, incomplete', positiveInteger('--time-limit'))
+    .option(
+      '--time-limit <seconds>',
+      'with TLC or Apalache: stop after this time; the result is incomplete',
+      positiveInteger('--time-limit'),
+    )
     .addOption(libraryOption())
     .option('--allow-io', 'let the specification write files and start programs (CSVWrite, IOExec and others)')
-    .option('--skip-java', 'use the definitions of a module even if a Java class beside it would replace them in TLC')
+    .option('--skip-java', "use a module's TLA+ definitions even if a Java class beside it overrides them in TLC")
     .option('--coverage', 'print how often each action was taken, and how often each guard was true and false')
-    .option('--require-coverage', `with --coverage: exit with ${EXIT.incomplete} unless all of it happened`)
-    .option('--require-decisive', 'the same, and require that every guard decides alone somewhere')
+    .option('--require-coverage', `exit with ${EXIT.incomplete} unless every action was taken and every guard was both true and false`)
+    .option('--require-decisive', 'like --require-coverage, but each guard must also be the only false guard of its action in some state')
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())

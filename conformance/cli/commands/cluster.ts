@@ -23,28 +23,31 @@ export function registerCluster(program: Command, host: Host): void {
   program
     .command('cluster')
     .description(
-      'Runs several nodes on this machine, as processes that end with this one. Every node serves Redis clients, such as redis-cli, and HTTP.',
+      'Runs several nodes on this machine as child processes, which stop when the command stops. Every node serves HTTP and Redis clients, such as redis-cli.',
     )
     .option('--nodes <number>', 'number of nodes (default: 3)', positiveInteger('--nodes'))
     .addOption(new Option('--protocol <name>', 'the consensus protocol (default: raft)').choices(PROTOCOLS))
-    .option('--groups <number>', 'number of groups that share the keys (default: 1)', positiveInteger('--groups'))
-    .option('--data <folder>', 'keep the data in this folder, and reuse what it has (default: a temporary folder, removed at the end)')
+    .option('--groups <number>', 'number of consensus groups that the keys are divided among (default: 1)', positiveInteger('--groups'))
+    .option(
+      '--data <folder>',
+      'store the data in this folder, and reuse any data already there (default: a temporary folder, deleted on exit)',
+    )
     .option(
       '--resp-port <port>',
-      'Redis port of the first node; the others count up; 0: any free ports',
+      'Redis port of the first node; the other nodes use the following ports; 0 picks free ports',
       naturalNumber('--resp-port'),
       6380,
     )
-    .option('--http-port <port>', 'the same for HTTP (default: 100 above --resp-port)', naturalNumber('--http-port'))
-    .option('--lease-reads', 'let a leader answer reads without asking the others each time (Raft)')
+    .option('--http-port <port>', 'HTTP port of the first node (default: --resp-port plus 100)', naturalNumber('--http-port'))
+    .option('--lease-reads', 'Raft only: let the leader serve reads under a lease, without contacting a quorum for each read')
     .option(
       '--accept-quorum <number>',
-      'number of nodes that must accept a command (MultiPaxos; default: a majority)',
+      'MultiPaxos only: number of nodes that must accept a command (default: a majority)',
       positiveInteger('--accept-quorum'),
     )
-    .option('--trace <folder>', 'write a trace log of each node into this folder, for lockstep validate')
-    .option('--replace <name>', 'replace this node, which has lost its folder, with a new one; needs --data')
-    .option('--json', 'print a JSON document when the nodes serve, including those that did not start')
+    .option('--trace <folder>', "write each node's trace log to this folder, for lockstep validate")
+    .option('--replace <name>', 'with --data: replace this node, whose data folder was lost, with a new node')
+    .option('--json', 'once the cluster is ready, print a JSON document that lists the nodes, including any that failed to start')
     .action(async (flags: Flags) => host.exit(await run(host, flags)));
 }
 

@@ -34,20 +34,24 @@ export function registerCodegen(program: Command, host: Host): void {
     .command('codegen')
     .description(
       [
-        'Writes TypeScript types for the variables, messages and actions of a specification, as they occur in the reachable states of a model.',
+        'Writes TypeScript types for the variables, messages and actions of a specification. The types are inferred from the reachable states of a model.',
         "With --engine apalache, the types come from Apalache's type checker, which needs no model.",
       ].join(' '),
     )
     .argument('<spec>', 'the specification, SPEC.tla')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
-    .option('--out <file>', 'where to write (default: stdout)')
+    .option('--out <file>', 'the file to write (default: stdout)')
     .option('--check', 'write nothing; fail if the --out file is out of date')
-    .option('--max-states <n>', `refuse models with more distinct states (default: ${DEFAULT_LIMIT})`, positiveInteger('--max-states'))
-    .addOption(new Option('--engine <name>', 'the source of the types').choices(['embedded', 'apalache']).default('embedded'))
+    .option(
+      '--max-states <n>',
+      `fail if the model has more than this many distinct states (default: ${DEFAULT_LIMIT})`,
+      positiveInteger('--max-states'),
+    )
+    .addOption(new Option('--engine <name>', 'the engine that infers the types').choices(['embedded', 'apalache']).default('embedded'))
     .option('--next <name>', 'with --engine apalache: the next-state relation (default: Next)', operatorName('--next'))
     .option(
       '--features <names>',
-      'with --engine apalache: features of its type checker to use, such as no-rows',
+      'with --engine apalache: type checker features to enable, such as no-rows',
       nameList('--features', 'features'),
     )
     .addOption(libraryOption())

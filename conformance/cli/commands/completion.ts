@@ -9,10 +9,10 @@ export function registerCompletion(program: Command, host: Host, define: Definit
   program
     .command('completion')
     .description(
-      'Prints a shell script that completes commands, options, protocols, models and files. The script asks this program for the completions.',
+      'Prints a shell script that completes commands, options, protocols, models and files. The script calls lockstep to get the candidates.',
     )
     .addArgument(new Argument('<shell>', 'the shell').choices(Object.keys(SCRIPTS)))
-    .addOption(new Option('--line <words>', 'what the script asks').hideHelp())
+    .addOption(new Option('--line <words>', 'the command line to complete').hideHelp())
     .addHelpText(
       'after',
       [

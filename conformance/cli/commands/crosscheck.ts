@@ -33,30 +33,36 @@ export function registerCrosscheck(program: Command, host: Host): void {
     .command('crosscheck')
     .description(
       [
-        'Checks models with every installed engine (lockstep engines doctor lists them) and compares their answers: verdict,',
-        'violated property, generated and distinct states, depth and length of the counterexample. It also compares them with the manifest. Apalache checks',
-        'behaviours of up to --bound steps and counts no states, so a longer counterexample does not contradict it. Runs that only Apalache can make, the section',
-        '"apalache" of a manifest, are compared with the recorded answers.',
-        `Exit codes: ${EXIT.divergence} something differs; ${EXIT.internal} an engine failed; ${EXIT.incomplete} something was not compared.`,
+        'Checks models with every installed engine, and compares the results with each other and with the manifest.',
+        'The comparison covers the verdict, the violated property, the state counts, the depth and the length of the counterexample.',
+        'Apalache counts no states and checks at most --bound steps, so it may miss a longer counterexample without disagreeing.',
+        'The runs in the "apalache" section of a manifest are compared with their recorded results.',
+        `The command exits with ${EXIT.divergence} if results differ, ${EXIT.internal} if an engine failed, and ${EXIT.incomplete} if a comparison is incomplete.`,
       ].join(' '),
     )
     .argument(
       '[models...]',
-      'protocols of spec/, or specifications SPEC.tla (default: all protocols, except in a project with a specification or binding of its own)',
+      'protocols in spec/, or SPEC.tla files (default: all protocols; required in a project with its own specification or binding)',
     )
-    .option('--engines <names>', `the engines to compare, all required: ${ENGINE_NAMES.join(',')} (default: those installed)`, engineNames)
-    .addOption(new Option('--size <size>', 'check models of this size in the manifests (default: small and default)').choices(SIZES))
+    .option(
+      '--engines <names>',
+      `the engines to compare, from ${ENGINE_NAMES.join(',')}; each must be installed (default: all installed engines)`,
+      engineNames,
+    )
+    .addOption(
+      new Option('--size <size>', 'check the models that the manifests list with this size (default: small and default)').choices(SIZES),
+    )
     .option('--config <file>', 'the configuration, for a single SPEC.tla (default: SPEC.cfg beside it)')
     .addOption(libraryOption())
     .option(
       '--workers <n>',
-      'threads of each engine; with more than one, counts at a violation vary and are not compared',
+      'threads per engine; with more than one, the counts at a violation vary and are not compared',
       threadCount('--workers'),
       1,
     )
-    .option('--bound <n>', 'longest behaviour for a bounded engine (Apalache), in steps', positiveInteger('--bound'), BOUND)
-    .option('--graphs', 'also compare every state and step with those of TLC, for models that hold and are not too large')
-    .option('--time-limit <s>', 'seconds for each engine on each model', positiveInteger('--time-limit'))
+    .option('--bound <n>', 'longest behaviour that Apalache checks, in steps', positiveInteger('--bound'), BOUND)
+    .option('--graphs', "also compare the whole state graph with TLC's, unless the model violates a property or is too large")
+    .option('--time-limit <s>', 'time limit in seconds for each engine on each model', positiveInteger('--time-limit'))
     .addOption(jsonOption())
     .action(async (models: readonly string[], flags: CrosscheckFlags) => host.exit(await run(host, models, flags)));
 }

@@ -31,24 +31,24 @@ export function registerEngines(program: Command, host: Host): void {
   const engines = program
     .command('engines')
     .description(
-      'Installs and checks TLC and Apalache. They are optional: lockstep crosscheck compares their answers with those of the embedded engine.',
+      "Installs and checks TLC and Apalache. Both are optional. lockstep crosscheck compares their results with the embedded engine's.",
     )
     .action(() => engines.outputHelp());
   engines
     .command('install')
     .summary('download pinned versions, verified by checksum')
     .description(
-      'Downloads the pinned versions of TLC and Apalache into $LOCKSTEP_ENGINES (default: the lockstep folder of the cache), and refuses a file with the wrong checksum.',
+      'Downloads the pinned versions of TLC and Apalache, and verifies their checksums. They are installed in $LOCKSTEP_ENGINES (default: lockstep/engines in $XDG_CACHE_HOME or ~/.cache).',
     )
     .addArgument(new Argument('[tool]', 'the engine to install').choices([...TOOL_NAMES, 'all']).default('all'))
-    .option('--from <file>', 'install from this downloaded file, after the same verification')
+    .option('--from <file>', 'install from this local file; its checksum is still verified')
     .addOption(jsonOption())
     .action(async (tool: ToolName | 'all', flags: InstallFlags) => host.exit(await install(host, tool, flags)));
   engines
     .command('doctor')
-    .summary('list what is installed, what is missing, and what that costs')
+    .summary('list the installed and missing engines')
     .description(
-      `Prints the versions of the embedded engine, Java, TLC and Apalache. Exits with ${EXIT.usage} if an installed one cannot be used. A missing one is no error.`,
+      `Prints the versions of the embedded engine, Java, TLC and Apalache. Exits with ${EXIT.usage} if an installed engine does not work. A missing engine is not an error.`,
     )
     .addOption(jsonOption())
     .action(async (flags: { readonly json?: boolean }) => host.exit(await doctor(host, flags.json === true)));

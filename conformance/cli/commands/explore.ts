@@ -32,24 +32,24 @@ export function registerExplore(program: Command, host: Host): void {
   program
     .command('explore')
     .description(
-      'Serves a page on this machine that shows servers, messages, possible steps, and specification and code side by side. It also opens a specification without code, and the trace logs of a cluster. See docs/explorer.md.',
+      'Serves a local web page that shows the servers, the messages and the enabled steps, with specification and code side by side. The page can also show a specification without code, or the trace logs of a cluster. See docs/explorer.md.',
     )
     .argument('[subject...]', `${protocolNames().join(', ')}, SPEC.tla, or trace logs (default: choose on the page)`)
-    .option('--model <name>', 'the model of the protocol')
-    .option('--mutant <id>', 'put a known bug into the code of the protocol, such as R1; lockstep mutate lists them')
-    .option('--at <state>', 'start in this state, as a report names it', stateOption)
+    .option('--model <name>', 'the model to open')
+    .option('--mutant <id>', "plant this known bug in the protocol's code, such as R1; lockstep mutate lists the bugs")
+    .option('--at <state>', 'start in this state; copy the value from a report', stateOption)
     .option('--config <file>', 'the configuration of SPEC.tla (default: SPEC.cfg beside it)')
     .addOption(libraryOption('folder'))
-    .option('--init <name>', 'the initial predicate; this and the next six say what the configuration would, as for lockstep check')
-    .option('--next <name>', 'the next-state relation')
-    .option('--spec <name>', 'a specification with both')
-    .option('--invariant <name>', 'an invariant; repeatable', repeated(String))
-    .option('--inv <names>', 'several invariants, separated by commas', nameList('--inv'))
-    .option('--property <name>', 'a property; repeatable', repeated(String))
-    .option('--constant <N=value>', 'the value of a constant; repeatable', repeated(String))
-    .option('--port <port>', 'port of the page; 0: any free port', naturalNumber('--port'), PORT)
+    .option('--init <name>', 'the initial predicate; overrides the configuration')
+    .option('--next <name>', 'the next-state relation; overrides the configuration')
+    .option('--spec <name>', 'a temporal formula, such as Spec, that defines the initial states and the steps')
+    .option('--invariant <name>', 'check this invariant instead of the configured invariants; repeatable', repeated(String))
+    .option('--inv <names>', 'like --invariant, with names separated by commas', nameList('--inv'))
+    .option('--property <name>', 'check this property instead of the configured properties; repeatable', repeated(String))
+    .option('--constant <N=value>', 'set a constant, such as N=3; repeatable', repeated(String))
+    .option('--port <port>', 'the port to serve the page on; 0 picks a free port', naturalNumber('--port'), PORT)
     .option('--open', 'open the page in the browser')
-    .option('--out <folder>', 'write the page to this folder, to host it anywhere, and serve nothing')
+    .option('--out <folder>', 'write the page to this folder as a static site, instead of serving it')
     .action(async (subjects: readonly string[], flags: Flags) => host.exit(await run(host, subjects, flags)));
 }
 

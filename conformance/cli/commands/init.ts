@@ -16,14 +16,14 @@ export function registerInit(program: Command, host: Host): void {
     .command('init')
     .description(
       [
-        'Writes a small project that passes: a specification, its code, a binding that joins them, and a test with vitest.',
-        'The example replicated-list is an application that uses the library instead.',
-        'With --from, it writes a project for your own specification and leaves the code to you.',
+        'Creates a small working project: a specification, its code, a binding between them, and a vitest test.',
+        'The replicated-list example is different: it is an application built on the library.',
+        'With --from, the project is a skeleton for your own specification, and you write the code.',
       ].join(' '),
     )
-    .argument('[dir]', 'a new folder, or one where no file would be overwritten', '.')
-    .addOption(new Option('--example <name>', 'the example').choices(Object.keys(EXAMPLES)).default('counter'))
-    .addOption(new Option('--from <spec>', 'your own specification, SPEC.tla, with the configurations beside it').conflicts('example'))
+    .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
+    .addOption(new Option('--example <name>', 'the example to create').choices(Object.keys(EXAMPLES)).default('counter'))
+    .addOption(new Option('--from <spec>', 'start from your own SPEC.tla and the configurations beside it').conflicts('example'))
     .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
     .action(async (dir: string, flags: InitFlags) => host.exit(await init(host, dir, flags)));
 }

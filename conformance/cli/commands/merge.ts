@@ -25,9 +25,9 @@ export function registerMerge(program: Command, host: Host): void {
   program
     .command('merge')
     .description(
-      `Merges the results of several machines that ran the same command with --shard. Each keeps its share in ${SHARDS}; copy these files into one folder first. The exit code is that of the whole run. A missing share is an error.`,
+      `Combines the results of a command that several machines ran with --shard. Each machine saves its result in ${SHARDS}, so copy those files into one folder first. The exit code applies to the whole run. A missing shard is an error.`,
     )
-    .argument('[folder]', 'the folder with the shares', SHARDS)
+    .argument('[folder]', 'the folder that contains the results of all shards', SHARDS)
     .option('--json', 'print one JSON document for each run on stdout, and everything else on stderr')
     .addOption(reporterOption())
     .addOption(reportOption())

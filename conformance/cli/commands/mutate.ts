@@ -34,21 +34,21 @@ export function registerMutate(program: Command, host: Host): void {
   program
     .command('mutate')
     .description(
-      'Plants known bugs of real systems in a copy of the code, one at a time, and checks that conform catches each. It tries the model that shows the bug soonest, if the catalogue names one, then the small model, then the default ones. A control is a harmless change, which must pass.',
+      'Plants known bugs from a catalogue in a copy of the code, one at a time, and checks that conform kills each mutant. The model that the catalogue names for a mutant runs first, then the small model, then the default models. The catalogue also contains controls: harmless changes that must pass.',
     )
-    .argument('[protocol]', `the protocol: ${catalogues.map((c) => c.protocol).join(', ')}, or all (default in Lockstep's repository: all)`)
+    .argument('[protocol]', `the protocol: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`)
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
     .option('--model <name>', 'check only this model')
     .option(
       '--generated',
-      'instead of the catalogue, try every small slip in the code: a guard deleted or negated, a comparison moved by one, an operand dropped, a field left unchanged, a number off by one',
+      'use generated mutants instead of the catalogue; each deletes or negates a guard, shifts a comparison or a number by one, drops an operand, or skips the update of a field',
     )
     .option(
       '--specification',
-      'instead of changing the code, delete each guard from the specification, and check that a model then violates one of its properties',
+      'mutate the specification instead of the code: delete each guard in turn, and check that a model then violates a property',
     )
     .option('--since <revision>', 'with --generated or --specification: mutate only lines changed since this git revision')
-    .option('--workers <n>', 'mutants to check at the same time (default: one per processor)', positiveInteger('--workers'))
+    .option('--workers <n>', 'number of mutants to check in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())

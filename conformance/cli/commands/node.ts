@@ -48,17 +48,19 @@ interface Flags {
 const PATIENCE_MS = 10_000;
 
 const EXAMPLE = `
-Example, on one machine, each in its own terminal:
+Example with three servers on one machine, each in its own terminal:
   P=n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003
   lockstep node --name n1 --peers $P --data n1 --resp-port 6379
   lockstep node --name n2 --peers $P --data n2 --resp-port 6380
   lockstep node --name n3 --peers $P --data n3 --resp-port 6381
   redis-cli -p 6380 set greeting hello
 
-On its first start, a server asks all others whether they know it, and waits for their answers. A server that has lost its folder must not
-return under its name, because it has forgotten its promises. Set the options marked (kept) at the first start; the folder keeps them.
+On its first start, a server waits until all other servers confirm that they have never seen it. A server that has lost its data folder
+must not rejoin under its old name, because it has forgotten its votes and its log.
 
-Exit codes: 0 stopped on request; 1 could not start; 70 could not go on (a full or broken disk).`;
+Options marked "stored" are set on the first start and saved in the data folder.
+
+Exit codes: 0 after a requested stop; 1 if the server could not start; 70 after a fatal error, such as a full or broken disk.`;
 
 /** Parses `n1=host:port,n2=...`. */
 function peerList(text: string): Readonly<Record<string, string>> {
@@ -72,41 +74,48 @@ const list = (text: string): readonly string[] => text.split(',');
 export function registerNode(program: Command, host: Host): void {
   const command = program.command('node');
   command
-    .description('Runs one server of a key-value cluster until SIGTERM or Ctrl-C.')
-    .option('--name <name>', 'the name of this server, one of --peers')
-    .option('--peers <list>', 'all servers and their addresses for each other: NAME=HOST:PORT,...', peerList)
-    .option('--data <folder>', 'where the server stores its data')
-    .option('--resp-port <port>', 'port for Redis clients; 0: any free port', naturalNumber('--resp-port'), 0)
-    .option('--http-port <port>', 'port for status, metrics and operators; 0: any free port', naturalNumber('--http-port'), 0)
+    .description('Runs one server of a key-value cluster until it receives SIGTERM or Ctrl-C.')
+    .option('--name <name>', 'the name of this server, as listed in --peers')
+    .option('--peers <list>', 'all servers, with the addresses at which they reach each other: NAME=HOST:PORT,...', peerList)
+    .option('--data <folder>', 'the folder in which the server stores its data')
+    .option('--resp-port <port>', 'port for Redis clients; 0 picks a free port', naturalNumber('--resp-port'), 0)
+    .option('--http-port <port>', 'HTTP port for status, metrics and administration; 0 picks a free port', naturalNumber('--http-port'), 0)
     .option('--host <address>', 'address to serve clients on (default: 127.0.0.1)')
-    .option('--listen <host:port>', 'address to listen on for the other servers, if it differs from the one in --peers')
-    .option('--cluster <name>', 'the name of the cluster (default: lockstep; kept)')
-    .addOption(new Option('--protocol <name>', 'the consensus protocol (default: raft; kept)').choices(PROTOCOLS))
-    .option('--members <names>', 'the first members of the cluster (default: all; kept)', list)
-    .option('--groups <number>', 'number of groups that share the keys (default: 1; kept)', positiveInteger('--groups'))
-    .option('--boundaries <keys>', 'the first key of each group but the first, instead of --groups (kept)', list)
+    .option('--listen <host:port>', "address to listen on for the other servers (default: this server's address in --peers)")
+    .option('--cluster <name>', 'the name of the cluster (default: lockstep; stored)')
+    .addOption(new Option('--protocol <name>', 'the consensus protocol (default: raft; stored)').choices(PROTOCOLS))
+    .option('--members <names>', 'the initial members of the cluster (default: all peers; stored)', list)
+    .option(
+      '--groups <number>',
+      'number of consensus groups that the keys are divided among (default: 1; stored)',
+      positiveInteger('--groups'),
+    )
+    .option('--boundaries <keys>', 'instead of --groups: the keys at which the second and later groups begin (stored)', list)
     .option(
       '--accept-quorum <number>',
-      'number of members that must accept a command (MultiPaxos; default: a majority; kept)',
+      'MultiPaxos only: number of members that must accept a command (default: a majority; stored)',
       positiveInteger('--accept-quorum'),
     )
-    .option('--new', 'this server has never taken part: do not wait for all others to confirm it')
-    .option('--key-file <file>', 'a secret of 16 characters or more, with which the servers authenticate to each other')
+    .option('--new', 'declare that this server has never been in the cluster, so that it starts without waiting for all other servers')
+    .option('--key-file <file>', 'a file with a shared secret of at least 16 characters, which the servers use to authenticate each other')
     .option(
       '--tls-cert <file>',
-      'the certificate of this server; with --tls-key and --tls-ca, servers use TLS and authenticate to each other by it',
+      "this server's certificate; with --tls-key and --tls-ca, the servers connect to each other with mutual TLS",
     )
-    .option('--tls-key <file>', 'the key of the certificate')
-    .option('--tls-ca <file>', 'the authority that signs the certificates of the servers, and no others')
-    .option('--users <file>', 'which clients may connect, and what they may do, as in a Redis ACL file')
-    .option('--password-file <file>', 'a password that gives a client full access')
-    .option('--insecure', 'listen beyond this machine without authentication')
-    .option('--heartbeat <ms>', 'interval between heartbeats of a leader (default: 100)', positiveInteger('--heartbeat'))
+    .option('--tls-key <file>', 'the private key for --tls-cert')
+    .option('--tls-ca <file>', "the certificate of the CA that signs the servers' certificates; this CA must sign no other certificates")
+    .option('--users <file>', 'a file of users and their permissions, in Redis ACL format')
+    .option('--password-file <file>', 'a file with a password that gives a client full access')
+    .option('--insecure', 'allow listening on a non-loopback address without authentication')
+    .option('--heartbeat <ms>', "interval between the leader's heartbeats (default: 100)", positiveInteger('--heartbeat'))
     .option('--election <ms>', 'minimum election timeout (default: 1000)', positiveInteger('--election'))
-    .option('--lease-reads', 'let a leader answer reads without asking the others each time; relies on clocks within --clock-drift (Raft)')
-    .option('--clock-drift <percent>', 'how much too fast or too slow a clock may run (default: 20)', positiveInteger('--clock-drift'))
+    .option(
+      '--lease-reads',
+      'Raft only: let the leader serve reads under a lease, without contacting a quorum for each read; safe only if clocks stay within --clock-drift',
+    )
+    .option('--clock-drift <percent>', 'the most that a clock may run fast or slow (default: 20)', positiveInteger('--clock-drift'))
     .option('--trace <file>', 'write a trace log to this file, for lockstep validate')
-    .option('--config <file>', 'a JSON file with any of these options, as in {"resp-port": 6379}; the command line takes precedence')
+    .option('--config <file>', 'read options from this JSON file, such as {"resp-port": 6379}; the command line takes precedence')
     .addHelpText('after', EXAMPLE)
     .action(async (flags: Flags) => {
       if (flags.config !== undefined) applyConfigFile(command, resolve(host.io.cwd, flags.config));

@@ -22,23 +22,23 @@ export function registerPcal(program: Command, host: Host): void {
     .command('pcal')
     .description(
       [
-        'Translates the PlusCal algorithm in each file, in either syntax, and writes the translation below it, byte for byte like pcal.trans 1.12.',
-        'It keeps the original as FILE.old and adds to FILE.cfg what the translation needs.',
-        'It also takes the options of pcal.trans, with one dash. Options in the file, as in PlusCal options (label), take precedence.',
+        'Translates the PlusCal algorithm in each file, in P or C syntax, and writes the translation below the algorithm. The output is identical to the output of pcal.trans 1.12.',
+        'The command saves the original as FILE.old, and updates FILE.cfg for the translation.',
+        'It also accepts the single-dash options of pcal.trans. An options statement in the file, such as "PlusCal options (label)", takes precedence.',
       ].join(' '),
     )
     .argument('<file...>', 'modules with PlusCal algorithms, FILE.tla')
-    .option('--wf', 'weak fairness of every process')
-    .option('--sf', 'strong fairness of every process')
-    .option('--wf-next', 'weak fairness of the whole algorithm')
-    .option('--nof', 'no fairness, even where the algorithm is fair')
-    .option('--termination', 'have FILE.cfg check that the algorithm terminates, with weak fairness unless you choose another')
+    .option('--wf', 'assume weak fairness for every process')
+    .option('--sf', 'assume strong fairness for every process')
+    .option('--wf-next', 'assume weak fairness for the whole algorithm')
+    .option('--nof', 'assume no fairness, even if the algorithm is declared fair')
+    .option('--termination', 'add a termination check to FILE.cfg; implies --wf unless you choose another fairness option')
     .option('--label', 'add missing labels')
     .option('--label-root <name>', 'prefix for the names of added labels (default: Lbl_)')
     .option('--no-done-disjunct', 'treat a finished algorithm as a deadlock')
-    .option('--line-width <n>', 'break lists of names at this column, 60 or more (default: 78)')
-    .option('--nocfg', 'leave FILE.cfg as it is')
-    .option('--noold', 'keep no FILE.old')
+    .option('--line-width <n>', 'wrap lists of names at this column, which must be at least 60 (default: 78)')
+    .option('--nocfg', 'do not write FILE.cfg')
+    .option('--noold', 'do not write FILE.old')
     .option('--check', `write nothing; exit with ${EXIT.divergence} if a translation does not match its algorithm`)
     .addOption(jsonOption())
     .allowUnknownOption()

@@ -22,14 +22,14 @@ type ReplayFlags = ConformFlags & Generating;
 
 const HELP = `
 Examples:
-  lockstep replay traces/                        with binding.ts of this project
-  lockstep replay raft tlc.out                   with Lockstep's Raft, on the models that fit
-  lockstep replay bug.out --config Spec_bug.cfg  show the guard that refuses a counterexample
+  lockstep replay traces/                        use this project's binding.ts
+  lockstep replay raft tlc.out                   use Lockstep's Raft, with the models that match the trace
+  lockstep replay bug.out --config Spec_bug.cfg  show the guard that rejects a counterexample
   lockstep replay raft --engine tlc              let TLC generate behaviours, and replay them
 
 Exit codes:
-  0   every trace is a behaviour of specification and code
-  20  the code differs from the specification, or both refuse a trace
+  0   both the specification and the code allow every trace
+  20  the code differs from the specification, or both reject a trace
   21  incomplete: a trace has no step or was not replayed, or the run was interrupted
   1   wrong usage, or a file cannot be read`;
 
@@ -37,30 +37,30 @@ export function registerReplay(program: Command, host: Host): void {
   program
     .command('replay')
     .description(
-      'Replays traces of TLC, Apalache or Lockstep on a specification and its code. In every state of a trace, both must allow exactly the same steps. Without a trace, a model checker generates random behaviours first.',
+      'Replays traces from TLC, Apalache or Lockstep against a specification and its code. In every state of a trace, the specification and the code must allow exactly the same steps. If you give no traces, a model checker first generates random ones.',
     )
-    .argument('[binding]', "a file that exports your bindings, one of Lockstep's protocols, or all (default: as for conform)")
+    .argument('[binding]', "a file that exports your bindings, one of Lockstep's protocols, or all (default: the same as for conform)")
     .argument('[files...]', 'traces, or folders of traces')
     .addOption(
-      new Option('--config <file>', 'the configuration that the traces were made with (default: the models that fit)').conflicts('model'),
+      new Option('--config <file>', "the configuration that produced the traces (default: the binding's models that match them)").conflicts(
+        'model',
+      ),
     )
-    .option('--model <name>', "one of the binding's models, instead of --config")
-    .addOption(
-      new Option('--engine <name>', 'without traces: the model checker that generates them (default: embedded)').choices(ENGINE_NAMES),
-    )
+    .option('--model <name>', 'use this model of the binding instead of --config')
+    .addOption(new Option('--engine <name>', 'when generating traces: the model checker to use (default: embedded)').choices(ENGINE_NAMES))
     .option(
       '--walks <n>',
-      `without traces: number of behaviours (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
+      `when generating traces: number of traces (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
       positiveInteger('--walks'),
     )
     .option(
       '--depth <n>',
-      `without traces: steps in each behaviour (default: ${STEPS.embedded}; with Apalache, ${STEPS.apalache})`,
+      `when generating traces: steps in each trace (default: ${STEPS.embedded}; with Apalache, ${STEPS.apalache})`,
       positiveInteger('--depth'),
     )
-    .option('--seed <n>', 'without traces: seed; the same seed gives the same behaviours (default: random)', seedOption)
-    .option('--trace-out <dir>', 'without traces: keep the behaviours in this folder (default: keep them only after a failure)')
-    .option('--workers <n>', 'traces to replay at the same time (default: one per processor)', positiveInteger('--workers'))
+    .option('--seed <n>', 'when generating traces: random seed; the same seed repeats the same traces (default: random)', seedOption)
+    .option('--trace-out <dir>', 'when generating traces: save them in this folder (default: save them only after a failure)')
+    .option('--workers <n>', 'number of traces to replay in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .option('--coverage', 'print how often each guard of the specification was true and false')
     .option('--verbose', 'also print the bounds of each model, and how often each action was taken')
     .addOption(jsonOption())

@@ -1,7 +1,7 @@
 /** `lockstep review` shows what a change does to the protocols, before it is merged. */
 
 import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { known } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { writeWhole } from '../../engines/files.ts';
@@ -25,6 +25,7 @@ interface ReviewFlags {
   readonly exitCode?: boolean;
   readonly explorer?: string;
   readonly seconds: number;
+  readonly mutantSeconds?: number;
   readonly slips: number;
   readonly markdown?: string;
   readonly json?: boolean;
@@ -35,36 +36,49 @@ const MAX_STATES = 250_000;
 
 /** The default time limits for models and for mutants keep a review under two minutes. */
 const SECONDS = 80;
-const SLIPS = 30;
+const MUTANT_SECONDS = 30;
 
 export function registerReview(program: Command, host: Host): void {
   program
     .command('review')
     .description(
-      'Runs both versions of the code and of the specification in the same models, and lists the steps that appeared, vanished or now lead elsewhere, each with a shortest path to an example.',
+      'Runs the old and new versions of the code and the specification on the same models. Lists the steps that were added, were removed or lead to a different state, each with a shortest trace to an example.',
     )
     .argument(
       '[change]',
-      'BASE or BASE..HEAD: the changes since the two diverged (default BASE: the main branch; default HEAD: the working files)',
+      'BASE or BASE..HEAD; reviews the changes in HEAD since it diverged from BASE (default BASE: the main branch; default HEAD: the working tree)',
     )
     .option('--binding <file>', 'the module that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder)')
-    .option('--model <name>', 'run only this model, such as small or raft/small (default: those that conform checks)')
+    .option('--model <name>', 'run only this model, such as small or raft/small (default: the default models)')
     .option('--max-states <n>', 'explore at most this many states in a model', positiveInteger('--max-states'), MAX_STATES)
-    .option('--workers <n>', 'models to explore at the same time (default: one per processor)', positiveInteger('--workers'))
-    .option('--seconds <n>', 'time to explore models; the review names those left out', positiveInteger('--seconds'), SECONDS)
+    .option('--workers <n>', 'number of models to explore in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .option(
-      '--slips <seconds>',
-      'time to try small slips in the changed lines, to see whether a model catches them; 0: none',
-      naturalNumber('--slips'),
-      SLIPS,
+      '--seconds <n>',
+      'time limit for exploring models; the review lists the models that it skipped',
+      positiveInteger('--seconds'),
+      SECONDS,
+    )
+    .option(
+      '--mutant-seconds <n>',
+      `time limit for checking whether the models kill mutants of the changed lines; 0 skips the mutants (default: ${MUTANT_SECONDS})`,
+      naturalNumber('--mutant-seconds'),
+    )
+    .addOption(
+      new Option('--slips <seconds>', 'the former name of --mutant-seconds')
+        .argParser(naturalNumber('--slips'))
+        .default(MUTANT_SECONDS)
+        .hideHelp(),
     )
     .addOption(jsonOption())
-    .option('--markdown <file>', 'also write the review to this file, as a comment for a pull request')
+    .option('--markdown <file>', 'also write the review to this file as Markdown, for a pull request comment')
     .option(
-      '--explorer <address>',
-      'where you host the page of lockstep explore, for links to examples (default: LOCKSTEP_EXPLORER; without it, the review has commands)',
+      '--explorer <url>',
+      'URL of a hosted explorer, for links to the examples (default: $LOCKSTEP_EXPLORER; if unset, the review prints commands instead of links)',
     )
-    .option('--exit-code', `exit with ${EXIT.divergence} if a step changed; by default a change is no failure`)
+    .option(
+      '--exit-code',
+      `exit with ${EXIT.divergence} if a step changed or the code differs from the specification, ${EXIT.safety} if a property is violated, and ${EXIT.incomplete} if the review is incomplete (default: exit with 0 in these cases)`,
+    )
     .addOption(reporterOption())
     .addOption(reportOption())
     .action(async (change: string | undefined, flags: ReviewFlags) => host.exit(await review(host, change, flags)));
@@ -80,7 +94,7 @@ const CODES: Readonly<Record<ReviewVerdict, number>> = {
 
 async function review(host: Host, change: string | undefined, flags: ReviewFlags): Promise<number> {
   const { io } = host;
-  const { binding, model, maxStates, seconds, slips: slipSeconds, workers = availableParallelism() } = flags;
+  const { binding, model, maxStates, seconds, mutantSeconds: slipSeconds = flags.slips, workers = availableParallelism() } = flags;
   const elapsed = stopwatch();
   const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving]);
   const own = { explored: protocolNames(), known: new Map(listed.map(({ id, reason }) => [id, reason])) };
@@ -108,7 +122,7 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
   const text = (): string =>
     slipModel === undefined
       ? [`${done} of ${counted(total, 'model')}`, activity, duration(seconds())].filter((part) => part !== '').join(' · ')
-      : `small slips in the changed lines · ${slipModel}`;
+      : `mutants of the changed lines · ${slipModel}`;
   const watcher: ReviewWatcher = {
     onPlanned(models) {
       total = models;

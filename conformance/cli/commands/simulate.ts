@@ -69,24 +69,24 @@ export function registerSimulate(program: Command, host: Host): void {
   program
     .command('simulate')
     .description(
-      'Runs the real servers of a cluster on simulated machines, disks, clocks and networks, with faults drawn from a seed. It checks the properties of the specification at every step, and that the cluster recovers when the faults end. See docs/simulation.md.',
+      "Runs the real server code on simulated machines, disks, clocks and networks, and injects faults chosen by a random seed. Checks the specification's properties at every step, and checks that the cluster recovers after the faults stop. See docs/simulation.md.",
     )
     .argument('[protocol]', `${PROTOCOLS.join(', ')}, or all`, 'all')
     .option('--seeds <n>', `number of seeds (default: ${SEEDS}, or 1 with --seed)`, positiveInteger('--seeds'))
     .option('--seed <n>', 'the first seed (default: 1); the same seed repeats the same run', seedOption)
-    .option('--steps <n>', 'events that the replicas handle before the faults end', positiveInteger('--steps'), STEPS)
+    .option('--steps <n>', 'number of events that the replicas handle before the faults stop', positiveInteger('--steps'), STEPS)
     .option('--nodes <n>', 'number of servers', positiveInteger('--nodes'), 3)
-    .option('--groups <n>', 'number of groups that share the keys', positiveInteger('--groups'), 1)
-    .option('--without <kinds>', `leave out these faults: ${KINDS.join(',')}`, kindList, [])
+    .option('--groups <n>', 'number of consensus groups that the keys are divided among', positiveInteger('--groups'), 1)
+    .option('--without <kinds>', `do not inject these faults; a comma-separated list from ${KINDS.join(',')}`, kindList, [])
     .option(
       '--validate <n>',
-      'check the trace logs of every n-th seed against the specification, like lockstep validate; 0: none',
+      'run trace validation on every n-th seed, as lockstep validate does; 0 turns it off',
       naturalNumber('--validate'),
       VALIDATE,
     )
-    .option('--trace <dir>', 'write the trace logs of all servers here, one folder per run, for lockstep validate')
-    .option('--minimize', 'look for a smaller run with the same failure')
-    .option('--workers <n>', 'seeds to simulate at the same time (default: one per processor)', positiveInteger('--workers'))
+    .option('--trace <dir>', "write the servers' trace logs to this folder, one subfolder per run, for lockstep validate")
+    .option('--minimize', 'after a failure, search for a smaller run that fails in the same way')
+    .option('--workers <n>', 'number of seeds to simulate in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())

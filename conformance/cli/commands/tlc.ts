@@ -15,9 +15,11 @@ import { simulateAsTlc } from '../tlc/simulation.ts';
 export function registerTlc(program: Command, host: Host): void {
   program
     .command('tlc')
-    .description("Checks a specification as `lockstep check` does, with TLC's options, output and exit codes, for tools that start TLC.")
+    .description(
+      "Checks a specification with the embedded engine, but uses TLC's options, output format and exit codes. Use this command with tools that start TLC.",
+    )
     .usage("[TLC's options] <spec>")
-    .argument('[words...]', "TLC's options, with one dash, and the specification")
+    .argument('[words...]', "TLC's single-dash options, and the specification")
     .allowUnknownOption()
     .addHelpText('after', ['', 'Example:', '  lockstep tlc -workers auto -config Spec.cfg Spec.tla'].join('\n'))
     .action(async () => host.exit(await tlc(host)));

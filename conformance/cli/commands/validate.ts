@@ -23,19 +23,19 @@ export function registerValidate(program: Command, host: Host): void {
   program
     .command('validate')
     .description(
-      'Looks for a behaviour of the specification that explains the trace logs of all servers in a cluster. Servers write these logs with --trace (see docs/trace-log.md). If no behaviour explains a line, it prints the first such line and what the specification says there.',
+      'Checks that the specification allows the steps recorded in the trace logs of a cluster. Servers write these logs when started with --trace (see docs/trace-log.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
     )
     .argument('<logs...>', 'the trace logs, one per server, or a folder of them')
     .option(
       '--from <format>',
-      `read the log of another implementation: ${Object.keys(foreignFormats).join(', ')}, or your own module that reads it (see docs/other-logs.md)`,
+      `read another implementation's log format: ${Object.keys(foreignFormats).join(', ')}, or the path of your own reader module (see docs/other-logs.md)`,
     )
-    .option('--spec <file>', 'your own specification (default: that of the protocol named in the logs)')
-    .option('--config <file>', 'its configuration (default: SPEC.cfg beside it)')
+    .option('--spec <file>', 'your own specification (default: the specification of the protocol named in the logs)')
+    .option('--config <file>', 'the configuration for --spec (default: SPEC.cfg beside the specification)')
     .addOption(libraryOption())
     .option(
       '--workers <n>',
-      'number of threads, which share the groups of the cluster (default: one per processor)',
+      'number of threads; each consensus group is checked by one thread (default: one per CPU core)',
       threadCount('--workers'),
     )
     .addOption(jsonOption())

@@ -65,7 +65,7 @@ export function jsonOption(): Option {
 }
 
 export function libraryOption(placeholder = 'dir'): Option {
-  return new Option(`--library <${placeholder}>`, 'another folder to search for modules; repeatable')
+  return new Option(`--library <${placeholder}>`, 'also search this folder for modules; repeatable')
     .argParser(repeated(String))
     .default([]);
 }

@@ -213,7 +213,7 @@ function render(reporter: Wanted['reporter'], run: Run): string {
 export function reportOption(): Option {
   return new Option(
     '--report <dir>',
-    'write a report into this folder: index.html, a self-contained page, and summary.md, for the summary of a CI job',
+    'write a report to this folder: index.html (self-contained) and summary.md (for the summary of a CI job)',
   );
 }
 
@@ -222,7 +222,7 @@ export function reporterOption(): Option {
   const names = Object.keys(REPORTERS).join(', ');
   return new Option(
     '--reporter <name[=file]>',
-    `${names}: print this format on stdout and everything else on stderr, or write it to a file; repeatable`,
+    `write the results in this format (${names}) to the file, or else to stdout with all other output on stderr; repeatable`,
   ).argParser((text: string, before: readonly Wanted[] | undefined) => [...(before ?? []), wantedFrom(text)]);
 }
 

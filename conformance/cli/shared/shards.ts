@@ -30,7 +30,7 @@ export function keepShare({ io, argv }: Host, shard: Shard, found: unknown): voi
 export function shardOption(): Option {
   return new Option(
     '--shard <i/n>',
-    `do the i-th of n shares of the work, and keep the result in ${SHARDS}/; lockstep merge joins the shares of all machines`,
+    `split the work into n shards, run shard i, and save its result in ${SHARDS}/ for lockstep merge`,
   ).argParser(shardFrom);
 }
 

@@ -57,6 +57,13 @@ describe('a change of the code', () => {
     expect(withoutTime(out).trimEnd().split('\n').at(-1)).toBe(shown[1]?.trimEnd());
   });
 
+  test.each(['--mutant-seconds', '--slips'])('is not mutated with %s 0', async (option) => {
+    const mutants = async (seconds: string): Promise<readonly unknown[]> =>
+      JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
+    expect(await mutants('0')).toEqual([]);
+    expect(await mutants('30')).not.toEqual([]);
+  });
+
   test('is not called none where a model was explored in part', async () => {
     const { out, code } = await reviewed(
       'src/counter.ts',

@@ -51,7 +51,7 @@ async function reviewed(...edits: readonly Edit[]): Promise<{ readonly code: num
   for (const args of ['init', 'add --all', '-c user.name=A -c user.email=a@example.org commit --message Begin'])
     execFileSync('git', args.split(' '), { cwd: folder.path, stdio: 'ignore' });
   for (const one of edits) edit(folder, one);
-  const argv = ['review', 'HEAD', '--workers', '1', '--slips', '0', '--exit-code'];
+  const argv = ['review', 'HEAD', '--workers', '1', '--mutant-seconds', '0', '--exit-code'];
   const { code, out } = await folder.run(argv);
   return { code, text: out, document: JSON.parse((await folder.run([...argv, '--json'])).out) };
 }
