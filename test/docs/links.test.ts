@@ -21,7 +21,7 @@ describe('the links of', () => {
 
 describe('what is found', () => {
   it('are links to files and headings that are not there', () => {
-    const links = '[a](no.md) [b](README.md#no) [c](README.md#notes-questions-and-what-answers-them) [d](https://example.org/x) [e](#here)';
+    const links = '[a](no.md) [b](README.md#no) [c](README.md#questions-and-answers) [d](https://example.org/x) [e](#here)';
     expect(deadLinks(links, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no', '#here']);
     expect(deadLinks(`${links}\n## Here`, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no']);
   });
