@@ -17,7 +17,7 @@ describe('the contents', () => {
 describe('a link on the site leads', () => {
   it.each([
     ['README.md', 'docs/adr/README.md', '/adr/index.md'],
-    ['docs/notes/flp.md', '../../spec/paxos/README.md#the-duel', '/spec/paxos/index.md#the-duel'],
+    ['docs/notes/flp.md', '../../spec/paxos/README.md#duelling-proposers', '/spec/paxos/index.md#duelling-proposers'],
     ['spec/raft/README.md', '../../README.md', '/index.md'],
     ['spec/raft/README.md', 'Raft.tla#L12', '/source/spec/raft/Raft.tla.html#L12'],
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
