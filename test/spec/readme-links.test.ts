@@ -2,7 +2,7 @@
  * What READMEs and docs/ quote is so: links to lines lead to the lines that they quote, and `npm run readme-links` repairs them; the story of
  * the missing term is the engine's own trace.
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -25,22 +25,32 @@ describe.each(named)('%s', (_, path) => {
 
 describe('docs/raft-and-pull-raft.md', () => {
   const page = readFileSync(new URL('../../docs/raft-and-pull-raft.md', import.meta.url), 'utf8');
-  const rows = page.split('\n').filter((line) => line.startsWith('| **'));
-  const titled = rows.map((row) => [/\*\*(.*?):\*\*/.exec(row)?.[1] ?? row, row] as const);
+  const rows = page
+    .split('\n')
+    .filter((line) => line.startsWith('| ') && !line.startsWith('| topic |'))
+    .map((row) => row.split('|').slice(1, -1));
+  const textOf = (folder: string, name: RegExp): string =>
+    readdirSync(join(root, folder))
+      .filter((file) => name.test(file))
+      .map((file) => readFileSync(join(root, folder, file), 'utf8'))
+      .join('\n');
+  const sides = [
+    { spec: textOf('spec/raft', /^Raft\.tla$/), code: textOf('src/raft', /\.ts$/) },
+    { spec: textOf('spec/pull-raft', /^(PullRaft\w*|Configurations)\.tla$/), code: textOf('src/pull-raft', /\.ts$/) },
+  ];
 
-  it.each(titled)('has both specifications and both codes: %s', (_, row) => {
-    const cells = row.split(/(?<!\\)\|/).slice(1, -1);
-    expect(cells).toHaveLength(3);
-    expect(cells[0]).toMatch(/\]\(\.\.\/spec\/raft\/Raft\.tla#L\d+\)/);
-    expect(cells[0]).toMatch(/\]\(\.\.\/src\/raft\/\S+#L\d+\)/);
-    expect(cells[1]).toMatch(/\]\(\.\.\/spec\/pull-raft\/Pull\w+\.tla#L\d+\)/);
-    expect(cells[1]).toMatch(/\]\(\.\.\/src\/pull-raft\/\S+#L\d+\)/);
-    expect(cells[2]?.trim()).not.toBe('');
+  it.each(rows)('names definitions of both specifications and both implementations:%s', (_, ...cells) => {
+    expect(cells).toHaveLength(sides.length);
+    for (const [n, { spec, code }] of sides.entries()) {
+      const names = /\((`.*`)\)/.exec(cells[n] ?? '')?.[1]?.match(/\w+/g) ?? [];
+      expect(names).not.toEqual([]);
+      expect(names.filter((name) => !new RegExp(`^${name}(\\(.*\\))? ==`, 'm').test(spec))).toEqual([]);
+      expect(names.filter((name) => !code.includes(`function ${name}(`))).toEqual([]);
+    }
   });
 
-  it('is one table, and one for changing the members, and they have their rows', () => {
+  it('has one table for the protocol and one for membership changes', () => {
     expect(page.match(/^\|---/gm)).toHaveLength(2);
-    expect(page.split('\n').filter((line) => line.startsWith('|'))).toHaveLength(rows.length + 2 * 2);
     expect(rows.length).toBeGreaterThanOrEqual(20);
   });
 });
@@ -97,7 +107,7 @@ describe('links to lines', () => {
     expect(broken('[the vote](A.tla#L4)')).toHaveLength(1);
   });
 
-  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md', 'docs/raft-and-pull-raft.md'])('are in %s', (name) => {
+  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])('are in %s', (name) => {
     const path = new Map(named).get(name) ?? '';
     expect(relink(readFileSync(path, 'utf8'), readFrom(path)).links).toBeGreaterThan(40);
   });
