@@ -8,7 +8,10 @@ import { Script } from 'node:vm';
 import type { InParts } from '../checker/internal.ts';
 import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
 
-/** With only these options, `check` writes no files and starts no threads, so it is safe to restart. */
+/**
+ * With only these options, `check` writes no files and starts no threads, so it is safe to restart. Any other option makes it start in a worker,
+ * so list a new option here if it only reads.
+ */
 const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
   ['config', 'max-states', 'max-depth', 'no-deadlock', 'seed', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant']
     .concat('library', 'skip-java', 'coverage', 'require-coverage', 'require-decisive', 'json', 'whole-states', 'quiet')

@@ -21,10 +21,18 @@ export interface ModelEntry {
   readonly tlcSeconds?: number;
 }
 
-/** A recorded run of Apalache. `args` are its command-line options. */
+/**
+ * A recorded run of Apalache. If Apalache is installed, test/spec/apalache.test.ts repeats the runs that take up to 20 CPU seconds, or up to
+ * `APALACHE_SECONDS`.
+ *
+ * Apalache accepts a range `a .. b` only if both ends are constants, unless it needs just one value of the range. It cannot enumerate `Seq(S)`.
+ * So the specifications use `DOMAIN s` for a sequence's indices, and `s = SubSeq(s, 1, Len(s))` to state that `s` is a sequence.
+ */
 export interface ApalacheEntry {
+  /** Unique within the manifest's `apalache` section. */
   readonly name: string;
   readonly module: string;
+  /** The options of `apalache-mc check`. */
   readonly args: {
     readonly cinit: string;
     readonly init: string;
@@ -34,8 +42,10 @@ export interface ApalacheEntry {
     readonly features?: readonly string[];
     readonly noDeadlock?: boolean;
   };
+  /** `ok` means no violation within `length` steps, and `safety` means that an invariant is violated. */
   readonly result: 'ok' | 'safety';
   readonly cpuSeconds: number;
+  /** The purpose of the run. */
   readonly note: string;
 }
 

@@ -145,12 +145,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/raft-is-paxos.md', 'Raft is Paxos'],
     ['spec/bridge/README.md', 'Raft is Paxos: the modules'],
   ],
-  'The engine': [
-    ['docs/model-checker.md', 'How it works'],
-    ['docs/tlc-and-apalache.md'],
-    ['docs/apalache.md', 'Types for Apalache'],
-    ['docs/benchmarks.md', 'Benchmarks'],
-  ],
+  'The engine': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],
   'Running code': [
     ['docs/running.md', 'Clusters'],
     ['docs/operating.md', 'Operating them'],

@@ -1,4 +1,7 @@
-/** Both generators find the same types for every specification that has types; docs/adr/0013 says what is the same. */
+/**
+ * Both generators must find the same types for every typed specification, after the widening in structure.ts. Apalache's types are recorded in
+ * test/fixtures/apalache/declared.json, and are checked against Apalache if it is installed.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,7 +1,14 @@
 /**
- * What two generators of types must agree on (docs/adr/0013). Shapes of both are written in the notation of Apalache's types, as wide as
- * Apalache's types are: a string is any string, a name is of the type of its constant, the records of one place have one type together. So
- * they can be compared as texts.
+ * Makes the types that `codegen` learns from a model comparable with the types that Apalache finds. Learned types are more precise, so both are widened
+ * and written in Apalache's notation. The resulting strings must be equal.
+ *
+ * - String literals become `Str`. A model value takes the type of the constant that contains it.
+ * - The records in one position become one type with all their fields. Under `no-rows`, tagged records that occur together anywhere share one type.
+ * - A function from integers, and a tuple whose parts have one type, become `Seq(T)`, because their values cannot be told from sequences.
+ * - A position with no value, or with values of two types, matches nothing. So the model must exercise every position.
+ *
+ * The comparison therefore ignores which strings and model values occur, which fields each message has, the length of such a tuple, and whether a
+ * function's domain starts at 1. Variable and action names are not compared, because both generators take them from the same parser.
  */
 
 import type { Model } from '../../../conformance/checker/index.ts';
