@@ -142,8 +142,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/storage/README.md', 'Storage'],
     ['spec/consensus/README.md', 'What they refine'],
     ['docs/raft-and-pull-raft.md', 'Two kinds of Raft, side by side'],
-    ['docs/raft-is-paxos.md', 'Raft is Paxos'],
-    ['spec/bridge/README.md', 'Raft is Paxos: the modules'],
+    ['spec/bridge/README.md', 'Raft is Paxos'],
   ],
   'The engine': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],
   'Running code': [

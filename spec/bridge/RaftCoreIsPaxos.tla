@@ -61,8 +61,8 @@ Slot(s) == INSTANCE SafeVoting WITH
 \* What is remembered is what its comment says.
 HistoryOK == accepted \in [Slots -> [Server -> SUBSET (Ballots \X Entries)]]
 
-\* Each slot is Voting with SafeAt: \A s \in Slots : Slot(s)!SafeSpec, written as one predicate and one [][]_, so that a checker need
-\* not take it for a property of endless behaviours.
+\* \A s \in Slots : Slot(s)!SafeSpec, written as one initial predicate and one [][]_ so that a checker can verify it step by step.
+\* The first \A is in parentheses, because its scope could otherwise include the next conjunct.
 RefinesSafeVoting ==
     /\ (\A s \in Slots : Slot(s)!Init)
     /\ [][\A s \in Slots : [Slot(s)!SafeNext]_(Slot(s)!vars)]_bridgeVars
