@@ -1,5 +1,5 @@
-# Three servers on one machine, to try it: docker compose --file docs/deploy/compose.yaml up
-# Clients outside reach them at 127.0.0.1, and nobody else does. Servers and clients are in a network of their own, which is why --insecure is right here.
+# A trial cluster of three servers on one machine: docker compose --file docs/deploy/compose.yaml up
+# --insecure is acceptable here because the servers use a private network and publish their ports only on 127.0.0.1.
 
 x-server: &server
   image: lockstep
@@ -7,7 +7,7 @@ x-server: &server
     context: ../..
     dockerfile: docs/deploy/Containerfile
   restart: on-failure
-  # A server hands over what it leads before it ends.
+  # A server hands over leadership before it exits.
   stop_grace_period: 30s
 
 services:

@@ -12,7 +12,8 @@ import { Project, type Terminal } from './project.ts';
 
 const pageOf = (path: string) => pageCommands(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
 const page = pageOf('docs/library.md');
-const files = { ...page.files, ...pageOf('README.md').files };
+const rawTodo = readFileSync(new URL('../../docs/examples/raw-todo.ts', import.meta.url), 'utf8');
+const files: Readonly<Record<string, string>> = { ...page.files, ...pageOf('README.md').files, 'raw-todo.ts': rawTodo };
 const example = (name: string): string => files[name] ?? expect.fail(`No page has the file ${name}`);
 const NAMES = ['a', 'b', 'c'];
 
