@@ -13,7 +13,7 @@ const LONG: readonly string[] = ['test/spec/models.test.ts'];
  * by Node.js itself: in what vitest makes of a module each use of an import is a call of a getter, and the engine takes twice as long.
  */
 const REPLACING: readonly string[] = [
-  ...['crosscheck', 'replay-project', 'your-own'].map((name) => `test/conformance/cli/${name}.test.ts`),
+  ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}.test.ts`),
   ...['init', 'init-from'].map((name) => `test/conformance/init/${name}.test.ts`),
   ...['programs', 'stored'].map((name) => `test/compat/${name}.test.ts`),
   // This file uses V8's debugger, and is much slower in a worker that it shares with other files.

@@ -1,20 +1,15 @@
-/** Bindings that do not fit their specification: the one of docs/bindings.md, with one mistake after another, as whoever writes JavaScript makes them. */
-import { readFileSync } from 'node:fs';
+/** Bindings that do not fit their specification. Each test adds a typical JavaScript mistake to a correct binding. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { EXIT } from '../../../conformance/cli/shared/host.ts';
+import { LOCK_FILES as files } from './lock-example.ts';
 import { Folder } from './support.ts';
-
-const page = readFileSync(new URL('../../../docs/bindings.md', import.meta.url), 'utf8');
-const files = Object.fromEntries(
-  [...page.matchAll(/^<!-- file: (\S+) -->\n```\w*\n(.*?)^```$/gms)].map(([, name, text]) => [name, text ?? '']),
-);
 
 /** What the package exports, in the few words that the example needs: a folder for temporary files has no packages. */
 const PACKAGE = [
   'const anyBinding = (b) => ({ protocol: b.protocol, spec: b.spec, models: b.models, madeAt: new Error().stack, open: (use) => use(b) });',
   'const asNames = (x) => x;',
 ].join(' ');
-const BINDING = (files['binding.mjs'] ?? '').replace(/^import .* from 'lockstep-consensus\/conformance';$/m, PACKAGE);
+const BINDING = files['binding.mjs'].replace(/^import .* from 'lockstep-consensus\/conformance';$/m, PACKAGE);
 
 const folder = new Folder();
 beforeAll(() => folder.write(files));
@@ -39,7 +34,7 @@ async function told(
 
 const RELEASE = "name: 'Release', parameters: [t.model(a.c)]";
 
-test('as it stands on the page it passes, and nothing is said', async () => {
+test('the correct binding passes without a message', async () => {
   expect(await told()).toEqual({ code: 0, err: '' });
 });
 
@@ -149,13 +144,13 @@ test('all that is wrong is told together, each once', async () => {
 });
 
 test('an action that Next has forgotten is a difference, not a mistake of the binding', async () => {
-  folder.write({ 'Short.tla': (files['Lock.tla'] ?? '').replace('MODULE Lock', 'MODULE Short').replace(' \\/ Release(c)', '') });
+  folder.write({ 'Short.tla': files['Lock.tla'].replace('MODULE Lock', 'MODULE Short').replace(' \\/ Release(c)', '') });
   const { code, err } = await told(["spec: 'Lock.tla'", "spec: 'Short.tla'"]);
   expect([code, err]).toEqual([EXIT.divergence, '']);
 });
 
 test('an action that is chosen from a set of the state has no parameters', async () => {
-  const spec = (files['Lock.tla'] ?? '')
+  const spec = files['Lock.tla']
     .replace('MODULE Lock', 'MODULE Inner')
     .replace('\\/ Take(c)', '')
     .replace('Next ==', 'Next == (\\E w \\in waiting : Take(w)) \\/');
@@ -180,5 +175,28 @@ test('a file whose binding was not made one says how to', async () => {
   expect(await told(['lock = anyBinding({', 'lock = ({'])).toMatchObject({
     code: EXIT.usage,
     err: expect.stringContaining('lock becomes one if you pass it to anyBinding(...)'),
+  });
+});
+
+describe('a choice from a set of the state, inside an action', () => {
+  const changes = [
+    ["spec: 'Lock.tla'", "spec: 'Choice.tla'"],
+    ["name: 'Take', parameters: [t.model(a.c)]", "name: 'Grant', parameters: []"],
+  ] as const;
+  beforeAll(() => {
+    const spec = files['Lock.tla']
+      .replace('MODULE Lock', 'MODULE Choice')
+      .replace('\\/ Take(c)', '')
+      .replace('Next ==', 'Grant == \\E w \\in waiting : Take(w)\nNext == Grant \\/');
+    folder.write({ 'Choice.tla': spec });
+  });
+
+  test('passes if the code has an action for each choice, all bound to one step', async () => {
+    expect(await told(...changes)).toEqual({ code: 0, err: '' });
+  });
+
+  test('fails if the code lacks one of the choices', async () => {
+    const firstOnly = "a.type === 'Take' && a.c !== s.waiting[0] ? undefined : code[a.type](s, a.c)";
+    expect(await told(...changes, ['code[a.type](s, a.c)', firstOnly])).toEqual({ code: EXIT.divergence, err: '' });
   });
 });
