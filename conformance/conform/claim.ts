@@ -14,7 +14,7 @@ export function claim(report: ConformReport, colors: Colors): string {
   if (verdict === 'divergent') {
     const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
     const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
-    const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace is not a behaviour of specification and code';
+    const what = models.some((m) => m.divergence !== undefined) ? sides : 'A trace was rejected';
     return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.`;
   }
   if (verdict === 'incomplete')
@@ -60,9 +60,8 @@ function shownText({ relation, result: { oneWay } }: ModelReport, models: readon
   const names = namesOf(models);
   const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
   const composite = relation === 'refines';
-  const owed = oneWay === true ? '' : ' and skips none that it owes';
-  const limit =
-    oneWay === true ? ' One way only: the binding does not say which steps the code owes, so a skipped step is no difference.' : '';
+  const owed = oneWay === true ? '' : ', and no owed step is skipped';
+  const limit = oneWay === true ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.' : '';
   switch (task.mode) {
     case 'exhaustive':
       return composite
@@ -71,8 +70,8 @@ function shownText({ relation, result: { oneWay } }: ModelReport, models: readon
     case 'simulate': {
       const walks = `${counted(task.walks, 'random walk')} of up to ${counted(task.depth, 'step')} on ${names} (seed ${task.seed}), ${states} states`;
       return composite
-        ? `In ${walks}, every step of the code was a sequence of steps of the specification${owed}, ${steps} steps of the code. Nothing is proved of what the walks did not reach.${limit}`
-        : `No difference in ${walks} and ${steps} transitions. Nothing is proved of what the walks did not reach.`;
+        ? `In ${walks}, every step of the code was a sequence of steps of the specification${owed}, ${steps} steps of the code. States that the walks did not reach were not checked.${limit}`
+        : `No difference in ${walks} and ${steps} transitions. States that the walks did not reach were not checked.`;
     }
     case 'replay': {
       const { generated, leftOut } = task;
@@ -82,8 +81,8 @@ function shownText({ relation, result: { oneWay } }: ModelReport, models: readon
       const count = sumOf(models, (m) => m.traces.length);
       const traces = `${counted(count, 'trace')}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
       return composite
-        ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Nothing is proved of other behaviours.${limit}`
-        : `${traces}: behaviours of both specification and code, for ${names}. Nothing is proved of other behaviours.`;
+        ? `${traces}: every step of the code is a sequence of steps of the specification${owed}, for ${names}. Other behaviours were not checked.${limit}`
+        : `${traces}: allowed by both specification and code, for ${names}. Other behaviours were not checked.`;
     }
   }
 }

@@ -60,8 +60,8 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
   const constants = constantsOfStep(model, failure, guards[0]?.at);
   const lines = [
     step.enabled
-      ? `Specification and code both take ${step.label} in state ${state}, but to another state than the trace:`
-      : `Specification and code both refuse ${step.label} in state ${state}:`,
+      ? `Specification and code both take ${step.label} in state ${state}, but reach a different state than the trace does:`
+      : `Specification and code both reject ${step.label} in state ${state}:`,
     ...guards.map((guard) => `  spec: ${guardText(guard)} is false`),
     ...(guards.length > 0 || definition === undefined ? [] : [`  spec: ${formatLoc(definition.loc)}`]),
     `  code: ${code.guard === undefined ? code.place : guardText(code.guard)}`,
@@ -88,13 +88,12 @@ function originText({ on, tried, fitsBug }: Replayed, constants: readonly string
   const { config, changes, selected } = on.about;
   if (changes.length > 0)
     return [`${config} changes the specification (${changes.join(', ')}). The replay uses its constants without this change.`];
-  if (fitsBug !== undefined)
-    return [`The trace fits ${fitsBug}, a model of a bug. To replay it with those constants, add --config ${fitsBug}`];
+  if (fitsBug !== undefined) return [`The trace fits ${fitsBug}, a bug model. To replay it with those constants, add --config ${fitsBug}`];
   const search =
     tried === undefined || tried < 2 ? [] : [`The trace fits none of the ${tried} models; it gets furthest in ${selected.name}.`];
   if (constants.length === 0) return search;
   const advice = 'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model.';
-  return [...search, `The constants that matter there: ${constants.join(', ')}. ${advice}`];
+  return [...search, `The step depends on these constants: ${constants.join(', ')}. ${advice}`];
 }
 
 /** The code may have an action for each message in flight, but at most this many are run in the debugger. */
@@ -114,7 +113,7 @@ function inCode(
     const from = stateOf<S>(state);
     const actions = [...sides.code.actions(from)].filter((action) => sides.labelFor(action, from).text === step);
     const type = actions[0]?.type ?? sides.actionTypes.find((name) => name === step.replace(/\(.*/s, ''));
-    if (type === undefined) return { place: 'no action of the code is this step in this state' };
+    if (type === undefined) return { place: 'the binding maps no action of the code to this step in this state' };
     const source = binding.source(type);
     const read = sourceReader(catalogue);
     const place = shownPath(catalogue, codePlace(source, read), cwd);

@@ -98,7 +98,7 @@ function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: rea
 /** The steps of a divergence, each with its location. The initial state gets the location `whole`. */
 function stepsOf({ path, pathSources, step, specSource }: DivergenceDocument, whole: Place | undefined): readonly TraceStep[] {
   const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
-  const taken = path.map((label, i): TraceStep => ({ label: label ?? 'a step of the code alone', place: at(pathSources[i]) }));
+  const taken = path.map((label, i): TraceStep => ({ label: label ?? 'an internal step of the code', place: at(pathSources[i]) }));
   return [{ label: 'initial state', place: whole }, ...taken, ...(step === null ? [] : [{ label: step, place: at(specSource) }])];
 }
 

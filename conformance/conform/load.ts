@@ -60,6 +60,6 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
 
 function whatToExport(exported: Readonly<Record<string, unknown>>): string {
   const bare = Object.entries(exported).find(([, x]) => typeof x === 'object' && x !== null && 'refinement' in x);
-  if (bare !== undefined) return `${bare[0]} becomes one if you pass it to anyBinding(...) from lockstep-consensus/conformance`;
-  return 'export what anyBinding(...) from lockstep-consensus/conformance returns';
+  if (bare !== undefined) return `${bare[0]} must be wrapped in anyBinding(...) from lockstep-consensus/conformance`;
+  return 'export the result of anyBinding(...) from lockstep-consensus/conformance';
 }

@@ -91,7 +91,7 @@ export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
     if (error instanceof Interrupted) return ended(INTERRUPTED);
     if (outOfMemory(error)) return ended(OUT_OF_MEMORY);
     if (stackOverflow(error))
-      throw new TlaError('evaluation', 'The stack overflowed: a recursion has no end, or expressions are nested too deeply');
+      throw new TlaError('evaluation', 'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply');
     throw error;
   }
 }
@@ -212,7 +212,7 @@ export function styleFor(enabled: boolean): ReportStyle {
 /** A diagram of the path and the diverging step. It shows the specification's result of that step, or the code's if only the code takes it. */
 function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): SpaceTime {
   const { heap, variables } = reportModel(model);
-  const moments = path.map(({ label, action, values }) => ({ label: label ?? 'a step of the code alone', action, values }));
+  const moments = path.map(({ label, action, values }) => ({ label: label ?? 'an internal step of the code', action, values }));
   const values = omitted?.reached ?? spec[0] ?? code[0];
   const last = step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
   return spaceTime(heap, variables, [...moments, ...last]);

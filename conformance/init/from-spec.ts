@@ -63,7 +63,7 @@ export async function projectFrom(cwd: string, path: string, folder: string): Pr
     kept: kept.map((f) => f.path),
     notes: brought.notes,
     install: installing(kept, folder),
-    title: `a project for ${brought.name}, whose code is still to be written`,
+    title: `a project for ${brought.name}, with stubs for the code`,
   };
 }
 
@@ -156,7 +156,7 @@ function aboutAction(model: Model, action: string, spec: string): string {
     return `${place}\n * These steps have no name. Give each an operator in the specification, so that they can be told apart.\n`;
   const chosen = choices(defined);
   if (chosen.length === 0) return place;
-  return `${place}\n * It finds ${chosen.join(', ')} for itself. Where that leaves a choice, the code's action needs a field for it: list each choice in binding.ts.\n`;
+  return `${place}\n * The action chooses ${chosen.join(', ')} itself. If several values are possible, add a field to the code's action, and list each value in binding.ts.\n`;
 }
 
 /** The variables that an action binds with an existential quantifier around a primed expression. */

@@ -53,7 +53,7 @@ function partsOf(parts: readonly string[], project: string): readonly ProjectFil
     });
   });
   const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {
-    return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from its address only with this setting.\n${setting}\n` };
+    return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from a URL only with this setting.\n${setting}\n` };
   });
   // `.gitignore` cannot be a template, because npm leaves it out of packages.
   return [{ path: '.gitignore', text: isApplication ? 'node_modules\ndata\n' : 'node_modules\n' }, ...allowed, ...files];

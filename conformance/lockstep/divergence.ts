@@ -116,7 +116,7 @@ function messageOf(m: StepMismatch<unknown, Tagged>, step: string | undefined, s
       { m: { kind: 'code-failed' } },
       ({ m: { action, error } }) => `the code raised an error in ${step ?? action.type}: ${errorText(error)}`,
     )
-    .with({ m: { kind: 'no-such-step' } }, () => `the code took ${step}, which is no step of the specification`)
+    .with({ m: { kind: 'no-such-step' } }, () => `the code took ${step}, which is not a step of the specification`)
     .with(
       { m: { kind: 'not-a-stutter' } },
       ({ m: { successor } }) =>
@@ -207,7 +207,7 @@ function sequenceMessage(c: CodeSuccessor<unknown, Tagged>, at: number): string 
     return `${claim}: the specification can take ${steps.length === 1 ? 'it' : 'them all'}, but reaches another state`;
   if (step.label < 0) return `${claim}: the specification has no step ${step.text}`;
   if (steps.length === 1) return `${claim}, which the specification cannot take here`;
-  return `${claim}: the specification cannot take ${step.text}, step ${at + 1} of ${steps.length}${at === 0 ? '' : ', after those before it'}`;
+  return `${claim}: the specification cannot take ${step.text}, step ${at + 1} of ${steps.length}${at === 0 ? '' : ', after the earlier steps'}`;
 }
 
 /** Formats a step of the code with the steps that it is bound to: `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`. */

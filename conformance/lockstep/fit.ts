@@ -17,7 +17,7 @@ const REQUIRED: Readonly<Record<string, readonly [Kind, about: string]>> = {
   spec: ['string', 'the path of the specification'],
   models: ['array', 'the configurations of the specification'],
   code: ['function', 'the system as code'],
-  refinement: ['function', 'what the variables and actions of the specification are in the code'],
+  refinement: ['function', 'the mapping from the code to the variables and actions of the specification'],
 };
 const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source'];
 
@@ -51,7 +51,7 @@ export function unreadParts(binding: object): readonly Misfit[] {
 export function codeMisfits(code: unknown): readonly Misfit[] {
   const steps = {
     init: ['function', 'the initial states'],
-    actions: ['function', 'everything that can happen in a state'],
+    actions: ['function', 'the actions to try in a state'],
     next: ['function', 'the state after an action'],
   } as const;
   return resultMisfits('code', code, steps);
@@ -121,7 +121,7 @@ export function variableMisfits(program: Program, table: object): readonly Misfi
       .filter(({ name }) => !unknown.some(({ near }) => near === name))
       .map(({ name, loc }) => ({
         at,
-        text: `variables.${name} is missing: what the variable ${name} of the specification (${formatLoc(loc)}) is in a state of the code`,
+        text: `variables.${name} is missing: it must compute the specification's variable ${name} (${formatLoc(loc)}) from a state of the code`,
       })),
   ];
 }
@@ -207,8 +207,7 @@ class ActionNames {
   }
 
   private countError(name: string, list: readonly string[], given: number): string {
-    const chosen =
-      list.length === 0 && given > 0 ? '. A value that it chooses itself, from a set that depends on the state, is no parameter' : '';
+    const chosen = list.length === 0 && given > 0 ? '. A value that the action chooses from a state-dependent set is not a parameter' : '';
     const has = list.length === 0 ? 'no parameters' : list.length === 1 ? '1 parameter' : `${list.length} parameters`;
     return `the action ${this.shown(name)} has ${has}, but the binding gives ${given}${chosen}`;
   }
@@ -297,7 +296,7 @@ export class Claims<S, A extends Tagged> {
     const say = (text: string): readonly Misfit[] => [{ at, text }];
     const entry = entryOf(this.table, action);
     if (entry === undefined) {
-      const text = `actions.${type} is missing: what step of the specification the code's action ${type} is`;
+      const text = `actions.${type} is missing: it must map the code's action ${type} to steps of the specification`;
       return [{ at: at.slice(0, 2), text: `${text}${suggestion(type, Object.keys(this.table))}` }];
     }
     if (typeof entry !== 'function') return say(`actions.${type} must be a function from an action to a list of steps`);

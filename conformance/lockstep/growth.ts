@@ -106,7 +106,7 @@ export class Growth<S, A extends Tagged> {
     if (name === undefined && !all) return undefined;
     const taken = [...new Set(steps.map((s) => (s.label === STUTTER ? s.action.type : this.sides.labelText(s.label))))];
     const how = `${name === undefined ? 'every state is new' : `${name} is ${seriesOf([...path.map(sizeOf), ...sizes], name)}`} as ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken repeatedly`;
-    if (onlyCodeGrows) return `the code has infinitely many states, while those of the specification repeat: ${how}`;
+    if (onlyCodeGrows) return `the code has infinitely many states, although the specification's states repeat: ${how}`;
     return `the specification has infinitely many states: ${how}${name === undefined ? '' : `; to bound them, add Small == ${boundOn(name)} to the specification, and CONSTRAINT Small to the configuration`}`;
   }
 }

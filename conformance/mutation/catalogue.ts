@@ -149,7 +149,7 @@ export interface Equivalent {
   readonly reason: string;
 }
 
-/** The mutants of one catalogue that no model catches. */
+/** The mutants of one catalogue that no model catches. The reasons are model-labelled: a language model wrote them, and they are not proofs. */
 export interface KnownMutants {
   /** Generated mutants that behave like the original in every state. A run must find each of them identical. */
   readonly equivalent?: readonly Equivalent[];

@@ -78,7 +78,7 @@ export async function selectDeletions(request: Request): Promise<readonly Deleti
     all.push({ models, guards: withReasons(found, implied, unnoticed, 'guards') });
   }
   const guards = all.flatMap((one) => one.guards);
-  const chosen = chosenOf(guards, request, (ids) => `The specifications have no guard ${ids} as they are now`);
+  const chosen = chosenOf(guards, request, (ids) => `The current specifications have no guard ${ids}`);
   return all.map((one) => ({ ...one, guards: one.guards.filter((guard) => chosen.has(guard)) })).filter((one) => one.guards.length > 0);
 }
 

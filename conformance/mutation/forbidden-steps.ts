@@ -48,7 +48,7 @@ export interface Limits {
 }
 
 /** Reported in place of a property's name when an evaluation error ends the search. */
-export const NO_VALUE = 'an expression has no value';
+export const NO_VALUE = 'an evaluation error';
 
 /** The number of states that are expanded between two calls of `watch`. */
 const WATCH_EVERY = 1024;

@@ -52,7 +52,7 @@ export interface Watcher {
 export function cataloguesOf({ catalogues, protocol = 'all' }: Request): readonly Catalogue[] {
   const chosen = catalogues.filter((c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`));
   if (chosen.length === 0)
-    throw usageError(`There are no mutants of ${protocol}; there are of: ${catalogues.map((c) => c.protocol).join(', ')}`);
+    throw usageError(`There are no mutants of ${protocol}; these protocols have mutants: ${catalogues.map((c) => c.protocol).join(', ')}`);
   return chosen;
 }
 
@@ -118,7 +118,7 @@ export async function runGenerated(request: Request, program: URL, watcher: Watc
     made.push({ catalogue, generated: { ...generated, mutants }, asked: askedOf(catalogue, model) });
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
-  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be made from the code as it is now`);
+  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be generated from the current code`);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
   for (const { catalogue, generated, asked } of made) {
@@ -168,7 +168,7 @@ function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked
 /** The report of a mutant that no model reaches, and that therefore behaves like the original. */
 function unseenReport(mutant: GeneratedMutant, models: readonly string[]): MutantReport {
   const verdict = mutant.control === true ? 'equivalent' : 'survived';
-  return { ...reportOf(mutant), verdict, by: 'no model comes here', depth: undefined, models, states: 0 };
+  return { ...reportOf(mutant), verdict, by: 'no model reaches this code', depth: undefined, models, states: 0 };
 }
 
 type Known = Pick<DeletedGuard, 'control' | 'why' | 'reason'>;
@@ -186,8 +186,7 @@ export function withReasons<T extends { readonly id: string }>(
 ): readonly (T & Known)[] {
   const ids = new Set(mutants.map((m) => m.id));
   const gone = [...equivalent, ...surviving].map((known) => known.id).filter((id) => !ids.has(id));
-  if (gone.length > 0)
-    throw usageError(`The lists of ${kind} are out of date: from the text as it is now, nobody can make ${gone.join(', ')}`);
+  if (gone.length > 0) throw usageError(`The lists of ${kind} are out of date: the current source does not produce ${gone.join(', ')}`);
   const reasons = (known: readonly Equivalent[]): ReadonlyMap<string, string> => new Map(known.map(({ id, reason }) => [id, reason]));
   const [equal, beyond] = [reasons(equivalent), reasons(surviving)];
   return mutants.map((mutant) => {

@@ -193,7 +193,7 @@ class GuardResults {
       return { ...known, verdict: 'killed', by: found.by, depth: found.depth, violation };
     }
     if (found.k === 'error') return { ...known, verdict: 'killed', by: NO_VALUE, depth: found.depth, message: found.by };
-    if (isBound) return { ...common, verdict: 'equivalent', by: 'a constant decides it', depth: undefined };
+    if (isBound) return { ...common, verdict: 'equivalent', by: 'it only tests a constant', depth: undefined };
     const isSame = found.k === 'idle' || found.k === 'same';
     return { ...known, verdict: control && isSame ? 'equivalent' : 'survived', by: BY[found.k], depth: undefined };
   }
@@ -207,9 +207,9 @@ class GuardResults {
 const BY_SIGNIFICANCE: readonly WithoutGuard['k'][] = ['absent', 'idle', 'same', 'unnoticed', 'limit', 'error', 'violated'];
 
 const BY: Readonly<Record<'absent' | 'idle' | 'same' | 'unnoticed' | 'limit', string>> = {
-  absent: 'no model has it',
-  idle: 'it never decides alone in a model',
-  same: 'it forbids only steps that are also possible otherwise',
-  unnoticed: 'more can happen, and no property forbids it',
-  limit: 'more can happen, and no property forbids it in the explored part',
+  absent: 'no model uses it',
+  idle: 'it is never the only false guard in any model',
+  same: 'deleting it adds no new step',
+  unnoticed: 'deleting it adds steps, but they violate no property',
+  limit: 'deleting it adds steps, but they violate no property in the explored states',
 };

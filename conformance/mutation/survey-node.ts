@@ -87,7 +87,7 @@ function requireOriginalPasses({ protocol }: Bound, reports: readonly MutantRepo
   if (failed === undefined) return;
   const why = failed.message ?? failed.by ?? 'no reason is known';
   throw new MutationSetupError(
-    `Mutants mean nothing unless the original code passes, and it fails in the model ${failed.id} of ${protocol}: ${why}`,
+    `The original code must pass before mutants are tried, but it fails in the model ${failed.id} of ${protocol}: ${why}`,
   );
 }
 

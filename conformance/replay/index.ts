@@ -271,7 +271,7 @@ class Replay<S, A extends Tagged> {
       }
       if (reached.length > MAX_CANDIDATES) {
         return {
-          outcome: this.outcome('incomplete', `the limit of ${MAX_CANDIDATES} states of the code for one state of the trace was reached`),
+          outcome: this.outcome('incomplete', `more than ${MAX_CANDIDATES} states of the code match one state of the trace`),
         };
       }
     }

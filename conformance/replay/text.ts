@@ -20,16 +20,16 @@ export function failureText(model: ReportModel, result: TraceResult, style: Repo
     const changesTo = (to: readonly number[]): readonly string[] =>
       last === undefined || to.length === 0 ? [] : changeLines(model, last.values, to);
     const name = nearest?.label ?? 'the nearest initial state';
-    section('What changes there according to the trace:', changesTo(expected));
+    section('Changes in the trace:', changesTo(expected));
     if (nearest !== undefined) {
-      section(`What ${name} changes:`, changesTo(nearest.values));
+      section(`Changes made by ${name}:`, changesTo(nearest.values));
       const found = stateDifferences(model.heap, model.variables, expected, nearest.values);
       section(
-        `What differs between the trace and ${name}:`,
+        `Differences between the trace and ${name}:`,
         found.map((d) => `  ${differenceText(model.heap, d, 'the trace', name)}`),
       );
     }
-    parts.push(style.minor('Specification and code take the same steps up to there.'));
+    parts.push(style.minor('Specification and code take the same steps up to this state.'));
   }
   return `${parts.join('\n')}\n`;
 }

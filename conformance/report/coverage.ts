@@ -45,7 +45,7 @@ function rowsOf(action: ActionCoverage): readonly Row[] {
 function markOf(g: GuardCoverage): string {
   if (g.true === 0) return g.false === 0 ? 'never reached' : 'never true';
   if (g.false === 0) return 'never false';
-  return g.decides === 'never' ? 'never decides alone' : g.decides === 'error' ? 'only protects what follows from failing' : '';
+  return g.decides === 'never' ? 'never the only false guard' : g.decides === 'error' ? 'only prevents an evaluation error' : '';
 }
 
 /** The `line:col` part of a location. */
@@ -59,7 +59,7 @@ export function coverageLine(actions: readonly ActionCoverage[], name: string | 
   const { fired, guards, both, idle, full } = summary;
   const of = name === undefined ? 'coverage' : `coverage ${name}`;
   const line = `${of}: ${counted(fired, 'action')} fired of ${summary.actions}, ${counted(guards, 'guard')}, ${both} both true and false`;
-  if (full && idle > 0) return `${colors.green(line)}, ${idle} never decided alone`;
+  if (full && idle > 0) return `${colors.green(line)}, ${idle} never the only false guard`;
   return full ? colors.green(line) : colors.yellow(`${colors.bold('COVERAGE NOT FULL')} ${line}${missing(summary)}`);
 }
 

@@ -26,18 +26,18 @@ export const RULES = {
   safety: 'A reachable state or step violates an invariant or a property.',
   liveness: 'An infinite behaviour violates a temporal property.',
   divergence: 'Specification and code do not take the same steps.',
-  changed: 'A step appeared, vanished, or now leads elsewhere.',
-  incomplete: 'The run ended before it had checked everything. Nothing is proved of what it did not reach.',
+  changed: 'A step was added, was removed, or leads to a different state.',
+  incomplete: 'The run ended before it had checked everything. States that it did not reach were not checked.',
   coverage: 'An action was never taken, or a guard was never true or never false.',
   'mutant-survived': 'No check caught a bug that was planted in the code.',
   'false-alarm': 'A harmless change was reported as a bug.',
-  usage: 'The command line is wrong, or a file that it names.',
+  usage: 'The command line is invalid, or names a file that cannot be used.',
   parse: 'The specification has an error.',
   config: 'The configuration has an error, or does not fit the specification.',
   evaluation: 'The specification cannot be evaluated.',
   unsupported: 'The specification uses a feature that this engine does not support.',
-  engine: 'Another model checker failed.',
-  internal: 'This program has a defect.',
+  engine: 'TLC or Apalache failed.',
+  internal: 'Lockstep had an internal error.',
 } as const;
 
 export type RuleId = keyof typeof RULES;
@@ -211,6 +211,8 @@ export function parsePlace(text: string): Place {
 export function coverageFinding(suite: string, isMet: boolean, isFull: boolean, places: readonly Place[], details: () => string): Finding {
   const of = { suite, name: 'coverage', seconds: 0 };
   if (isMet) return { ...of, verdict: 'passed' };
-  const message = isFull ? 'some guard never decided alone' : 'some action was never taken, or some guard never true or never false';
+  const message = isFull
+    ? 'some guard was never the only false guard'
+    : 'some action was never taken, or some guard was never true or never false';
   return problemFinding(of, 'failed', { rule: 'coverage', message, places, details: details() });
 }

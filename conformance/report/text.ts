@@ -64,7 +64,7 @@ function pathText(model: ReportModel, path: readonly PathStep[], shortest: boole
   const width = String(steps.length).length;
   const lines = steps.flatMap((step, i) => {
     const changes = changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
-    const name = `${String(i + 1).padStart(width + 2)}  ${step.label ?? 'a step of the code alone'}`;
+    const name = `${String(i + 1).padStart(width + 2)}  ${step.label ?? 'an internal step of the code'}`;
     return [name, ...changes.map((l) => style.minor(`${' '.repeat(width + 2)}${l}`))];
   });
   return [style.label(title), ...lines].join('\n');
@@ -120,7 +120,9 @@ function outcomeText(model: ReportModel, divergence: Divergence, style: ReportSt
   if (a !== undefined && b !== undefined) {
     const found = stateDifferences(model.heap, model.variables, a, b);
     const others =
-      Math.max(spec.length, code.length) > 1 ? ` (of ${spec.length} in the specification and ${code.length} in the code, the nearest)` : '';
+      Math.max(spec.length, code.length) > 1
+        ? ` (the closest pair of next states; the specification has ${spec.length} and the code has ${code.length})`
+        : '';
     const before = kind === 'not-a-stutter' ? 'before' : 'spec';
     const after = kind === 'not-a-stutter' ? 'after' : 'code';
     return [style.label(`${step}${others}:`), ...found.map((d) => `  ${differenceText(model.heap, d, before, after)}`)].join('\n');
@@ -155,10 +157,10 @@ function helperText({ heap }: ReportModel, { helper }: Divergence, style: Report
 }
 
 function guardsText({ guards = [], codeGuard }: ReportPlaces, style: ReportStyle): string {
-  if (codeGuard !== undefined) return `${style.label('The code refuses it here:')}\n  ${codeGuard}`;
+  if (codeGuard !== undefined) return `${style.label('The code rejects the step here:')}\n  ${codeGuard}`;
   return guards.length === 0
     ? ''
-    : [style.label('The specification does not take it, as this is false there:'), ...guards.map((g) => `  ${g}`)].join('\n');
+    : [style.label('The specification rejects the step, because this guard is false:'), ...guards.map((g) => `  ${g}`)].join('\n');
 }
 
 function placesText(divergence: Divergence, places: ReportPlaces): string {

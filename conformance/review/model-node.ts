@@ -126,7 +126,7 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
     mention(states);
     return Date.now() <= job.until && !isStopped();
   };
-  if (!onProgress(0)) return unread('no time was left for it');
+  if (!onProgress(0)) return unread('the time limit was reached');
   if (before === undefined) return unread('the binding is new');
   try {
     const found = new Versions(job, ...boundAlike(job, before, after, bound.config), onProgress).compare();

@@ -66,8 +66,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   // Each specification is compared only once, preferably by a binding that matches it step for step.
   const hasStepBinding = ({ spec }: AnyBinding): boolean =>
     after.bindings.some(({ binding }) => binding.spec === spec && binding.relation !== 'refines');
-  const without =
-    'Without the package typescript, review follows changes only by file, and cannot say whether a model would catch slips in them';
+  const without = 'The package typescript is not installed, so review tracks changes only by file and tries no mutants';
   const leftOut = found
     .filter(({ exported: { binding }, compares: { code, spec } }) => (code || spec) && chosenModels(binding, model).length === 0)
     .map(({ exported: { binding } }) => titleOf(binding));

@@ -173,7 +173,7 @@ function entryOf(repository: Repository, cwd: string, given: string | undefined)
  */
 function uncompared({ leftOut, jobs }: Plan, model: string | undefined): readonly ModelReview[] {
   if (model !== undefined && jobs.length > 0) return [];
-  const unread = `changed, but without ${model === undefined ? 'a default model' : `the model ${model}`}`;
+  const unread = `changed, but lacks ${model === undefined ? 'a default model' : `the model ${model}`}`;
   return leftOut.map((binding) => ({ ...emptyReview(binding, binding), unread }));
 }
 

@@ -141,7 +141,7 @@ ${steps.join('\n')}
   const code = [...actions.map((a) => nameOf(a.name)), 'init', 'type State'].sort((a, b) =>
     a.replace('type ', '') < b.replace('type ', '') ? -1 : 1,
   );
-  return `/** What of src/${name}.ts corresponds to what of ${spec}. */
+  return `/** Maps the states and actions of src/${name}.ts to ${spec}. */
 import { ${imported.join(', ')} } from 'lockstep-consensus/conformance';
 import { ${code.join(', ')} } from './src/${name}.ts';
 import type { Action, Variable } from './types.ts';

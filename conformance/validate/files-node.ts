@@ -177,7 +177,7 @@ async function validateForeign(request: LogsRequest, logs: readonly string[], fo
   const spec = packaged(cwd, request.foreignFormats[format]) ?? format;
   const files = findSpec(cwd, spec, { library, config });
   if (loadModule(files.spec, files.read).lookup('TraceNames') === undefined)
-    throw usageError(`${spec} does not define what the lines of a log mean: it lacks TraceNames`);
+    throw usageError(`${spec} cannot interpret the lines of a log, because it does not define TraceNames`);
   const processes = processesIn(new Specification(files, foreignConstants([])), openForeign(cwd, log));
   const job = { cwd, logs, spec, config, library, group: 0, constants: foreignConstants(processes), foreign: processes };
   const groups = await validateAll([job], request);

@@ -36,7 +36,7 @@ const GZIP = '\u001f\udc8b';
 /** @throws TlaError `usage` for a malformed line */
 export function* objectLines({ name, lines, onNote }: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
   const refusal = (at: number, why: string): TlaError => new TlaError('usage', `${name}:${at}: this line ${why}`);
-  const skip = (at: number): void => onNote?.(`${name}:${at}: this line was cut off, as by a crash, and is skipped`);
+  const skip = (at: number): void => onNote?.(`${name}:${at}: this line is skipped, because it was cut off, probably by a crash`);
   let line = 0;
   let isFirst = true;
   let torn: number | undefined;
@@ -59,7 +59,7 @@ export function* objectLines({ name, lines, onNote }: LogSource, format: Format 
     else yield { line, data };
   }
   if (torn === undefined) return;
-  if (torn < line) throw refusal(torn, 'is not a JSON object; it has a line end, so no crash cut it off');
+  if (torn < line) throw refusal(torn, 'is not a JSON object; it ends with a newline, so it was not cut off by a crash');
   skip(torn);
 }
 

@@ -131,7 +131,7 @@ function* entriesOf(source: LogSource, group: number): Generator<Entry, void, vo
       if (header.process !== first.process)
         throw new TlaError(
           'usage',
-          `${name}:${line}: a log of ${header.process} begins in that of ${first.process}; each process needs its own file`,
+          `${name}:${line}: a log of ${header.process} begins inside the log of ${first.process}; each process needs its own file`,
         );
       yield { k: 'header', header };
     } else if (first === undefined) throw noHeader(name);

@@ -120,6 +120,10 @@ class Unknown extends Error {
   }
 }
 
+/** Explains the last line that a server writes when it meets a member outside the constants of its log. */
+const UNLISTED_SERVER =
+  'has the event "MeetUnlistedServer": the server stopped tracing, because it met a member that the first line of its log does not list';
+
 export class Validator {
   private spec: Specification;
   private network: Network;
@@ -155,7 +159,7 @@ export class Validator {
   /** Runs the validation. @param onProgress called regularly with the number of events; it returns true to stop the run */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
     try {
-      while (this.advance()) if (onProgress(this.events)) return this.result('incomplete', 'it was stopped');
+      while (this.advance()) if (onProgress(this.events)) return this.result('incomplete', 'the check was interrupted');
       if (this.processes.some(({ turn }) => turn !== undefined)) this.missing();
     } catch (error) {
       if (error instanceof Stuck) return { ...this.result('unexplained', undefined), at: error.at };
@@ -227,11 +231,13 @@ export class Validator {
   /** Call this for an event without a step. @throws Unknown if the specification does not know the event's action */
   private checkKnown({ log }: Process, { action, line }: Event): void {
     if (this.known.has(action) || this.actions.has(action)) return;
-    if (this.spec.lacksAction(action))
-      throw new Unknown(
-        { file: log.name, line, event: action },
-        `has the event ${JSON.stringify(action)}, which ${this.spec.path} does not know`,
-      );
+    if (this.spec.lacksAction(action)) {
+      const why =
+        action === 'MeetUnlistedServer'
+          ? UNLISTED_SERVER
+          : `has the event ${JSON.stringify(action)}, which ${this.spec.path} does not know`;
+      throw new Unknown({ file: log.name, line, event: action }, why);
+    }
     this.known.add(action);
   }
 
@@ -356,7 +362,7 @@ export class Validator {
       throw this.unexplained(process, event, text, { guards }, error === undefined ? 'no step' : 'no value');
     }
     const names = differences.map(({ variable }) => oneLine(variable)).join(', ');
-    throw this.unexplained(process, event, `the specification has another ${names} after this action`, { differences });
+    throw this.unexplained(process, event, `the specification and the log disagree on ${names} after this action`, { differences });
   }
 
   /**
@@ -399,7 +405,7 @@ export class Validator {
     }
     const { message, near } = first;
     const alike = near === undefined ? '' : `; a similar one with ${near.field} ${near.value} was sent`;
-    throw this.unexplained(first.process, first.event, `nobody has sent this message: ${JSON.stringify(message)}${alike}`, {});
+    throw this.unexplained(first.process, first.event, `no server sent this message: ${JSON.stringify(message)}${alike}`, {});
   }
 
   /**
@@ -407,13 +413,13 @@ export class Validator {
    * continue
    */
   private doubtOf({ process, message }: Waiting, active: ReadonlySet<string>): string | undefined {
-    if (this.network.mayBeForgotten(message)) return 'may have been sent too long before to be remembered';
+    if (this.network.mayBeForgotten(message)) return 'may have been sent too long ago for validate to remember it';
     if (this.options.areWhole) return undefined;
     const silent = this.sendersOf(message, process).find((name) => !active.has(name));
     if (silent === undefined) return undefined;
     const log = this.processes.find(({ log: { header } }) => header.process === silent)?.log.name;
-    const why = log === undefined ? `there is no log of ${silent}` : `${log} ends before ${silent} can have sent it`;
-    return `nobody has sent in these logs, and ${why}`;
+    const why = log === undefined ? `there is no log of ${silent}` : `${log} ends before ${silent} could have sent it`;
+    return `no server sent in these logs, but ${why}`;
   }
 
   /** Returns the possible senders of a message: the other processes that it names, or all other processes if it names none. */

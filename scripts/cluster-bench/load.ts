@@ -84,8 +84,8 @@ async function timesOf(load: Load, connect: (n: number) => Promise<Client>): Pro
 }
 
 /**
- * A client of etcd's gRPC interface (etcdserverpb.KV, Put and Range), on node:http2 alone. The messages have two fields of bytes each, so that
- * they are written by hand: protobuf's wire format, https://protobuf.dev/programming-guides/encoding, and gRPC's frame of five bytes.
+ * A client of etcd's gRPC interface (etcdserverpb.KV, Put and Range), on node:http2 alone. Each message has only two byte fields, so this client
+ * encodes protobuf's wire format (https://protobuf.dev/programming-guides/encoding) and gRPC's five-byte frame without a library.
  */
 
 function varint(n: number): Buffer {

@@ -65,7 +65,7 @@ it('a difference between specification and code, in every document, with the gua
   const documents = ['--report', 'report', '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml'];
   const { code, out } = await folder.run(['conform', 'binding.mjs', ...documents]);
   expect(code).toBe(20);
-  expect(out).toContain('The specification does not take it, as this is false there:\n  Count.tla:5: n < 3\n');
+  expect(out).toContain('The specification rejects the step, because this guard is false:\n  Count.tla:5: n < 3\n');
   const [, address = ''] = /See it: (\S+)/.exec(out) ?? [];
   expect((await opened(address)).variables).toEqual([{ name: 'n', value: { kind: 'atom', text: '3' } }]);
   expect(folder.read('report/index.html')).toContain(`<a href="${address.replaceAll('&', '&amp;')}">`);

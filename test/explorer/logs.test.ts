@@ -56,13 +56,13 @@ describe('a line that no step explains', async () => {
 
   it('is where the page opens them, with what both sides say', async () => {
     expect(planted).toBe('Leader');
-    expect(summary).toMatch(/^n\d\.ndjson:\d+: the specification has another currentTerm after this action/);
+    expect(summary).toMatch(/^n\d\.ndjson:\d+: the specification and the log disagree on currentTerm after this action/);
     expect(at).toBe(steps);
     const { steps: next, path } = await session.view(pathTo(at));
     expect(next).toMatchObject([
       { action: 'BecomeLeader', side: 'code', difference: expect.stringContaining('currentTerm: the log has 70') },
     ]);
-    await expect(session.view(pathTo(at + 1))).rejects.toThrow('another currentTerm');
+    await expect(session.view(pathTo(at + 1))).rejects.toThrow('disagree on currentTerm');
     expect(await session.guards(path, 'BecomeLeader', [])).toEqual([]);
   });
 

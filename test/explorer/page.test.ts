@@ -225,7 +225,7 @@ describe('a file that is dropped', () => {
     await soon(() => page.locator('[aria-current=step]').textContent()).toContain('Restart');
     const broken = logs.map(({ name, text }) => ({ name, text: text.replace('"state":"Leader"', '"state":"Follower"') }));
     await drop(page, ...broken);
-    await soon(() => page.getByRole('alert').textContent()).toMatch(/n\d\.ndjson:\d+: the specification has another state/);
+    await soon(() => page.getByRole('alert').textContent()).toMatch(/n\d\.ndjson:\d+: the specification and the log disagree on state/);
     expect(await page.locator('.steps').textContent()).toContain('the log has "Follower", the specification "Leader"');
     const link = new URL(page.url()).hash;
     const other = await explorer.open(ctx, link);

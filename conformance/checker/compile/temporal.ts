@@ -101,7 +101,7 @@ export class TemporalCompiler {
   private refused(loc: Loc): TlaError {
     return new TlaError(
       'unsupported',
-      'This is no temporal formula that can be checked: actions must stand in [A]_v or <<A>>_v, under [] or <>',
+      'This temporal formula cannot be checked: actions must appear in [A]_v or <<A>>_v, under [] or <>',
       loc,
       'temporal formula',
     );

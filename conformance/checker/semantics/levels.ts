@@ -86,9 +86,9 @@ function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
   const [action] = actions;
   if (action === undefined) return;
   if (op === 'UNCHANGED') fail('The argument of UNCHANGED already contains a prime', loc);
-  if (op === '[]' && action.k !== 'boxAction' && action.k !== 'let') fail('[] stands before an action that is not of the form [A]_v', loc);
+  if (op === '[]' && action.k !== 'boxAction' && action.k !== 'let') fail('[] is applied to an action that is not of the form [A]_v', loc);
   if (op === '<>' && action.k !== 'angleAction' && action.k !== 'let')
-    fail('<> stands before an action that is not of the form <<A>>_v', loc);
+    fail('<> is applied to an action that is not of the form <<A>>_v', loc);
   if (TEMPORAL.has(op)) fail(`${op} takes state predicates and temporal formulas, not actions`, loc);
   if (LOGICAL.has(op) && args.some((a) => levelOf(a) === 3)) fail(`${op} joins an action and a temporal formula`, loc);
 }

@@ -300,7 +300,7 @@ class Resolver {
       } else if (unit.k === 'moduleDef') {
         scope.define(unit.name, this.ctx.instantiate(unit, scope, this.ctx), unit.nameLoc);
       } else {
-        throw new TlaError('parse', 'Only definitions may stand in a LET', unit.loc);
+        throw new TlaError('parse', 'A LET may contain only definitions', unit.loc);
       }
     }
     return { k: 'let', defs, body: this.expr(e.body, scope), loc: e.loc };
@@ -379,7 +379,7 @@ class Resolver {
   }
 
   private valueArg(a: Expr, s: Scope): X {
-    if (a.k === 'lambda') throw new TlaError('parse', 'An operator stands where an expression is expected', a.loc);
+    if (a.k === 'lambda') throw new TlaError('parse', 'Expected an expression, but found an operator', a.loc);
     return this.expr(a, s);
   }
 

@@ -120,7 +120,7 @@ export function fail(r: Reader, expected: string): never {
   const text = written(r, token);
   const message =
     token.column <= r.bullet && expected.startsWith(`${token.text} `)
-      ? `${text} stands too far to the left for the item of the list that it belongs to`
+      ? `${text} is not indented enough for the list item that it belongs to`
       : `${described(token, text, expected)} not expected here; ${hint(token, expected)}`;
   throw new TlaError('parse', message, spanOf(r, token, token));
 }

@@ -177,7 +177,7 @@ function readSubstitution(r: Reader): Substitution {
   return { name: name.text, value: readArgument(r), loc: placeFrom(r, first) };
 }
 
-// Proofs mean nothing to the engine. They are read all the same, to find where each one ends and to report slips in them.
+// The engine ignores proofs. They are still parsed, to find where each one ends and to report syntax errors.
 
 const leaves: ReadonlySet<string> = new Set(['PROOF', 'BY', 'OBVIOUS', 'OMITTED']);
 

@@ -76,9 +76,9 @@ export function refuseOptions(flags: CheckFlags): void {
   const { engine, simulate, checkpoint, memory } = flags;
   const bounds = flags.maxStates !== undefined || flags.maxDepth !== undefined;
   const apalacheOnly = (['cinit', 'features'] as const).map(
-    (option): Refusal => [engine !== 'apalache' && flags[option] !== undefined, `--${option} goes with --engine apalache only`],
+    (option): Refusal => [engine !== 'apalache' && flags[option] !== undefined, `--${option} needs --engine apalache`],
   );
-  const depth: Refusal = [flags.depth !== undefined && simulate === undefined, '--depth goes with --simulate'];
+  const depth: Refusal = [flags.depth !== undefined && simulate === undefined, '--depth needs --simulate'];
   const embedded: readonly Refusal[] = [
     [flags.shard !== undefined && simulate === undefined, '--shard needs --simulate: a search cannot be split'],
     [flags.resume === true && checkpoint === undefined, '--resume needs --checkpoint, the folder with the saved search'],
@@ -95,7 +95,7 @@ export function refuseOptions(flags: CheckFlags): void {
   ];
   const own = (option: string, given: boolean): Refusal => [
     given,
-    `${option} goes with the embedded engine only, not with --engine ${engine}`,
+    `${option} works only with the embedded engine, not with --engine ${engine}`,
   ];
   const others: readonly Refusal[] = [
     own('--max-states', flags.maxStates !== undefined),
@@ -177,5 +177,5 @@ function allStatesNeeded(model: Model): readonly string[] {
   const names = [model.symmetry && `SYMMETRY ${model.symmetry.name}`, model.view && `VIEW ${model.view.name}`].filter(
     (n) => n !== undefined,
   );
-  return [`${names.join(' and ')} would miss violations of temporal properties: a second search explores all states for these`];
+  return [`${names.join(' and ')} can hide violations of temporal properties, so a second search checks these properties on all states`];
 }

@@ -289,7 +289,7 @@ function writeTrace(cwd: string, { trace, kept, search }: Answer, { traceOut, si
   if (traceOut === undefined) return [];
   // An interrupted embedded engine saves no behaviours, and leaves `kept` undefined.
   if (simulate !== undefined && (kept !== undefined || search === undefined)) {
-    if (kept === 0) return [`Nothing was written to ${traceOut}: there is no behaviour${search === undefined ? ' of so many steps' : ''}`];
+    if (kept === 0) return [`Nothing was written to ${traceOut}: there is no behaviour${search === undefined ? ' of that length' : ''}`];
     const what = kept === undefined ? 'The behaviours were' : counted(kept, 'behaviour');
     return [`${what} written to ${traceOut}; to replay them in the code: lockstep conform --mode replay --traces ${traceOut}`];
   }

@@ -90,7 +90,7 @@ function refuseOptions({ engine, config, maxStates, next, features }: CodegenFla
     ['--next', next !== undefined, 'apalache'],
     ['--features', features !== undefined, 'apalache'],
   ];
-  for (const [option, given, only] of options) if (given && engine !== only) throw usageError(`${option} goes with --engine ${only} only`);
+  for (const [option, given, only] of options) if (given && engine !== only) throw usageError(`${option} needs --engine ${only}`);
 }
 
 async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: string): Promise<string> {

@@ -56,7 +56,7 @@ export function registerExplore(program: Command, host: Host): void {
 /** Converts `0.3.1:9f0c...`, or the path alone, into the query in the page's URL. */
 function stateOption(text: string): string {
   const [, path, state] = /^(\d+(?:\.\d+)*)(?::([0-9a-f]{16}))?$/.exec(text) ?? [];
-  if (path === undefined) throw usageError(`--at needs a state as a report names it, such as 0.3.1, not ${JSON.stringify(text)}`);
+  if (path === undefined) throw usageError(`--at needs a state from a report, such as 0.3.1, not ${JSON.stringify(text)}`);
   return `?path=${path}${state === undefined ? '' : `&state=${state}`}`;
 }
 
@@ -91,10 +91,10 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   if (subject === undefined) return { link: '', made: none };
   if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0)))
     return withSubjectFile(() => logsDocument(cwd, subjects));
-  if (others.length > 0) throw usageError('One protocol or specification can be opened at a time; only trace logs (*.ndjson) go together');
+  if (others.length > 0) throw usageError('Name only one protocol or specification; only trace logs (*.ndjson) can be opened together');
   const link = protocolLink(subject, model, mutant);
   // A path only makes sense in a given model.
-  if (link !== undefined && at !== '' && model === undefined) throw usageError('--at needs --model: it is a state of that');
+  if (link !== undefined && at !== '' && model === undefined) throw usageError('--at needs --model, because a state belongs to one model');
   if (link !== undefined) return { link: `${link}${at}`, made: none };
   if (!/\.tla$/.test(subject) && !existsSync(resolve(cwd, `${subject}.tla`)))
     throw usageError(`There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`);
@@ -111,9 +111,7 @@ export async function run(host: Host, subjects: readonly string[], flags: Flags)
       throw usageError(`${flags.out} has other files; name an empty folder with --out`);
     cpSync(folder, out, { recursive: true });
     for (const [path, make] of made) writeFileSync(join(out, path), make());
-    io.out(
-      `The page is in ${flags.out}; any server of static files can host it${link === '' ? '' : `, with ${link} after its address`}.\n`,
-    );
+    io.out(`The page is in ${flags.out}; any static web server can host it${link === '' ? '' : `; append ${link} to its URL`}.\n`);
     return EXIT.ok;
   }
   const { address, close } = await serve(folder, made, flags.port);

@@ -42,7 +42,7 @@ async function init({ io }: Host, dir: string, { example, from }: InitFlags): Pr
   const { title, files, kept, notes, install } = await projectFrom(io.cwd, from, folder);
   writeProject(folder, shown, files);
   const left = kept.length === 0 ? [] : [`Left unchanged: ${kept.join(', ')}`];
-  io.out(written(title, files, [...left, ...notes], [...enter, install, 'npx vitest run   # says what to write first']));
+  io.out(written(title, files, [...left, ...notes], [...enter, install, 'npx vitest run   # fails, and names the code to write first']));
   return EXIT.ok;
 }
 

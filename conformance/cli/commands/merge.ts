@@ -40,7 +40,7 @@ async function merge(host: Host, folder: string, flags: Flags): Promise<number> 
   for (const shares of readShares(host.io.cwd, folder)) {
     const [{ argv }] = shares;
     const teller = MERGERS[argv[0] ?? ''];
-    if (teller === undefined) throw usageError(`${folder} has a share of lockstep ${argv[0]}, which does not support shares`);
+    if (teller === undefined) throw usageError(`${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`);
     const code = (await teller())({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
     if (exit === EXIT.ok) exit = code;
   }

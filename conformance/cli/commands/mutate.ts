@@ -80,7 +80,7 @@ type Style = Pick<MutateFlags, 'json'>;
 
 /** The kind of mutants that the options select. @throws TlaError `usage` */
 function kindOf({ generated, specification, since }: MutateFlags): Found['kind'] {
-  if (specification === true && generated === true) throw usageError('--generated and --specification exclude each other');
+  if (specification === true && generated === true) throw usageError('--generated and --specification cannot be used together');
   if (specification === true) return 'specification';
   if (since !== undefined && generated !== true) throw usageError('--since needs --generated or --specification');
   return generated === true ? 'generated' : 'known';
@@ -89,7 +89,7 @@ function kindOf({ generated, specification, since }: MutateFlags): Found['kind']
 /** In a user's project, a verdict on Lockstep's own code could be mistaken for the project's. @throws TlaError `usage` */
 function refuseDefault(cwd: string): never {
   const file = bindingFileIn(cwd);
-  const own = file === undefined ? '' : `, not in the code of ${file}; lockstep review tries small bugs in the lines that you have changed`;
+  const own = file === undefined ? '' : `, not in the code of ${file}; lockstep review tries mutants of the lines that you have changed`;
   throw usageError(
     `mutate plants bugs only in Lockstep's own protocols${own}. To mutate those protocols, name one, or run: lockstep mutate all`,
   );
@@ -146,7 +146,7 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
   const poll = setInterval(() => io.interrupted() && abort.abort(), POLL_MS);
   const reports: MutantReport[] = [];
   let guards: readonly DeletedGuard[] = [];
-  let [total, activity] = [0, kind === 'specification' ? '' : 'they are compiled'];
+  let [total, activity] = [0, kind === 'specification' ? '' : 'compiling'];
   const setLastWords = (): void => {
     const soFar = { kind, reports, generated: [], guards, places: [], seconds: seconds() };
     io.lastWords({ stdout: textOf(host, 'incomplete', soFar, style), stderr: '', exitCode: EXIT.incomplete });

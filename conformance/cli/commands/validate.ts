@@ -141,7 +141,7 @@ function cut(text: string): string {
 function unexplainedText(at: Unexplained, colors: Colors): string {
   const rows = at.differences.map(({ variable, log, spec }) => [
     `  ${colors.bold(oneLine(variable))}`,
-    `    log:           ${log === undefined ? 'as before' : cut(JSON.stringify(log))}`,
+    `    log:           ${log === undefined ? 'unchanged' : cut(JSON.stringify(log))}`,
     `    specification: ${spec === undefined ? 'there is no such variable' : cut(spec)}`,
   ]);
   const guards = at.guards.map(({ at: place, text }) => `  ${place}: false here: ${text}`);
@@ -168,8 +168,8 @@ function validateClaim(report: ValidateReport, colors: Colors): string {
   const at = firstUnexplained(report);
   const skips = notesOf(report).length === 0 ? '' : ' Some input was skipped.';
   if (verdict === 'explained')
-    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips} This shows nothing about what the logs leave out.`;
-  if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not shown: ${message}; ${size} were explained.`;
+    return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${skips} Anything that the logs do not record was not checked.`;
+  if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} were explained.`;
   return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it were explained.`;
 }
 

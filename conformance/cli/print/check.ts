@@ -198,7 +198,7 @@ function vacuousText({ search }: Answer, { wanted }: Subject): string {
   const properties = search?.vacuous ?? [];
   if (properties.length === 0) return '';
   const claims = claimsOf(wanted && { ...wanted, invariants: [], properties, postconditions: [] }, false);
-  return `, but no fair behaviour stays within the constraint, which shows nothing about ${claims}`;
+  return `, but no fair behaviour stays within the constraint, so nothing is proved about ${claims}`;
 }
 
 function lookedAt({ complete, bound }: Answer): string {
@@ -242,7 +242,12 @@ function countsText(answer: Answer): string {
     ...memoryText(answer).map((text) => row('memory', text)),
     ...(search === undefined || !complete
       ? []
-      : [row('collision', `${chance(search.collisionProbability)}, an optimistic probability that two states were taken for one`)]),
+      : [
+          row(
+            'collision',
+            `${chance(search.collisionProbability)}, an optimistic estimate of the probability that two states have the same fingerprint`,
+          ),
+        ]),
   ].join('\n');
 }
 
@@ -269,7 +274,7 @@ function actionsText({ actions = [], search, complete }: Answer, colors: Colors)
     return a.generated === 0 ? colors.yellow(`${line}   ${missing}`) : line;
   });
   const never = search !== undefined && complete ? actions.filter((a) => a.generated === 0) : [];
-  const warning = `${colors.yellow('Warning')} ${counted(never.length, 'action')} never taken: ${never.map((a) => a.name).join(', ')}. This model does not check what they do.`;
+  const warning = `${colors.yellow('Warning')} ${counted(never.length, 'action')} never taken: ${never.map((a) => a.name).join(', ')}. This model does not check them.`;
   const head = colors.bold(`${'action'.padEnd(name)} ${cell('steps')} ${cell('new states')}`);
   return [head, ...lines, ...(never.length === 0 ? [] : ['', warning])].join('\n');
 }
@@ -279,7 +284,7 @@ function deadlockHelp({ verdict }: Answer): readonly string[] {
   if (verdict !== 'deadlock') return [];
   return [
     'In a deadlock, no step of the specification is possible.',
-    'If the system may end there, use --no-deadlock, or CHECK_DEADLOCK FALSE in the configuration.',
+    'If the system is allowed to stop in this state, use --no-deadlock, or CHECK_DEADLOCK FALSE in the configuration.',
   ];
 }
 
@@ -298,7 +303,7 @@ function successText(answer: Answer, subject: Subject): string {
     const length = `of up to ${counted(steps, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}`;
     const many = own ? counted(runs ?? 0, 'random behaviour') : `${runs === undefined ? 'the' : grouped(runs)} random behaviours`;
     const rest = own ? counted(distinct ?? 0, 'distinct state') : by.trim();
-    return `No violation for ${module} in ${many} ${length}, ${rest}. Nothing is proved of what they did not reach.`;
+    return `No violation for ${module} in ${many} ${length}, ${rest}. States that they did not reach were not checked.`;
   }
   if (own && wanted?.behaves === false) {
     const { length } = wanted.assumptions ?? [];

@@ -89,8 +89,8 @@ function paint(report: MutantReport | undefined, colors: Colors): (text: string)
 function remark(r: MutantReport): readonly string[] {
   if (r.verdict === 'incomplete') return [`${r.id} is undecided: ${r.message ?? 'no known reason'}`];
   if (r.verdict === 'survived')
-    return [`${r.id} survived: with this bug the code still does exactly what the specification says, in ${r.models.join(', ')}`];
-  if (r.control && r.verdict === 'killed') return [`${r.id} is harmless, but the check reports it: ${r.message ?? ''}`];
+    return [`${r.id} survived: the mutated code still takes the same steps as the specification in ${r.models.join(', ')}`];
+  if (r.control && r.verdict === 'killed') return [`${r.id} is a harmless control, but the check failed: ${r.message ?? ''}`];
   return [];
 }
 
@@ -101,14 +101,14 @@ function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): stri
   switch (verdict) {
     case 'ok':
       if (count('survived') > 0)
-        return `Shown: the lockstep check (models ${models}) catches every planted bug, except those known to need more: ${rest}.`;
-      return `Shown: the lockstep check (models ${models}) catches every planted bug, and reports no control: ${rest}.`;
+        return `Passed: the lockstep check (models ${models}) kills every mutant except the known survivors: ${rest}.`;
+      return `Passed: the lockstep check (models ${models}) catches every planted bug and accepts every control: ${rest}.`;
     case 'survived':
-      return `Not shown: the models ${models} miss a bug within their bounds: ${rest}.`;
+      return `Failed: the models ${models} miss a bug within their bounds: ${rest}.`;
     case 'false-alarm':
-      return `Not shown: the check reports a harmless change: ${rest}.`;
+      return `Failed: the check rejects a harmless change: ${rest}.`;
     case 'incomplete':
-      return reports.length === 0 ? 'Not shown: nothing ran.' : `Not shown: the run is incomplete: ${rest}.`;
+      return reports.length === 0 ? 'Incomplete: nothing ran.' : `Incomplete: the run did not decide every mutant: ${rest}.`;
   }
 }
 
@@ -166,7 +166,7 @@ function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefin
   const { verdict, control, by = '', reason } = report;
   if (verdict !== 'killed') return survivorRemark(report, mutant, colors);
   if (reason !== undefined)
-    return remarkLines('killed   ', report, mutant, colors, `by ${by}, though the list says that no model shows it: ${reason}`);
+    return remarkLines('killed   ', report, mutant, colors, `by ${by}, although it is listed as a known survivor: ${reason}`);
   const because = mutant?.control === true ? [`listed as equivalent: ${mutant.why}`] : [];
   return control ? remarkLines('not equivalent', report, mutant, colors, by, ...because) : [];
 }
@@ -222,24 +222,30 @@ export function deletionsText(
 function guardRemark(report: MutantReport, guard: DeletedGuard | undefined, colors: Colors): readonly string[] {
   const { verdict, control, by, reason } = report;
   if (verdict !== 'killed' || !(control || reason !== undefined)) return survivorRemark(report, guard, colors);
-  return remarkLines('noticed  ', report, guard, colors, `by ${by}, though the list says that nothing does: ${guard?.why ?? reason}`);
+  return remarkLines(
+    'killed   ',
+    report,
+    guard,
+    colors,
+    `by ${by}, although it is listed as equivalent or as a known survivor: ${guard?.why ?? reason}`,
+  );
 }
 
 function deletionsClaim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
   const count = (wanted: MutantReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
   const withoutValue = reports.filter((r) => r.verdict === 'killed' && r.by === NO_VALUE).length;
-  const noticed = `${count('killed') - withoutValue} noticed by a property, ${withoutValue} as ${NO_VALUE}`;
+  const noticed = `${count('killed') - withoutValue} killed by a property, ${withoutValue} by ${NO_VALUE}`;
   const score = Math.floor((100 * count('killed')) / Math.max(1, count('killed') + count('survived')));
-  const rest = `${counted(reports.length, 'guard')} deleted, one at a time: ${noticed}, ${count('equivalent')} equivalent, ${count('survived')} survived, ${count('incomplete')} undecided; ${score}% of those that matter noticed`;
+  const rest = `${counted(reports.length, 'guard')} deleted, one at a time: ${noticed}, ${count('equivalent')} equivalent, ${count('survived')} survived, ${count('incomplete')} undecided; ${score}% killed, not counting the equivalent and undecided guards`;
   switch (verdict) {
     case 'ok':
-      return `Shown: each guard of the specification matters, or it is known why not: ${rest}.`;
+      return `Passed: every guard of the specification is needed, apart from the known exceptions: ${rest}.`;
     case 'survived':
-      return `Not shown: a guard can be deleted without violating a property of the specification: ${rest}.`;
+      return `Failed: a guard can be deleted without violating a property of the specification: ${rest}.`;
     case 'false-alarm':
-      return `Not shown: a property notices a guard that is listed as unnoticed: ${rest}.`;
+      return `Failed: a deletion that is listed as harmless was killed: ${rest}.`;
     case 'incomplete':
-      return reports.length === 0 ? 'Not shown: nothing ran.' : `Not shown: the run is incomplete: ${rest}.`;
+      return reports.length === 0 ? 'Incomplete: nothing ran.' : `Incomplete: the run did not decide every mutant: ${rest}.`;
   }
 }
 

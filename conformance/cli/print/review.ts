@@ -28,9 +28,9 @@ export function reviewText(review: Review, colors: Colors): string {
     ...changes.map((change, i) => (i < IN_FULL ? changeText(review, change, colors) : headline(change, colors))),
     ...differences(review, colors),
     ...violations(review, colors),
-    titled('Where it is', counterpartLines(review, colors), colors),
-    titled('Would anybody notice?', slipLines(review), colors),
-    titled('What no model combines', apartLines(review), colors),
+    titled('Changed definitions', counterpartLines(review, colors), colors),
+    titled('Mutants of the changed lines', slipLines(review), colors),
+    titled('Features that no model combines', apartLines(review), colors),
     besidesText(review),
     ...review.notes,
     ...unread(review),
@@ -41,7 +41,7 @@ export function reviewText(review: Review, colors: Colors): string {
 
 function headline({ action, kind, sides, refuted }: ActionChange, colors: Colors): string {
   const who = sides.length === 2 ? 'in code and specification' : `in the ${sides[0]}`;
-  const said = refuted > 0 ? colors.red('; the specification does not say so') : '';
+  const said = refuted > 0 ? colors.red('; the specification disagrees') : '';
   return `${colors.bold(`${action} ${KINDS[kind]}`)}, ${who}${said}`;
 }
 
@@ -165,13 +165,13 @@ function slipLines({ slips, moreSlips }: Review): readonly string[] {
     (name) => `${name} ${shown.filter((slip) => slip.model === name).length}`,
   );
   return [
-    `${shown.length} of ${counted(slips.length, 'small slip')} in the changed lines are caught by a model${models.length === 0 ? '' : `: ${models.join(', ')}`}`,
+    `${shown.length} of ${counted(slips.length, 'mutant')} killed${models.length === 0 ? '' : `: ${models.join(', ')}`}`,
     ...silent
       .slice(0, LISTED)
-      .map(({ title, file, line, isMet }) => `no model ${isMet ? 'catches' : 'reaches'} this one: ${title} (${file}:${line})`),
+      .map(({ title, file, line, isMet }) => `no model ${isMet ? 'kills' : 'reaches'} this mutant: ${title} (${file}:${line})`),
     ...more(silent.length - LISTED),
-    ...(known.length === 0 ? [] : [`${known.length} are known to make no difference`]),
-    ...(open.length === 0 ? [] : [`no time was left for ${open.length}`]),
+    ...(known.length === 0 ? [] : [`${known.length} listed as equivalent or as known survivors`]),
+    ...(open.length === 0 ? [] : [`${open.length} undecided at the time limit (--mutant-seconds)`]),
     ...(moreSlips === 0 ? [] : [`${moreSlips} more were not tried`]),
   ];
 }
@@ -207,7 +207,7 @@ export function claim(review: Review, colors: Colors = colorsFor(false)): string
   if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
   switch (verdictOf(review)) {
     case 'unchanged':
-      return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. This shows nothing beyond the bounds of these models.`;
+      return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. The result holds only within the bounds of these models.`;
     case 'changed':
       return `${colors.yellow('CHANGED')} ${actions(review)}; specification and code agree in ${extent}.`;
     case 'refuted': {
@@ -258,9 +258,9 @@ export function reviewMarkdown(review: Review): string {
     `### ${markdownText(claim(review))}`,
     ...told,
     ...[...differences(review, plain), ...violations(review, plain)].map(markdownBlock),
-    ...(rows.length === 0 ? [] : [details('Where it is', table, false)]),
-    ...(review.slips.length === 0 ? [] : [details('Would anybody notice?', list(slipLines(review)), false)]),
-    ...(review.apart.length === 0 ? [] : [details('What no model combines', list(apartLines(review)), false)]),
+    ...(rows.length === 0 ? [] : [details('Changed definitions', table, false)]),
+    ...(review.slips.length === 0 ? [] : [details('Mutants of the changed lines', list(slipLines(review)), false)]),
+    ...(review.apart.length === 0 ? [] : [details('Features that no model combines', list(apartLines(review)), false)]),
     ...[besidesText(review), ...review.notes, ...unread(review)].filter((text) => text !== '').map(markdownText),
     markdownCode(review.command),
   ];
@@ -276,7 +276,7 @@ function shortened(parts: readonly string[]): readonly string[] {
     length += part.length + 2;
     return length <= COMMENT;
   });
-  return kept.length === parts.length ? parts : [...kept, 'This comment is cut off. The page of the report has the rest.'];
+  return kept.length === parts.length ? parts : [...kept, 'This comment is cut off. The HTML report contains the rest.'];
 }
 
 function details(title: string, body: string, isOpen: boolean): string {

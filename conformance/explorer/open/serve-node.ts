@@ -12,7 +12,7 @@ export function openBrowser(address: string, say: (text: string) => void): void 
   const [program, ...args] =
     process.platform === 'darwin' ? ['open'] : process.platform === 'win32' ? ['cmd', '/c', 'start', ''] : ['xdg-open'];
   const child = spawn(program ?? '', [...args, address], { stdio: 'ignore', detached: true });
-  child.on('error', () => say('Could not open a browser; use the address above.\n'));
+  child.on('error', () => say('Could not open a browser; use the URL above.\n'));
   child.unref();
 }
 

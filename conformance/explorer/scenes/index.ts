@@ -315,7 +315,7 @@ const arbitersScene: SceneTable<ReconfigVariable | 'candidates'> = {
   ...reconfigScene,
   servers: (s, names) =>
     reconfigScene.servers(s, names).map((server) => {
-      const candidates = told(['may stand', textOf(at(s('candidates'), server.name))]);
+      const candidates = told(['may run for election', textOf(at(s('candidates'), server.name))]);
       return { ...server, more: [...server.more, ...candidates] };
     }),
 };

@@ -144,7 +144,7 @@ describe('no verdict', () => {
     folder.write({ 'Lift.cfg': 'INIT Init NEXT Next' });
     for (const option of ['cinit', 'features']) {
       const ran = await folder.run(['check', 'Lift', '--engine', engine, `--${option}`, 'A']);
-      expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(`^error: --${option} goes with --engine apalache only`)]);
+      expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(`^error: --${option} needs --engine apalache`)]);
     }
   });
 });

@@ -67,7 +67,7 @@ describe('a verdict of TLC', () => {
     [
       'simulate',
       0,
-      /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. Nothing is proved of what they did not reach\.$/,
+      /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\.$/,
     ],
   ];
   it.each(cases)('%s', async (name, code, out) => {
@@ -208,12 +208,12 @@ describe('no verdict', () => {
   });
 
   const refused: readonly (readonly [flags: readonly string[], message: RegExp])[] = [
-    [['--memory', '1GB'], /--memory goes with the embedded engine only, not with --engine tlc/],
-    [['--checkpoint', 'c'], /--checkpoint goes with the embedded engine only/],
-    [['--max-states', '5'], /--max-states goes with the embedded engine only/],
-    [['--require-coverage'], /--require-coverage goes with the embedded engine only/],
+    [['--memory', '1GB'], /--memory works only with the embedded engine, not with --engine tlc/],
+    [['--checkpoint', 'c'], /--checkpoint works only with the embedded engine/],
+    [['--max-states', '5'], /--max-states works only with the embedded engine/],
+    [['--require-coverage'], /--require-coverage works only with the embedded engine/],
     [['--max-depth', '5'], /--max-depth: TLC cannot stop at a depth/],
-    [['--depth', '5'], /--depth goes with --simulate/],
+    [['--depth', '5'], /--depth needs --simulate/],
   ];
   it.each(refused)('with %s', async (flags, message) => {
     const ran = await check('ok', ...flags);

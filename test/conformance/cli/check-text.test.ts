@@ -93,7 +93,7 @@ describe('what people read', () => {
     folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));
     const { code, out, err } = await folder.run(['check', 'S.tla', '--quiet']);
     expect(code).toBe(0);
-    expect(out).toMatch(/^OK .*, but no fair behaviour stays within the constraint, which shows nothing about property Again$/m);
+    expect(out).toMatch(/^OK .*, but no fair behaviour stays within the constraint, so nothing is proved about property Again$/m);
     expect(out).toMatch(/^Proved for S.*: no deadlock\. Not proved, because there is no fair behaviour: Again\./m);
     expect(err).toMatch(/^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m);
   });

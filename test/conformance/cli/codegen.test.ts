@@ -157,10 +157,10 @@ describe('lockstep codegen --engine apalache', () => {
   });
 
   it.each([
-    [['--engine', 'apalache', '--config', 'Net.cfg'], '--config goes with --engine embedded only'],
-    [['--engine', 'apalache', '--max-states', '3'], '--max-states goes with --engine embedded only'],
-    [['--next', 'Next'], '--next goes with --engine apalache only'],
-    [['--features', 'no-rows'], '--features goes with --engine apalache only'],
+    [['--engine', 'apalache', '--config', 'Net.cfg'], '--config needs --engine embedded'],
+    [['--engine', 'apalache', '--max-states', '3'], '--max-states needs --engine embedded'],
+    [['--next', 'Next'], '--next needs --engine apalache'],
+    [['--features', 'no-rows'], '--features needs --engine apalache'],
     [['--engine', 'apalache', '--next', 'Steps'], 'Module Net does not define a next-state relation Steps'],
   ])('refuses %j', async (flags, message) => {
     playApalache(folder.path, { typecheck });

@@ -253,7 +253,7 @@ describe('replay', () => {
     expect(made.code).toBe(0);
     expect(made.out).toContain('4 behaviours written to traces');
     expect(made.out).toMatch(
-      /No violation for Count in 4 random behaviours of up to 9 steps \(seed 3\), \d distinct states\. Nothing is proved/,
+      /No violation for Count in 4 random behaviours of up to 9 steps \(seed 3\), \d distinct states\. States that they did not reach were not checked/,
     );
   };
 
@@ -319,9 +319,9 @@ describe('wrong usage', () => {
     [['BINDING', '--mode', 'replay', '--traces', 'none.itf.json'], /The trace none\.itf\.json cannot be read/],
     [['BINDING', '--mode', 'replay', '--traces', '.'], /There is no trace in the folder \./],
     [['BINDING', '--traces', 'x', '--trace-out', 'y'], /--trace-out has no effect with --mode replay/],
-    [['BINDING', '--seed', '4'], /--seed goes with --mode simulate/],
-    [['BINDING', '--mode', 'simulate', '--max-states', '4'], /--max-states goes with --mode exhaustive/],
-    [['BINDING', '--mode', 'simulate', '--traces', 'x'], /--traces goes with --mode replay/],
+    [['BINDING', '--seed', '4'], /--seed needs --mode simulate/],
+    [['BINDING', '--mode', 'simulate', '--max-states', '4'], /--max-states needs --mode exhaustive/],
+    [['BINDING', '--mode', 'simulate', '--traces', 'x'], /--traces needs --mode replay/],
     [['BINDING', '--mode', 'simulate', '--seed', '-1'], /--seed needs a whole number/],
     [['BINDING', '--mode', 'simulate', '--seed', '4294967296'], /--seed needs a whole number/],
     [['BINDING', '--walks', '0'], /--walks needs a positive whole number/],
@@ -352,7 +352,7 @@ describe('wrong usage', () => {
     write();
     folder.write({ file: '' });
     const err = async (...argv: readonly string[]): Promise<string> => (await folder.run(['check', 'Count.tla', ...argv])).err;
-    expect(await err('--depth', '1')).toMatch('--depth goes with --simulate');
+    expect(await err('--depth', '1')).toMatch('--depth needs --simulate');
     expect(await err('--simulate', '1', '--max-states', '5')).toMatch('use --simulate and --depth to bound random behaviours');
     expect(await err('--simulate', '1', '--memory', '1GB')).toMatch('--memory bounds a search');
     expect(await err('--simulate', '1', '--workers', '0')).toMatch('--workers needs a positive whole number');

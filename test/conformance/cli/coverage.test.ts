@@ -149,8 +149,8 @@ describe('conform', () => {
   it('more is required where every guard has to decide: none of the models has a step that only `Max > 0` forbids', async () => {
     const { code, out } = await run('--require-decisive', '--coverage');
     expect(code).toBe(21);
-    expect(out).toMatch(/Max > 0 +3 +2 {2}never decides alone\n/);
-    expect(out).toContain('3 guards, 3 both true and false, 1 never decided alone\n');
+    expect(out).toMatch(/Max > 0 +3 +2 {2}never the only false guard\n/);
+    expect(out).toContain('3 guards, 3 both true and false, 1 never the only false guard\n');
     folder.write({ 'Count.tla': SPEC.replace('Max > 0 /\\ ', '') });
     expect((await run('--require-decisive')).code).toBe(0);
   });

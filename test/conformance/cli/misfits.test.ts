@@ -62,13 +62,13 @@ describe('one mistake', () => {
       'a variable too few',
       'waiting: (s) => t.set(s.waiting.map(t.model)),',
       '',
-      'binding.mjs:16: variables.waiting is missing: what the variable waiting of the specification (Lock.tla:3:19) is',
+      "binding.mjs:16: variables.waiting is missing: it must compute the specification's variable waiting (Lock.tla:3:19) from a state",
     ],
     [
       'an action too few',
       `Release: (a) => [{ ${RELEASE} }],`,
       '',
-      "binding.mjs:20: actions.Release is missing: what step of the specification the code's action Release is",
+      "binding.mjs:20: actions.Release is missing: it must map the code's action Release to steps of the specification",
     ],
     [
       'a parameter too few',
@@ -112,7 +112,7 @@ describe('one mistake', () => {
       'a part of another name',
       'refinement: (t)',
       'refinment: (t)',
-      'the binding has no refinement: what the variables and actions of the specification are in the code; did you mean refinment?',
+      'the binding has no refinement: the mapping from the code to the variables and actions of the specification; did you mean refinment?',
     ],
     [
       'a part of the code of another name',
@@ -167,14 +167,14 @@ test('what no one takes is a warning, as the comparison is worth what it was', a
     ['source:', 'sourse:'],
   );
   expect(err).toContain('Warning: sourse is not part of a binding and has no effect; did you mean source?\n');
-  expect(err).toContain("Warning: actions.Steal is missing: what step of the specification the code's action Steal is");
+  expect(err).toContain("Warning: actions.Steal is missing: it must map the code's action Steal to steps of the specification");
   expect(code).toBe(EXIT.ok);
 });
 
 test('a file whose binding was not made one says how to', async () => {
   expect(await told(['lock = anyBinding({', 'lock = ({'])).toMatchObject({
     code: EXIT.usage,
-    err: expect.stringContaining('lock becomes one if you pass it to anyBinding(...)'),
+    err: expect.stringContaining('lock must be wrapped in anyBinding(...)'),
   });
 });
 

@@ -145,7 +145,7 @@ describe('a counterexample', () => {
   test('code with the same bug does not refuse it, and neither is a good trace refused', async () => {
     const right = await binding();
     await expect(expectRefusal(right, 'traces/good/walk_0_0')).rejects.toThrow('was not refused: the code takes all its 4 steps');
-    await expect(expectReplay(right, TWICE)).rejects.toThrow('Specification and code both refuse Vote(s1, s2) in state 5');
+    await expect(expectReplay(right, TWICE)).rejects.toThrow('Specification and code both reject Vote(s1, s2) in state 5');
     change('src/election.ts', GUARD, '', 'src/wrong.ts');
     change('binding.ts', "'./src/election.ts'", "'./src/wrong.ts'", 'wrong.ts');
     const wrong: AnyBinding = (await import(join(folder.path, 'wrong.ts'))).election;
@@ -220,7 +220,7 @@ describe('the command', () => {
     expect(out).toMatch(/Repeat: lockstep replay --walks 5 --trace-out new --seed (\d+)\nIDENTICAL 5 traces from embedded \S+ \(seed \1\)/);
     expect((await expectReplay(await binding(), 'new')).traces).toHaveLength(5);
     expect((await folder.run(['replay', '--trace-out', 'new'])).err).toContain('new is not empty');
-    expect((await folder.run(['replay', '--config', BUG, '--seed', '1', '--trace-out', 'bad'])).out).toContain('both refuse Vote(');
+    expect((await folder.run(['replay', '--config', BUG, '--seed', '1', '--trace-out', 'bad'])).out).toContain('both reject Vote(');
   });
 
   test.each([

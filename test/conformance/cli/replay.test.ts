@@ -105,13 +105,13 @@ describe('what TLC writes', () => {
         .split('\n')
         .findIndex((text) => text.startsWith('State 5:')) + 1;
     expect(out).toContain(`bad.txt: ReceivePromise(p1, a1, 1) does not lead to state 5 of the trace (line ${line})\n`);
-    expect(out).toContain('\nWhat changes there according to the trace:\n  promises[p1]: + ');
-    expect(out).toContain('\nWhat ReceivePromise(p1, a1, 1) changes:\n  promises[p1]: + ');
+    expect(out).toContain('\nChanges in the trace:\n  promises[p1]: + ');
+    expect(out).toContain('\nChanges made by ReceivePromise(p1, a1, 1):\n  promises[p1]: + ');
     expect(out).toContain(
-      '\nWhat differs between the trace and ReceivePromise(p1, a1, 1):\n  maxBal[a1]: the trace 2, ReceivePromise(p1, a1, 1) 1\n',
+      '\nDifferences between the trace and ReceivePromise(p1, a1, 1):\n  maxBal[a1]: the trace 2, ReceivePromise(p1, a1, 1) 1\n',
     );
-    expect(out).toContain('\nSpecification and code take the same steps up to there.\n');
-    expect(out).toMatch(/\nDIVERGENT A trace is not a behaviour of specification and code: paxos\/small: bad\.txt: Receive/);
+    expect(out).toContain('\nSpecification and code take the same steps up to this state.\n');
+    expect(out).toMatch(/\nDIVERGENT A trace was rejected: paxos\/small: bad\.txt: Receive/);
   });
 
   test('actions are inferred where the trace names none', async () => {

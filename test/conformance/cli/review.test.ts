@@ -50,10 +50,10 @@ describe('a change of the code', () => {
     expect(withoutTime(out)).toBe(shown[0]);
   });
 
-  test('that changes no step is found to be none, and slips in it are shown by the model', async () => {
+  test('that changes no step is found to be none, and the model kills its mutants', async () => {
     const { out, code } = await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--exit-code');
     expect(code).toBe(0);
-    expect(out).toMatch(/\d of \d small slips in the changed lines are caught by a model: counter\/default/);
+    expect(out).toMatch(/\d of \d mutants? killed: counter\/default/);
     expect(withoutTime(out).trimEnd().split('\n').at(-1)).toBe(shown[1]?.trimEnd());
   });
 
@@ -157,13 +157,13 @@ export function step(limit, s, action) {
   test('has a change in an arm attributed to that action alone, and the arm is mutated', async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
-    expect(out).toMatch(/1 of 1 .* in the changed lines .*caught/);
+    expect(out).toMatch(/1 of 1 mutant killed/);
   });
 
   test('has a change in a recipe attributed to that action alone, and the write is mutated', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);
-    expect(out).toMatch(/1 of 1 .* in the changed lines .*caught/);
+    expect(out).toMatch(/1 of 1 mutant killed/);
   });
 });

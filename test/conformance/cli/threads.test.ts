@@ -191,7 +191,7 @@ describe('a binding whose steps are several of the specification', () => {
     expect(out.trimEnd().split('\n').at(-1)).toBe(
       'IDENTICAL Proved for a/m: specification and code take the same steps in all 5 reachable states, 8 transitions. ' +
         'REFINES Proved for a/step/m: every step of the code is a sequence of steps of the specification, in all 3 reachable states, ' +
-        '5 steps of the code. One way only: the binding does not say which steps the code owes, so a skipped step is no difference. ' +
+        '5 steps of the code. The check is one-way: the binding lists no owed steps, so a skipped step is not detected. ' +
         'a/m: Bounds: Max = 4. a/step/m: Bounds: Max = 4.',
     );
     const { out: json } = await folder.run(['conform', `b${runs}.mjs`, '--model', 'a/step/m', '--json']);

@@ -97,7 +97,7 @@ describe('lockstep validate', () => {
     const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/bad.ndjson']);
     expect(code).toBe(20);
     expect(out).toContain(
-      'talk/bad.ndjson:3: Receive(b, "a")\n  nobody has sent this message: {"from":"a","n":2}; a similar one with n 1 was sent',
+      'talk/bad.ndjson:3: Receive(b, "a")\n  no server sent this message: {"from":"a","n":2}; a similar one with n 1 was sent',
     );
   });
 
@@ -114,7 +114,7 @@ describe('lockstep validate', () => {
 
   it.each([
     ['a format that nobody knows', ['--from', 'nix', 'talk/good.ndjson'], /nix\.tla cannot be read/],
-    ['a module that reads no logs of others', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /lacks TraceNames/],
+    ['a module that reads no logs of others', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /does not define TraceNames/],
     ['several logs', ['--from', 'etcd', 'talk'], /one log, to which all servers write/],
   ])('refuses %s', async (_, args, message) => {
     const { code, out, err } = await folder.run(['validate', ...args]);
@@ -132,9 +132,9 @@ describe('lockstep validate', () => {
     [
       'that are not all there',
       'good/a.ndjson',
-      /a\.ndjson:4 handles a message that nobody has sent in these logs, and there is no log of b/,
+      /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/,
     ],
-    ['of which one ends early', 'cut', /a\.ndjson:4 handles .* and cut\/b\.ndjson ends before b can have sent it/],
+    ['of which one ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
   ])('has no verdict on logs %s', async (_, name, message) => {
     const { code, out } = await validate(name);
     expect({ code, out }).toMatchObject({ code: 21, out: expect.stringMatching(message) });

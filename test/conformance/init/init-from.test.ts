@@ -123,7 +123,7 @@ Behaviour == Begin /\\ [][Step]_vars /\\ WF_vars(Receive)
   expect(folder.read('p/spec/Odd.cfg')).toContain('  None = None\nSPECIFICATION Behaviour\n');
   expect(compiled(join(folder.path, 'p')).complaints).toEqual([]);
   expect(await compare('p')).toMatch(/^odd\/default: New is not written yet: .*code: \S+src\/odd\.ts:\d+/s);
-  expect(folder.read('p/src/odd.ts')).toContain('It finds m for itself.');
+  expect(folder.read('p/src/odd.ts')).toContain('The action chooses m itself.');
 });
 
 describe('nothing is overwritten', () => {

@@ -104,7 +104,7 @@ describe('what differs', () => {
       actions: [...WITH_TICK, { type: 'Lose', n: 'n1', v: 7 }],
       next: (s, a) => (a.type === 'Lose' && a.v === 7 ? s : next(s, a)),
     });
-    expect(d).toMatchObject({ kind: 'no-such-step', message: 'the code took Lose(n1, 7), which is no step of the specification' });
+    expect(d).toMatchObject({ kind: 'no-such-step', message: 'the code took Lose(n1, 7), which is not a step of the specification' });
   });
 
   test('an error that the code raises', () => {

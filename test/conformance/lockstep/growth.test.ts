@@ -43,7 +43,7 @@ describe('the code has states without end', () => {
   ])('%s', (_, remember, says) => {
     const { verdict, complete, message } = check(remember);
     expect([verdict, complete]).toEqual(['incomplete', false]);
-    expect(message).toMatch(/^the code has infinitely many states, while those of the specification repeat: /);
+    expect(message).toMatch(/^the code has infinitely many states, although the specification's states repeat: /);
     expect(message).toMatch(says);
   });
 

@@ -141,7 +141,7 @@ describe('what does not', () => {
     [
       'a step too many, that is not enabled',
       { claims: (s, a, from) => (a.type === 'Request' ? [...claims(s, a, from), s.vote(a.n)] : claims(s, a, from)) },
-      'the specification cannot take Vote(n1), step 3 of 3, after those before it',
+      'the specification cannot take Vote(n1), step 3 of 3, after the earlier steps',
     ],
     [
       'one step, that is not enabled',
@@ -199,7 +199,7 @@ describe('what does not', () => {
     });
     expect(painted).toContain('Can the specification take these steps?\n  1  Paint(n1)  yes\n  2  Paint(n1)  yes\n');
     expect(painted).toContain('After all steps, to one of 2 states:\n');
-    expect(painted).toContain('(of 2 in the specification and 1 in the code, the nearest):\n  colour[n1]: spec ');
+    expect(painted).toContain('(the closest pair of next states; the specification has 2 and the code has 1):\n  colour[n1]: spec ');
   });
 
   test('the trace leads to where the two part, and a replay finds it again', () => {

@@ -161,7 +161,7 @@ describe('lockstep mutate --generated', () => {
   });
 
   it('refuses a mutant that nobody can make, and --since without --generated', async () => {
-    expect((await run('--only', 'X1')).err).toMatch(/No mutant X1 can be made/);
+    expect((await run('--only', 'X1')).err).toMatch(/No mutant X1 can be generated/);
     expect((await folder.run(['mutate', 'paxos', '--since', 'HEAD'])).err).toMatch(/needs --generated/);
   });
 });

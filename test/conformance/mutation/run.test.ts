@@ -96,7 +96,7 @@ describe('lockstep mutate', () => {
       /^mutant +bug +verdict +depth +by +then breaks\nX5 +maxBal not durable +killed +3 +lockstep: RestartAcceptor\(a1\) leads elsewhere +\w+ after \d+ steps\n/,
     );
     expect(out).toMatch(
-      /Repeat: lockstep mutate --only X5 --model small\nShown: .* 1 mutant killed, 0 survived, 0 equivalent, 0 undecided\. .*\n$/,
+      /Repeat: lockstep mutate --only X5 --model small\nPassed: .* 1 mutant killed, 0 survived, 0 equivalent, 0 undecided\. .*\n$/,
     );
     expect(code).toBe(0);
   });
@@ -133,7 +133,7 @@ describe('lockstep mutate', () => {
   });
 
   it.each([
-    [['mutate', 'nothing'], /no mutants of nothing; there are of: paxos, multi-paxos, .*raft, /],
+    [['mutate', 'nothing'], /no mutants of nothing; these protocols have mutants: paxos, multi-paxos, .*raft, /],
     [['mutate', '--only', 'X1,X99'], /no mutant X99; there are: X1, /],
     [['mutate', '--only', ','], /--only needs the ids/],
     [['mutate', 'paxos', '--model', 'huge'], /paxos has no model huge; it has: small, votes, .*default/],

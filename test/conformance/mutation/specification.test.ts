@@ -88,12 +88,12 @@ describe('a deleted guard', () => {
     const reports = await judgeDeletions(guards, { ...quiet, models: [tiny] });
     expect(said(reports)).toEqual([
       'Ready without Low: killed, Bounded, 4',
-      'Ready without n # 7: survived, it never decides alone in a model',
-      'Take without log # <<>>: killed, an expression has no value, 0',
-      'Take without n # 1: survived, more can happen, and no property forbids it',
-      'Count without extra < 2: survived, more can happen, and no property forbids it in the explored part',
-      'Switch without ~on: survived, more can happen, and no property forbids it',
-      'Rest without extra = 2: survived, it forbids only steps that are also possible otherwise',
+      'Ready without n # 7: survived, it is never the only false guard in any model',
+      'Take without log # <<>>: killed, an evaluation error, 0',
+      'Take without n # 1: survived, deleting it adds steps, but they violate no property',
+      'Count without extra < 2: survived, deleting it adds steps, but they violate no property in the explored states',
+      'Switch without ~on: survived, deleting it adds steps, but they violate no property',
+      'Rest without extra = 2: survived, deleting it adds no new step',
     ]);
     expect(overall(reports)).toBe('survived');
   });
@@ -116,7 +116,7 @@ describe('a deleted guard', () => {
 
   it('is undecided where the run is interrupted', async () => {
     const reports = await judgeDeletions(guards, { ...quiet, models: [tiny], interrupted: () => true });
-    expect(new Set(reports.map((r) => `${r.verdict} ${r.message}`))).toEqual(new Set(['incomplete interrupted; so far: no model has it']));
+    expect(new Set(reports.map((r) => `${r.verdict} ${r.message}`))).toEqual(new Set(['incomplete interrupted; so far: no model uses it']));
   });
 
   it('says nothing of a specification that does not hold as it is', async () => {
@@ -137,7 +137,7 @@ describe('the list of guards that no property notices', () => {
     const noticed = await judgeDeletions(known('Low'), { ...quiet, models: [tiny] });
     expect(overall(noticed)).toBe('false-alarm');
     const text = deletionsText('false-alarm', noticed, known('Low'), { colors: false, seconds: 1, command: '', json: false });
-    expect(text).toMatch(/^noticed .*Tiny.tla:6\n.*\n {2}by Bounded, .*So it seemed\./);
+    expect(text).toMatch(/^killed .*Tiny.tla:6\n.*\n {2}by Bounded, .*So it seemed\./);
   });
 
   it('is out of date where a guard is gone', () => {
@@ -163,7 +163,7 @@ describe('lockstep mutate --specification', () => {
         {
           id: idle,
           verdict: 'equivalent',
-          by: 'it forbids only steps that are also possible otherwise',
+          by: 'deleting it adds no new step',
           file: 'spec/paxos/Paxos.tla',
           guard: 'm.acc = a',
         },
@@ -174,6 +174,6 @@ describe('lockstep mutate --specification', () => {
 
   it('refuses a guard that is not there, and --generated', async () => {
     expect((await run('--only', 'Phase9-00000')).err).toMatch(/have no guard Phase9-00000/);
-    expect((await run('--generated')).err).toMatch(/exclude each other/);
+    expect((await run('--generated')).err).toMatch(/cannot be used together/);
   });
 });

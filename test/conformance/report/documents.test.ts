@@ -71,7 +71,7 @@ describe('review', () => {
   test('does not call a change unchanged when it has no model to run', async () => {
     const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
     expect(code).toBe(21);
-    expect(text).toContain('Not compared: door: changed, but without a default model');
+    expect(text).toContain('Not compared: door: changed, but lacks a default model');
   });
 
   test('notices a new initial state on both sides', async () => {

@@ -192,13 +192,13 @@ test('a trace that fails says what the nearest step would have done', () => {
   const [one] = result.traces;
   expect(one === undefined ? '' : failureText({ heap, variables: ['count', 'msgs'] }, one)).toBe(
     `bad.itf.json: Increment(n1) does not lead to state 3 of the trace
-What changes there according to the trace:
+Changes in the trace:
   (nothing changes)
-What Increment(n1) changes:
+Changes made by Increment(n1):
   count[n1]: 1 -> 2
-What differs between the trace and Increment(n1):
+Differences between the trace and Increment(n1):
   count[n1]: the trace 1, Increment(n1) 2
-Specification and code take the same steps up to there.
+Specification and code take the same steps up to this state.
 `,
   );
 });

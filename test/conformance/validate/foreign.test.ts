@@ -63,7 +63,7 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
 
   it('finds a message that nobody has sent', () => {
     const changed = one.lines.filter((line) => !(line.includes('"SendAppendEntriesRequest"') && line.includes('"MsgSnap"')));
-    expect(one.validated(changed).at?.message).toMatch(/^nobody has sent this message: /);
+    expect(one.validated(changed).at?.message).toMatch(/^no server sent this message: /);
   });
 });
 

@@ -77,7 +77,7 @@ describe.each([
   it('another term', () => {
     const { at } = expectUnexplained(
       planted(({ action }) => action === 'BecomeCandidate', withSeen({ currentTerm: 7 })),
-      /another currentTerm/,
+      /disagree on currentTerm/,
     );
     expect(at?.differences).toEqual([{ variable: 'currentTerm', log: 7, spec: expect.stringMatching(/^[1-6]$/) }]);
   });
@@ -88,7 +88,7 @@ describe.each([
         ({ action, seen }) => action === 'HandleRequestVoteRequest' && 'votedFor' in seen,
         (line) => [{ ...line, seen: {} }],
       ),
-      /another votedFor/,
+      /disagree on votedFor/,
     );
   });
 
@@ -154,19 +154,19 @@ describe.each([
     const other = (line: Line): readonly Line[] => [{ ...line, m: { ...Object(line.m), [field]: 9999 } }];
     expectUnexplained(
       planted(({ action }) => action === 'HandleAppendEntriesRequest', other),
-      new RegExp(`nobody has sent this message: .*; a similar one with ${field} \\d+ was sent$`),
+      new RegExp(`no server sent this message: .*; a similar one with ${field} \\d+ was sent$`),
     );
   });
 
   it('a disk that has forgotten a vote, or changed an entry in the middle of the log', () => {
     const isLater = ({ action, seen }: Line): boolean => action === 'Restart' && seen.votedFor !== 'Nil';
-    expectUnexplained(planted(isLater, withSeen({ votedFor: 'Nil' })), /another votedFor/);
+    expectUnexplained(planted(isLater, withSeen({ votedFor: 'Nil' })), /disagree on votedFor/);
     const hasLog = ({ action, disk }: Line): boolean => action === 'Restart' && Object(disk).log?.length > 2;
     const copied = (line: Line): readonly Line[] => {
       const { log } = Object(line.disk);
       return [{ ...line, disk: { log: [log[0], log[2], ...log.slice(2)] } }];
     };
-    expectUnexplained(planted(hasLog, copied), /another (lastIndex, )?log after/);
+    expectUnexplained(planted(hasLog, copied), /disagree on (lastIndex, )?log after/);
   });
 
   it('an entry that has another value on one server', () => {
@@ -175,7 +175,7 @@ describe.each([
       const m = Object(line.m);
       return [{ ...line, m: { ...m, entries: [{ ...m.entries[0], value: 'other' }, ...m.entries.slice(1)] } }];
     };
-    expectUnexplained(planted(hasEntries, other), /nobody has sent this message/);
+    expectUnexplained(planted(hasEntries, other), /no server sent this message/);
   });
 });
 
@@ -186,7 +186,7 @@ describe('a limit that is reached', () => {
 
   it.each([
     [{ values: 1 }, /has more than 1 values/],
-    [{ messages: 0 }, /^n\d:\d+ handles a message that may have been sent too long before/],
+    [{ messages: 0 }, /^n\d:\d+ handles a message that may have been sent too long ago/],
   ])('makes the verdict incomplete: %j', (limit, message) => {
     const result = validated(logs, { ...LITTLE, ...limit });
     expect(result).toMatchObject({ verdict: 'incomplete', message: expect.stringMatching(message), at: undefined });

@@ -160,7 +160,11 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     expect(cluster.machines.get('d')?.node.propose('y').accepted).toBe(true);
     cluster.run(1000);
     for (const { list } of cluster.machines.values()) expect(list).toEqual(['x', 'y']);
-    expect(validated(protocol, cluster)).toMatchObject({ verdict: 'incomplete', unknown: { event: 'MeetUnlistedServer' } });
+    expect(validated(protocol, cluster)).toMatchObject({
+      verdict: 'incomplete',
+      message: expect.stringContaining('the server stopped tracing, because it met a member'),
+      unknown: { event: 'MeetUnlistedServer' },
+    });
   });
 
   it('refuse the storage of another protocol', () => {

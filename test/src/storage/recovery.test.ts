@@ -1,4 +1,4 @@
-/** What is found after a crash, story by story: what a reader of the specification would try by hand. */
+/** Recovery after a crash, in the scenarios that a reader of the specification would try first. */
 import { describe, expect, it } from 'vitest';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { logConfig, pageConfig, play, raftConfig } from './models.ts';

@@ -1,4 +1,4 @@
-/** Guard coverage: what is planted to be one-sided is found to be, and the counts are those that one finds by hand. */
+/** Guard coverage finds the guards that are deliberately one-sided, and its counts match the expected values. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -38,7 +38,7 @@ describe('a syntax error names what was found, what was expected, and the place'
     [['d == "abc', 'e == "x"'], '2:6 this string has no closing quote'],
     [['d == "a\\qb"'], '2:8 \\q is not an escape of TLA+ strings; \\\\ \\" \\n \\t \\r \\f are'],
     [['d == 1 (* never', '(* closed *)'], '2:8 this comment is never closed'],
-    [['d == /\\ (a', '  )'], '3:3 ) stands too far to the left for the item of the list that it belongs to'],
+    [['d == /\\ (a', '  )'], '3:3 ) is not indented enough for the list item that it belongs to'],
     [['THEOREM a', '<1>1. b', 'd == 1'], '4:1 d is not expected here; expected: the next step of this proof, the last of which is QED'],
     [['d == <1>1'], '2:6 <1>1 is not expected here; expected: an expression'],
   ])('%j', (lines, error) => {

@@ -66,12 +66,7 @@ function columnOf(reader: Reader, offset: number): number {
 function checkToken(reader: Reader, start: number, end: number, bullet: number): void {
   const { text } = reader.input;
   if (bullet !== outsideLists && columnOf(reader, start) <= bullet) {
-    fail(
-      reader,
-      start,
-      end,
-      `${text.slice(start, end).split('\n')[0]} stands too far to the left for the item of the list that it belongs to`,
-    );
+    fail(reader, start, end, `${text.slice(start, end).split('\n')[0]} is not indented enough for the list item that it belongs to`);
   }
   const length = symbolLength(text, start);
   if (length > end - start)
