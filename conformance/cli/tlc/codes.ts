@@ -143,7 +143,7 @@ const MODEL: Patterns = [
   [/^The (constraint|view) \S+ is about more than one state/, CODE.nestedExpression],
   [/^The symmetry \S+ is not a set of permutations/, CODE.general],
   [/more than one next-state relation/, CODE.twoNextStates],
-  [/^(\[\] of a state predicate|This is no temporal formula that|A temporal formula can be quantified)/, CODE.temporalFormula],
+  [/^(\[\] of a state predicate|This temporal formula cannot be checked|A temporal formula can be quantified)/, CODE.temporalFormula],
   [/^The specification \S+ has a conjunct/, CODE.noSuchConjunct],
 ];
 

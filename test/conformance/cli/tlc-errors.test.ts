@@ -300,6 +300,11 @@ it.each(REFUSED)('refuses as TLC does: %s', async (_, body, config, exit, says) 
   expect([code, out]).toEqual([exit, expect.stringContaining(says)]);
 });
 
+it("reports an unsupported temporal formula with TLC's message code", async () => {
+  folder.write({ 'Odd.tla': moduleOf('Odd', 'Live == (<>(x = 0)) -+-> <>(x = 1)\n'), 'Odd.cfg': 'INIT Init NEXT Step PROPERTY Live' });
+  expect((await folder.run(['tlc', '-tool', 'Odd.tla'])).out).toContain('@!@!@STARTMSG 2213:1 @!@!@');
+});
+
 it('refuses a module with a Java class beside it, as TLC would run that', async () => {
   const text = "---- MODULE Compiled ----\nVARIABLE x\nInit == x = 1\nNext == x' = x\n====\n";
   folder.write({ 'Compiled.tla': text, 'Compiled.cfg': 'INIT Init NEXT Next' });
