@@ -56,7 +56,9 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   const at = divergence.codeState;
   // If the initial states differ, there is no state of the code to start from.
   const start = divergence.kind !== 'initial' && isState(at) ? { state: at, depth: divergence.path.length - 1 } : undefined;
-  if (behavesAlike(mutant, original, start?.state)) {
+  // The mutant may have damaged state that the specification does not see. The original then fails from that state, but never reaches it.
+  const originalDiffers = (): boolean => !isProof(kept.run((program) => lockstep(program, subject.original, options)));
+  if (behavesAlike(mutant, original, start?.state) && originalDiffers()) {
     return { ...found, verdict: 'blind', violation: undefined, message: 'the original code differs from the specification here, too' };
   }
   const { breaks, story } = options;

@@ -1,5 +1,5 @@
 /** The generated mutants of src/multi-paxos, and the deleted guards of its specifications, that no model catches. */
-import { alike, BOUNDS, type KnownMutants, NOBODY, SHORT_LOGS } from '../common/known.ts';
+import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
@@ -67,6 +67,11 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
     surviving: [
+      {
+        id: 'delivered-no-operand-4z7c0',
+        reason: 'The mutant also offers `Phase1a` for a HandOver message, and a replica may start a ballot at any time.',
+      },
+      { id: 'multiPaxosSnapshotsStep-keep-field-4vlth', reason: OFFERED_EVENTS },
       ...alike('The mutant only starts more ballots, and the specification allows a ballot to start at any time.', [
         'receive-no-operand-ma2em',
         'receive-no-operand-brcgv',

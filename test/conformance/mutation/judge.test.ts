@@ -118,6 +118,12 @@ describe('a mutant', () => {
     const wrong: Next = (s, a) => (a.type === 'Reset' ? undefined : right(s, a));
     expect(find(wrong, wrong)).toMatchObject({ verdict: 'blind', violation: undefined });
   });
+
+  it('is killed if it damages hidden state, and the original would fail from that state too', () => {
+    const original: Next = (s, a) => ('stuck' in s ? undefined : right(s, a));
+    const mutant: Next = (s, a) => (s.x === 0 && a.type === 'Up' ? { x: a.n, stuck: true } : original(s, a));
+    expect(find(mutant, original)).toMatchObject({ verdict: 'killed', by: 'lockstep: spec-only Up(1)', depth: 2 });
+  });
 });
 
 describe('what a bug leads to', () => {
