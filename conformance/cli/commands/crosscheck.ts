@@ -327,12 +327,12 @@ function claim(summary: Summary): string {
   const who = `compared: ${told.join(', ')}.${missing}${threads}`;
   switch (verdict) {
     case 'agree':
-      return `Passed: ${agreement(reports)}; ${who}`;
+      return `Shown: ${agreement(reports)}; ${who}`;
     case 'disagree':
-      return `Failed: the engines or the record disagree on ${counted(count('disagree'), 'model')} of ${planned}; ${who}`;
+      return `Not shown: the engines or the record disagree on ${counted(count('disagree'), 'model')} of ${planned}; ${who}`;
     case 'incomplete':
       if (engines.length < 2)
-        return `Incomplete: nothing was compared, because there is only one engine, ${engines.map(({ name }) => name).join()}.${missing}`;
-      return `Incomplete: ${planned - count('agree')} of ${counted(planned, 'model')} were not compared, or an engine failed on them; ${who}`;
+        return `Not shown: nothing was compared, because there is only one engine, ${engines.map(({ name }) => name).join()}.${missing}`;
+      return `Not shown: ${planned - count('agree')} of ${counted(planned, 'model')} were not compared, or an engine failed on them; ${who}`;
   }
 }

@@ -208,16 +208,16 @@ export function claim({ verdict, tallies, complete }: SimulationResult): string 
   switch (verdict) {
     case 'ok':
       return validated === 0
-        ? `Passed: no property is violated in ${bounds}, and every cluster recovered.`
-        : `Passed: no property is violated in ${bounds}, every cluster recovered, and the specification explains the logs of ${validated} of them.`;
+        ? `Shown: no property is violated in ${bounds}, and every cluster recovered.`
+        : `Shown: no property is violated in ${bounds}, every cluster recovered, and the specification explains the logs of ${validated} of them.`;
     case 'safety':
     case 'divergent':
     case 'liveness':
-      return `Failed: ${counted(failed, 'seed')} failed, in ${bounds}.`;
+      return `Not shown: ${counted(failed, 'seed')} failed, in ${bounds}.`;
     case 'incomplete':
       return complete
-        ? `Incomplete: a protocol elected no leader, answered no client, or had no fault, in ${bounds}.`
-        : `Incomplete: the run stopped early, after ${bounds}.`;
+        ? `Not shown: a protocol elected no leader, answered no client, or had no fault, in ${bounds}.`
+        : `Not shown: the run stopped early, after ${bounds}.`;
   }
 }
 

@@ -101,14 +101,14 @@ function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): stri
   switch (verdict) {
     case 'ok':
       if (count('survived') > 0)
-        return `Passed: the lockstep check (models ${models}) kills every mutant except the known survivors: ${rest}.`;
-      return `Passed: the lockstep check (models ${models}) catches every planted bug and accepts every control: ${rest}.`;
+        return `Shown: the lockstep check (models ${models}) kills every mutant except the known survivors: ${rest}.`;
+      return `Shown: the lockstep check (models ${models}) catches every planted bug and accepts every control: ${rest}.`;
     case 'survived':
-      return `Failed: the models ${models} miss a bug within their bounds: ${rest}.`;
+      return `Not shown: the models ${models} miss a bug within their bounds: ${rest}.`;
     case 'false-alarm':
-      return `Failed: the check rejects a harmless change: ${rest}.`;
+      return `Not shown: the check rejects a harmless change: ${rest}.`;
     case 'incomplete':
-      return reports.length === 0 ? 'Incomplete: nothing ran.' : `Incomplete: the run did not decide every mutant: ${rest}.`;
+      return reports.length === 0 ? 'Not shown: nothing ran.' : `Not shown: the run did not decide every mutant: ${rest}.`;
   }
 }
 
@@ -239,13 +239,13 @@ function deletionsClaim(verdict: MutationVerdict, reports: readonly MutantReport
   const rest = `${counted(reports.length, 'guard')} deleted, one at a time: ${noticed}, ${count('equivalent')} equivalent, ${count('survived')} survived, ${count('incomplete')} undecided; ${score}% killed, not counting the equivalent and undecided guards`;
   switch (verdict) {
     case 'ok':
-      return `Passed: every guard of the specification is needed, apart from the known exceptions: ${rest}.`;
+      return `Shown: every guard of the specification is needed, apart from the known exceptions: ${rest}.`;
     case 'survived':
-      return `Failed: a guard can be deleted without violating a property of the specification: ${rest}.`;
+      return `Not shown: a guard can be deleted without violating a property of the specification: ${rest}.`;
     case 'false-alarm':
-      return `Failed: a deletion that is listed as harmless was killed: ${rest}.`;
+      return `Not shown: a deletion that is listed as harmless was killed: ${rest}.`;
     case 'incomplete':
-      return reports.length === 0 ? 'Incomplete: nothing ran.' : `Incomplete: the run did not decide every mutant: ${rest}.`;
+      return reports.length === 0 ? 'Not shown: nothing ran.' : `Not shown: the run did not decide every mutant: ${rest}.`;
   }
 }
 

@@ -40,7 +40,7 @@ describe('lockstep crosscheck', () => {
       'S.tla  agree   ok              40      7  0.50 s  ok         40      7  0.50 s',
     ]);
     expect(lastLine(out)).toMatch(
-      /^Passed: the engines agree on 1 model; compared: embedded embedded-1 \(1 of 1 model\), tlc tlc-1 \(1 of 1 model\)\. Not installed: apalache\./,
+      /^Shown: the engines agree on 1 model; compared: embedded embedded-1 \(1 of 1 model\), tlc tlc-1 \(1 of 1 model\)\. Not installed: apalache\./,
     );
     expect(err).toContain('apalache is not available: it is not installed');
   });
@@ -50,7 +50,7 @@ describe('lockstep crosscheck', () => {
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(21);
     expect(lastLine(out)).toContain(
-      'Incomplete: nothing was compared, because there is only one engine, embedded. Not installed: tlc, apalache.',
+      'Not shown: nothing was compared, because there is only one engine, embedded. Not installed: tlc, apalache.',
     );
   });
 
@@ -61,7 +61,7 @@ describe('lockstep crosscheck', () => {
     expect(out).toContain('S.tla: the number of distinct states differs: embedded says 40, tlc says 41\n');
     expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines embedded --bound 3\n');
     expect(out).toContain('  lockstep crosscheck S.tla --config S.cfg --engines tlc --bound 3\n');
-    expect(lastLine(out)).toContain('Failed: the engines or the record disagree on 1 model of 1;');
+    expect(lastLine(out)).toContain('Not shown: the engines or the record disagree on 1 model of 1;');
     const json = await folder.run(['crosscheck', 'S.tla', '--json']);
     expect(json.code).toBe(20);
     expect(JSON.parse(json.out)).toMatchObject({
@@ -86,7 +86,7 @@ describe('lockstep crosscheck', () => {
     const { code, out } = await folder.run(['crosscheck', 'S.tla']);
     expect(code).toBe(70);
     expect(out).toContain('S.tla: apalache failed: it was killed\n    java.lang.Error\n    at Main\n');
-    expect(lastLine(out)).toContain('Incomplete: 1 of 1 model were not compared, or an engine failed on them;');
+    expect(lastLine(out)).toContain('Not shown: 1 of 1 model were not compared, or an engine failed on them;');
     // A difference is what matters more.
     there({ embedded: {}, tlc: violation, apalache: failing });
     expect((await folder.run(['crosscheck', 'S.tla'])).code).toBe(20);
@@ -131,7 +131,7 @@ describe('lockstep crosscheck', () => {
     const stopped = await folder.run(['crosscheck', 'S.tla', 'T.tla'], { interrupted: () => asked === 2 });
     expect(stopped.code).toBe(21);
     expect(stopped.out).toMatch(
-      /^model .*\nS\.tla {2}agree .*\n\nRepeat: lockstep crosscheck S\.tla T\.tla\nIncomplete: 1 of 2 models were not compared/,
+      /^model .*\nS\.tla {2}agree .*\n\nRepeat: lockstep crosscheck S\.tla T\.tla\nNot shown: 1 of 2 models were not compared/,
     );
     expect(stopped.lastWords).toMatchObject({ stderr: '', exitCode: 21 });
     expect(stopped.lastWords?.stdout.split('\n').slice(0, -2)).toEqual(stopped.out.split('\n').slice(0, -2));
