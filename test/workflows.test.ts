@@ -1,6 +1,5 @@
 /** The workflows of GitHub Actions, as far as they can be tested without it: what they call exists, and nothing is left out. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -198,12 +197,10 @@ describe('the nights', () => {
     expect(nightly?.jobs.check?.strategy?.matrix.include?.map((way) => `${way.spec} ${way.config}`).sort()).toEqual(large.sort());
   });
 
-  it('compare every model of the code that a push leaves out, unless it is too large to be explored each night', () => {
-    const left = bindings.flatMap((binding) => {
-      const { models }: Manifest = JSON.parse(read(join(dirname(binding.spec), 'manifest.json')));
-      const isLarge = (config: string): boolean => models.find((m) => m.config === config)?.size === 'large';
-      return binding.models.filter((m) => m.size === 'large' && !isLarge(m.config)).map((m) => `${titleOf(binding)}/${m.name}`);
-    });
+  it('compare every model of the code that a push leaves out', () => {
+    const left = bindings.flatMap((binding) =>
+      binding.models.filter((m) => m.size === 'large').map((m) => `${titleOf(binding)}/${m.name}`),
+    );
     const listed = nightly?.jobs['conform-large']?.steps.flatMap(({ env }) => env?.MODELS?.split(/\s+/) ?? []);
     expect(listed?.sort()).toEqual(left.sort());
   });

@@ -1,4 +1,4 @@
-# Every night: the models that are too large for every push. A test holds the list to the manifests.
+# Runs the checks that are too slow for every push. test/workflows.test.ts compares the lists of models with the manifests and the bindings.
 name: nightly
 
 on:
@@ -61,7 +61,7 @@ jobs:
           path: ${{ runner.temp }}/*.junit.xml
           if-no-files-found: error
 
-  # Of one large model not every action can be asked; random walks through everything at once take them all, another way each night.
+  # Random walks combine all features, which no exhaustive model can. The seed differs each night.
   conform:
     runs-on: ubuntu-latest
     timeout-minutes: 120
@@ -69,7 +69,6 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { protocol: paxos, options: --model large }
           - { protocol: raft, options: --mode simulate --walks 5000 }
           - { protocol: pull-raft, options: --mode simulate --walks 5000 }
     steps:
@@ -92,10 +91,10 @@ jobs:
           path: ${{ runner.temp }}/conform.junit.xml
           if-no-files-found: error
 
-  # What each push leaves out, as no bug shows in it that the small models do not show.
+  # Every large model of the bindings.
   conform-large:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
         with:
@@ -112,14 +111,17 @@ jobs:
           exit "$failed"
         env:
           MODELS: >-
-            paxos/default
+            paxos/default paxos/large
+            raft/replication_large raft/reads_large raft/snapshots_large raft/membership_large raft/deep
+            pull-raft/reads_large pull-raft/deep
+            client/clients client/both_large client/deep storage/raft-on-disk/terms
             multi-paxos/catchup multi-paxos/reads multi-paxos/ballots multi-paxos/slots multi-paxos/step/slots
             raft/election raft/replication raft/figure8 raft/lease/joint raft/lease/removal raft/lease/restart raft/lease/transfer raft/prevote raft/transfer raft/reads raft/snapshots raft/promotion raft/membership_terms
             pull-raft/election pull-raft/catchup pull-raft/handover pull-raft/reads pull-raft/rounds pull-raft/report pull-raft/deposed pull-raft/rollback pull-raft/arbiters/many
             client/filters client/refuses client/expiry client/reads
             storage/log-file/large storage/page-store/large storage/raft-on-disk/rivals
 
-  # Every small slip that can be made in the code, and every guard of the specifications that can be left out: each has to be caught, or to be known.
+  # Each generated mutant of the code and of the specifications must be killed, or be listed in known.ts.
   mutants:
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -136,7 +138,7 @@ jobs:
       - run: npm run -s lockstep -- mutate --specification --reporter github
         if: ${{ !cancelled() }}
 
-  # All models of all sizes on all engines, and all that Apalache is recorded to say.
+  # Checks every model with every engine, and repeats the recorded runs of Apalache.
   engines:
     runs-on: ubuntu-latest
     timeout-minutes: 350
