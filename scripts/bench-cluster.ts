@@ -98,12 +98,12 @@ function toolsTable({ tools }: All, systems: readonly System[]): readonly string
   const rateOf = (name: string): number => median(tools.filter((t) => t.system === name).map((t) => t.rate));
   const rows = systems.map(({ name }) => `| ${name} | ${rateOf(name).toFixed(0)} | ${(rateOf(name) / rateOf('etcd')).toFixed(2)}x |`);
   const { clients, key, value } = TOOL_LOAD;
-  const load = `${clients} clients, keys of ${key} bytes, values of ${value}`;
+  const load = `${clients} clients, keys of ${key} bytes, values of ${value} bytes`;
   return [
     '',
-    `Puts of redis-benchmark and of \`etcdctl check perf\` (${load}):`,
+    `Writes with \`redis-benchmark\` and \`etcdctl check perf\` (${load}):`,
     '',
-    '| system | a second | of etcd |',
+    '| system | per second | ratio to etcd |',
     '|---|---:|---:|',
     ...rows,
   ];
@@ -113,10 +113,13 @@ function textOf(all: All, { systems, clients, rounds, seconds }: Plan, condition
   const rows = OPERATIONS.flatMap((operation) =>
     clients.flatMap((count) => systems.map(({ name }) => row(all.own, name, count, operation))),
   );
-  const heading = ['| operation | clients | system | a second | p50, ms | p99, ms | of etcd |', '|---|---:|---|---:|---:|---:|---:|'];
+  const heading = [
+    '| operation | clients | system | per second | p50, ms | p99, ms | ratio to etcd |',
+    '|---|---:|---|---:|---:|---:|---:|',
+  ];
   const said = [
     ...conditions,
-    `Medians of ${rounds} interleaved rounds of ${seconds} s each, after 2 s that are not counted. Before the first, each cluster serves ${WARM_UP.clients} clients for ${WARM_UP.seconds} s.`,
+    `Medians of ${rounds} interleaved rounds of ${seconds} s each, after a warm-up of 2 s. Before the first round, each cluster serves ${WARM_UP.clients} clients for ${WARM_UP.seconds} s.`,
   ];
   return [...said.map((line) => `- ${line}`), '', ...heading, ...rows, ...toolsTable(all, systems)].join('\n');
 }

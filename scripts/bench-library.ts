@@ -128,7 +128,7 @@ function table(all: readonly Measured[]): readonly string[] {
       ? `${rateOf(contender, clients).toFixed(0)} (${(rateOf(contender, clients) / rateOf(STORE, clients)).toFixed(2)}x)`
       : 'not measured';
   return [
-    `| commands a second (of \`SET\`) | ${CLIENTS.map((clients) => `${clients} clients`).join(' | ')} |`,
+    `| commands per second (ratio to \`SET\`) | ${CLIENTS.map((clients) => `${clients} clients`).join(' | ')} |`,
     `|---|${'---:|'.repeat(CLIENTS.length)}`,
     ...CONTENDERS.map((contender) => `| ${contender.name} | ${CLIENTS.map((clients) => cell(contender, clients)).join(' | ')} |`),
   ];
@@ -148,7 +148,7 @@ try {
   const text = [
     `- ${machineText()}`,
     `- lockstep ${commitText()}, Node ${process.version}`,
-    `- Medians of ${rounds} interleaved rounds of ${seconds} s each, after 1 s that is not counted. Each cluster first warms up for ${WARM_UP.seconds} s.`,
+    `- Medians of ${rounds} interleaved rounds of ${seconds} s each, after a warm-up of 1 s. Before the first round, each cluster runs for ${WARM_UP.seconds} s.`,
     '',
     ...table(await measure(rounds, seconds, scratch)),
   ].join('\n');

@@ -9,7 +9,7 @@ interface Line {
   readonly by: ReadonlyMap<string, Figures>;
 }
 
-/** Where the tables go: what is between these lines is written by the script, all else by hand. */
+/** The scripts rewrite only the text between these two markers. */
 const begin = (script: string): string => `<!-- figures: written by \`npm run ${script} -- --write\` -->`;
 const END = '<!-- end of the figures -->';
 
@@ -32,8 +32,7 @@ export function figuresText(tasks: readonly Task[], runs: readonly Run[], condit
     ['Conditions', [...conditions, `Medians of ${range(counts)} interleaved runs.`].map((line) => `- ${line}`).join('\n')],
     ['The models', modelsTable(speed)],
     ['Seconds', secondsTable(speed)],
-    ['States a second', rateTable(speed)],
-    ['Bytes a state', bytesTable(speed)],
+    ['Bytes per state', bytesTable(speed)],
     ['Start-up', costTable(of('start-up'))],
     ['Growth', costTable(of('growth'))],
     ['A large model', costTable(of('memory'))],
@@ -67,11 +66,6 @@ const RATIOS: readonly { readonly slow: string; readonly fast: string; readonly 
   { slow: PEER, fast: OURS, of: 'wall' },
 ];
 
-/** How many runs each of a row's figures is the median of. */
-function runsOf(by: ReadonlyMap<string, Figures>): string {
-  return range([...by.values()].map((f) => f.runs));
-}
-
 /** The engines that were run on any of these models, in the order of the tables. */
 function present(lines: readonly Line[]): readonly string[] {
   return ENGINES.filter((engine) => lines.some(({ by }) => by.has(engine)));
@@ -92,30 +86,19 @@ function modelsTable(lines: readonly Line[]): string {
     const [any] = by.values();
     return [task.name, task.about, whole(any?.generated), whole(any?.distinct)];
   });
-  return table(2, ['model', 'what it is', 'generated', 'distinct'], rows);
+  return table(2, ['model', 'contents', 'generated', 'distinct'], rows);
 }
 
 function secondsTable(lines: readonly Line[]): string {
   const engines = present(lines);
   const ratios = RATIOS.filter(({ slow, fast }) => engines.includes(slow) && engines.includes(fast));
-  const heading = ratios.map(({ slow, fast, of }) => `${slow} : ${fast}${of === 'cpu' ? ', processor time' : ''}`);
+  const heading = ratios.map(({ slow, fast, of }) => `${slow} : ${fast}${of === 'cpu' ? ', CPU time' : ''}`);
   const rows = lines.map(({ task, by }) => [
     task.name,
-    runsOf(by),
     ...engines.map((name) => fixed(by.get(name)?.wall)),
     ...ratios.map(({ slow, fast, of }) => times(by.get(slow)?.[of], by.get(fast)?.[of])),
   ]);
-  return table(1, ['model', 'runs', ...engines, ...heading], rows);
-}
-
-function rateTable(lines: readonly Line[]): string {
-  const engines = present(lines);
-  const rate = (f: Figures | undefined): string => whole(f?.distinct === undefined ? undefined : f.distinct / f.wall);
-  return table(
-    1,
-    ['model', ...engines],
-    lines.map(({ task, by }) => [task.name, ...engines.map((name) => rate(by.get(name)))]),
-  );
+  return table(1, ['model', ...engines, ...heading], rows);
 }
 
 function bytesTable(lines: readonly Line[]): string {
@@ -124,7 +107,7 @@ function bytesTable(lines: readonly Line[]): string {
     whole(bytes === undefined || f?.distinct === undefined ? undefined : bytes / f.distinct);
   return table(
     1,
-    ['model', `${OURS}, its tables`, ...engines],
+    ['model', `${OURS}, state tables only`, ...engines],
     lines.map(({ task, by }) => [
       task.name,
       each(by.get(OURS)?.tables, by.get(OURS)),
@@ -138,15 +121,15 @@ function costTable(lines: readonly Line[]): string {
   const rows = lines.flatMap(({ task, by }) =>
     [...by].map(([engine, f]) => [task.name, engine, whole(f.distinct), fixed(f.wall), fixed(f.cpu), megabytes(f.rss)]),
   );
-  return table(2, ['model', 'engine', 'distinct', 'seconds', 'processor seconds', 'MB at the peak'], rows);
+  return table(2, ['model', 'engine', 'distinct', 'seconds', 'CPU seconds', 'peak MB'], rows);
 }
 
 function conformTable(lines: readonly Line[]): string {
   const rows = lines.map(({ task, by }) => {
     const [check, conform] = [by.get(OURS), by.get('conform')];
-    return [task.name, whole(check?.distinct), fixed(check?.wall), fixed(conform?.wall), times(conform?.wall, check?.wall)];
+    return [task.name, times(conform?.wall, check?.wall)];
   });
-  return table(1, ['model', 'distinct', '`check`', '`conform`', 'ratio'], rows);
+  return table(1, ['model', 'time of `conform` : time of `check`'], rows);
 }
 
 function whole(n: number | undefined): string {

@@ -10,6 +10,8 @@ import { dirname, join, posix } from 'node:path';
 const PAGES: readonly (readonly [from: RegExp, to: string])[] = [
   [/^README\.md$/, 'index.md'],
   [/^CHANGELOG\.md$/, 'changelog.md'],
+  [/^CONTRIBUTING\.md$/, 'contributing.md'],
+  [/^SECURITY\.md$/, 'security.md'],
   [/^docs\/((?:[\w-]+\/)*)README\.md$/, '$1index.md'],
   [/^docs\/((?:[\w-]+\/)*[\w-]+\.md)$/, '$1'],
   [/^spec\/([\w-]+)\/README\.md$/, 'spec/$1/index.md'],
@@ -125,12 +127,14 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/getting-started.md'],
     ['docs/library.md'],
     ['docs/four-checks.md'],
-    ['docs/cli.md', 'The command'],
+    ['docs/cli.md', 'Command reference'],
     ['docs/bindings.md'],
     ['docs/replay.md'],
     ['docs/explorer.md'],
     ['docs/ci.md'],
     ['docs/review.md'],
+    ['docs/glossary.md'],
+    ['docs/related-tools.md'],
   ],
   Protocols: [
     ['spec/paxos/README.md', 'Paxos'],
@@ -139,18 +143,18 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['spec/pull-raft/README.md', 'Pull-based Raft'],
     ['spec/client/README.md', 'Client sessions'],
     ['spec/storage/README.md', 'Storage'],
-    ['spec/consensus/README.md', 'What they refine'],
-    ['docs/raft-and-pull-raft.md', 'Two kinds of Raft, side by side'],
+    ['spec/consensus/README.md', 'Abstract specifications'],
+    ['docs/raft-and-pull-raft.md', 'Raft and pull-based Raft'],
     ['spec/bridge/README.md', 'Raft is Paxos'],
   ],
-  'The engine': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],
-  'Running code': [
-    ['docs/running.md', 'Clusters'],
-    ['docs/operating.md', 'Operating them'],
-    ['docs/trace-log.md', 'Logs of servers'],
+  'Model checkers': [['docs/model-checker.md'], ['docs/tlc-and-apalache.md'], ['docs/benchmarks.md', 'Benchmarks']],
+  Servers: [
+    ['docs/running.md'],
+    ['docs/operating.md'],
+    ['docs/trace-log.md', 'Trace logs'],
     ['docs/other-logs.md', 'Logs of other implementations'],
     ['docs/simulation.md', 'Simulation'],
-    ['docs/nemesis.md', 'Real faults'],
+    ['docs/nemesis.md'],
   ],
 };
 
@@ -191,6 +195,9 @@ export function contents(root: string): readonly Section[] {
   return [
     ...named,
     ...listed,
-    { text: 'The project', items: [entry(root, 'docs/development.md'), entry(root, 'CHANGELOG.md', 'Changelog')] },
+    {
+      text: 'The project',
+      items: ['docs/development.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map((path) => entry(root, path)),
+    },
   ];
 }

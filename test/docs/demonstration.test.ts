@@ -38,8 +38,9 @@ async function addressIn(output: NodeJS.ReadableStream): Promise<string> {
 
 test('without the guard, the "See it" command shows the step that only the code takes', async (ctx) => {
   copySources();
-  const compare = () => spawnSync(inReadme(/^(npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
-  expect(compare().stdout).toContain(inReadme(/```text\n(IDENTICAL .*)\n```/));
+  const compare = () =>
+    spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
+  expect(compare().stdout).toContain(`${inReadme(/```text\n(IDENTICAL [^`]*)\n```/).replaceAll('\n', ' ')}\n`);
   const file = inReadme(/Delete the guard `.*?` from `(.*?)`/);
   clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/Delete the guard `(.*?)`/)}\n`, '') });
   const compared = compare();

@@ -137,17 +137,16 @@ describe('the tables', () => {
 
   it('divide what TLC takes by what is taken here', () => {
     const text = figuresText([task('Ring')], runs, ['a machine']);
-    expect(rowOf(text, 'Seconds')).toEqual(['Ring', '1 to 2', '3.0', '1.3', '30.0', '15.0', '10.0', '15.0', '5.0', '12.0', '2.4']);
-    expect(rowOf(text, 'States a second')).toEqual(['Ring', '333', '800', '33', '67']);
-    expect(rowOf(text, 'Bytes a state')).toEqual(['Ring', '32', '3,000', '1,250', '30,000', '15,000']);
+    expect(rowOf(text, 'Seconds')).toEqual(['Ring', '3.0', '1.3', '30.0', '15.0', '10.0', '15.0', '5.0', '12.0', '2.4']);
+    expect(rowOf(text, 'Bytes per state')).toEqual(['Ring', '32', '3,000', '1,250', '30,000', '15,000']);
     expect(rowOf(text, 'The models')).toEqual(['Ring', 'a ring', '4,000', '1,000']);
     expect(text).toContain('- a machine\n- Medians of 1 to 2 interleaved runs.');
   });
 
   it('leave out the engines and the groups that were not run', () => {
     const text = figuresText([task('Ring'), task('Never')], runs.slice(0, 3), []);
-    expect(rowOf(text, 'Seconds')).toEqual(['Ring', '1 to 2', '3.0', '30.0', '10.0', '15.0']);
-    expect(rowOf(figuresText([task('Ring')], runs.slice(0, 1), []), 'Seconds')).toEqual(['Ring', '1', '2.0']);
+    expect(rowOf(text, 'Seconds')).toEqual(['Ring', '3.0', '30.0', '10.0', '15.0']);
+    expect(rowOf(figuresText([task('Ring')], runs.slice(0, 1), []), 'Seconds')).toEqual(['Ring', '2.0']);
     expect(text).not.toContain('Never');
     expect(text).not.toContain('### Growth');
   });
