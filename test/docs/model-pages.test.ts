@@ -14,5 +14,6 @@ it('gives the servers, counts and default status of a model', () => {
   expect(row('MCPaxos_small.cfg')).toMatch(/`Acceptor = \{a1, a2, a3\}`.* \| 72,831 \| 6,521 \| 22 \| yes \| \*\*`paxos\/small`\*\* \|$/);
   expect(row('MCPaxos.cfg')).toMatch(/ \| `paxos\/default` \|$/);
   expect(row('Paxos_Agreement_bug.cfg')).toContain('| `Agreement` | 17 |');
+  expect(modelsPage('raft')).toMatch(/^\| \[`MCRaft_figure8.cfg`\].* \| `AppendsBound`, `RefusalsBound`, `OthersVote` \| /m);
   expect(defaultModelsTable()).toContain('[3](spec/paxos/MODELS.md) | 2 | 1 | 0 |');
 });
