@@ -96,6 +96,20 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
   },
+  'pull-raft/arbiters': {
+    unnoticed: [
+      ...alike('Only a larger model exposes it: MCPullLogArbiters_elections.cfg.', [
+        'ChangeMembers-7m096',
+        'ChangeMembers-nduuu',
+        'ChangeMembers-guqjq',
+      ]),
+      { id: 'CommitData-7pjgd', reason: 'Only a larger model exposes it: MCPullLogArbiters_logs.cfg.' },
+      { id: 'StepDown-87sav', reason: 'Nothing changes when a secondary steps down.' },
+      { id: 'ChangeMembers-ohwp6', reason: 'A change to the same members only raises the version of the configuration.' },
+      { id: 'CommitData-05p86', reason: 'An entry that enough members store in its own term is committed, no matter which member counts.' },
+      { id: 'DataIsHeld-ywjya', reason: 'No model reaches a state in which this is the only false guard, so the guard is untested.' },
+    ],
+  },
   'pull-raft/reconfig': {
     unnoticed: [
       { id: 'BecomePrimary-32g5f', reason: 'A server that votes without being a member only learns the new term earlier.' },
