@@ -29,7 +29,7 @@ export function figuresText(tasks: readonly Task[], runs: readonly Run[], condit
   const speed = [...of('ours'), ...of('large'), ...of('public')];
   const counts = lines.flatMap(({ by }) => [...by.values()].map((f) => f.runs));
   const sections = [
-    ['Conditions', [...conditions, `Medians of ${range(counts)} interleaved runs.`].map((line) => `- ${line}`).join('\n')],
+    ['Conditions', [...conditions, runsText(counts)].map((line) => `- ${line}`).join('\n')],
     ['The models', modelsTable(speed)],
     ['Seconds', secondsTable(speed)],
     ['Bytes per state', bytesTable(speed)],
@@ -41,9 +41,10 @@ export function figuresText(tasks: readonly Task[], runs: readonly Run[], condit
   return sections.flatMap(([title, text]) => (text === '' ? [] : [`### ${title}`, text])).join('\n\n');
 }
 
-function range(counts: readonly number[]): string {
+function runsText(counts: readonly number[]): string {
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  return least === most ? String(least) : `${least} to ${most}`;
+  if (most === 1) return 'Each program ran once on each model.';
+  return `Medians of ${least === most ? least : `${least} to ${most}`} interleaved runs.`;
 }
 
 function byEngine(task: Task, runs: readonly Run[]): ReadonlyMap<string, Figures> {

@@ -147,6 +147,7 @@ describe('the tables', () => {
     const text = figuresText([task('Ring'), task('Never')], runs.slice(0, 3), []);
     expect(rowOf(text, 'Seconds')).toEqual(['Ring', '3.0', '30.0', '10.0', '15.0']);
     expect(rowOf(figuresText([task('Ring')], runs.slice(0, 1), []), 'Seconds')).toEqual(['Ring', '2.0']);
+    expect(figuresText([task('Ring')], runs.slice(0, 1), [])).toContain('- Each program ran once on each model.');
     expect(text).not.toContain('Never');
     expect(text).not.toContain('### Growth');
   });
