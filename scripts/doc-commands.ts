@@ -5,39 +5,29 @@
  * A check of a small model of spec/, without other options, is not run again: test/spec/models.test.ts holds each of them to its manifest, and here
  * the document is held to that.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { EXIT } from '../conformance/cli/shared/host.ts';
 import { OPTIMIZE_LATER } from '../conformance/engines/threads.ts';
+import { folders, modelsOf } from './models/manifest.ts';
 import { pageCommands } from './site/commands.ts';
 import { markdownFiles } from './site/pages.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-interface Manifest {
-  readonly models: readonly {
-    readonly module: string;
-    readonly config: string;
-    readonly size: string;
-    readonly result: 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness';
-  }[];
-}
-
 /** The exit code of each check that the tests of the specifications make, by its arguments. */
 function testedChecks(): ReadonlyMap<string, number> {
-  const folders = readdirSync(join(root, 'spec')).filter((folder) => existsSync(join(root, 'spec', folder, 'manifest.json')));
   return new Map(
-    folders.flatMap((folder) => {
-      const { models }: Manifest = JSON.parse(readFileSync(join(root, 'spec', folder, 'manifest.json'), 'utf8'));
-      return models
+    folders.flatMap((folder) =>
+      modelsOf(folder)
         .filter(({ size }) => size === 'small')
         .map(
           ({ module, config, result }) => [`check spec/${folder}/${module}.tla --config spec/${folder}/${config}`, EXIT[result]] as const,
-        );
-    }),
+        ),
+    ),
   );
 }
 
