@@ -10,6 +10,9 @@ SecondVotes == v1 :> {r2}
 \* The first replica votes alone.
 FirstVotes == v1 :> {r1}
 
+\* Both replicas vote.
+BothVote == v1 :> {r1, r2}
+
 \* The first replica votes alone, whoever learns; and then the second one does, or both.
 LearnsAndVotes == v1 :> {r1} @@ v2 :> {r2}
 LearnsAndJoins == v1 :> {r1} @@ v2 :> {r1, r2}

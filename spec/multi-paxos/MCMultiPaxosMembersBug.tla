@@ -34,6 +34,9 @@ BecomeLeaderOfFirst(i) ==
     /\ UNCHANGED snapshotVars
     /\ KeepCurrent
 
+\* Replaces Promise. The number of promises is computed from the initial voters, so it is too small once more voters have joined.
+PromiseAsAtFirst(S, voters) == Cardinality(S \cap voters) > Cardinality(FirstVoters) - AcceptQuorum
+
 \* A snapshot is taken while a change is still to come into force: in place of IsSettled.
 IsAlwaysSettled(i) == TRUE
 

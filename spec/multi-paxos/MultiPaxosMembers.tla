@@ -68,9 +68,13 @@ Electorates(i, n) == {VotersAt(i, s) : s \in n + 1 .. n + Alpha}
 \* S contains a majority of these voters. Other members of S do not count.
 IsMajority(S, voters) == 2 * Cardinality(S \cap voters) > Cardinality(voters)
 
-\* The quorums that choose a value and that elect a leader. A configuration may replace both, as in MultiPaxos.
-Choose(S, voters) == IsMajority(S, voters)
-Promise(S, voters) == IsMajority(S, voters)
+\* The number of voters that must accept a value, or 0 for a majority. A configuration may replace it.
+AcceptQuorum == 0
+
+\* The quorums that choose a value and that elect a leader. With a fixed AcceptQuorum, the number of promises follows the number
+\* of voters, so that the two kinds of quorum still intersect after a change.
+Choose(S, voters) == IF AcceptQuorum = 0 THEN IsMajority(S, voters) ELSE Cardinality(S \cap voters) >= AcceptQuorum
+Promise(S, voters) == IF AcceptQuorum = 0 THEN IsMajority(S, voters) ELSE Cardinality(voters \ S) < AcceptQuorum
 
 \* Every change that i has committed has taken effect.
 IsSettled(i) == Electorates(i, commit[i]) = {Newest(i, commit[i])}

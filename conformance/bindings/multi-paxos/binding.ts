@@ -90,16 +90,19 @@ export function multiPaxosHelpers(
 /** The table is total, so it does not compile if it lacks a variable or an action of the specification. */
 type Table = Refinement<ObservedMultiPaxos, CoreAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
-/** Builds the configuration of the code from the constants of the specification. */
+/** Builds the configuration of the code from the constants of the specification. A quorum size is left out if it is the default. */
 export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
+  const replicas = asNames(constant('Replica'));
+  const acceptSize = asNumber(constant('AcceptSize'));
+  const prepareSize = asNumber(constant('PrepareSize'));
   return {
-    replicas: asNames(constant('Replica')),
+    replicas,
     order: asNames(constant('Order')),
     values: asNames(constant('Value')),
     reads: asNames(constant('Read')),
     maxEntries: asNumber(constant('MaxEntries')),
-    acceptSize: asNumber(constant('AcceptSize')),
-    prepareSize: asNumber(constant('PrepareSize')),
+    ...(acceptSize !== Math.floor(replicas.length / 2) + 1 && { acceptSize }),
+    ...(prepareSize !== acceptSize && { prepareSize }),
     bounds: {
       maxBallot: asNumber(constant('MaxBallot')),
       input: Object.fromEntries([...asMap(constant('Input'))].map(([i, values]) => [asName(i), asNames(values)])),

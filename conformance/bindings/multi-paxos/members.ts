@@ -2,6 +2,7 @@
 import { type Model, none } from '../../../src/core/index.ts';
 import type { MultiPaxosAction, MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
+import { multiPaxos as server } from '../../../src/replica/protocols/multi-paxos.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Abstraction, Binding, BoundModel, Plain, SpecStep } from '../../lockstep/binding.ts';
 import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
@@ -12,15 +13,20 @@ import { type SnapshotVariable, snapshotsConfig, snapshotsVariables } from './sn
 
 export type MembersVariable = SnapshotVariable | 'current' | 'heard';
 
-/** Builds the configuration from the constants of MultiPaxosMembers.tla. Quorum sizes are omitted, because they follow from the voters. */
+/**
+ * Builds the configuration from the constants of MultiPaxosMembers.tla, with the function that a server uses. A model then replaces only
+ * the order of leaders and the two limits that a server fixes, and adds its bounds.
+ */
 export function membersConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
-  const { acceptSize: _, prepareSize: __, ...config } = snapshotsConfig(constant);
-  const changes = Object.fromEntries([...asMap(constant('Change'))].map(([v, voters]) => [asName(v), asNames(voters)]));
+  const { acceptSize: _, prepareSize: __, ...model } = snapshotsConfig(constant);
+  const voters = asNames(constant('FirstVoters'));
+  const quorum = asNumber(constant('AcceptQuorum'));
+  const changes = Object.fromEntries([...asMap(constant('Change'))].map(([v, names]) => [asName(v), asNames(names)]));
   return {
-    ...config,
+    ...server.config(voters, (machine) => machine, model.replicas, undefined, quorum === 0 ? undefined : quorum),
+    ...model,
     alpha: asNumber(constant('Alpha')),
-    voters: asNames(constant('FirstVoters')),
-    bounds: { ...config.bounds, changes, successors: asNames(constant('Successor')) },
+    bounds: { ...model.bounds, changes, successors: asNames(constant('Successor')) },
   };
 }
 
@@ -66,6 +72,7 @@ export function membersSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
 const membersModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxosMembers_small.cfg', size: 'small' },
   { name: 'reads', config: 'models/MCMultiPaxosMembers_reads.cfg', size: 'default' },
+  { name: 'quorum', config: 'models/MCMultiPaxosMembers_quorum.cfg', size: 'default' },
   { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'default' },
   { name: 'successor', config: 'models/MCMultiPaxosMembers_successor.cfg', size: 'default' },
   { name: 'waits', config: 'models/MCMultiPaxosMembers_waits.cfg', size: 'default' },

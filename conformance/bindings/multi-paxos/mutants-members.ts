@@ -130,6 +130,18 @@ const mutants: readonly Mutant[] = [
     model: 'small',
     control: true,
   },
+  {
+    id: 'W11',
+    title: 'the number of promises stays the same when voters join',
+    why: 'A server sets both quorum sizes for its initial voters. With more voters, quorums of those sizes need not intersect.',
+    breaks: 'VotersAgree',
+    file: LOG,
+    in: 'IsPrepareQuorum',
+    find: '(least ?? AcceptSize(c, voters))',
+    replace: '(c.prepareSize ?? least ?? AcceptSize(c, voters))',
+    model: 'quorum',
+    story: story('PromisesAsAtFirst'),
+  },
 ];
 
 const members = boundByModels('multi-paxos/members', membersBinding, {
@@ -140,5 +152,5 @@ const members = boundByModels('multi-paxos/members', membersBinding, {
 
 export const membersBounds: readonly Bound[] = [members, boundByModels('multi-paxos/members/step', membersStepBinding)];
 
-/** The mutants W1 to W10 of MultiPaxos with membership changes. W10 is the control. */
+/** The mutants W1 to W11 of MultiPaxos with membership changes. W10 is the control. */
 export const multiPaxosMembersMutants: Catalogue = { ...members, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };
