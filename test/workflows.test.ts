@@ -1,11 +1,11 @@
 /** The workflows of GitHub Actions, as far as they can be tested without it: what they call exists, and nothing is left out. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { bindings } from '../conformance/bindings/index.ts';
 import { issuesOf } from '../conformance/engines/package.ts';
-import { titleOf } from '../conformance/lockstep/binding.ts';
+import { optionsOf } from '../scripts/nightly/options.ts';
 import { Folder } from './conformance/cli/support.ts';
 
 interface Step {
@@ -23,7 +23,7 @@ interface Job {
   readonly strategy?: {
     readonly matrix: {
       readonly node?: readonly string[];
-      readonly include?: readonly Readonly<Record<string, string>>[];
+      readonly include?: string;
     };
   };
   readonly steps: readonly Step[];
@@ -34,10 +34,6 @@ interface Workflow {
   readonly permissions?: Readonly<Record<string, string>>;
   readonly concurrency?: { readonly group: string };
   readonly jobs: Readonly<Record<string, Job>>;
-}
-
-interface Manifest {
-  readonly models: readonly { readonly module: string; readonly config: string; readonly size?: string }[];
 }
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -61,17 +57,8 @@ const RIGHTS: readonly (readonly [step: RegExp, permissions: Readonly<Record<str
   [OWN, { contents: 'read', 'pull-requests': 'write' }],
 ];
 
-/** The commands of a job, one for each way through its matrix, with what stands in for the matrix. */
 function commands(job: Job): readonly string[] {
-  const ways = job.strategy?.matrix.include ?? [{}];
-  return ways.flatMap((way) =>
-    job.steps
-      .flatMap(({ run }) => run ?? [])
-      .map((run) =>
-        run.replace(/\$\{\{ matrix\.(\w+) \}\}/g, (_, key: string) => String(Object.entries(way).find(([k]) => k === key)?.[1])),
-      )
-      .flatMap((run) => run.split('\n').filter((line) => line.trim() !== '')),
-  );
+  return job.steps.flatMap(({ run = '' }) => run.split('\n').filter((line) => line.trim() !== ''));
 }
 
 describe.each(workflows)('%s', (_, workflow) => {
@@ -188,29 +175,19 @@ describe('the nights', () => {
     expect(Object.keys(nightly?.on ?? {}).sort()).toEqual(['schedule', 'workflow_dispatch']);
   });
 
-  it('check every large model of the manifests, and no other', () => {
-    const large = readdirSync(`${root}/spec`).flatMap((folder) => {
-      const { models }: Manifest = JSON.parse(read(`spec/${folder}/manifest.json`));
-      return models.filter((m) => m.size === 'large').map((m) => `${folder}/${m.module} ${folder}/${m.config.replace(/\.cfg$/, '')}`);
+  it('run one job for each part and protocol that `npm run nightly` lists', () => {
+    const { list, run } = nightly?.jobs ?? {};
+    expect(list?.steps.at(-1)?.run).toContain('npm run -s nightly -- --list --json');
+    expect(run?.strategy).toEqual({
+      'fail-fast': false,
+      matrix: { include: expect.stringContaining('fromJSON(needs.list.outputs.jobs)') },
     });
-    expect(large.length).toBeGreaterThan(0);
-    expect(nightly?.jobs.check?.strategy?.matrix.include?.map((way) => `${way.spec} ${way.config}`).sort()).toEqual(large.sort());
+    expect(run?.steps.map((step) => step.run)).toContain('npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL"');
   });
 
-  it('compare every model of the code that a push leaves out', () => {
-    const left = bindings.flatMap((binding) =>
-      binding.models.filter((m) => m.size === 'large').map((m) => `${titleOf(binding)}/${m.name}`),
-    );
-    const listed = nightly?.jobs['conform-large']?.steps.flatMap(({ env }) => env?.MODELS?.split(/\s+/) ?? []);
-    expect(listed?.sort()).toEqual(left.sort());
-  });
-
-  it('ask every engine of every protocol', () => {
-    const protocols = readdirSync(`${root}/spec`).filter((folder) => existsSync(`${root}/spec/${folder}/manifest.json`));
-    const engines = nightly?.jobs.engines;
-    expect(engines?.strategy?.matrix.include?.map(({ protocol }) => protocol).sort()).toEqual(protocols.sort());
-    const call = engines?.steps.flatMap(({ run }) => (run?.includes(' crosscheck ') === true ? [run] : []));
-    expect(call).toEqual([expect.stringMatching(/ crosscheck \$\{\{ matrix\.protocol \}\} --engines embedded,tlc,apalache --size all$/)]);
+  it('upload the folder in which failures are kept', () => {
+    const path = nightly?.jobs.run?.steps.at(-1)?.with?.path;
+    expect(resolve(String(path))).toBe(optionsOf([]).out);
   });
 });
 

@@ -1,0 +1,107 @@
+/** Lists the checks of a nightly run. They come from the manifests, the bindings and the catalogues, so a new model needs no entry here. */
+import { relative } from 'node:path';
+import { bindings } from '../../conformance/bindings/index.ts';
+import { catalogues } from '../../conformance/bindings/mutants.ts';
+import { modelsNamed, repeatArguments } from '../../conformance/crosscheck/models-node.ts';
+import type { Subject } from '../../conformance/crosscheck/run.ts';
+import type { ToolName } from '../../conformance/engines/tools/locate.ts';
+import { titleOf } from '../../conformance/lockstep/binding.ts';
+import { packageRoot } from '../../conformance/project/folder.ts';
+import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
+import { folders } from '../models/manifest.ts';
+import { byApalacheRecord, byExitCode, byModelRecord, bySimulation, type Judge } from './judge.ts';
+
+export const PARTS = ['check', 'conform', 'simulate', 'mutate', 'tlc', 'apalache'] as const;
+export type Part = (typeof PARTS)[number];
+
+/** One run of `lockstep`. */
+export interface Check {
+  readonly part: Part;
+  /** Starts with the protocol, as in `raft/deep`. Unique within its part. */
+  readonly name: string;
+  readonly args: readonly string[];
+  /** Set if the check is random. */
+  readonly seed?: number;
+  readonly needs?: ToolName;
+  readonly judge: Judge;
+}
+
+export interface Settings {
+  /** The seed of the random walks, and the first seed of the simulations. */
+  readonly seed: number;
+  /** Simulated clusters per protocol. */
+  readonly seeds: number;
+  /** Random walks per model. */
+  readonly walks: number;
+}
+
+export const SEEDS = 1000;
+export const WALKS = 5000;
+const DAY_MS = 86_400_000;
+
+/** Each day (in UTC) gets its own range of seeds, so no night repeats the seeds of another. */
+export function seedOfDay(date: Date): number {
+  return Math.floor(date.getTime() / DAY_MS) * SEEDS;
+}
+
+export function protocolOf({ name }: { readonly name: string }): string {
+  return name.split('/')[0] ?? name;
+}
+
+export function allChecks(settings: Settings): readonly Check[] {
+  const subjects = modelsNamed(packageRoot(), folders, { size: 'all' });
+  const models = subjects.filter(({ run }) => run === undefined);
+  // The tests of every push check the small models.
+  const small = new Set(modelsNamed(packageRoot(), folders, { size: 'small' }).map(({ name }) => name));
+  return [
+    ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),
+    ...conformChecks(settings),
+    ...PROTOCOLS.map((protocol) => simulation(protocol, settings)),
+    ...mutationChecks(),
+    ...models.map((model) => modelCheck('tlc', model)),
+    ...subjects.flatMap(apalacheCheck),
+  ];
+}
+
+/** The check uses one thread, because the depth and the counts at a violation vary with more. */
+function modelCheck(part: 'check' | 'tlc', { name, spec, config, expected }: Subject): Check {
+  if (expected === undefined) throw new Error(`The manifest records no result for ${name}`);
+  const args = ['check', relative(packageRoot(), spec), '--config', relative(packageRoot(), config)];
+  const judge = byModelRecord(expected);
+  return part === 'tlc' ? { part, name, args: [...args, '--engine', 'tlc'], needs: 'tlc', judge } : { part, name, args, judge };
+}
+
+function conformChecks({ seed, walks }: Settings): readonly Check[] {
+  return bindings.flatMap((binding) =>
+    binding.models.flatMap((model): readonly Check[] => {
+      const name = `${titleOf(binding)}/${model.name}`;
+      const args = ['conform', binding.protocol, '--model', name];
+      const check = { part: 'conform', name, args, judge: byExitCode } as const;
+      if (model.size === 'walks')
+        return [{ ...check, seed, args: [...args, '--mode', 'simulate', '--walks', String(walks), '--seed', String(seed)] }];
+      return model.size === 'large' ? [check] : [];
+    }),
+  );
+}
+
+function simulation(protocol: string, { seed, seeds }: Settings): Check {
+  const args = ['simulate', protocol, '--seed', String(seed), '--seeds', String(seeds)];
+  return { part: 'simulate', name: protocol, seed, args, judge: bySimulation };
+}
+
+/** The mutants of the catalogues are left out, because every push runs them. */
+function mutationChecks(): readonly Check[] {
+  const protocols = new Set(catalogues.map(({ protocol }) => protocolOf({ name: protocol })));
+  return [...protocols].flatMap((protocol) =>
+    ['generated', 'specification'].map(
+      (kind): Check => ({ part: 'mutate', name: `${protocol}/${kind}`, args: ['mutate', protocol, `--${kind}`], judge: byExitCode }),
+    ),
+  );
+}
+
+function apalacheCheck(subject: Subject): readonly Check[] {
+  if (subject.run === undefined) return [];
+  const args = repeatArguments(packageRoot(), subject, 'apalache', []);
+  const name = subject.name.replace('/apalache/', '/');
+  return [{ part: 'apalache', name, args, needs: 'apalache', judge: byApalacheRecord(subject.run) }];
+}
