@@ -19,10 +19,11 @@ export function claim(report: ConformReport, colors: Colors): string {
   }
   if (verdict === 'incomplete')
     return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
+  const searched = models.filter((m) => m.walked === undefined);
   const groups = [
-    models.filter((m) => m.relation === 'identical'),
-    models.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
-    models.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
+    searched.filter((m) => m.relation === 'identical'),
+    searched.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
+    searched.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
   ];
   const shown = groups.flatMap((own) => {
     const [first] = own;
@@ -30,7 +31,18 @@ export function claim(report: ConformReport, colors: Colors): string {
       ? []
       : [`${colors.green(colors.bold(WORDS[first.relation].toUpperCase()))} ${shownText(first, own, report.task)}`];
   });
-  return [...shown, bounds].join(' ');
+  const walked = models.filter((m) => m.walked !== undefined);
+  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), bounds].join(' ');
+}
+
+/** The claim for the models that are too large to search. */
+function walkedText(models: readonly ModelReport[]): string {
+  const walks = counted(
+    sumOf(models, (m) => m.walked?.walks ?? 0),
+    'random walk',
+  );
+  const compared = `${total(models, (r) => r.states)} states and ${total(models, (r) => r.transitions)} transitions`;
+  return `Tested, not proved, for ${namesOf(models)}: no difference in ${walks}, ${compared}.`;
 }
 
 /** With up to this many models, the claim lists each name and its bounds. */

@@ -1,15 +1,17 @@
 /** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
 
 import type { Counted } from '../checker/internal.ts';
+import type { BoundModel } from '../lockstep/binding.ts';
 import { unreadParts } from '../lockstep/fit.ts';
 import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
+import { DEFAULT_SEED } from '../lockstep/search.ts';
 import { withPlaces } from '../project/binding-errors.ts';
-import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels } from '../project/catalogue.ts';
+import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../project/catalogue.ts';
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { loadSpec } from '../project/spec-files.ts';
 import { catalogueFor } from './load.ts';
 import { replayFiles } from './replay-job.ts';
-import type { ModelReport, Search, Task } from './result.ts';
+import type { ModelReport, Search, Task, Walking } from './result.ts';
 import { emptyReport, explain, INTERRUPTED, OUT_OF_MEMORY, reportOf, runModel, stopped, type TraceDraft, type Watcher } from './run.ts';
 
 /** One of the selected models, or some of the traces. */
@@ -52,15 +54,23 @@ export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   return compare(catalogue, selected, { ...job, task }, watcher);
 }
 
+function defaultWalks({ walks }: BoundModel): Walking | undefined {
+  return walks && { mode: 'simulate', walks: walks.count, depth: walks.depth, seed: DEFAULT_SEED };
+}
+
 /** Compares specification and code in one model. @throws TlaError */
 export async function compare(
   catalogue: Catalogue,
   selected: Selected,
-  { argument, cwd, colors, coverage, task }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage'> & { readonly task: Search },
+  { argument, cwd, colors, coverage, task: asked }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage'> & { readonly task: Search },
   watcher: Watcher,
 ): Promise<Outcome> {
-  const { spec, config } = pathsOf(catalogue, selected, cwd);
-  const { model, files } = await loadSpec(cwd, spec, { config });
+  const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
+  const task = walked ?? asked;
+  const paths = pathsOf(catalogue, selected, cwd);
+  const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config });
+  // Coverage is judged by specification, so a model's own module counts as the one that it extends.
+  const spec = shownPath(catalogue, selected.binding.spec, cwd);
   refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) watcher.warn(warning);
   for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
@@ -76,7 +86,7 @@ export async function compare(
   }
   const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, result);
   return {
-    reports: [{ ...reportOf(selected, spec, model, result), ...explanation }],
+    reports: [{ ...reportOf(selected, spec, model, result), ...explanation, ...(walked && { walked }) }],
     trace,
     cut: result.message === INTERRUPTED,
   };

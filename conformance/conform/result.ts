@@ -15,9 +15,16 @@ import { counted } from '../text/format.ts';
 /** The kind of check to run on a model. */
 export type Task =
   | { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }
-  | { readonly mode: 'simulate'; readonly walks: number; readonly depth: number; readonly seed: number }
+  | Walking
   /** Replays the traces in some files. The thread that replays a file also reads it. */
   | Replaying;
+
+export interface Walking {
+  readonly mode: 'simulate';
+  readonly walks: number;
+  readonly depth: number;
+  readonly seed: number;
+}
 
 export interface Replaying {
   readonly mode: 'replay';
@@ -65,6 +72,8 @@ export interface ModelReport {
   readonly binding: string;
   readonly relation: Relation;
   readonly result: Omit<LockstepResult, 'divergence'>;
+  /** Set if this model was checked along its default walks, in a run that searches the other models exhaustively. */
+  readonly walked?: Walking | undefined;
   /** A sentence that lists the bounds of the model. */
   readonly bounds: string;
   readonly traces: readonly TraceReport[];

@@ -103,6 +103,15 @@ export interface BoundModel {
   readonly config: string;
   /** `default` models are checked unless others are selected. `small` is for quick tests; `large` and `walks` run only on request. */
   readonly size: 'small' | 'default' | 'large' | 'walks';
+  /** Makes a model of size `walks` a default. Every run takes the same `count` random walks, of up to `depth` steps each. */
+  readonly walks?: { readonly count: number; readonly depth: number } | undefined;
+  /** A module that extends the binding's specification, if the configuration needs one. It must be in the same folder. */
+  readonly spec?: string | undefined;
+}
+
+/** True if `conform` checks this model when none is named. */
+export function isDefault({ size, walks }: BoundModel): boolean {
+  return size === 'default' || walks !== undefined;
 }
 
 /** A protocol's specification, its code, and the mapping between them. */

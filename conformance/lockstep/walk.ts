@@ -3,10 +3,12 @@ import type { Tagged } from '../../src/core/index.ts';
 import { type Program, Random, Visited } from '../checker/internal.ts';
 import type { Binding } from './binding.ts';
 import { divergenceOf, pathStep } from './divergence.ts';
+import type { OnPair } from './exhaustive.ts';
 import { initialPairs } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
+import { Swarm } from './swarm.ts';
 
 export interface WalkOptions {
   readonly walks: number;
@@ -20,8 +22,13 @@ export interface WalkOptions {
 }
 
 /** Checks one model along random walks. The result is never complete. @throws LayoutMismatch (see `withProgram`), TlaError */
-export function walks<S, A extends Tagged>(program: Program, binding: Binding<S, A>, options: WalkOptions): LockstepResult {
-  const search = new Walks(program, binding, options);
+export function walks<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: WalkOptions,
+  onPair?: OnPair<S, A>,
+): LockstepResult {
+  const search = new Walks(program, binding, options, onPair);
   const result = search.run();
   if (options.onWarning !== undefined) for (const { text } of search.sides.doubts()) options.onWarning(text);
   return result;
@@ -35,13 +42,15 @@ class Walks<S, A extends Tagged> {
   private readonly options: WalkOptions;
   private readonly comparison: PairCheck<S, A>;
   private readonly visited: Visited = new Visited();
+  private readonly onPair: OnPair<S, A> | undefined;
   private readonly tally: Tally<S, A>;
   /** The successors of the last compared pair that satisfy the constraints. */
   private within: CodeSuccessor<S, A>[] = [];
   private depth = 0;
   private steps = 0;
 
-  constructor(program: Program, binding: Binding<S, A>, options: WalkOptions) {
+  constructor(program: Program, binding: Binding<S, A>, options: WalkOptions, onPair: OnPair<S, A> | undefined) {
+    this.onPair = onPair;
     this.sides = new Sides(program, binding);
     this.options = options;
     this.tally = new Tally(this.sides);
@@ -55,7 +64,7 @@ class Walks<S, A extends Tagged> {
     for (let n = 0; n < options.walks; n++) {
       const random = Random.forRun(options.seed, n);
       const start = random.pick(initial.pairs);
-      const divergence = start === undefined ? undefined : this.walk(start, random);
+      const divergence = start === undefined ? undefined : this.walk(start, new Swarm(random));
       if (divergence !== undefined) return this.result('divergent', divergence);
     }
     if (this.tally.steps === 0) return this.result('incomplete', undefined, 'no step was compared');
@@ -63,7 +72,7 @@ class Walks<S, A extends Tagged> {
   }
 
   /** Runs one walk, and returns the divergence that ends it, if any. */
-  private walk(start: Pair<S>, random: Random): Divergence | undefined {
+  private walk(start: Pair<S>, swarm: Swarm): Divergence | undefined {
     const { comparison, options, sides } = this;
     const path: (Pair<S> | CodeSuccessor<S, A>)[] = [start];
     let at = start;
@@ -75,20 +84,28 @@ class Walks<S, A extends Tagged> {
         return divergenceOf(sides, at, trace, comparison.mismatches, comparison.successors);
       }
       this.count(at);
-      if (path.length > options.depth) return undefined;
-      const next = this.choose(at, random);
+      const next = path.length > options.depth ? undefined : this.choose(at, swarm);
+      this.onPair?.(at, () => [...path]);
       if (next === undefined) return undefined;
       path.push(next);
       at = next;
     }
   }
 
-  private choose(at: Pair<S>, random: Random): CodeSuccessor<S, A> | undefined {
-    return random.step([...this.within, ...this.comparison.successors.filter((c) => c.label === STUTTER)], {
-      name: (c) => c.action.type,
-      changes: (c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at),
-      fresh: (c) => this.visited.find(pairA(c), pairB(c)) < 0,
-    });
+  private choose(at: Pair<S>, swarm: Swarm): CodeSuccessor<S, A> | undefined {
+    const { sides, visited } = this;
+    const steps = [...this.within, ...this.comparison.successors.filter((c) => c.label === STUTTER)];
+    const moving = steps.filter((c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at));
+    return swarm.choose(
+      moving.map((step) => ({
+        step,
+        // A running server handles all messages in one action, so the steps of the specification tell more.
+        action: step.claim.steps[0]?.name ?? step.action.type,
+        // By convention, the first parameter of an action is the process that takes it.
+        actor: sides.action(step.claim.steps[0]?.label ?? STUTTER)?.parameters[0]?.value,
+        isNew: visited.find(pairA(step), pairB(step)) < 0,
+      })),
+    );
   }
 
   /** Reports progress, and counts a pair's steps on the first visit only. */

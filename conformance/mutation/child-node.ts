@@ -3,6 +3,7 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { KeptProgram, withoutProperties } from '../checker/internal.ts';
+import type { BoundModel } from '../lockstep/binding.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import { loadSpec } from '../project/spec-files.ts';
 import type { AnySubject, Bound, Catalogue } from './catalogue.ts';
@@ -22,13 +23,11 @@ function sendToParent(message: ChildMessage): void {
 /** The compiled specification of each model, by configuration. Later mutants reuse it, after V8 has optimized it. */
 const programs = new Map<string, KeptProgram>();
 
-async function programOf(catalogue: Bound, { protocol, root }: Job, name: string): Promise<KeptProgram> {
-  const bound = catalogue.models.find((m) => m.name === name);
-  if (bound === undefined) throw new Error(`${protocol} has no model ${name}`);
+async function programOf(catalogue: Bound, { root }: Job, bound: BoundModel): Promise<KeptProgram> {
   const config = join(dirname(catalogue.spec), bound.config);
   const known = programs.get(config);
   if (known !== undefined) return known;
-  const { model } = await loadSpec(root, catalogue.spec, { config });
+  const { model } = await loadSpec(root, bound.spec ?? catalogue.spec, { config });
   const program = KeptProgram.ofValues(withoutProperties(model));
   programs.set(config, program);
   return program;
@@ -60,9 +59,12 @@ async function work(job: Job, catalogues: readonly Catalogue[], explorerOf: Link
   rmSync(job.folder, { recursive: true, force: true });
   const story = job.story === undefined ? undefined : (await loadSpec(job.root, job.story.spec, { config: job.story.config })).model;
   for (const name of job.models) {
-    const program = await programOf(catalogue, job, name);
+    const bound = catalogue.models.find((m) => m.name === name);
+    if (bound === undefined) throw new Error(`${job.protocol} has no model ${name}`);
+    const program = await programOf(catalogue, job, bound);
     let spoken = 0;
     const options = {
+      walks: bound.walks,
       onProgress({ states, depth }: LockstepProgress): void {
         // The parent was killed, so nobody would receive the result.
         if (process.ppid !== parent) process.exit(1);

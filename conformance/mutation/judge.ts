@@ -5,8 +5,8 @@ import { Heap, type Model } from '../checker/index.ts';
 import { constantValue, KeptProgram, type Program } from '../checker/internal.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { Encoder } from '../lockstep/encode.ts';
-import { type LockstepOptions, lockstep } from '../lockstep/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../lockstep/result.ts';
+import { type SearchOptions, search } from '../lockstep/search.ts';
 import { Sides } from '../lockstep/sides.ts';
 import { toPlain } from '../lockstep/tla.ts';
 import type { AnySubject, Subject } from './catalogue.ts';
@@ -27,7 +27,7 @@ export interface Finding {
   readonly way?: readonly (readonly number[])[];
 }
 
-interface JudgeOptions extends LockstepOptions {
+interface JudgeOptions extends SearchOptions {
   /** The property that the bug is known to violate. An empty string turns the search for a violation off. */
   readonly breaks: string;
   /** The model in which to search for the violation. The default is the model that is checked. */
@@ -42,11 +42,10 @@ export function judge(kept: KeptProgram, subject: AnySubject, options: JudgeOpti
 function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, A>, options: JudgeOptions): Finding {
   const { model } = kept;
   const { binding, isState } = recordingStates(subject.mutant);
-  const result = kept.run((program) => lockstep(program, binding, options));
+  const result = kept.run((program) => search(program, binding, options));
   const { states, depth, message, divergence } = result;
   if (divergence === undefined) {
-    // The absence of a difference proves something only if the search was complete.
-    const verdict = isProof(result) ? 'identical' : 'incomplete';
+    const verdict = hasPassed(result) ? 'identical' : 'incomplete';
     return { verdict, by: undefined, depth, states, violation: undefined, message };
   }
   const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
@@ -57,7 +56,7 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   // If the initial states differ, there is no state of the code to start from.
   const start = divergence.kind !== 'initial' && isState(at) ? { state: at, depth: divergence.path.length - 1 } : undefined;
   // The mutant may have damaged state that the specification does not see. The original then fails from that state, but never reaches it.
-  const originalDiffers = (): boolean => !isProof(kept.run((program) => lockstep(program, subject.original, options)));
+  const originalDiffers = (): boolean => !hasPassed(kept.run((program) => search(program, subject.original, options)));
   if (behavesAlike(mutant, original, start?.state) && originalDiffers()) {
     return { ...found, verdict: 'blind', violation: undefined, message: 'the original code differs from the specification here, too' };
   }
@@ -70,8 +69,9 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   return { ...found, verdict: 'killed', violation, message: divergence.message };
 }
 
-export function isProof(result: LockstepResult): boolean {
-  return result.verdict === 'identical' && result.complete && result.states > 0 && result.transitions > 0;
+/** True if the search or the walks ran to their end, compared something, and found no difference. */
+export function hasPassed(result: LockstepResult): boolean {
+  return result.verdict === 'identical' && result.states > 0 && result.transitions > 0;
 }
 
 /** Wraps a binding to record the states that it expands. `isState` can then restore the type of the state in a report. */

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
+import { isDefault } from '../lockstep/binding.ts';
 import { packageRoot } from '../project/folder.ts';
 import { type Shard, shareOf } from '../shards/index.ts';
 import { counted } from '../text/format.ts';
@@ -151,8 +152,7 @@ function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]):
 
 /** The named model, or else the small models followed by the default ones. */
 function usualModels({ models, protocol }: Bound, name: string | undefined): readonly string[] {
-  if (name === undefined)
-    return [...models.filter((m) => m.size === 'small'), ...models.filter((m) => m.size === 'default')].map((m) => m.name);
+  if (name === undefined) return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map((m) => m.name);
   if (models.some((m) => m.name === name)) return [name];
   throw usageError(`${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`);
 }

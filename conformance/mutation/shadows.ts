@@ -6,13 +6,14 @@ import { compare, type Tagged } from '../../src/core/index.ts';
 import { type KeptProgram, LayoutMismatch, type Program } from '../checker/internal.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { divergenceOf } from '../lockstep/divergence.ts';
-import { type LockstepOptions, lockstep, type PairPath } from '../lockstep/exhaustive.ts';
+import type { PairPath } from '../lockstep/exhaustive.ts';
 import { initialPairs, NOTHING } from '../lockstep/initial.ts';
 import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import type { Divergence } from '../lockstep/result.ts';
+import { type SearchOptions, search } from '../lockstep/search.ts';
 import { type Pair, Sides } from '../lockstep/sides.ts';
 import type { AnySubject } from './catalogue.ts';
-import { differenceText, type Finding, isProof } from './judge.ts';
+import { differenceText, type Finding, hasPassed } from './judge.ts';
 
 /** The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those that change a cache, and `alive` the uncaught ones. */
 export interface Together {
@@ -230,7 +231,7 @@ export function walkWithAll(
   kept: KeptProgram,
   subject: AnySubject,
   shadows: Shadows,
-  options: LockstepOptions,
+  options: SearchOptions,
 ): Finding & { readonly shared: SharedFinding } {
   return subject.open((typed) => new SharedWalk(kept, typed.mutant, shadows, options).run());
 }
@@ -246,12 +247,12 @@ class SharedWalk<S, A extends Tagged> {
   private readonly kept: KeptProgram;
   private readonly binding: Binding<S, A>;
   private readonly shadows: Shadows;
-  private readonly options: LockstepOptions;
+  private readonly options: SearchOptions;
   private readonly trials: Map<number, Trial<S, A>> = new Map();
   private readonly killed: Caught[] = [];
   private readonly open: Set<number> = new Set();
 
-  constructor(kept: KeptProgram, binding: Binding<S, A>, shadows: Shadows, options: LockstepOptions) {
+  constructor(kept: KeptProgram, binding: Binding<S, A>, shadows: Shadows, options: SearchOptions) {
     this.kept = kept;
     this.binding = binding;
     this.shadows = shadows;
@@ -263,11 +264,11 @@ class SharedWalk<S, A extends Tagged> {
     const result = this.kept.run((program) => {
       // The program may have been recompiled, which invalidates the trials that were bound to the old one.
       this.trials.clear();
-      return lockstep(program, this.binding, this.options, (pair, path) => this.examine(program, pair, path));
+      return search(program, this.binding, this.options, (pair, path) => this.examine(program, pair, path));
     });
     const { states, depth, message, divergence } = result;
     return {
-      verdict: isProof(result) ? 'identical' : 'incomplete',
+      verdict: hasPassed(result) ? 'identical' : 'incomplete',
       by: divergence && differenceText(divergence),
       depth,
       states,

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { readTextFile } from '../engines/read.ts';
-import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.ts';
+import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../lockstep/binding.ts';
 import { typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 
@@ -29,7 +29,7 @@ export function selectModels(catalogue: Catalogue, name: string | undefined, wal
     const own = all.filter((s) => s.binding === binding);
     if (name !== undefined) return own.filter((s) => s.model.name === name || s.name === name);
     const large = walking ? own.filter((s) => s.model.size === 'walks') : [];
-    return large.length > 0 ? large : own.filter((s) => s.model.size === 'default');
+    return large.length > 0 ? large : own.filter((s) => isDefault(s.model));
   });
   if (selected.length > 0) return selected;
   const known = all.map((s) => s.name);
@@ -49,6 +49,8 @@ export function unambiguous(catalogue: Catalogue, { model, name }: Selected): st
 
 /** The number of states that the manifest records for a model, or a guess from the model's size. */
 export function expectedStates(catalogue: Catalogue, { binding, model }: Selected): number {
+  // A state of a walk costs about as much as five states of a small model.
+  if (model.walks !== undefined) return 5 * model.walks.count * model.walks.depth;
   const guess = { small: 1e4, default: 1e5, large: 1e6, walks: 1e6 }[model.size] ?? 1e5;
   return recordOf(join(catalogue.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
 }
@@ -56,7 +58,7 @@ export function expectedStates(catalogue: Catalogue, { binding, model }: Selecte
 /** The paths of a model's specification and configuration, as the user would type them. */
 export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): { readonly spec: string; readonly config: string } {
   const { binding, model } = selected;
-  const spec = shownPath(catalogue, binding.spec, cwd);
+  const spec = shownPath(catalogue, model.spec ?? binding.spec, cwd);
   return { spec, config: join(dirname(spec), model.config) };
 }
 

@@ -57,7 +57,9 @@ export class Session {
     const { catalogue, model, config, cwd } = wanted;
     if (model !== undefined && config !== undefined) throw usageError('--model and --config both name the model; use one of them');
     const session = new Session(wanted, warn);
-    const all = model === undefined ? defaultsFirst(modelsOf(catalogue)) : selectModels(catalogue, model, false);
+    // A model with its own module is tried only by name, because the models of a binding share one parsed specification.
+    const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
+    const all = model === undefined ? defaultsFirst(usual) : selectModels(catalogue, model, false);
     for (const binding of catalogue.bindings) {
       const own = all.filter((selected) => selected.binding === binding);
       if (own[0] !== undefined && isReplayed(binding, all)) session.add(await Configs.open(catalogue, own[0], cwd), own);

@@ -209,10 +209,11 @@ function distinct(all: readonly Counterpart[]): readonly Counterpart[] {
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }
 
-/** The named model of a binding, or its default models. */
+/** The named model of a binding, or its default models. A model with its own module is left out, because the old version may lack it. */
 function chosenModels(binding: AnyBinding, model: string | undefined): BoundModel[] {
-  return binding.models.filter(({ name, size }) =>
-    model === undefined ? size === 'default' : [name, `${titleOf(binding)}/${name}`].includes(model),
+  return binding.models.filter(
+    ({ name, size, spec }) =>
+      spec === undefined && (model === undefined ? size === 'default' : [name, `${titleOf(binding)}/${name}`].includes(model)),
   );
 }
 

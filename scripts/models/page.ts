@@ -4,7 +4,8 @@ import { basename, dirname, join, posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { parseConfig } from '../../conformance/checker/internal.ts';
 import { purposeOf } from '../../conformance/explorer/session/catalogue.ts';
-import { titleOf } from '../../conformance/lockstep/binding.ts';
+import { isDefault, titleOf } from '../../conformance/lockstep/binding.ts';
+import type { Coverage } from './features/coverage.ts';
 import { type ApalacheEntry, apalacheOf, type ModelEntry, modelsOf, root } from './manifest.ts';
 
 type Row = readonly string[];
@@ -48,7 +49,7 @@ function conformNames(folder: string, config: string): string {
     .flatMap((binding) =>
       binding.models.filter((m) => m.config === config).map((m) => ({ ...m, name: code(`${titleOf(binding)}/${m.name}`) })),
     );
-  return names.map(({ name, size }) => (size === 'default' ? `**${name}**` : name)).join(', ');
+  return names.map((m) => (isDefault(m) ? `**${m.name}**` : m.name)).join(', ');
 }
 
 function moduleSection(folder: string, module: string, models: readonly ModelEntry[]): string {
@@ -104,8 +105,32 @@ function apalacheSection(folder: string): readonly string[] {
   ];
 }
 
+function pairsSection({ title, features, pairs, apart }: Coverage): string {
+  const cell = (a: string, b: string): string => {
+    const pair = pairs.find(({ features: [first, second] }) => first === b && second === a);
+    if (pair === undefined) return '';
+    return pair.exhaustive > 0 ? count(pair.exhaustive) : pair.walks > 0 ? 'walks' : 'none';
+  };
+  const columns = features.slice(0, -1);
+  const reasons = [...new Set(Object.values(apart))].map((reason) => [
+    Object.keys(apart)
+      .filter((pair) => apart[pair] === reason)
+      .join('; '),
+    reason,
+  ]);
+  return [
+    `## Pairs of features: ${title}`,
+    'Each cell counts the exhaustive default models that turn both features on. "walks" means that only default random walks do.',
+    table(
+      ['feature', ...columns.map((_, i) => count(i + 1))],
+      features.map((a, i) => [`${i + 1}. ${a}`, ...columns.map((b) => cell(a, b))]),
+    ),
+    ...(reasons.length === 0 ? [] : [table(['pairs without an exhaustive model', 'reason'], reasons)]),
+  ].join('\n\n');
+}
+
 /** The text of spec/FOLDER/MODELS.md. */
-export function modelsPage(folder: string): string {
+export function modelsPage(folder: string, coverage: readonly Coverage[]): string {
   const models = modelsOf(folder);
   const explored = models.filter(({ size }) => size !== 'walks' && size !== 'steps');
   const confirmed = explored.filter((m) => m.tlcSeconds !== undefined);
@@ -121,6 +146,7 @@ export function modelsPage(folder: string): string {
       "- **conform** is the model's name for `lockstep conform --model`. Default models are bold.",
       '- **trace length** is the number of states in the shortest counterexample. A liveness counterexample ends in a cycle, and may not be the shortest.',
     ].join('\n'),
+    ...coverage.filter((one) => one.folder === folder).map(pairsSection),
     ...modules.map((module) =>
       moduleSection(
         folder,

@@ -44,6 +44,8 @@ OneStays == <<{s1}, {s1, s2}, {s1}>>
 OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
 \* @type: Seq(Set(SERVER));
 FourTerms == <<{s1}, {s2}, {s1}, {s2}>>
+\* @type: Seq(Set(SERVER));
+AnyoneAlways == <<Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server>>
 
 \* Who votes after a change of several at once.
 OneReplaced == {{s1, s3}, {s3}}
@@ -52,6 +54,7 @@ FirstAlone == {{s1}}
 OtherAlone == {{s2}}
 BothVote == {{s1, s2}}
 AnyOfTwo == SUBSET {s1, s2}
+SeveralOfFive == {{s1}, {s1, s2, s3}, {s2, s3}, {s3, s4, s5}, {s1, s2, s4}, {s1, s2, s3, s4, s5}}
 
 \* A leader may send AppendEntries at any time, and each that it sends may come at any time from then on; so the number of
 \* states grows with the number of those that were sent. Models bound it.
@@ -60,6 +63,9 @@ AppendsBound == Cardinality({m \in msgs : m.type = "AppendEntriesRequest"}) <= M
 \* The same for votes that are refused: they do nothing but carry a term.
 RefusalsBound ==
     Cardinality({m \in msgs : m.type \in {"RequestVoteResponse", "RequestPreVoteResponse"} /\ ~ m.voteGranted}) <= MaxRefusals
+
+\* For random walks, which would otherwise spend all terms on failed elections: each further term needs an election or a commit.
+TermsAreEarned == \A i \in Server : 2 * currentTerm[i] <= 4 + Cardinality(elections) + Len(committed)
 
 \* With two servers that stand in turn, one after the other, and a third: only that one votes for others.
 OthersVote == \A m \in msgs : m.type = "RequestVoteResponse" => m.from \notin {s1, s2}

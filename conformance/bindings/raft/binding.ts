@@ -32,7 +32,9 @@ import {
 import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import type { Story } from '../../mutation/catalogue.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
+import { deepModels, runs } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 import { memberActions, memberModels } from './members.ts';
 import { readActions, readModels } from './reads.ts';
@@ -265,7 +267,7 @@ const raftModels: readonly BoundModel[] = [
   { name: 'together', config: 'models/MCRaft_together.cfg', size: 'default' },
   { name: 'replication_large', config: 'models/MCRaft_replication_large.cfg', size: 'large' },
   { name: 'deep', config: 'models/MCRaft_deep.cfg', size: 'large' },
-  { name: 'walks', config: 'models/MCRaft_walks.cfg', size: 'walks' },
+  { name: 'walks', config: 'models/MCRaft_walks.cfg', size: 'walks', walks: { count: 30, depth: 300 } },
   ...readModels,
   ...snapshotModels,
   ...memberModels,
@@ -301,7 +303,7 @@ function sourceOf(name: string): { readonly file: string; readonly name: string 
  * @param own the module that `assembly` comes from, which may be a mutant
  */
 export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
-  return {
+  const binding: Binding<ObservedRaft, RaftAction, Variable> = {
     protocol: 'raft',
     spec: 'spec/raft/MCRaft.tla',
     models: raftModels,
@@ -315,6 +317,7 @@ export function raftBinding(assembly: typeof raft = raft, own: typeof code = cod
     },
     source: sourceOf,
   };
+  return withDeepModels(binding, runs, deepModels);
 }
 
 /** @deprecated Use `raftBinding`, which includes joint consensus. */

@@ -36,6 +36,7 @@ const models: readonly BoundModel[] = [
   { name: 'membership', config: 'models/MCRaft_step_membership.cfg', size: 'default' },
   { name: 'pipelined', config: 'models/MCRaft_step_pipelined.cfg', size: 'default' },
   { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' },
+  { name: 'walks', config: 'models/MCRaft_step_walks.cfg', size: 'walks', walks: { count: 15, depth: 150 } },
 ];
 
 type Owed = OwedStep<ObservedRaft>;

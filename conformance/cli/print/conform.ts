@@ -11,12 +11,13 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, bounds, traces, divergence }) => ({
+    models: models.map(({ name, relation, result, bounds, traces, divergence, walked }) => ({
       name,
       bounds,
       ...(relation === 'identical' ? {} : { relation }),
       verdict: result.verdict,
       complete: result.complete,
+      ...(walked && { seed: walked.seed, walks: walked.walks, walkDepth: walked.depth }),
       states: result.states,
       transitions: result.transitions,
       depth: result.depth,
@@ -101,11 +102,11 @@ function paint(verdict: ConformVerdict, colors: Colors): (text: string) => strin
 }
 
 function modelTable({ models, task }: ConformReport, colors: Colors): string {
-  const rows = models.map(({ name, relation, result }) => {
+  const rows = models.map(({ name, relation, result, walked }) => {
     const { verdict, states, transitions, depth, seconds, message } = result;
     const word = verdict === 'identical' ? WORDS[relation] : verdict;
     const cells = [name, word, grouped(states), grouped(transitions), String(depth), duration(seconds)];
-    return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : '' };
+    return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : walked === undefined ? '' : '  random walks' };
   });
   return table(['model', 'verdict', 'states', stepsOf(task), 'depth', 'time'], rows, colors);
 }

@@ -81,7 +81,7 @@ export function filesOf(
 ): { readonly spec: string; readonly config: string } {
   const folder = folderOf(binding.spec);
   const bound = [...binding.models, ...catalogue.models].find((m) => m.name === model);
-  if (bound !== undefined) return { spec: binding.spec, config: joined(folder, bound.config) };
+  if (bound !== undefined) return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
   const other = manifestOf(texts, binding).find((m) => m.name === model);
   if (other !== undefined) return { spec: joined(folder, `${other.module}.tla`), config: joined(folder, other.config) };
   throw new Error(`${name} has no model ${model}; there are: ${binding.models.map((m) => m.name).join(', ')}`);

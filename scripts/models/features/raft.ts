@@ -1,13 +1,21 @@
-/** Raft: which of its features meet in a model of `conform`. */
+/** Raft: the features and settings that the default models must cover. */
 import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
-import { everyPairMeets } from './meeting.ts';
+import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
+import type { RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
+import { raft } from '../../../src/replica/protocols/raft.ts';
+import type { Features } from './coverage.ts';
 
 /** Of four voters three are a majority: only IsQuorum counts them, and the model `four` has it elect. */
 const QUORUM = 'whether three vote or four matters to IsQuorum alone, which the model four tries with four';
 
-everyPairMeets('Raft', {
-  binding: raftBinding(),
-  constants: raftConfig,
+const THREE = ['a', 'b', 'c'];
+
+export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
+  title: 'Raft',
+  sources: [
+    { binding: raftBinding(), config: raftConfig },
+    { binding: raftStepBinding(), config: raftConfig },
+  ],
   features: {
     'third term': ({ bounds }) => bounds.electable.length > 2,
     'four voters': ({ initVoters }) => initVoters.length > 3,
@@ -36,4 +44,19 @@ everyPairMeets('Raft', {
     'four voters, one entry a request': QUORUM,
     'four voters, values': QUORUM,
   },
-});
+  settings: {
+    fields: {
+      servers: true,
+      initVoters: true,
+      initLearners: true,
+      preVote: true,
+      noOp: true,
+      pipelining: true,
+      maxEntries: true,
+      condense: 'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
+      leases: 'the binding of leases has its own settings',
+      bounds: 'running servers have none',
+    },
+    servers: { 'the default server': raft.config(THREE, (machine) => machine, THREE) },
+  },
+};

@@ -1,10 +1,10 @@
-/** Sessions of clients: which of their features meet in a model of `conform`. */
+/** Sessions of clients: the features and settings that the default models must cover. */
 import { clientBinding, clientConfig } from '../../../conformance/bindings/client/binding.ts';
-import { everyPairMeets } from './meeting.ts';
+import type { Features } from './coverage.ts';
 
-everyPairMeets('sessions of clients', {
-  binding: clientBinding(),
-  constants: clientConfig,
+export const clientFeatures: Features<ReturnType<typeof clientConfig>> = {
+  title: 'sessions of clients',
+  sources: [{ binding: clientBinding(), config: clientConfig }],
   features: {
     'second session': ({ bounds }) => Object.values(bounds.writes).filter((serials) => serials.length > 0).length > 1,
     'second server': ({ servers }) => servers.length > 1,
@@ -27,4 +27,4 @@ everyPairMeets('sessions of clients', {
     'second session, restart of a server': 'RestartServer empties the whole machine, with however many sessions',
     'second session, restart of a client': 'RestartClient forgets what that client alone knows, and no machine hears of it',
   },
-});
+};

@@ -1,13 +1,13 @@
-/** MultiPaxos: which of its features meet in a model of `conform`. */
+/** MultiPaxos: the features and settings that the default models must cover. */
 import { multiPaxosBinding, multiPaxosConfig } from '../../../conformance/bindings/multi-paxos/binding.ts';
-import { everyPairMeets } from './meeting.ts';
+import type { Features } from './coverage.ts';
 
 /** The model rounds has two reads, asked for before and after a slot is used. */
 const BATCH = 'StartReadRound and AnswerReads take all reads that wait, and StepDown drops them: of two, none is left behind';
 
-everyPairMeets('MultiPaxos', {
-  binding: multiPaxosBinding(),
-  constants: multiPaxosConfig,
+export const multiPaxosFeatures: Features<ReturnType<typeof multiPaxosConfig>> = {
+  title: 'MultiPaxos',
+  sources: [{ binding: multiPaxosBinding(), config: multiPaxosConfig }],
   features: {
     'third replica': ({ replicas }) => replicas.length > 2,
     'second leader': ({ order, bounds }) => Math.min(order.length, bounds.maxBallot) > 1,
@@ -28,4 +28,4 @@ everyPairMeets('MultiPaxos', {
     'second slot, second read': BATCH,
     'second read, crash': BATCH,
   },
-});
+};

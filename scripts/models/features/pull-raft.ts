@@ -1,7 +1,7 @@
-/** Pull-based Raft: which of its features meet in a model of `conform`. */
+/** Pull-based Raft: the features and settings that the default models must cover. */
 import { pullRaftBinding, pullRaftConfig } from '../../../conformance/bindings/pull-raft/binding.ts';
 import type { PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
-import { everyPairMeets } from './meeting.ts';
+import type { Features } from './coverage.ts';
 
 /** Does a member pull from a primary after it was primary itself, or has pulled from another one? Of two voters both have what is copied. */
 function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelConfig): boolean {
@@ -13,9 +13,9 @@ function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelCon
   return voters.length > 2 && Object.entries(syncFrom).some(pullsFromNext);
 }
 
-everyPairMeets('pull-based Raft', {
-  binding: pullRaftBinding(),
-  constants: pullRaftConfig,
+export const pullRaftFeatures: Features<ReturnType<typeof pullRaftConfig>> = {
+  title: 'pull-based Raft',
+  sources: [{ binding: pullRaftBinding(), config: pullRaftConfig }],
   features: {
     'third term': ({ bounds }) => bounds.electable.length > 2,
     'member that does not vote': ({ servers, voters }) => voters.length < servers.length,
@@ -35,4 +35,4 @@ everyPairMeets('pull-based Raft', {
     'rollback, reads': 'a primary rolls back nothing, and nobody else has reads that wait',
     'rollback, handover': 'who has handed over is a secondary as any other, and who stands for it a candidate as any other',
   },
-});
+};

@@ -1,0 +1,23 @@
+/** Checks a model in the way that its binding asks for: exhaustively, or along the same random walks in every run. */
+import type { Tagged } from '../../src/core/index.ts';
+import type { Program } from '../checker/internal.ts';
+import type { Binding, BoundModel } from './binding.ts';
+import { type LockstepOptions, lockstep, type OnPair } from './exhaustive.ts';
+import type { LockstepResult } from './result.ts';
+import { walks } from './walk.ts';
+
+/** The seed of default walks. It is fixed, so that a verdict depends only on the code and the specification. */
+export const DEFAULT_SEED = 1;
+
+export type SearchOptions = LockstepOptions & Pick<BoundModel, 'walks'>;
+
+/** @throws LayoutMismatch (see `withProgram`), TlaError */
+export function search<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: SearchOptions,
+  onPair?: OnPair<S, A>,
+): LockstepResult {
+  if (options.walks === undefined) return lockstep(program, binding, options, onPair);
+  return walks(program, binding, { ...options, walks: options.walks.count, depth: options.walks.depth, seed: DEFAULT_SEED }, onPair);
+}
