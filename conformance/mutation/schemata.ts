@@ -19,6 +19,7 @@ interface Schemata {
 
 interface Site extends Span {
   readonly number: number;
+  readonly isBlock: boolean;
   /** The mutants at this site, each with its version of the site's code. */
   readonly variants: { readonly mutant: number; readonly text: string }[];
 }
@@ -29,7 +30,7 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
   const sites = mutants.map((mutant, n) => {
     const { start, end } = mutant.site;
     const key = `${mutant.file} ${start} ${end}`;
-    const known = found.get(key) ?? { file: mutant.file, site: { start, end, number: found.size, variants: [] } };
+    const known = found.get(key) ?? { file: mutant.file, site: { ...mutant.site, number: found.size, variants: [] } };
     found.set(key, known);
     known.site.variants.push({ mutant: n, text: variantOf(sources.texts.get(mutant.file) ?? '', mutant) });
     return known.site.number;
@@ -88,13 +89,19 @@ function withSwitches(ts: Compiler, file: string, text: string, unsorted: readon
     for (let site = sites[next]; site !== undefined && site.start < to; site = sites[next]) {
       next += 1;
       out += plain(at, site.start);
-      const choices = site.variants.map((v) => `${SWITCH}.on === ${v.mutant} ? (${v.text}) : `).join('');
-      out += `(${SWITCH}.reached[${site.number}] = ${SWITCH}.call, ${choices}(${write(site.start, site.end)}))`;
+      out += switchAt(site, write(site.start, site.end));
       at = site.end;
     }
     return `${out}${plain(at, to)}`;
   };
   return write(0, text.length);
+}
+
+/** Returns code that records that a site was reached, and then runs the version of the active mutant. */
+function switchAt({ number, variants, isBlock }: Site, original: string): string {
+  const reached = `${SWITCH}.reached[${number}] = ${SWITCH}.call`;
+  if (isBlock) return `{ ${reached}; ${variants.map((v) => `if (${SWITCH}.on === ${v.mutant}) ${v.text} else `).join('')}${original} }`;
+  return `(${reached}, ${variants.map((v) => `${SWITCH}.on === ${v.mutant} ? (${v.text}) : `).join('')}(${original}))`;
 }
 
 interface Turn {

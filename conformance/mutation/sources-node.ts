@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { SourceFile, TypeChecker } from 'typescript';
 import type { Catalogue } from './catalogue.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from './edit.ts';
 
@@ -13,13 +14,19 @@ import { type Edits, filesOf, mutate, StaleMutant } from './edit.ts';
 export type {
   BinaryExpression,
   BindingName,
+  Block,
   CallExpression,
   ExportDeclaration,
   Expression,
+  Identifier,
   ImportDeclaration,
   Node,
   ObjectLiteralExpression,
+  ParameterDeclaration,
+  PropertyAccessExpression,
   SourceFile,
+  Type,
+  TypeChecker,
 } from 'typescript';
 
 /** The TypeScript compiler. It is a development dependency, so it may not be installed. */
@@ -76,6 +83,37 @@ export async function readSources(root: string, catalogue: Pick<Catalogue, 'entr
   };
   visit(catalogue.entry);
   return { root, entry: catalogue.entry, texts, compiled, packages: [...packages], compile };
+}
+
+/** The declarations of the standard library and of packages, by path. All protocols share them, and parsing them is slow. */
+const declarations = new Map<string, SourceFile | undefined>();
+
+/** Parses the sources, and creates a type checker for them. */
+export function typedProgram(
+  ts: Compiler,
+  { root, texts }: Pick<Sources, 'root' | 'texts'>,
+): { readonly checker: TypeChecker; readonly fileAt: (path: string) => SourceFile } {
+  const { ES2023 } = ts.ScriptTarget;
+  const options = {
+    target: ES2023,
+    lib: ['lib.es2023.d.ts'],
+    types: [],
+    strict: true,
+    moduleResolution: ts.ModuleResolutionKind.Bundler,
+  };
+  const nameOf = (path: string): string => join(root, path).replaceAll('\\', '/');
+  const files = new Map([...texts].map(([path, text]) => [nameOf(path), ts.createSourceFile(nameOf(path), text, ES2023, true)]));
+  const host = ts.createCompilerHost(options, true);
+  const read = host.getSourceFile;
+  host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
+  host.getSourceFile = (name, version) => {
+    if (!files.has(name) && !declarations.has(name)) declarations.set(name, read(name, version));
+    return files.get(name) ?? declarations.get(name);
+  };
+  return {
+    checker: ts.createProgram([...files.keys()], options, host).getTypeChecker(),
+    fileAt: (path) => files.get(nameOf(path)) ?? ts.createSourceFile(path, '', ES2023),
+  };
 }
 
 /** Returns the specifiers of the modules that a module imports or re-exports. */

@@ -1,0 +1,103 @@
+/** The mutations that need no types: guards, comparisons, operands, writes, fields of an update, and arms of a `match`. */
+import { type Arm, armOf, isInRecipe } from '../forms.ts';
+import type { BinaryExpression, CallExpression, Compiler, Expression, Node, ObjectLiteralExpression } from '../sources-node.ts';
+import { type Change, type Context, type Operator, replaced, textOf, withoutField } from './change.ts';
+
+/** Maps an ordering to the one that differs for equal operands, and an equality to its negation. */
+const NEIGHBOURS: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===' };
+/** Matches the usual names of terms, ballots, indexes and similar numbers. */
+const NUMBERS = /(term|bal|ballot|index|slot|commit|round|position|length)$/i;
+const QUANTIFIERS: Readonly<Record<string, string>> = { some: 'every', every: 'some' };
+
+/** Returns whether a value is a variable or a field whose name suggests a number. */
+export function isNamedNumber(ts: Compiler, value: Node): boolean {
+  return (ts.isIdentifier(value) || ts.isPropertyAccessExpression(value)) && NUMBERS.test(textOf(value));
+}
+
+export function syntaxOperator({ ts }: Context): Operator {
+  const binary = (node: BinaryExpression): readonly Change[] => {
+    const { left, right, operatorToken } = node;
+    const operator = textOf(operatorToken);
+    const neighbour = NEIGHBOURS[operator];
+    if (neighbour !== undefined) return [replaced('compare', operatorToken, neighbour, node)];
+    if (operator === '&&' || operator === '||') {
+      const withoutRight = replaced('no-operand', node, `(${textOf(left)})`, node);
+      // In a longer chain, the innermost node drops the first operand, so the outer nodes only drop their right operand.
+      const isLonger = ts.isBinaryExpression(left) && textOf(left.operatorToken) === operator;
+      return isLonger ? [withoutRight] : [replaced('no-operand', node, `(${textOf(right)})`, node), withoutRight];
+    }
+    if (!['+', '-'].includes(operator) || !ts.isNumericLiteral(right) || right.text !== '1') return [];
+    return [replaced('without-one', node, `(${textOf(left)})`, node), replaced('one-more', right, '2', node)];
+  };
+
+  /** Adds one to a value whose name suggests a number. */
+  const plusOne = (value: Expression, site: Expression): readonly Change[] =>
+    isNamedNumber(ts, value) ? [replaced('one-added', value, `${textOf(value)} + 1`, site)] : [];
+
+  /** Drops a statement that writes to a draft, or makes its value or key too large by one. */
+  const write = (node: Expression): readonly Change[] => {
+    const dropped = replaced('no-write', node, 'undefined', node);
+    if (!ts.isBinaryExpression(node)) return [dropped];
+    const { left, right, operatorToken } = node;
+    const isCounter = ['+=', '-='].includes(textOf(operatorToken)) && textOf(right) === '1';
+    const keys = ts.isElementAccessExpression(left) ? plusOne(left.argumentExpression, node) : [];
+    return [dropped, ...(isCounter ? [replaced('one-more', right, '2', node)] : plusOne(right, node)), ...keys];
+  };
+
+  /** Disables an arm that dispatches to a function, or drops one condition of a pattern that has several. */
+  const arm = ({ patterns, handler }: Arm): readonly Change[] => {
+    const body = ts.isArrowFunction(handler) ? handler.body : undefined;
+    const disabled = body !== undefined && ts.isCallExpression(body) ? [replaced('no-arm', body, 'undefined', body)] : [];
+    const conditions = patterns.filter(ts.isObjectLiteralExpression).flatMap((pattern) =>
+      // The `type` only selects the arm, like the label of a `case`.
+      pattern.properties.flatMap(({ name }, i, all) =>
+        all.length > 1 && name?.getText() !== 'type' ? [withoutField('no-operand', pattern, i)] : [],
+      ),
+    );
+    return [...disabled, ...conditions];
+  };
+
+  /** Drops each field that a spread or an `update` overrides, or adds one to its value. */
+  const fields = (node: ObjectLiteralExpression): readonly Change[] => {
+    const { parent } = node;
+    const isUpdate = ts.isCallExpression(parent) && textOf(parent.expression) === 'update' && parent.arguments[1] === node;
+    const spread = isUpdate ? -1 : node.properties.findIndex(ts.isSpreadAssignment);
+    if (spread < 0 && !isUpdate) return [];
+    return node.properties.flatMap((field, i) => {
+      if (i <= spread) return [];
+      const kept = withoutField('keep-field', node, i);
+      return ts.isPropertyAssignment(field) ? [kept, ...plusOne(field.initializer, field.initializer)] : [kept];
+    });
+  };
+
+  const call = (node: CallExpression): readonly Change[] => {
+    const called = node.expression;
+    const numbers = node.arguments.flatMap((argument) => plusOne(argument, node));
+    const other = ts.isPropertyAccessExpression(called) ? QUANTIFIERS[called.name.text] : undefined;
+    return other === undefined || !ts.isPropertyAccessExpression(called)
+      ? numbers
+      : [replaced('quantifier', called.name, other, node), ...numbers];
+  };
+
+  return (node) => {
+    if (ts.isBinaryExpression(node)) return binary(node);
+    if (ts.isObjectLiteralExpression(node)) return fields(node);
+    if (ts.isExpressionStatement(node)) return isInRecipe(ts, node) ? write(node.expression) : [];
+    const matched = armOf(ts, node);
+    if (matched !== undefined) return arm(matched);
+    if (ts.isCallExpression(node)) return call(node);
+    return guardChanges(ts, node);
+  };
+}
+
+/** Deletes or negates a guard of the form `if (...) return undefined;`. */
+function guardChanges(ts: Compiler, node: Node): readonly Change[] {
+  if (!ts.isIfStatement(node) || node.elseStatement !== undefined || !ts.isReturnStatement(node.thenStatement)) return [];
+  const { expression } = node.thenStatement;
+  if (expression !== undefined && textOf(expression) !== 'undefined') return [];
+  const condition = node.expression;
+  const deleted = replaced('no-guard', node, ';', condition);
+  // The `compare` mutation already negates an equality.
+  const isEquality = ts.isBinaryExpression(condition) && ['===', '!=='].includes(textOf(condition.operatorToken));
+  return isEquality ? [deleted] : [deleted, replaced('negated', condition, `!(${textOf(condition)})`, condition)];
+}
