@@ -141,6 +141,11 @@ LeaseOutlastsTerm(i, t) ==
     /\ UpdateTerm(i, t)
     /\ UNCHANGED leaseVars
 
+\* A leader that has lost its quorum keeps its lease: in place of TimedLoseQuorum.
+LoseQuorumKeepsLease(i, heard) ==
+    /\ LoseQuorum(i, heard)
+    /\ UNCHANGED leaseVars
+
 \* What has been counted down goes on below zero: in place of After.
 BelowZero(left, while) == left - while
 =============================================================================

@@ -158,6 +158,11 @@ TimedRetire(i) ==
     /\ lease' = [lease EXCEPT ![i] = NoLease]
     /\ UNCHANGED <<promise, permitted>>
 
+TimedLoseQuorum(i, heard) ==
+    /\ LoseQuorum(i, heard)
+    /\ lease' = [lease EXCEPT ![i] = NoLease]
+    /\ UNCHANGED <<promise, permitted>>
+
 -----------------------------------------------------------------------------
 
 \* The other steps of Raft do not involve time.
@@ -199,6 +204,7 @@ TimedNext ==
     \/ \E i, j \in Server : TimedSendTimeoutNow(i, j)
     \/ \E i, j \in Server : TimedHandleTimeoutNowRequest(i, j)
     \/ \E i \in Server : TimedRestart(i)
+    \/ \E i \in Server, heard \in SUBSET Server : TimedLoseQuorum(i, heard)
     \/ Untimed
     \/ \E d \in [Server -> Rates] : Elapse(d)
 

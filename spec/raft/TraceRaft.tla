@@ -97,6 +97,7 @@ RaftStep(i, line) ==
       [] named = "RemoveServer" -> RemoveServer(i, line.j)
       [] named = "ChangeVoters" -> ChangeVoters(i, SetOf(line.voters))
       [] named = "LeaveJoint" -> LeaveJoint(i)
+      [] named = "LoseQuorum" -> LoseQuorum(i, SetOf(line.heard))
       [] named = "Retire" -> Retire(i)
       [] named = "TransferLeadership" -> TransferLeadership(i, line.j)
       [] named = "SendTimeoutNow" -> SendTimeoutNow(i, line.j)

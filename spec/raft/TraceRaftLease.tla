@@ -27,6 +27,7 @@ TimedStep(i, line) ==
       [] named = "StartReadRound" -> TimedStartReadRound(i)
       [] named = "AnswerReads" -> TimedAnswerReads(i)
       [] named = "LeaseRead" -> LeaseRead(i, line.r)
+      [] named = "LoseQuorum" -> TimedLoseQuorum(i, SetOf(line.heard))
       [] named = "Retire" -> TimedRetire(i)
       [] named = "SendTimeoutNow" -> TimedSendTimeoutNow(i, line.j)
       [] named = "HandleTimeoutNowRequest" -> TimedHandleTimeoutNowRequest(i, line.j)

@@ -1,6 +1,6 @@
 /**
  * The actions of spec/raft/Raft.tla, one function for each, with the same names and in the same order. This file has elections,
- * replication, leadership transfer and restart. The other actions are in reads.ts, snapshots.ts and members.ts.
+ * replication, leadership transfer, restart and CheckQuorum. The other actions are in reads.ts, snapshots.ts and members.ts.
  *
  * Each guard is one early `return undefined`, in the order of the conjuncts. `c` holds the constants, and `s` is the state of server `i`.
  * Where the specification says `\E m \in msgs`, the function takes `m`, and the caller must pass a message that was sent to this server.
@@ -343,4 +343,17 @@ export function Restart(c: RaftConfig, d: RaftDurable): RaftState {
     machine: d.snapshot.machine,
     ...StopLeading(c),
   };
+}
+
+// CheckQuorum, thesis 6.2.
+
+/**
+ * Raft!LoseQuorum, thesis 6.2. During the last election timeout, the leader has heard only from the servers in `heard`. They are not a
+ * quorum, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote.
+ */
+export function LoseQuorum(c: RaftConfig, i: string, s: RaftState, heard: readonly string[]): RaftOutcome {
+  if (c.checkQuorum !== true) return undefined;
+  if (s.state !== 'Leader') return undefined;
+  if (Decides([...heard, i], Config(s))) return undefined;
+  return { state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) }, send: none() };
 }

@@ -394,7 +394,7 @@ export const LeaderAppendOnly: StepProperty = (c, s, t) =>
 
 /**
  * Figure 4: only a candidate becomes leader, and a leader can only become a follower. It does so when it sees a later term, when it
- * restarts, or when its own removal is committed (thesis 4.2.2).
+ * restarts, when its own removal is committed (thesis 4.2.2), or, with CheckQuorum, when it needs others for a quorum (thesis 6.2).
  */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -403,6 +403,7 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
     if (before.state !== 'Leader') return true;
     if (after.state !== 'Follower') return false;
     if (after.currentTerm > before.currentTerm) return true;
+    if (c.checkQuorum === true && !Decides([i], Config(before))) return true;
     return !Electors(CommittedConfig(c, t, t.history.committed.length)).includes(i) || isRestart(c, s, t, i);
   });
 

@@ -10,6 +10,7 @@ import {
   HandleRequestPreVoteRequest,
   HandleRequestVoteRequest,
   HandleTimeoutNowRequest,
+  LoseQuorum,
   Restart,
   Retire,
   SendTimeoutNow,
@@ -170,6 +171,13 @@ export function TimedUpdateTerm(c: RaftConfig, s: RaftState, t: Term): RaftOutco
 /** RaftLease!TimedRetire. A leader that steps down loses its lease. */
 export function TimedRetire(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   const result = Retire(c, i, s);
+  if (result === undefined) return undefined;
+  return withLease(result, NoLease);
+}
+
+/** RaftLease!TimedLoseQuorum. A leader that steps down loses its lease, because it may vote for another server at once. */
+export function TimedLoseQuorum(c: RaftConfig, i: string, s: RaftState, heard: readonly string[]): RaftOutcome {
+  const result = LoseQuorum(c, i, s, heard);
   if (result === undefined) return undefined;
   return withLease(result, NoLease);
 }

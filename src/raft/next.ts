@@ -19,6 +19,12 @@ function shorterLengths(c: RaftModelConfig): readonly number[] {
   return c.pipelining === true ? Array.from({ length: c.maxEntries ?? 0 }, (_, n) => n) : [];
 }
 
+/** `SUBSET Server`: the sets of servers that a leader may have heard from. Without CheckQuorum, one set shows that the action is disabled. */
+function heardSets(c: RaftModelConfig): readonly (readonly string[])[] {
+  const servers = c.checkQuorum === true ? c.servers : [];
+  return servers.reduce<readonly (readonly string[])[]>((sets, j) => sets.flatMap((set) => [set, [...set, j]]), [[]]);
+}
+
 /** Every instance of every action that does not need a message, in the order of Raft!Next. */
 function actions(c: RaftModelConfig): readonly RaftAction[] {
   const { servers, values, reads, bounds } = c;
@@ -50,6 +56,7 @@ function actions(c: RaftModelConfig): readonly RaftAction[] {
     ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...voterChanges(c),
     ...each((i) => ({ type: 'LeaveJoint', i })),
+    ...heardSets(c).flatMap((heard) => each((i) => ({ type: 'LoseQuorum', i, heard }))),
   ];
 }
 
@@ -108,6 +115,7 @@ function events(c: RaftModelConfig): readonly RaftStepAction[] {
     ...servers.flatMap((i) => withServer.flatMap((type) => servers.map((j) => ({ type, i, j })))),
     ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...voterChanges(c),
+    ...heardSets(c).flatMap((heard) => servers.map((i) => ({ type: 'QuorumTimeout', i, heard }) as const)),
   ];
 }
 

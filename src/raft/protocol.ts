@@ -62,6 +62,7 @@ export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): 
     )
     .with({ type: 'ChangeVoters' }, ({ voters }) => actions.ChangeVoters(c, s, voters))
     .with({ type: 'LeaveJoint' }, () => actions.LeaveJoint(s))
+    .with({ type: 'LoseQuorum' }, ({ heard }) => (leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard)))
     .with({ type: 'LeaseRead' }, ({ r }) => timed.LeaseRead(s, r))
     .with({ type: 'Elapse' }, ({ d }) => timed.Elapse(s, d))
     .exhaustive();

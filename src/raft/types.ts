@@ -140,6 +140,8 @@ export interface RaftConfig {
    * a `HeartbeatTimeout`, within the limits of that event. Default: false.
    */
   readonly pipelining?: boolean | undefined;
+  /** A leader steps down when a `QuorumTimeout` says that it has heard from no quorum (thesis 6.2). Default: false. */
+  readonly checkQuorum?: boolean | undefined;
   /** `MaxEntries`: the largest number of entries in one AppendEntries request. Default: no limit. */
   readonly maxEntries?: number;
   /**
@@ -361,6 +363,8 @@ export type RaftInput =
   | { readonly type: 'TransferLeadership' | 'SendTimeoutNow'; readonly j: string }
   | { readonly type: 'AbortTransfer' }
   | { readonly type: 'HandleTimeoutNowRequest'; readonly m: TimeoutNowRequest }
+  // CheckQuorum. `heard` lists the servers that the leader has heard from during the last election timeout.
+  | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   // Leases.
   | TimedInput;
 

@@ -64,6 +64,11 @@ export class Contact {
     return true;
   }
 
+  /** Whether the leader has waited for an election timeout since `begin`, so that the others have had time to reply. */
+  hasWaited(now: number): boolean {
+    return now - this.since >= this.patience;
+  }
+
   hears(server: string, now: number): boolean {
     return now - (this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY) < this.patience;
   }
@@ -205,6 +210,14 @@ export class Timers {
   /** Whether a message from `server` arrived within the last election timeout. */
   hears(server: string): boolean {
     return this.contact.hears(server, this.clock.now());
+  }
+
+  /** The other voters that a leader has heard during the last election timeout, or `undefined` if it is too early to judge. */
+  heardVoters(view: View): readonly string[] | undefined {
+    if (!this.contact.hasWaited(this.clock.now())) return undefined;
+    return electors(view)
+      .filter((name) => name !== this.self && this.hears(name))
+      .toSorted();
   }
 
   /** Resets the election timer. */

@@ -215,14 +215,17 @@ export class Loop<T> {
     // This timeout's messages are discarded. It only makes the replica forget a silent leader, so that it supports the first candidate.
     if (replica.hasPreVote && this.timers.missesLeader(this.current)) replica.handle({ type: 'ElectionTimeout' });
     this.events = [];
+    let isBeat = false;
     for (const event of events) {
       if (event.type !== 'HeartbeatTimeout') this.handle(event);
       else {
+        isBeat = true;
         this.renewLease();
         this.flow.beat();
       }
     }
     this.look();
+    if (isBeat && this.current.role === 'leader') this.checkQuorum();
     if (this.current.leader !== undefined) this.remover = undefined;
   }
 
@@ -267,7 +270,10 @@ export class Loop<T> {
   }
 
   private handle(event: ReplicaEvent<unknown> | NewVoters): Handled {
-    const handled = this.replica.handle(event);
+    return this.collect(this.replica.handle(event));
+  }
+
+  private collect(handled: Handled): Handled {
     for (const message of handled.send) this.outgoing.push(message);
     // A candidate's vote for itself does not restart its timer.
     if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.restart();
@@ -290,6 +296,15 @@ export class Loop<T> {
     if (after.term > before.term) this.reads.refused();
     this.current = after;
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
+  }
+
+  /** Lets a leader step down if it hears no quorum. It then tells the other voters, so that they need not wait for their election timeouts. */
+  private checkQuorum(): void {
+    const heard = this.timers.heardVoters(this.current);
+    if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
+    const from = this.timing.self;
+    for (const to of electors(this.current)) if (to !== from) this.notices.push({ from, to, body: { kind: 'deaf' } });
+    this.look();
   }
 
   private meetMembers(): void {
@@ -361,7 +376,7 @@ export class Loop<T> {
     [this.outgoing, this.notices] = [[], []];
     const from = this.timing.self;
     const sendNow: Message[] = [];
-    const speech = this.timers.speech(view);
+    const speech = this.replica.checksQuorum ? 'speaks' : this.timers.speech(view);
     if (speech === 'falls silent') for (const to of electors(view)) if (to !== from) sendNow.push({ from, to, body: { kind: 'deaf' } });
     for (const { to, m, isEarly, missed } of speech === 'speaks' ? this.mail.sorted(outgoing, this.clock.now(), view.term) : [])
       (isEarly ? sendNow : sendAfterWrite).push({

@@ -44,6 +44,9 @@ export interface Replica {
   handle(event: ReplicaEvent<unknown> | NewVoters): Handled;
   /** Handles a time-related event. It does nothing if the protocol has no leases. */
   timed(event: TimedEvent): Handled;
+  /** See `Runnable.checkQuorum`. It does nothing if the protocol lacks that method. */
+  checkQuorum(heard: readonly string[]): Handled;
+  readonly checksQuorum: boolean;
   /** See `Runnable.whyRefused`. */
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined;
   /** See `Runnable.whyUnsettled`. */
@@ -85,6 +88,7 @@ export interface ReplicaParts<C, S, M, I extends Tagged, D> {
 }
 
 class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
+  readonly checksQuorum: boolean;
   readonly hasPreVote: boolean;
   readonly hasSnapshots: boolean;
   private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
@@ -114,6 +118,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     // The replica's own objects are used, because `difference` compares by identity. `meta` is the stored one, because a restart may change it.
     this.onDisk = stored && { ...own, meta: stored.meta };
     this.viewed = { state, view: runnable.view(config, self, state) };
+    this.checksQuorum = runnable.checkQuorum !== undefined;
     this.hasPreVote = runnable.hasPreVote === true;
     this.hasSnapshots = own.machine !== undefined;
     p.tracer?.restarted(group, state);
@@ -138,6 +143,13 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   timed(event: TimedEvent): Handled {
     const { runnable, self, group, tracer } = this.p;
     return this.take(runnable.timed?.(this.config, self, this.state, event), (before, result) => tracer?.timed?.(group, before, result));
+  }
+
+  checkQuorum(heard: readonly string[]): Handled {
+    const { runnable, self, group, tracer } = this.p;
+    return this.take(runnable.checkQuorum?.(this.config, self, this.state, heard), (before, result) =>
+      tracer?.timed?.(group, before, result),
+    );
   }
 
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined {

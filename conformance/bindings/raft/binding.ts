@@ -34,6 +34,7 @@ import type { Story } from '../../mutation/catalogue.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
+import { quorumModels } from './check-quorum.ts';
 import { deepModels, runs } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 import { memberActions, memberModels } from './members.ts';
@@ -56,6 +57,7 @@ export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
     preVote: constant('PreVote') === true,
     noOp: constant('NoOp') === true,
     pipelining: constant('Pipelining') === true,
+    checkQuorum: constant('CheckQuorum') === true,
     maxEntries: asNumber(constant('MaxEntries')),
     bounds: {
       electable: asSets(constant('Electable')),
@@ -163,9 +165,15 @@ function message(t: Tla, v: Values): (m: RaftMessage) => TlaValue {
   });
 }
 
+/** Maps an action to the specification's step with the same name and parameters. */
+export function raftStepOf(t: Tla): (a: Parameters<ReturnType<typeof specStepOf>>[0] & { readonly heard?: readonly string[] }) => SpecStep {
+  const specStep = specStepOf(t);
+  return (a) => (a.heard === undefined ? specStep(a) : { name: a.type, parameters: [t.model(a.i), t.set(a.heard.map(t.model))] });
+}
+
 /** Each action of the code is the action of the specification that has the same name and parameters. */
 function steps(t: Tla): Table['actions'] {
-  const specStep = specStepOf(t);
+  const specStep = raftStepOf(t);
   const step = (a: RaftAction): readonly SpecStep[] => [specStep(a)];
   return {
     Timeout: step,
@@ -201,6 +209,7 @@ function steps(t: Tla): Table['actions'] {
     AbortTransfer: step,
     HandleTimeoutNowRequest: step,
     Restart: step,
+    LoseQuorum: step,
   };
 }
 
@@ -271,6 +280,7 @@ const raftModels: readonly BoundModel[] = [
   ...readModels,
   ...snapshotModels,
   ...memberModels,
+  ...quorumModels,
 ];
 
 // The models in which a mutant's consequence is shown.

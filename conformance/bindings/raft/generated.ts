@@ -232,6 +232,7 @@ export const ACTIONS = {
   Restart: ['i'],
   ChangeVoters: ['i', 'voters'],
   LeaveJoint: ['i'],
+  LoseQuorum: ['i', 'heard'],
 } as const;
 
 /** A step's label: an action with its parameters. */
@@ -268,4 +269,5 @@ export type Action =
   | { readonly type: 'HandleTimeoutNowRequest'; readonly i: Server; readonly j: Server }
   | { readonly type: 'Restart'; readonly i: Server }
   | { readonly type: 'ChangeVoters'; readonly i: Server; readonly voters: ReadonlySet<Server> }
-  | { readonly type: 'LeaveJoint'; readonly i: Server };
+  | { readonly type: 'LeaveJoint'; readonly i: Server }
+  | { readonly type: 'LoseQuorum'; readonly i: Server; readonly heard: ReadonlySet<Server> };

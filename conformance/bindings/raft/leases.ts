@@ -16,8 +16,9 @@ import { observed } from '../../../src/system/index.ts';
 import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, type Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { networkOf, processesOf, specStepOf } from '../common/systems.ts';
-import { raftConfig, raftMessages, raftVariables } from './binding.ts';
+import { networkOf, processesOf } from '../common/systems.ts';
+import { raftConfig, raftMessages, raftStepOf, raftVariables } from './binding.ts';
+import { quorumLeaseModels } from './check-quorum.ts';
 import type { Variable as RaftVariable } from './generated.ts';
 
 type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
@@ -42,6 +43,7 @@ const TIMED = [
   'SendTimeoutNow',
   'HandleTimeoutNowRequest',
   'Restart',
+  'LoseQuorum',
 ] as const;
 
 type Name = `Timed${(typeof TIMED)[number]}` | 'LeaseRead' | 'Untimed';
@@ -125,7 +127,7 @@ function timedModel(
 
 /** The name and the parameters of each step in the specification. */
 function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
-  const specStep = specStepOf(t);
+  const specStep = raftStepOf(t);
   const step = ({ type: name, action }: Step): readonly SpecStep[] => [
     { name, parameters: name === 'Untimed' ? [] : specStep(action).parameters },
   ];
@@ -143,6 +145,7 @@ function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
     TimedSendTimeoutNow: step,
     TimedHandleTimeoutNowRequest: step,
     TimedRestart: step,
+    TimedLoseQuorum: step,
     Untimed: step,
     Elapse: ({ d }) => [{ name: 'Elapse', parameters: [t.fn(servers, (i) => t.int(at(d, i)))] }],
   };
@@ -173,6 +176,7 @@ const raftLeaseModels: readonly BoundModel[] = [
   { name: 'transfer', config: 'models/MCRaftLease_transfer.cfg', size: 'large' },
   { name: 'removal', config: 'models/MCRaftLease_removal.cfg', size: 'large' },
   { name: 'joint', config: 'models/MCRaftLease_joint.cfg', size: 'large' },
+  ...quorumLeaseModels,
 ];
 
 /** Binds RaftLease.tla to src/raft. `assembly` is the code to check, which may be a mutant. */

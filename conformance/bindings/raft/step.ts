@@ -25,8 +25,9 @@ import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } fr
 import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { perEvent, rememberingObserver } from '../../system/remember.ts';
-import { once, specStepOf, strangersOf } from '../common/systems.ts';
-import { raftConfig, raftHelpers, raftVariables } from './binding.ts';
+import { once, strangersOf } from '../common/systems.ts';
+import { raftConfig, raftHelpers, raftStepOf, raftVariables } from './binding.ts';
+import { quorumStepModels } from './check-quorum.ts';
 import type { Variable } from './generated.ts';
 
 /** These models allow more messages than the others, because one event may send to every member. */
@@ -37,6 +38,7 @@ const models: readonly BoundModel[] = [
   { name: 'pipelined', config: 'models/MCRaft_step_pipelined.cfg', size: 'default' },
   { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' },
   { name: 'walks', config: 'models/MCRaft_step_walks.cfg', size: 'walks', walks: { count: 15, depth: 150 } },
+  ...quorumStepModels,
 ];
 
 type Owed = OwedStep<ObservedRaft>;
@@ -51,7 +53,7 @@ function actionOf(i: string, input: RaftInput): RaftInput & { readonly i: string
 }
 
 function steps(t: Tla, config: RaftModelConfig, own: typeof code): Table['actions'] {
-  const specStep = specStepOf(t);
+  const specStep = raftStepOf(t);
   const ofServer = perEvent((server: RaftState, a: { readonly i: string } & RaftEvent) =>
     own.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
   );
@@ -69,6 +71,7 @@ function steps(t: Tla, config: RaftModelConfig, own: typeof code): Table['action
     ChangeVoters: planned,
     TransferLeadership: planned,
     AbortTransfer: planned,
+    QuorumTimeout: planned,
     Restart: (a) => [specStep(a)],
   };
 }
@@ -106,7 +109,7 @@ const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'AdvanceCommitIndex', 'Apply
  */
 function owedSteps(t: Tla, config: RaftModelConfig): NonNullable<Table['owed']> {
   const { servers, pipelining = false } = config;
-  const specStep = specStepOf(t);
+  const specStep = raftStepOf(t);
   const replication = mapOf(servers, (i) =>
     mapOf(servers, (j) => [specStep({ type: 'AppendEntries', i, j }), specStep({ type: 'InstallSnapshot', i, j })].map(once)),
   );
@@ -141,6 +144,7 @@ function owedSteps(t: Tla, config: RaftModelConfig): NonNullable<Table['owed']> 
         const receivers = servers.filter((j) => entries === undefined || Object.hasOwn(entries, j));
         return [specStep({ type: 'StartReadRound', i }), ...receivers.flatMap((j) => at(at(replication, i), j))];
       })
+      .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
       .otherwise(() => [once(specStep(a))]),
   );
   return (a, to, from) => {

@@ -52,6 +52,7 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       preVote: true,
       noOp: true,
       pipelining: true,
+      checkQuorum: true,
       maxEntries: true,
       condense: 'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
       leases: 'the binding of leases has its own settings',

@@ -112,6 +112,12 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   step(c: C, self: string, state: S, event: ReplicaEvent<M>): Taken<S, M, I>;
   /** Like `step`, for time-related events. It is absent if the protocol has no leases. */
   timed?(c: C, self: string, state: S, event: TimedEvent): Taken<S, M, I>;
+  /**
+   * CheckQuorum (Ongaro's dissertation, 6.2): a leader steps down unless it forms a quorum with the servers in `heard`. The loop calls this before a
+   * leader's heartbeats. `taken` must be empty if the leader stays.
+   * @param heard the other voters that sent a message during the last election timeout, sorted
+   */
+  checkQuorum?(c: C, self: string, state: S, heard: readonly string[]): Taken<S, M, I>;
   /** Validates untrusted data as a message. */
   decode(x: unknown): M | undefined;
   /** Returns the server that a message is for, or `undefined` for a reply to a client. */

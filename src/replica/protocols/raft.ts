@@ -1,4 +1,4 @@
-/** Raft as a replica runs it: src/raft/step.ts with PreVote, pipelining, and the no-op that reads and membership changes need. */
+/** Raft as a replica runs it: src/raft/step.ts with PreVote, CheckQuorum, pipelining, and the no-op that reads and membership changes need. */
 import { assert } from '../../core/index.ts';
 import { changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
@@ -110,6 +110,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftD
     preVote: true,
     noOp: true,
     pipelining: true,
+    checkQuorum: true,
     maxEntries: MAX_ENTRIES,
     condense,
     ...(leases && { leases }),
@@ -122,6 +123,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftD
   step: checkedStep,
   newVoters: { step: checkedStep, whyRefused: (s, change, c, self) => whyRefused(self, s, change, c) },
   timed: step,
+  checkQuorum: (c, self, s, heard) => checkedStep(c, self, s, { type: 'QuorumTimeout', heard }),
   decode,
   receiver: (m) => m.to,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),

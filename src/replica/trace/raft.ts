@@ -43,6 +43,7 @@ function parameters({ pipelining = false }: RaftConfig, input: RaftInput): Reado
     .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
     .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, ({ r }) => ({ r }))
     .with({ type: 'Elapse' }, ({ d }) => ({ d }))
+    .with({ type: 'LoseQuorum' }, ({ heard }) => ({ heard }))
     .with({ type: 'ChangeVoters' }, ({ voters }) => ({ voters }))
     .with({ j: P.string }, ({ j }) => ({ j }))
     .with({ m: P.nonNullable }, ({ m }) => ({ j: sender(m) }))

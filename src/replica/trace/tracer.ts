@@ -56,7 +56,7 @@ export interface Tracer<S, M, I extends Tagged> {
   restarted(group: number, state: S): void;
   /** Logs the actions that an event triggered in the state `before`, and those that it should have triggered but found disabled. */
   event(group: number, before: S, event: ReplicaEvent<M>, result: Taken<S, M, I>): void;
-  /** Like `event`, for time-related events. */
+  /** Like `event`, for leases and CheckQuorum. It logs only the actions that were taken. */
   timed?(group: number, before: S, result: Taken<S, M, I>): void;
   /** Like `event`, for a change of several voters at once. */
   newVoters?(group: number, before: S, change: NewVoters, result: Taken<S, M, I>): void;

@@ -80,10 +80,18 @@ export const readsWithoutRound: Plant = {
   }),
 };
 
-/** By the clock of a leader hardly any time passes. No bound of the drift allows for that. */
+/** The leader never finds that its quorum is gone. */
+const neverStepsDown = <S>(_: unknown, __: string, state: S): { state: S; send: never[]; taken: never[] } => ({
+  state,
+  send: [],
+  taken: [],
+});
+
+/** A leader's clock almost stops, for its lease and for CheckQuorum. No bound of the drift allows for that. */
 export const leadersClockStands: Plant = {
   protocol: (runnable) => ({
     ...runnable,
+    checkQuorum: neverStepsDown,
     timed: (c, self, state, event) => {
       const isSlow = event.type === 'Elapse' && runnable.view(c, self, state).role === 'leader';
       const seen = isSlow ? { ...event, d: Math.floor(event.d / 100) } : event;

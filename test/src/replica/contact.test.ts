@@ -61,6 +61,23 @@ it.each(clusters)(
   },
 );
 
+it('a leader of Raft steps down in its own term when it hears no majority, and stays while it hears one', () => {
+  const cluster = threeServers(raft);
+  cluster.run(2000);
+  const leader = cluster.leader() ?? '';
+  const [second = '', third = ''] = NAMES.filter((name) => name !== leader);
+  const status = (): unknown => cluster.servers.get(leader)?.status().groups[0];
+  const term = cluster.servers.get(leader)?.status().groups[0]?.term;
+  cluster.cut.add(second);
+  cluster.run(10 * ELECTION);
+  cluster.cut.add(third);
+  cluster.run(ELECTION - 60);
+  expect(status()).toMatchObject({ role: 'leader', term });
+  cluster.run(120);
+  expect(status()).toMatchObject({ role: 'follower', term });
+  expect(cluster.failed).toEqual([]);
+});
+
 it('a leader speaks while it hears a majority of those who vote, itself among them', () => {
   const contact = new Contact(100);
   const speaks = (now: number, voters = ['a', 'b', 'c']): boolean => contact.maySpeak('a', voters, now);

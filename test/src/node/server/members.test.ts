@@ -91,11 +91,13 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
   });
 
   it('wait until a majority of the old voters and one of the new ones are there', () => {
-    const { cluster, change } = start();
-    const [stays = '', away = ''] = NAMES.filter((name) => name !== cluster.leader());
+    const { cluster } = start();
+    const first = cluster.leader() ?? '';
+    const [stays = '', away = ''] = NAMES.filter((name) => name !== first);
     for (const name of [stays, away]) cluster.crash(name);
-    expect(change({ type: 'ChangeVoters', voters: [cluster.leader() ?? '', ...NEW] })).toBeUndefined();
-    const group = (): unknown => cluster.servers.get(cluster.leader() ?? '')?.status().groups[0];
+    cluster.servers.get(first)?.change(0, { type: 'ChangeVoters', voters: [first, ...NEW] }, () => {});
+    cluster.run(2000);
+    const group = (): unknown => cluster.servers.get(first)?.status().groups[0];
     // Where one comes before another one goes, the new one may be among them.
     expect(group()).toMatchObject({ outgoing: expect.arrayContaining([...NAMES]) });
     cluster.boot(stays);
@@ -213,11 +215,11 @@ describe('a server that is removed', () => {
     cluster.run(3000);
     const leader = cluster.leader() ?? '';
     const [out = '', other = ''] = NAMES.filter((name) => name !== leader);
-    // The leader has it in its log, where it stays alone; and hears from the one that it would remove.
+    // Only the leader has the removal in its log. It hears only the server that it would remove, so it steps down.
     cluster.cut.add(other);
     cluster.servers.get(leader)?.change(0, { type: 'RemoveServer', j: out }, () => {});
     cluster.run(5000);
-    expect(seen(cluster, leader)).toEqual(['leader', NAMES.filter((name) => name !== out)]);
+    expect(seen(cluster, leader)).toEqual(['candidate', NAMES.filter((name) => name !== out)]);
     expect(seen(cluster, out)).toEqual(['candidate', NAMES]);
     cluster.cut.clear();
     cluster.run(3000);

@@ -120,7 +120,8 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     const term = (): number | undefined => cluster.servers.get(leader)?.status().groups[0]?.term;
     const before = term();
     for (let round = 0; round < 10; round++) {
-      for (const name of NAMES) if (name !== leader) cluster.stall(name, 1000);
+      // The followers wake up first. The leader is paused too, because it would otherwise step down for lack of a quorum.
+      for (const name of NAMES) cluster.stall(name, name === leader ? 1100 : 1000);
       cluster.run(1500);
     }
     expect(cluster.leader()).toBe(leader);
