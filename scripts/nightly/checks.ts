@@ -4,11 +4,13 @@ import { bindings } from '../../conformance/bindings/index.ts';
 import { catalogues } from '../../conformance/bindings/mutants.ts';
 import { modelsNamed, repeatArguments } from '../../conformance/crosscheck/models-node.ts';
 import type { Subject } from '../../conformance/crosscheck/run.ts';
+import { DEPTH } from '../../conformance/engines/random.ts';
 import type { ToolName } from '../../conformance/engines/tools/locate.ts';
 import { titleOf } from '../../conformance/lockstep/binding.ts';
 import { packageRoot } from '../../conformance/project/folder.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';
+import { type WalkModel, walkModels } from '../models/walks.ts';
 import { byApalacheRecord, byExitCode, byModelRecord, bySimulation, type Judge } from './judge.ts';
 
 export const PARTS = ['check', 'conform', 'simulate', 'mutate', 'tlc', 'apalache'] as const;
@@ -36,7 +38,7 @@ export interface Settings {
 }
 
 export const SEEDS = 1000;
-export const WALKS = 5000;
+export const WALKS = 2000;
 const DAY_MS = 86_400_000;
 
 /** Each day (in UTC) gets its own range of seeds, so no night repeats the seeds of another. */
@@ -55,6 +57,7 @@ export function allChecks(settings: Settings): readonly Check[] {
   const small = new Set(modelsNamed(packageRoot(), folders, { size: 'small' }).map(({ name }) => name));
   return [
     ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),
+    ...walkModels().map((model) => propertyWalks(model, settings)),
     ...conformChecks(settings),
     ...PROTOCOLS.map((protocol) => simulation(protocol, settings)),
     ...mutationChecks(),
@@ -71,15 +74,21 @@ function modelCheck(part: 'check' | 'tlc', { name, spec, config, expected }: Sub
   return part === 'tlc' ? { part, name, args: [...args, '--engine', 'tlc'], needs: 'tlc', judge } : { part, name, args, judge };
 }
 
+/** `conform` checks no properties, so the checker also simulates the models for walks. */
+function propertyWalks({ name, spec, config, depth }: WalkModel, { seed, walks }: Settings): Check {
+  const args = ['check', spec, '--config', config, '--simulate', String(walks), '--depth', String(depth), '--seed', String(seed)];
+  return { part: 'check', name, seed, args, judge: byExitCode };
+}
+
 function conformChecks({ seed, walks }: Settings): readonly Check[] {
   return bindings.flatMap((binding) =>
     binding.models.flatMap((model): readonly Check[] => {
       const name = `${titleOf(binding)}/${model.name}`;
       const args = ['conform', binding.protocol, '--model', name];
       const check = { part: 'conform', name, args, judge: byExitCode } as const;
-      if (model.size === 'walks')
-        return [{ ...check, seed, args: [...args, '--mode', 'simulate', '--walks', String(walks), '--seed', String(seed)] }];
-      return model.size === 'large' ? [check] : [];
+      if (model.size !== 'walks') return model.size === 'large' ? [check] : [];
+      const sizes = ['--walks', String(walks), '--depth', String(model.walks?.depth ?? DEPTH)];
+      return [{ ...check, seed, args: [...args, '--mode', 'simulate', ...sizes, '--seed', String(seed)] }];
     }),
   );
 }

@@ -93,10 +93,13 @@ export function repeatLine(args: readonly string[]): string {
 }
 
 /** The options that do not change the result. */
-function extraArguments({ args: [command], judge }: Check, folder: string, { workers }: RunOptions): readonly string[] {
+function extraArguments({ args, judge }: Check, folder: string, { workers }: RunOptions): readonly string[] {
+  const [command] = args;
+  // `check --simulate` would write every behaviour. Its output contains the one that fails.
+  const writesTrace = command === 'conform' || (command === 'check' && !args.includes('--simulate'));
   return [
     ...(judge.json ? ['--json'] : []),
-    ...(command === 'check' || command === 'conform' ? ['--trace-out', join(folder, 'trace.itf.json')] : []),
+    ...(writesTrace ? ['--trace-out', join(folder, 'trace.itf.json')] : []),
     ...(command === 'check' || workers === undefined ? [] : ['--workers', String(workers)]),
   ];
 }
