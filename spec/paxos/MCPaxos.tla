@@ -37,6 +37,19 @@ Everybody == {Acceptor}
 \* Ballots in turn: the odd ones are the first proposer's, the even ones the second's, so that each can overtake the other.
 InTurn == [b \in Ballot |-> IF b % 2 = 1 THEN p1 ELSE p2]
 
+\* Three proposers own the ballots in turn.
+ThreeInTurn == [b \in Ballot |-> IF b % 3 = 0 THEN p1 ELSE IF b % 3 = 1 THEN p2 ELSE CHOOSE p \in Proposer : p \notin {p1, p2}]
+
+\* Flexible quorums: any two acceptors choose a value, so all but one must promise.
+AnyTwo == {Q \in SUBSET Acceptor : Cardinality(Q) = 2}
+AllButOne == {Acceptor \ {a} : a \in Acceptor}
+
+\* Keeps a random walk from using up its ballots before anything is proposed. Each proposal allows two more ballots, and the
+\* proposer of the last allowed ballot does not crash, so that the walk can always go on.
+BallotsAreEarned ==
+    LET last == 2 + 2 * Cardinality({m \in msgs : m.type = "2a"})
+    IN  \A p \in Proposer : bal[p] < last \/ (bal[p] = last /\ phase[p] = "prepare")
+
 \* Each proposer has one value of its own: enough for disagreement, and no more states than that takes.
 OneEach == [p \in Proposer |-> IF p = p1 THEN {v1} ELSE {v2}]
 

@@ -1,8 +1,9 @@
 /** Binds spec/paxos/Paxos.tla to src/paxos, variable by variable and action by action. */
-import type { Model } from '../../../src/core/index.ts';
+import { compare, type Model } from '../../../src/core/index.ts';
 import {
   type AcceptorState,
   type LearnerState,
+  majorities,
   type PaxosAction,
   type PaxosMessage,
   type PaxosModelConfig,
@@ -13,22 +14,31 @@ import {
 import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
 import { asMap, asName, asNames, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { processesOf } from '../common/systems.ts';
+import { deepModels, runs } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 
 /** The table is total, so it does not compile if it lacks a variable or an action of the specification. */
 type Table = Refinement<PaxosSystem, PaxosAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
 
-/** Builds the configuration of the code from the constants of the specification. */
-export function paxosConfig(constant: (name: string) => Plain): PaxosModelConfig {
+/**
+ * Builds the configuration of the code from the constants of the specification, as a user would. Majorities come from the code's own
+ * function, and `prepareQuorums` is left out unless it differs from `quorums`.
+ */
+export function paxosConfig(constant: (name: string) => Plain, majoritiesOf: typeof majorities = majorities): PaxosModelConfig {
+  const acceptors = asNames(constant('Acceptor'));
+  const quorums = asSets(constant('Quorum'));
+  const prepareQuorums = asSets(constant('PrepareQuorum'));
+  const areMajorities = compare(quorums, asSets(constant('Majorities'))) === 0;
   return {
     proposers: asNames(constant('Proposer')),
-    acceptors: asNames(constant('Acceptor')),
+    acceptors,
     learners: asNames(constant('Learner')),
     values: asNames(constant('Value')),
     ballots: asNumbers(constant('Ballot')),
-    quorums: asSets(constant('Quorum')),
-    prepareQuorums: asSets(constant('PrepareQuorum')),
+    quorums: areMajorities ? majoritiesOf(acceptors) : quorums,
+    ...(compare(prepareQuorums, quorums) !== 0 && { prepareQuorums }),
     owner: Object.fromEntries([...asMap(constant('Owner'))].map(([b, p]) => [b, asName(p)])),
     input: Object.fromEntries([...asMap(constant('Input'))].map(([p, values]) => [p, asNames(values)])),
   };
@@ -110,20 +120,27 @@ function refinement(t: Tla, config: PaxosModelConfig): Table {
   };
 }
 
-/** The binding of Paxos. The mutation runner passes a mutated `assembly`. */
-export function paxosBinding(assembly: typeof paxos = paxos): Binding<PaxosSystem, PaxosAction, Variable> {
-  return {
+/** The binding of Paxos. The mutation runner passes a mutated `assembly` and `majoritiesOf`. */
+export function paxosBinding(
+  assembly: typeof paxos = paxos,
+  majoritiesOf: typeof majorities = majorities,
+): Binding<PaxosSystem, PaxosAction, Variable> {
+  const binding: Binding<PaxosSystem, PaxosAction, Variable> = {
     protocol: 'paxos',
     spec: 'spec/paxos/MCPaxos.tla',
     models: [
       { name: 'small', config: 'models/MCPaxos_small.cfg', size: 'default' },
       { name: 'votes', config: 'models/MCPaxos_votes.cfg', size: 'default' },
       { name: 'flexible', config: 'models/MCPaxos_flexible.cfg', size: 'default' },
+      { name: 'walks', config: 'models/MCPaxos_walks.cfg', size: 'walks', walks: { count: 8, depth: 150 } },
+      { name: 'walks_even', config: 'models/MCPaxos_walks_even.cfg', size: 'walks', walks: { count: 8, depth: 150 } },
+      { name: 'walks_flexible', config: 'models/MCPaxos_walks_flexible.cfg', size: 'walks', walks: { count: 4, depth: 150 } },
       { name: 'default', config: 'MCPaxos.cfg', size: 'large' },
       { name: 'large', config: 'models/MCPaxos_large.cfg', size: 'large' },
     ],
-    code: (constant): Model<PaxosSystem, PaxosAction> => rememberingModel(assembly, paxosConfig(constant)),
+    code: (constant): Model<PaxosSystem, PaxosAction> => rememberingModel(assembly, paxosConfig(constant, majoritiesOf)),
     refinement: (t, constant) => refinement(t, paxosConfig(constant)),
     source: (name) => ({ file: 'src/paxos/actions.ts', name }),
   };
+  return withDeepModels(binding, runs, deepModels);
 }

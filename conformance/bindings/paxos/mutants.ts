@@ -135,7 +135,7 @@ const mutants: readonly Mutant[] = [
 async function subject(load: LoadModule): Promise<AnySubject> {
   const mutated = await load<typeof import('../../../src/paxos/index.ts')>();
   return anySubject({
-    mutant: paxosBinding(mutated.paxos),
+    mutant: paxosBinding(mutated.paxos, mutated.majorities),
     original: paxosBinding(),
     properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
   });
