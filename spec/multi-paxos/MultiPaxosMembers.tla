@@ -170,6 +170,15 @@ Retire(i) ==
     /\ UNCHANGED <<maxBal, votes, commit, msgs, historyVars, snapshotVars>>
     /\ KeepCurrent
 
+\* Leader i has heard only from the replicas in S. It steps down unless they contain a quorum of every voter set of the next slots.
+LoseQuorumOfVoters(i, S) ==
+    /\ CheckQuorum
+    /\ phase[i] = "lead"
+    /\ ~ \A voters \in Electorates(i, commit[i]) : Choose(S \cup {i}, voters)
+    /\ StepDown(i)
+    /\ UNCHANGED <<maxBal, votes, commit, msgs, historyVars, snapshotVars>>
+    /\ KeepCurrent
+
 -----------------------------------------------------------------------------
 \* Reads, and snapshots
 
@@ -228,6 +237,7 @@ MembersNext ==
     \/ \E i \in Replica, r \in Read : ReadOfVoters(i, r)
     \/ \E i \in Replica : AnswerReadsOfVoters(i)
     \/ \E i \in Replica : TakeSettledSnapshot(i)
+    \/ \E i \in Replica, S \in SUBSET Replica : LoseQuorumOfVoters(i, S)
     \/ AsBefore
 
 MembersSpec == MembersInit /\ [][MembersNext]_membersVars

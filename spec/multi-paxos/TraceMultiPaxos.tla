@@ -41,6 +41,7 @@ TraceStep(i, line) ==
       [] named = "HandleHeartbeatReply" -> HearReply(i, line.j)
       [] named = "HandOver" -> HandOver(i, line.j)
       [] named = "Retire" -> Retire(i)
+      [] named = "LoseQuorum" -> LoseQuorumOfVoters(i, {line.heard[k] : k \in DOMAIN line.heard})
       [] named = "ClientRead" -> ReadOfVoters(i, line.r)
       [] named = "AnswerReads" -> AnswerReadsOfVoters(i)
       [] named = "TakeSnapshot" -> TakeSettledSnapshot(i)

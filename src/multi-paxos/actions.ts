@@ -273,3 +273,16 @@ export function HandleHeartbeatReply(c: MultiPaxosConfig, s: MultiPaxosState, m:
 export function Restart(d: MultiPaxosDurable): MultiPaxosState {
   return { ...d, ...StepDown };
 }
+
+/**
+ * MultiPaxos!LoseQuorum, section 2.4. During the last election timeout, the leader has heard only from the replicas in `heard`. They are not
+ * a quorum, so it steps down, and its heartbeats no longer prevent an election.
+ * MultiPaxosMembers!LoseQuorumOfVoters: it needs a quorum of every voter set of the next slots.
+ */
+export function LoseQuorum(c: MultiPaxosConfig, i: string, s: MultiPaxosState, heard: readonly string[]): Result {
+  if (c.checkQuorum !== true) return undefined;
+  if (s.phase !== 'lead') return undefined;
+  const present = c.replicas.filter((j) => j === i || heard.includes(j));
+  if (Electorates(c, s).every((voters) => IsQuorum(c, present, voters))) return undefined;
+  return { state: { ...s, ...StepDown }, send: none() };
+}

@@ -74,6 +74,7 @@ const UNRECORDED = P.union(
   'InstallSnapshot',
   'HandOver',
   'Retire',
+  'LoseQuorum',
 );
 
 /**

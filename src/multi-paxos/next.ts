@@ -25,6 +25,16 @@ function forReplicas<T extends string>(c: Config, ...types: readonly T[]): reado
   return c.replicas.flatMap((i) => types.map((type) => ({ type, i })));
 }
 
+/** For each replica, one action of this type for each set of replicas that it may have heard from. Without `checkQuorum`, one set is enough. */
+function forHeard<T extends string>(
+  c: Config,
+  type: T,
+): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
+  const names = c.checkQuorum === true ? c.replicas : [];
+  const sets = names.reduce<readonly (readonly string[])[]>((all, j) => all.flatMap((set) => [set, [...set, j]]), [[]]);
+  return forReplicas(c, type).flatMap((a) => sets.map((heard) => ({ ...a, heard })));
+}
+
 /** MultiPaxos!Next. The network is a set, like `msgs`. */
 export const multiPaxos: OfActions = {
   protocol,
@@ -41,6 +51,7 @@ export const multiPaxos: OfActions = {
     ...forReplicas(c, 'StartReadRound'),
     ...forReplicas(c, 'AnswerReads'),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+    ...forHeard(c, 'LoseQuorum'),
   ],
   deliveries: (c, m) => (isBetweenReplicas(c, m) ? [{ ...delivery(m), i: m.to }] : none()),
   move: moveOf,
@@ -80,6 +91,7 @@ export const multiPaxosStep: OfEvents = {
     ...forReplicas(c, 'ClientRequest').flatMap((a) => c.values.map((v) => ({ ...a, v }))),
     ...forReplicas(c, 'ClientRead').flatMap((a) => c.reads.map((r) => ({ ...a, r }))),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+    ...forHeard(c, 'QuorumTimeout'),
   ],
   deliveries: received,
   move: moveOf,

@@ -42,6 +42,7 @@ export function step(
     .with({ type: 'GoOnProposing' }, () => GoOnProposing(c, i, s))
     .with({ type: 'HandOver' }, ({ j }) => HandOver(c, i, s, j))
     .with({ type: 'Retire' }, () => Retire(c, i, s))
+    .with({ type: 'LoseQuorum' }, ({ heard }) => actions.LoseQuorum(c, i, s, heard))
     .exhaustive();
 }
 

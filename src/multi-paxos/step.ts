@@ -30,6 +30,8 @@ export type MultiPaxosEvent =
   | { readonly type: 'ClientRequest'; readonly v: Value; readonly members?: Members }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
+  /** For `checkQuorum`. `heard` lists the replicas that a leader has heard from during the last election timeout. */
+  | { readonly type: 'QuorumTimeout'; readonly heard: readonly string[] }
   | MembershipRequest;
 
 /** An event at replica `i`, or a crash and restart of that replica. */
@@ -152,6 +154,7 @@ function actionsForEvent(c: MultiPaxosConfig, i: string, s: MultiPaxosState, eve
     .with({ type: 'ClientRequest' }, (request) => takeAndAdvance(c, i, { ...request, type: 'Propose' }))
     .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
     .with({ type: 'TakeSnapshot' }, (input) => take(c, i, input))
+    .with({ type: 'QuorumTimeout' }, ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
     .with({ type: 'TransferLeadership' }, ({ j }) => take(c, i, { type: 'HandOver', j }))
     .with({ type: 'AddLearner' }, { type: 'AddServer' }, { type: 'RemoveServer' }, { type: 'ChangeVoters' }, (change) =>
       changeMembers(c, i, s, change),

@@ -120,6 +120,8 @@ export interface MultiPaxosConfig {
   readonly alpha?: number;
   /** `FirstVoters`: the initial voters, if the membership can change. */
   readonly voters?: readonly string[];
+  /** `CheckQuorum`: a leader gives up its ballot when a `QuorumTimeout` says that it has heard from no quorum. Default: false. */
+  readonly checkQuorum?: boolean;
   readonly bounds?: MultiPaxosBounds;
 }
 
@@ -267,6 +269,8 @@ export type MultiPaxosInput =
   | { readonly type: 'Phase1a' | 'BecomeLeader' | 'Resend' | 'Commit' | 'Heartbeat' | 'StartReadRound' | 'AnswerReads' }
   | { readonly type: 'Propose'; readonly v: Value; readonly members?: Members }
   | { readonly type: 'ClientRead'; readonly r: string }
+  /** `heard` lists the replicas that the leader has heard from during the last election timeout. */
+  | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   | Delivery
   | SnapshotInput
   | MembersInput;

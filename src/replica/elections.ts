@@ -85,6 +85,8 @@ const SPREAD = 0.5;
 const TURN = 1 / 16;
 /** How many failed elections are retried quickly. After that the full timeout applies, because the other servers may be down or slow. */
 const QUICK_RETRIES = 1;
+/** A former leader that still hears nobody runs for election only once in this many election timeouts. See `Timers.backOff`. */
+const BACK_OFF = 20;
 
 /**
  * Decides when a server runs for election. Timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision, or a leader's
@@ -120,6 +122,11 @@ class ElectionTimer {
   hurry(now: number, place: number): void {
     this.heardAt = now - this.least;
     this.deadline = Math.min(this.deadline, now + this.turn(place));
+  }
+
+  /** Puts the next election off for a long time. */
+  postpone(now: number): void {
+    this.deadline = now + BACK_OFF * this.least;
   }
 
   /** Extends the timeout by the time for which the process was paused. */
@@ -161,6 +168,8 @@ export class Timers {
   private transferEnds: number | undefined;
   /** Whether this server is a leader that has stopped sending, because it hears no majority. */
   private isSilent = false;
+  /** Whether `backOff` was called, and no message has arrived since. */
+  private isBackingOff = false;
 
   constructor({ self, heartbeat, election }: Timing, clock: Clock, view: View) {
     [this.self, this.heartbeat, this.election, this.clock] = [self, heartbeat, election, clock];
@@ -191,7 +200,8 @@ export class Timers {
     }
     if (view.role === 'leader') this.timer.heard(now);
     else if (this.timer.left(now) <= 0) {
-      this.timer.campaigned(now, this.placeIn(view));
+      if (this.isBackingOff) this.timer.postpone(now);
+      else this.timer.campaigned(now, this.placeIn(view));
       events.push({ type: 'ElectionTimeout' });
     }
     return events;
@@ -205,6 +215,17 @@ export class Timers {
   /** Records a message from another server. */
   heard(from: string): void {
     this.contact.heard(from, this.clock.now());
+    if (this.isBackingOff) this.restart();
+    this.isBackingOff = false;
+  }
+
+  /**
+   * Makes elections rare until the next message arrives. Without PreVote, a former leader that can send but not receive would otherwise depose every new
+   * leader. It must still run sometimes, because the others may not know yet that they are voters.
+   */
+  backOff(): void {
+    this.isBackingOff = true;
+    this.timer.postpone(this.clock.now());
   }
 
   /** Whether a message from `server` arrived within the last election timeout. */

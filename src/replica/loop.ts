@@ -302,6 +302,7 @@ export class Loop<T> {
   private checkQuorum(): void {
     const heard = this.timers.heardVoters(this.current);
     if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
+    if (!this.replica.hasPreVote) this.timers.backOff();
     const from = this.timing.self;
     for (const to of electors(this.current)) if (to !== from) this.notices.push({ from, to, body: { kind: 'deaf' } });
     this.look();

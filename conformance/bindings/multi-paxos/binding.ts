@@ -103,6 +103,7 @@ export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosM
     maxEntries: asNumber(constant('MaxEntries')),
     ...(acceptSize !== Math.floor(replicas.length / 2) + 1 && { acceptSize }),
     ...(prepareSize !== acceptSize && { prepareSize }),
+    checkQuorum: constant('CheckQuorum') === true,
     bounds: {
       maxBallot: asNumber(constant('MaxBallot')),
       input: Object.fromEntries([...asMap(constant('Input'))].map(([i, values]) => [asName(i), asNames(values)])),
@@ -162,6 +163,8 @@ function parameters(t: Tla, c: MultiPaxosConfig, a: MultiPaxosAction): readonly 
       return [t.model(a.r)];
     case 'HandOver':
       return [t.model(a.j)];
+    case 'LoseQuorum':
+      return [t.set(a.heard.map(t.model))];
     case 'Phase1b':
     case 'HandleHeartbeat':
       return [t.int(a.m.bal)];
@@ -205,6 +208,7 @@ function actions(specStep: ToSpecStep): Table['actions'] {
     HandleHeartbeatReply: step,
     ...readActions(step),
     Restart: step,
+    LoseQuorum: step,
   };
 }
 

@@ -131,6 +131,7 @@ export const ACTIONS = {
   StartReadRound: ['i'],
   AnswerReads: ['i'],
   Restart: ['i'],
+  LoseQuorum: ['i', 'heard'],
 } as const;
 
 /** A step's label: an action with its parameters. */
@@ -150,4 +151,5 @@ export type Action =
   | { readonly type: 'ClientRead'; readonly i: Replica; readonly r: Read }
   | { readonly type: 'StartReadRound'; readonly i: Replica }
   | { readonly type: 'AnswerReads'; readonly i: Replica }
-  | { readonly type: 'Restart'; readonly i: Replica };
+  | { readonly type: 'Restart'; readonly i: Replica }
+  | { readonly type: 'LoseQuorum'; readonly i: Replica; readonly heard: ReadonlySet<Replica> };

@@ -189,7 +189,7 @@ function runningProperties(c: MultiPaxosModelConfig, own: Module): Properties {
       if (after.phase === 'lead') return !hasSuccessor || after.best.length > 0;
       const hasEnded =
         after.phase === 'idle' && before.phase !== 'idle' && after.maxBal === before.maxBal && after.commit === before.commit;
-      return !hasEnded || hasSuccessor;
+      return !hasEnded || hasSuccessor || a.type === 'QuorumTimeout';
     }),
   };
 }
@@ -239,6 +239,7 @@ export function membersStepBinding(own: Module = code): Binding<ObservedMultiPax
             // The replica has received only this message, so the others are removed from the network.
             return [{ ...once(heard), in: { ...to, network: [event.m] } }, ...followUps];
           }
+          if (event.type === 'QuorumTimeout') return [specStep({ ...event, type: 'LoseQuorum' })];
           if (type === 'TakeSnapshot') return [...followUps, once(specStep({ type, i }))];
           if ('v' in a) return [...followUps, once(specStep({ type: 'Propose', i, v: a.v }))];
           if (type === 'TransferLeadership' && 'j' in a) return [...followUps, once(specStep({ type: 'HandOver', i, j: a.j }))];

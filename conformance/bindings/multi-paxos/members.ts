@@ -52,6 +52,7 @@ const NAMES = {
   ClientRead: 'ReadOfVoters',
   AnswerReads: 'AnswerReadsOfVoters',
   TakeSnapshot: 'TakeSettledSnapshot',
+  LoseQuorum: 'LoseQuorumOfVoters',
 } as const;
 
 type Name = (typeof NAMES)[keyof typeof NAMES] | 'AsBefore';
@@ -122,6 +123,7 @@ export function membersBinding(own: Module = code): Binding<ObservedMultiPaxos, 
           ReadOfVoters: step,
           AnswerReadsOfVoters: step,
           TakeSettledSnapshot: step,
+          LoseQuorumOfVoters: step,
           AsBefore: step,
         },
       };

@@ -142,6 +142,17 @@ const mutants: readonly Mutant[] = [
     model: 'quorum',
     story: story('PromisesAsAtFirst'),
   },
+  {
+    id: 'W12',
+    title: 'a leader stays if it hears a quorum of the old voters or of the new ones',
+    why: 'It needs both quorums to finish the change, and its heartbeats keep the others from electing a leader that can.',
+    breaks: '',
+    file: ACTIONS,
+    in: 'LoseQuorum',
+    find: 'Electorates(c, s).every',
+    replace: 'Electorates(c, s).some',
+    model: 'reads',
+  },
 ];
 
 const members = boundByModels('multi-paxos/members', membersBinding, {
@@ -152,5 +163,5 @@ const members = boundByModels('multi-paxos/members', membersBinding, {
 
 export const membersBounds: readonly Bound[] = [members, boundByModels('multi-paxos/members/step', membersStepBinding)];
 
-/** The mutants W1 to W11 of MultiPaxos with membership changes. W10 is the control. */
+/** The mutants W1 to W12 of MultiPaxos with membership changes. W10 is the control. */
 export const multiPaxosMembersMutants: Catalogue = { ...members, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };

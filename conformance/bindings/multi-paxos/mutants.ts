@@ -281,6 +281,17 @@ const reads: readonly Mutant[] = [
     replace: 's.reading.batch.length > 0',
     story: bugStory('OldReplyConfirms'),
   },
+  {
+    id: 'M23',
+    title: 'a leader that has lost its quorum keeps its proposals and reads',
+    why: 'It would count acceptances and answer reads although it no longer leads.',
+    breaks: 'PhaseHasItsOwn',
+    file: ACTIONS,
+    in: 'LoseQuorum',
+    find: '...StepDown',
+    replace: "phase: 'idle'",
+    model: 'learn',
+  },
 ];
 
 /** Binds a mutated copy of src/multi-paxos/index.ts. */

@@ -67,6 +67,7 @@ export function coreEvents(planned: Planned, specStep: ToSpecStep): Table['actio
     HeartbeatTimeout: planned,
     ClientRequest: planned,
     ClientRead: planned,
+    QuorumTimeout: planned,
     Restart: (a) => [specStep(a)],
   };
 }
@@ -93,6 +94,8 @@ function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): NonNull
         return [specStep({ type: 'StartReadRound', i }), specStep({ type: 'Resend', i })];
       case 'ClientRequest':
         return [once(specStep({ type: 'Propose', i, v: a.v }))];
+      case 'QuorumTimeout':
+        return [specStep({ ...a, type: 'LoseQuorum' })];
       default:
         return [once(specStep(a))];
     }

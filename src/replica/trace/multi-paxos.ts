@@ -55,6 +55,8 @@ function parameters(c: MultiPaxosConfig, input: MultiPaxosInput): Readonly<Recor
       return { b: input.m.bal };
     case 'Phase2b':
       return { b: input.m.bal, s: input.m.slot };
+    case 'LoseQuorum':
+      return { heard: input.heard };
     case 'HandOver':
       return { j: input.j };
     case 'ReceivePromise':

@@ -71,8 +71,8 @@ describe('the catalogue of Paxos', () => {
 });
 
 describe('the catalogue of MultiPaxos', () => {
-  it('is M1 to M22, of which the first are those of Paxos, and M12 is the control', () => {
-    expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 22 }, (_, i) => `M${i + 1}`));
+  it('is M1 to M23, of which the first are those of Paxos, and M12 is the control', () => {
+    expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 23 }, (_, i) => `M${i + 1}`));
     expect(multiPaxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['M12']);
     for (const [n, mutant] of multiPaxosMutants.mutants.slice(0, 11).entries()) expect(mutant.why).toContain(`(X${n + 1})`);
   });

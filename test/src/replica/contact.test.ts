@@ -61,8 +61,10 @@ it.each(clusters)(
   },
 );
 
-it('a leader of Raft steps down in its own term when it hears no majority, and stays while it hears one', () => {
-  const cluster = threeServers(raft);
+const checkingQuorum = clusters.filter(([name]) => name !== 'pull-based Raft');
+
+it.each(checkingQuorum)('a leader of %s steps down in its own term when it hears no majority, and stays while it hears one', (_, make) => {
+  const cluster = make();
   cluster.run(2000);
   const leader = cluster.leader() ?? '';
   const [second = '', third = ''] = NAMES.filter((name) => name !== leader);
@@ -75,6 +77,21 @@ it('a leader of Raft steps down in its own term when it hears no majority, and s
   expect(status()).toMatchObject({ role: 'leader', term });
   cluster.run(120);
   expect(status()).toMatchObject({ role: 'follower', term });
+  expect(cluster.failed).toEqual([]);
+});
+
+it('a former leader of MultiPaxos that hears nobody rarely disturbs its successor', () => {
+  const cluster = threeServers(multiPaxos);
+  cluster.run(2000);
+  const deaf = cluster.leader() ?? '';
+  const term = (): number => cluster.servers.get(deaf)?.status().groups[0]?.term ?? 0;
+  const before = term();
+  for (const other of NAMES) if (other !== deaf) cluster.delays.set(`${other} ${deaf}`, Number.POSITIVE_INFINITY);
+  cluster.run(19 * ELECTION);
+  expect(term()).toBe(before);
+  // Each ballot that it starts is one round higher.
+  cluster.run(19 * ELECTION);
+  expect(term()).toBe(before + NAMES.length);
   expect(cluster.failed).toEqual([]);
 });
 
