@@ -135,8 +135,9 @@ WriteRecord(v) ==
     /\ wrote' = Append(log, v)
     /\ UNCHANGED <<status, synced, machineVars, acked, rotten>>
 
-\* May fsync be called? Not after it has failed: it would have nothing to do, and succeed.
-MaySync == status \in {"up", "repair"} /\ dirty # {}
+\* The server calls fsync if it has unsynced writes, even if the kernel has already written them, because it cannot know that. It never
+\* calls fsync after a failure, because that call would have nothing to do, and succeed.
+MaySync == status = "repair" \/ (status = "up" /\ synced < length)
 
 \* fsync says that all of it is on the disk. If a tail had to be erased, that is done now.
 Sync ==
@@ -146,9 +147,9 @@ Sync ==
     /\ synced' = length
     /\ UNCHANGED <<length, machineVars, historyVars>>
 
-\* fsync says that it has failed. What the disk has now cannot be found out from the cache: the server must go down.
+\* fsync fails to write the dirty blocks. The cache no longer shows what is on the disk, so the server must stop.
 SyncFails(kept, torn) ==
-    /\ MaySync
+    /\ dirty # {}
     /\ FsyncFails(kept, torn)
     /\ status' = "failed"
     /\ UNCHANGED <<length, synced, machineVars, historyVars>>
@@ -236,16 +237,20 @@ Refuse ==
     /\ status' = "refused"
     /\ UNCHANGED <<diskVars, length, synced, machineVars, historyVars>>
 
+\* The blocks that a fault may keep or tear. A model with a long log leaves out the blocks that are durable from the start, because
+\* Next has 4^n instances of each fault for n blocks.
+OpenBlocks == Block
+
 \* Whatever can happen, in any order.
 Next ==
     \/ \E v \in Value : WriteRecord(v)
     \/ Sync
-    \/ \E kept, torn \in SUBSET Block : SyncFails(kept, torn)
+    \/ \E kept, torn \in SUBSET OpenBlocks : SyncFails(kept, torn)
     \/ \E b \in Block : WriteBack(b)
     \/ \E n \in Block : Ack(n)
     \/ Apply
     \/ Save
-    \/ \E kept, torn \in SUBSET Block : Crash(kept, torn)
+    \/ \E kept, torn \in SUBSET OpenBlocks : Crash(kept, torn)
     \/ \E b \in Block : Rot(b)
     \/ Recover
     \/ Refuse
@@ -305,6 +310,9 @@ AppliedOnce == Serves => Len(memory.state) = memory.index
 \* A server refuses to serve only if the disk has lost what it had; a crash alone never makes it.
 RefusesOnlyCorrupt == status = "refused" => rotten
 
+\* While the server serves, the file is empty after the log's end, so no old record can reappear there.
+TailIsErased == Serves => \A b \in Block : b > length => disk[b] = Empty /\ cache[b] = Empty
+
 \* What a client was told it is told for good: nothing of it is taken back, not even in a crash.
 MonotonicAcked == [][IsPrefix(acked, acked')]_vars
 
@@ -313,4 +321,23 @@ FailStop == [][~ Serves => UNCHANGED <<page, wrote, acked>> /\ (memory' = memory
 
 \* A server does not go down by itself while it has nothing to write: what is durable cannot fail to be written.
 FailsOnlyWriting == [][status' = "failed" => status = "failed" \/ dirty # {}]_vars
+
+\* A new record's mark covers every record that is known to be durable, so recovery notices the loss of any of them.
+MarksCoverSynced == [][Serves /\ length' > length => cache'[length'].mark >= synced]_vars
+
+\* The saved state machine never goes back, and a restart continues from it.
+MonotonicPage == [][page'.index >= page.index /\ memory'.index >= page'.index]_vars
+
+\* The server takes every step that it can. Nothing forces a fault to happen.
+FairSpec ==
+    /\ Spec
+    /\ \A v \in Value : WF_vars(WriteRecord(v))
+    /\ \A n \in Block : WF_vars(Ack(n))
+    /\ WF_vars(Sync) /\ WF_vars(Apply) /\ WF_vars(Save) /\ WF_vars(Recover) /\ WF_vars(Refuse)
+
+\* If the faults stop, the log fills up, and every record is acknowledged, applied and saved.
+EventuallySaved ==
+    \/ []<>(status \in {"failed", "refused"})
+    \/ []<><<status' = "down">>_status
+    \/ <>[](Serves /\ Len(acked) = Last /\ page.index = Last)
 =============================================================================

@@ -23,14 +23,14 @@ Written == length
 
 \* S3. The server does not look at what fsync returns, and goes on as if it had succeeded: in place of SyncFails.
 SyncFailsUnnoticed(kept, torn) ==
-    /\ MaySync
+    /\ dirty # {}
     /\ FsyncFails(kept, torn)
     /\ status' = "up"
     /\ synced' = length
     /\ UNCHANGED <<length, machineVars, historyVars>>
 
 \* S4. After an fsync that failed the server calls it again. It has nothing to do, and succeeds: in place of MaySync.
-MaySyncAgain == status = "failed" \/ (status \in {"up", "repair"} /\ dirty # {})
+MaySyncAgain == status \in {"failed", "repair"} \/ (status = "up" /\ synced < length)
 
 \* S5. The checksum of a record is not looked at: in place of Good.
 \* @type: ($content) => Bool;
@@ -46,6 +46,25 @@ LastGood == CHOOSE n \in 0 .. Last :
 
 \* The mark of a record says how many were written, not how many were durable: in place of Mark.
 MarkOfWritten == length
+
+\* The mark is one too low, so the loss of the last durable record goes unnoticed. Replaces Mark.
+MarkTooLow == IF synced > 0 THEN synced - 1 ELSE 0
+
+\* Recovery erases only the first block after the log. Replaces Behind.
+NextBehind == {b \in Block : b = Readable + 1 /\ disk[b] # Empty}
+
+\* The server calls fsync only if a block is dirty, so it waits forever once the kernel has written the blocks. Replaces MaySync.
+MaySyncIfDirty == status \in {"up", "repair"} /\ dirty # {}
+
+\* The state machine restarts empty instead of loading its page. Replaces Crash.
+CrashIgnoresPage(kept, torn) ==
+    /\ status # "down"
+    /\ PowerFails(kept, torn)
+    /\ status' = "down"
+    /\ length' = 0
+    /\ synced' = 0
+    /\ memory' = Fresh
+    /\ UNCHANGED <<page, historyVars>>
 
 \* What is behind the log stays where it is, and is found again behind the next record: in place of Behind.
 NothingBehind == {}
@@ -89,6 +108,10 @@ AckAfterFailure(n) ==
     /\ acked' = First(log, n)
     /\ UNCHANGED <<diskVars, status, length, synced, machineVars, wrote, rotten>>
 
-\* The server calls fsync whether it has written something or not, and goes down when it fails: in place of MaySync.
-MaySyncWithoutNeed == status \in {"up", "repair"}
+\* The server calls fsync whether it has written something or not, and goes down when it fails: in place of SyncFails.
+SyncFailsWithoutNeed(kept, torn) ==
+    /\ status \in {"up", "repair"}
+    /\ FsyncFails(kept, torn)
+    /\ status' = "failed"
+    /\ UNCHANGED <<length, synced, machineVars, historyVars>>
 =============================================================================

@@ -16,6 +16,20 @@ AckCountsOn ==
     /\ phase' = "idle"
     /\ UNCHANGED <<diskVars, status, rotten>>
 
+\* The reply names the previous transaction. Replaces Ack.
+AckOfPrevious ==
+    /\ phase = Committed
+    /\ txn' = txn + 1
+    /\ acked' = txn
+    /\ phase' = "idle"
+    /\ UNCHANGED <<diskVars, status, rotten>>
+
+\* Recovery takes the older of the two meta pages. Replaces Newest.
+Oldest == CHOOSE n \in Readable : \A m \in Readable : m >= n
+
+\* The server waits for the second sync even if it never makes one. Replaces Committed.
+AlwaysDurable == "durable"
+
 \* The transaction overwrites the data of the last one, which the meta page still points to: in place of DataPage.
 DataPageInPlace(n) == 2
 

@@ -57,6 +57,27 @@ BothAtOnce == {"term", "vote"}
 \* The vote is written though the term is not durable yet: in place of MayWriteVote.
 NoWaitForTerm(i) == TRUE
 
+\* A new vote is not written to the disk. Replaces VoteParts.
+NoParts == {}
+
+\* A server keeps its vote when it enters a new term. Replaces NewTerm.
+NewTermKeepsVote(i, t, r) ==
+    /\ memory' = [memory EXCEPT ![i].term = t]
+    /\ dirty' = [dirty EXCEPT ![i] = @ \cup TermParts]
+    /\ role' = [role EXCEPT ![i] = r]
+    /\ UNCHANGED <<disk, votes, acks, committed>>
+
+\* A leader still leads after a crash, although it may have lost its entry. Replaces Crash.
+CrashKeepsRole(i, kept) ==
+    /\ CanBeLeft(i, kept)
+    /\ disk' = [disk EXCEPT ![i] = Partly(i, kept)]
+    /\ memory' = [memory EXCEPT ![i] = Partly(i, kept)]
+    /\ dirty' = [dirty EXCEPT ![i] = {}]
+    /\ UNCHANGED <<role, votes, acks, committed>>
+
+\* A candidate's log must be newer than the voter's, so equal logs elect nobody. Replaces UpToDate.
+StrictlyNewer(i, j) == memory[i].entry > memory[j].entry
+
 \* Only the vote and the entry are on the disk: in place of Partly.
 TermIsForgotten(i, kept) ==
     [term |-> IF "term" \in kept THEN memory[i].term ELSE 0,

@@ -231,9 +231,24 @@ RecoveredIsPrefix == Serves => cache[DataPage(txn)] = txn
 \* A server refuses to serve only if the disk has lost what it had; a crash alone never makes it.
 RefusesOnlyCorrupt == status = "refused" => rotten
 
+\* Even without the second sync, a crash loses at most the last acknowledged transaction.
+LosesAtMostOne == Serves => txn >= acked - 1
+
 \* Fail-stop: who does not serve tells nobody anything, and gets no further with its transaction.
 FailStop == [][~ Serves => acked' = acked /\ phase' \in {phase, "idle"}]_vars
 
 \* A server does not go down by itself between transactions: nothing is written then.
 FailsOnlyWriting == [][status' = "failed" => phase # "idle"]_vars
+
+\* A running server moves to the next transaction only, and acknowledges that transaction.
+CommitsInOrder == [][Serves /\ Serves' => txn' = txn + 1 /\ acked' = txn']_<<txn, acked>>
+
+\* The server takes every step that it can. Nothing forces a fault to happen.
+FairSpec == Spec /\ WF_vars(WriteData \/ SyncData \/ WriteMeta \/ SyncMeta \/ Ack \/ Recover \/ Refuse)
+
+\* If the faults stop, every transaction is committed.
+EventuallyCommitted ==
+    \/ []<>(status \in {"failed", "refused"})
+    \/ []<><<status' = "down">>_status
+    \/ <>[](Serves /\ txn = MaxTxn)
 =============================================================================

@@ -287,6 +287,13 @@ LeaderCompleteness ==
 \* What a client was told of is on the disks of a quorum, whatever crashes.
 AckedSurvivesCrash == \A t \in committed : \E Q \in Quorum : \A j \in Q : disk[j].entry = t
 
+\* A part that is not dirty is on the disk. The exception is a cleared vote, which is not written if it is a separate record.
+CleanIsDurable ==
+    \A i \in Server :
+        /\ "term" \in dirty[i] \/ disk[i].term = memory[i].term
+        /\ "entry" \in dirty[i] \/ disk[i].entry = memory[i].entry
+        /\ "vote" \in dirty[i] \/ disk[i].vote = memory[i].vote \/ (~ OneRecord /\ memory[i].vote = None)
+
 \* The term that a server remembers never falls.
 MonotonicTerm == [][\A i \in Server : disk'[i].term >= disk[i].term]_vars
 
@@ -308,4 +315,17 @@ IsLed(t) == \E i \in Server : role[i] = "Leader" /\ memory[i].term = t
 OnlyLeadersLead ==
     [][/\ \A t \in committed' \ committed : IsLed(t)
        /\ \A i \in Server : memory'[i].entry \in {memory[i].entry, disk[i].entry} \/ IsLed(memory[i].term)]_<<memory, committed>>
+
+\* Figure 3: a leader never loses or replaces its entry. A server that gets an entry from another server becomes a follower.
+LeaderAppendOnly ==
+    [][\A i \in Server : memory'[i].entry # memory[i].entry /\ role'[i] # "Follower" =>
+        role[i] = "Leader" /\ memory[i].entry = 0 /\ memory'[i].entry = memory[i].term]_memory
+
+\* Sections 5.1 and 5.2: a server enters a new term without a vote, either as a candidate in its next term or as a follower in the term
+\* of another server.
+NewTermsStartFresh ==
+    [][\A i \in Server : memory'[i].term > memory[i].term =>
+        /\ memory'[i].vote = None
+        /\ \/ role'[i] = "Candidate" /\ memory'[i].term = memory[i].term + 1 /\ Timeout(i)
+           \/ role'[i] = "Follower" /\ \E j \in Server : memory'[i].term = memory[j].term]_memory
 =============================================================================

@@ -3,7 +3,9 @@ import { at, type Model, type Tagged } from '../../../src/core/index.ts';
 import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
 import { type Abstraction, type Binding, ofPart, type Plain, type Refinement } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { historyOf } from '../common/systems.ts';
+import { logFileDeepModels, logFileRuns, raftOnDiskDeepModels, raftOnDiskRuns } from './deep.ts';
 import type { Action as LogFileSpecAction, Variable as LogFileVariable } from './generated-log-file.ts';
 import type { Action as PageStoreSpecAction, Variable as PageStoreVariable } from './generated-page-store.ts';
 import type { Action as RaftOnDiskSpecAction, Variable as RaftOnDiskVariable } from './generated-raft-on-disk.ts';
@@ -25,6 +27,7 @@ type LogFileTable = Table<LogFileState, LogFileAction, LogFileVariable, LogFileS
 export function logFileConfig(constant: (name: string) => Plain): logFile.LogFileConfig {
   return {
     blocks: asNumbers(constant('Block')),
+    openBlocks: asNumbers(constant('OpenBlocks')),
     values: asNames(constant('Value')),
     mapped: constant('Mapped') === true,
   };
@@ -69,7 +72,7 @@ function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): LogFileTa
 
 /** Binds the log file. The mutation runner passes a mutant as `code`. */
 export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): Binding<LogFileState, LogFileAction, LogFileVariable> {
-  return {
+  const binding: Binding<LogFileState, LogFileAction, LogFileVariable> = {
     protocol: 'storage',
     part: 'log-file',
     spec: 'spec/storage/MCLogFile.tla',
@@ -77,12 +80,15 @@ export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): 
       { name: 'small', config: 'models/MCLogFile_small.cfg', size: 'small' },
       { name: 'mapped', config: 'MCLogFile.cfg', size: 'default' },
       { name: 'unmapped', config: 'models/MCLogFile_unmapped.cfg', size: 'default' },
+      { name: 'batches', config: 'models/MCLogFile_batches.cfg', size: 'default' },
+      { name: 'walks', config: 'models/MCLogFile_walks.cfg', size: 'walks', walks: { count: 20, depth: 60 } },
       { name: 'large', config: 'models/MCLogFile_large.cfg', size: 'large' },
     ],
     code: (constant): Model<LogFileState, LogFileAction> => storageModel(code, logFileConfig(constant)),
     refinement: (t, constant) => logFileRefinement(t, logFileConfig(constant)),
     source: (name) => ({ file: 'src/storage/log-file/actions.ts', name }),
   };
+  return withDeepModels(binding, logFileRuns, logFileDeepModels);
 }
 
 type PageStoreState = pageStore.PageStoreState;
@@ -145,6 +151,10 @@ export function pageStoreBinding(
       { name: 'two-syncs', config: 'MCPageStore.cfg', size: 'default' },
       { name: 'checksum', config: 'models/MCPageStore_checksum.cfg', size: 'default' },
       { name: 'nometasync', config: 'models/MCPageStore_nometasync.cfg', size: 'default' },
+      { name: 'long', config: 'models/MCPageStore_long.cfg', size: 'default' },
+      { name: 'checksum-three', config: 'models/MCPageStore_checksum_three.cfg', size: 'default' },
+      { name: 'nometasync-mapped', config: 'models/MCPageStore_nometasync_mapped.cfg', size: 'default' },
+      { name: 'walks', config: 'models/MCPageStore_walks.cfg', size: 'walks', walks: { count: 4, depth: 200 } },
       { name: 'large', config: 'models/MCPageStore_large.cfg', size: 'large' },
     ],
     code: (constant): Model<PageStoreState, PageStoreAction> => storageModel(code, pageStoreConfig(constant)),
@@ -221,7 +231,7 @@ function raftOnDiskRefinement(t: Tla, { servers }: raftOnDisk.RaftOnDiskConfig):
 export function raftOnDiskBinding(
   code: typeof raftOnDisk.raftOnDisk = raftOnDisk.raftOnDisk,
 ): Binding<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> {
-  return {
+  const binding: Binding<RaftOnDiskState, RaftOnDiskAction, RaftOnDiskVariable> = {
     protocol: 'storage',
     part: 'raft-on-disk',
     spec: 'spec/storage/MCRaftOnDisk.tla',
@@ -230,6 +240,7 @@ export function raftOnDiskBinding(
       { name: 'one-record', config: 'MCRaftOnDisk.cfg', size: 'default' },
       { name: 'two-records', config: 'models/MCRaftOnDisk_records.cfg', size: 'default' },
       { name: 'rivals-small', config: 'models/MCRaftOnDisk_rivals_small.cfg', size: 'default' },
+      { name: 'walks', config: 'models/MCRaftOnDisk_walks.cfg', size: 'walks', walks: { count: 30, depth: 150 } },
       { name: 'rivals', config: 'models/MCRaftOnDisk_rivals.cfg', size: 'large' },
       { name: 'terms', config: 'models/MCRaftOnDisk_terms.cfg', size: 'large' },
     ],
@@ -237,4 +248,5 @@ export function raftOnDiskBinding(
     refinement: (t, constant) => raftOnDiskRefinement(t, raftOnDiskConfig(constant)),
     source: (name) => ({ file: 'src/storage/raft-on-disk/actions.ts', name }),
   };
+  return withDeepModels(binding, raftOnDiskRuns, raftOnDiskDeepModels);
 }

@@ -38,8 +38,8 @@ const ofLogFile: readonly Mutant[] = [
     breaks: 'AckedSurvivesCrash',
     file: LOG_ACTIONS,
     in: 'MaySync',
-    find: "(s.status === 'up' || s.status === 'repair') && s.file.dirty.length > 0",
-    replace: "s.status === 'failed' || ((s.status === 'up' || s.status === 'repair') && s.file.dirty.length > 0)",
+    find: "s.status === 'repair'",
+    replace: "s.status === 'repair' || s.status === 'failed'",
   },
   {
     id: 'S5',

@@ -6,7 +6,7 @@ import { multiPaxosFeatures } from './multi-paxos.ts';
 import { paxosFeatures } from './paxos.ts';
 import { pullRaftFeatures } from './pull-raft.ts';
 import { raftFeatures } from './raft.ts';
-import { pageStoreFeatures, raftOnDiskFeatures } from './storage.ts';
+import { logFileFeatures, pageStoreFeatures, raftOnDiskFeatures } from './storage.ts';
 
 export function allCoverage(): Promise<readonly Coverage[]> {
   return Promise.all([
@@ -15,6 +15,7 @@ export function allCoverage(): Promise<readonly Coverage[]> {
     coverageOf(multiPaxosFeatures),
     coverageOf(paxosFeatures),
     coverageOf(clientFeatures),
+    coverageOf(logFileFeatures),
     coverageOf(pageStoreFeatures),
     coverageOf(raftOnDiskFeatures),
   ]);

@@ -36,9 +36,12 @@ export function WriteRecord(c: LogFileConfig, s: LogFileState, v: Value): After 
   };
 }
 
-/** LogFile!MaySync. The server must not retry a failed fsync, because the retry would find nothing dirty and report success. */
+/**
+ * LogFile!MaySync. The server syncs its unsynced writes, even if the kernel has already written them. It must not retry a failed fsync,
+ * because the retry would find nothing dirty and report success.
+ */
 function MaySync(s: LogFileState): boolean {
-  return (s.status === 'up' || s.status === 'repair') && s.file.dirty.length > 0;
+  return s.status === 'repair' || (s.status === 'up' && s.synced < s.length);
 }
 
 /** LogFile!Sync. A successful fsync makes every record durable, and completes a repair if one is in progress. */
@@ -49,7 +52,7 @@ export function Sync(s: LogFileState): After {
 
 /** LogFile!SyncFails. The cache no longer shows what is on the disk, so the server must stop. */
 export function SyncFails(s: LogFileState, kept: readonly number[], torn: readonly number[]): After {
-  if (!MaySync(s)) return undefined;
+  if (s.file.dirty.length === 0) return undefined;
   const file = fsyncFails(s.file, { kept, torn }, TORN);
   if (file === undefined) return undefined;
   return { ...s, file, status: 'failed' };

@@ -34,7 +34,7 @@ function init(c: LogFileConfig): LogFileState {
 
 function actions(c: LogFileConfig): readonly LogFileAction[] {
   const { blocks, values } = c;
-  const left = lefts(blocks);
+  const left = lefts(c.openBlocks ?? blocks);
   return [
     ...values.map((v) => ({ type: 'WriteRecord', v }) as const),
     { type: 'Sync' },

@@ -47,6 +47,8 @@ export interface LogFileConfig {
   readonly values: readonly Value[];
   /** `Mapped`: if true, the kernel may write any dirty block at any time. */
   readonly mapped: boolean;
+  /** The blocks that a crash or a failed sync may keep or tear. The default is all blocks. */
+  readonly openBlocks?: readonly number[];
 }
 
 /** `repair`: the log's tail is being erased. `failed`: an fsync has failed. `refused`: recovery found that a durable record is missing. */

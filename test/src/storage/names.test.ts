@@ -20,6 +20,13 @@ const parts = [
   ],
 ] as const;
 
+/** These properties are there to catch mistakes in the specifications, so the code has no copy of them. */
+const onlyInSpecification: Readonly<Record<string, readonly string[]>> = {
+  LogFile: ['TailIsErased', 'MarksCoverSynced', 'MonotonicPage'],
+  PageStore: ['LosesAtMostOne', 'CommitsInOrder'],
+  RaftOnDisk: ['CleanIsDurable', 'LeaderAppendOnly', 'NewTermsStartFresh'],
+};
+
 describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, properties) => {
   const spec = specification(`storage/${module}`);
   const text = read(`spec/storage/${module}.tla`);
@@ -45,7 +52,7 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
 
   it('have the same properties in the same order', () => {
     const names = [...read(`spec/storage/MC${module}.cfg`).matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
-    expect(properties).toEqual(names);
+    expect(properties).toEqual(names.filter((name) => onlyInSpecification[module]?.includes(name) !== true));
   });
 
   it('each action names its operator', () => {
