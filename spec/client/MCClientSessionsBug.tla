@@ -87,6 +87,18 @@ RenewedForgetsWaiting(x, e, responses, t) ==
     LET lowest == Max(x.lowest, e.serial)
     IN  [x EXCEPT !.lowest = lowest, !.active = t, !.responses = {r \in responses : r.serial >= lowest}]
 
+\* A late duplicate lowers the session's lowest serial number again. Replaces Renewed.
+RenewedGoesBack(x, e, responses, t) == [x EXCEPT !.lowest = e.lowest, !.active = t, !.responses = {r \in responses : r.serial >= e.lowest}]
+
+\* Sessions expire one tick late. Replaces IsExpired.
+IsExpiredLate(x, t) == t - x.active > Timeout
+
+\* A command of an expired session runs in the client's next session. Replaces HasSession.
+HasAnySession(m, e) == m.sessions[e.client].id # 0
+
+\* The leader takes any pending request of the same client for a copy. Replaces IsFor.
+IsOfSameClient(e, m) == e.client = m.client
+
 \* The snapshot has the value and not the sessions: in place of InstallSnapshot.
 InstallSnapshotWithoutSessions(s, r) ==
     /\ applied[s] < applied[r]
@@ -119,6 +131,15 @@ LedOnce(s) == s \in {leader, First}
 \* The leader answers a read before it has applied what is committed: in place of KnownCommitted.
 WhateverIsApplied(s) == applied[s]
 
+\* A read returns the number of applied entries instead of the number of commands. Replaces AnswerRead.
+AnswerReadCountsEntries(s, c) ==
+    /\ \E m \in msgs :
+        /\ m.client = c /\ m.type = "ReadRequest"
+        /\ Confirmed(s)
+        /\ applied[s] = KnownCommitted(s)
+        /\ msgs' = (msgs \ {m}) \cup {Answer(c, m.serial, applied[s])}
+    /\ UNCHANGED <<logVars, machineVars, clientVars, historyVars>>
+
 \* The answer to a read goes to any client, whoever asked: in place of AnswerRead.
 AnswerReadToAnybody(s, c) ==
     /\ \E m \in msgs :
@@ -137,6 +158,20 @@ ReceiveSessionOfAnybody(c) ==
         /\ session' = [session EXCEPT ![c] = IF @ = 0 THEN m.session ELSE @]
         /\ msgs' = msgs \ {m}
     /\ UNCHANGED <<logVars, machineVars, next, outstanding, historyVars>>
+
+\* C18. The client computes its lowest serial number by counting its commands, although reads use serial numbers too. Replaces Lowest.
+LowestByCounting(c) == next[c] - Cardinality(outstanding[c] \cap Writes[c])
+
+\* The client counts reads as awaited commands, so its session keeps responses for too long. Replaces Lowest.
+LowestWithReads(c) == CHOOSE n \in outstanding[c] \cup {next[c]} : \A k \in outstanding[c] : n <= k
+
+\* An answer also ends the wait for all earlier operations. Replaces ReceiveAnswer.
+ReceiveAnswerCumulative(c) ==
+    /\ \E m \in msgs :
+        /\ m.client = c /\ m.type = "Answer"
+        /\ outstanding' = [outstanding EXCEPT ![c] = {n \in @ : n > m.serial}]
+        /\ msgs' = msgs \ {m}
+    /\ UNCHANGED <<logVars, machineVars, session, next, historyVars>>
 
 \* A client that sends more than the window allows: in place of SendCommand.
 SendCommandBeyondWindow(c) ==

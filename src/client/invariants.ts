@@ -14,8 +14,7 @@ import {
 } from './types.ts';
 
 /**
- * An invariant of spec/client/ClientSessions.tla. The refinement and the liveness property EventualReply are checked only in the
- * specification.
+ * An invariant of spec/client/ClientSessions.tla. The properties from EventualReply on are checked only in the specification.
  */
 
 export type Invariant = (c: ClientModelConfig, s: ObservedClients) => boolean;

@@ -1,7 +1,7 @@
 /** Maps the state and the actions of src/client to spec/client/ClientSessions.tla. */
 
 import {
-  CLUSTER,
+  actions,
   type Client,
   type ClientAction,
   type ClientModelConfig,
@@ -30,8 +30,12 @@ import {
 } from '../../lockstep/binding.ts';
 import { asMap, asName, asNames, asNumber, asNumbers, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { historyOf, processesOf } from '../common/systems.ts';
+import { deepModels, runs } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
+import { clientOf, clusterOf } from './processes.ts';
+import { productionProperties } from './production.ts';
 
 /** This type makes the compiler reject a table that omits a variable or an action of the specification. */
 type Table = Refinement<ObservedClients, ClientAction, Variable> & { readonly actions: Readonly<Record<Action['type'], unknown>> };
@@ -87,7 +91,7 @@ function values(t: Tla, { clients }: ClientModelConfig): Values {
   );
   const none = session({ id: NO_SESSION, lowest: 0, responses: [], active: 0 });
   const sessionIn = (all: Machine<readonly Op[], number>['sessions'], c: string): TlaValue => {
-    const found = all[c];
+    const found = Object.hasOwn(all, c) ? all[c] : undefined;
     return found === undefined ? none : session(found);
   };
   return {
@@ -118,18 +122,6 @@ function message(t: Tla, op: (x: Op) => TlaValue): (m: Message) => TlaValue {
         return t.record({ ...head, session: t.int(m.session) });
     }
   });
-}
-
-function clusterOf(s: ObservedClients): Cluster {
-  const found = at(s.processes, CLUSTER);
-  if (found.role !== 'cluster') throw new Error('the log is a client');
-  return found;
-}
-
-function clientOf(all: ObservedClients['processes'], name: string): Client {
-  const found = at(all, name);
-  if (found.role !== 'client') throw new Error(`${name} is no client`);
-  return found;
 }
 
 function variables(t: Tla, config: ClientModelConfig): Table['variables'] {
@@ -199,6 +191,10 @@ const models: readonly BoundModel[] = [
   { name: 'renewal', config: 'models/MCClientSessions_renewal.cfg', size: 'default' },
   { name: 'sessions', config: 'models/MCClientSessions_sessions.cfg', size: 'default' },
   { name: 'together', config: 'models/MCClientSessions_together.cfg', size: 'default' },
+  { name: 'interleaved', config: 'models/MCClientSessions_interleaved.cfg', size: 'default' },
+  { name: 'discarded', config: 'models/MCClientSessions_discarded.cfg', size: 'default' },
+  { name: 'returning', config: 'models/MCClientSessions_returning.cfg', size: 'default' },
+  { name: 'walks', config: 'models/MCClientSessions_walks.cfg', size: 'walks', walks: { count: 8, depth: 300 } },
   { name: 'filters', config: 'models/MCClientSessions_filters.cfg', size: 'large' },
   { name: 'refuses', config: 'models/MCClientSessions_refuses.cfg', size: 'large' },
   { name: 'expiry', config: 'models/MCClientSessions_expiry.cfg', size: 'large' },
@@ -208,14 +204,22 @@ const models: readonly BoundModel[] = [
   { name: 'deep', config: 'models/MCClientSessions_deep.cfg', size: 'large' },
 ];
 
-/** Binds the client protocol. The mutation runner passes a mutant as `assembly`. */
-export function clientBinding(assembly: typeof client = client): Binding<ObservedClients, ClientAction, Variable> {
-  return {
+/** Binds the client protocol. The mutation runner passes a mutant as `assembly` and `code`. */
+export function clientBinding(
+  assembly: typeof client = client,
+  code: typeof actions = actions,
+): Binding<ObservedClients, ClientAction, Variable> {
+  const binding: Binding<ObservedClients, ClientAction, Variable> = {
     protocol: 'client',
     spec: 'spec/client/MCClientSessions.tla',
     models,
     code: (constant): Model<ObservedClients, ClientAction> => observed(rememberingModel(assembly, clientConfig(constant)), clientObserver),
-    refinement: (t, constant): Table => ({ variables: variables(t, clientConfig(constant)), actions: steps(t) }),
+    refinement: (t, constant): Table => ({
+      variables: variables(t, clientConfig(constant)),
+      actions: steps(t),
+      properties: productionProperties(code, clientConfig(constant)),
+    }),
     source: (name) => (name === 'Lose' ? { file: 'src/system/network.ts', name: 'lose' } : { file: 'src/client/actions.ts', name }),
   };
+  return withDeepModels(binding, runs, deepModels);
 }

@@ -163,6 +163,17 @@ const ofTheServers: readonly Mutant[] = [
     replace: 'e.time',
     model: 'both',
   },
+  {
+    id: 'C19',
+    title: "a command runs at its entry's time instead of the log's",
+    why: "The clock of a new leader is behind the old one's, so the application sees time go back.",
+    breaks: 'time never goes back',
+    file: SESSIONS,
+    in: 'Execute',
+    find: 'c.machine.execute(m.value, e.op, m.time)',
+    replace: 'c.machine.execute(m.value, e.op, e.time)',
+    model: 'renewal',
+  },
 ];
 
 const ofTheClient: readonly Mutant[] = [
@@ -213,14 +224,26 @@ const ofTheClient: readonly Mutant[] = [
     control: true,
     model: 'pipelined',
   },
+  {
+    id: 'C18',
+    title: 'the lowest outstanding number found by counting',
+    why: 'Reads use serial numbers too, so the result is too high after a read between two commands. The session then ignores the first command.',
+    breaks: 'AwaitedIsNotDiscarded',
+    file: ACTIONS,
+    in: 'Lowest',
+    find: "s.outstanding.find((o) => o.kind === 'command')?.serial ?? s.next",
+    replace: "s.next - s.outstanding.filter((o) => o.kind === 'command').length",
+    model: 'interleaved',
+    story: bugStory('AwaitedIsNotDiscarded'),
+  },
 ];
 
 // The log may contain duplicates by design if the state machine filters them.
 const { LogHasNoDuplicates: _, ...always } = invariants;
 
-/** The mutants C1 to C17 of clients. C17 is the control. */
+/** The mutants C1 to C19 of clients. C17 is the control. */
 export const clientMutants: Catalogue = {
-  ...boundByModels('client', (code?: typeof import('../../../src/client/index.ts')) => clientBinding(code?.client), {
+  ...boundByModels('client', (code?: typeof import('../../../src/client/index.ts')) => clientBinding(code?.client, code?.actions), {
     properties: (constant) => propertiesOf(clientConfig(constant), { invariants: always, stepProperties }),
   }),
   entry: 'src/client/index.ts',

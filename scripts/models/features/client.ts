@@ -1,30 +1,40 @@
-/** Sessions of clients: the features and settings that the default models must cover. */
+/** Client sessions: the features and settings that the default models must cover. */
 import { clientBinding, clientConfig } from '../../../conformance/bindings/client/binding.ts';
+import type { ClientConfig, ClientModelConfig, SessionConfig } from '../../../src/client/index.ts';
+import { list } from '../../../src/client/index.ts';
 import type { Features } from './coverage.ts';
 
-export const clientFeatures: Features<ReturnType<typeof clientConfig>> = {
-  title: 'sessions of clients',
-  sources: [{ binding: clientBinding(), config: clientConfig }],
+type Settings = ClientConfig & SessionConfig<unknown, unknown, unknown>;
+
+export const clientFeatures: Features<ClientModelConfig, Settings> = {
+  title: 'client sessions',
+  // Running servers call the actions directly, so there is no separate binding for their events.
+  sources: [{ binding: { ...clientBinding(), relation: 'refines' }, config: clientConfig }],
   features: {
     'second session': ({ bounds }) => Object.values(bounds.writes).filter((serials) => serials.length > 0).length > 1,
     'second server': ({ servers }) => servers.length > 1,
     'two operations at once': ({ window }) => window > 1,
+    'long log': ({ bounds }) => bounds.maxLog > 10,
     expiry: ({ time }) => time.length > 1,
     renewal: ({ time, timeout }) => time.length > 1 && timeout > 1,
     retries: ({ retries }) => retries,
-    'the state machine looks': ({ filters }) => filters,
-    'the leader looks': ({ refuses }) => refuses,
+    'the state machine filters': ({ filters }) => filters,
+    'the leader filters': ({ refuses }) => refuses,
     reads: ({ bounds }) => Object.values(bounds.reads).some((serials) => serials.length > 0),
     'new leader': ({ bounds }) => bounds.electable.length > 0,
-    'restart of a server': ({ bounds }) => bounds.crashable.length > 0,
-    'restart of a client': ({ forgetful }) => forgetful.length > 0,
+    'server restart': ({ bounds }) => bounds.crashable.length > 0,
+    'client restart': ({ forgetful }) => forgetful.length > 0,
   },
-  apart: {
-    'second session, second server': 'InstallSnapshot copies the whole machine, with however many sessions',
-    'second session, two operations at once': 'SendCommand counts what its own client has outstanding',
-    'second session, reads': 'a read is in no session',
-    'second session, new leader': 'Elect changes who leads and what is not committed, and no session',
-    'second session, restart of a server': 'RestartServer empties the whole machine, with however many sessions',
-    'second session, restart of a client': 'RestartClient forgets what that client alone knows, and no machine hears of it',
+  apart: {},
+  settings: {
+    fields: {
+      window: true,
+      retries: true,
+      timeout: true,
+      filters: true,
+      machine: "it is the application's; the binding checks the arguments that it gets",
+      bounds: 'running servers have none; the binding checks that each step is the same without them',
+    },
+    servers: { 'the server and the library': { window: 10_000, retries: true, timeout: 3_600_000, filters: true, machine: list } },
   },
 };

@@ -35,8 +35,9 @@ describe('ClientSessions.tla and src/client', () => {
     }
   });
 
-  it('have the same properties in the same order, but for the refinement and liveness', () => {
-    expect(properties('client/models/MCClientSessions_refuses')).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
+  it('have the same properties in the same order, but for those that only the specification checks', () => {
+    const inCode = properties('client/models/MCClientSessions_refuses').filter((name) => position(name) < position('EventualReply'));
+    expect(inCode).toEqual([...Object.keys(invariants), ...Object.keys(stepProperties)]);
   });
 
   it('each action names its operator', () => {
