@@ -80,7 +80,9 @@ export async function compare(
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
   let result: LockstepResult;
   try {
-    result = selected.binding.open((binding) => runModel(model, binding, task, listener, { coverage, states }));
+    result = selected.binding.open((binding) =>
+      runModel(model, binding, task, listener, { coverage, states, rare: selected.model.walks?.rare }),
+    );
   } catch (error) {
     throw withPlaces(error, selected.binding, cwd);
   }

@@ -8,7 +8,7 @@ import { writeItfTrace } from '../itf/index.ts';
 import { type Binding, titleOf } from '../lockstep/binding.ts';
 import { lockstep } from '../lockstep/exhaustive.ts';
 import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../lockstep/result.ts';
-import { walks } from '../lockstep/walk.ts';
+import { type WalkOptions, walks } from '../lockstep/walk.ts';
 import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../project/catalogue.ts';
 import { packageRoot } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
@@ -60,7 +60,7 @@ export function runModel<S, A extends Tagged, V extends string>(
   binding: Binding<S, A, V>,
   task: Search,
   listener: Listener,
-  { coverage, states }: { readonly coverage: Counted; readonly states: number },
+  { coverage, states, rare }: { readonly coverage: Counted; readonly states: number } & Pick<WalkOptions, 'rare'>,
 ): LockstepResult {
   let last: LockstepProgress | undefined;
   let run: Program | undefined;
@@ -72,7 +72,8 @@ export function runModel<S, A extends Tagged, V extends string>(
   const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
   const work = (program: Program): LockstepResult => {
     run = program;
-    if (task.mode === 'simulate') return walks(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, ...callbacks });
+    if (task.mode === 'simulate')
+      return walks(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks });
     return lockstep(program, binding, { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
   };
   const result = withinLimits(

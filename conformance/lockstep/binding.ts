@@ -96,6 +96,15 @@ export interface Refinement<S, A extends Tagged, V extends string> {
  */
 export type Relation = 'identical' | 'refines';
 
+/** The random walks of a default model. */
+export interface DefaultWalks {
+  readonly count: number;
+  /** The maximum number of steps in one walk. */
+  readonly depth: number;
+  /** The actions that undo progress, such as crashes and timeouts. Walks take them seldom, or they would never get deep. */
+  readonly rare?: readonly string[] | undefined;
+}
+
 /** One bounded model of a protocol. */
 export interface BoundModel {
   readonly name: string;
@@ -103,8 +112,8 @@ export interface BoundModel {
   readonly config: string;
   /** `default` models are checked unless others are selected. `small` is for quick tests; `large` and `walks` run only on request. */
   readonly size: 'small' | 'default' | 'large' | 'walks';
-  /** Makes a model of size `walks` a default. Every run takes the same `count` random walks, of up to `depth` steps each. */
-  readonly walks?: { readonly count: number; readonly depth: number } | undefined;
+  /** Makes a model of size `walks` a default. Every run takes the same random walks. */
+  readonly walks?: DefaultWalks | undefined;
   /** A module that extends the binding's specification, if the configuration needs one. It must be in the same folder. */
   readonly spec?: string | undefined;
 }

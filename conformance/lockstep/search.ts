@@ -19,5 +19,6 @@ export function search<S, A extends Tagged>(
   onPair?: OnPair<S, A>,
 ): LockstepResult {
   if (options.walks === undefined) return lockstep(program, binding, options, onPair);
-  return walks(program, binding, { ...options, walks: options.walks.count, depth: options.walks.depth, seed: DEFAULT_SEED }, onPair);
+  const { count, depth, rare } = options.walks;
+  return walks(program, binding, { ...options, walks: count, depth, rare, seed: DEFAULT_SEED }, onPair);
 }

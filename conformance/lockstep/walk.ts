@@ -16,6 +16,8 @@ export interface WalkOptions {
   readonly depth: number;
   /** The same seed gives the same walks. */
   readonly seed: number;
+  /** The actions to take seldom, by their names in the code or in the specification. */
+  readonly rare?: readonly string[] | undefined;
   readonly onProgress?: (p: LockstepProgress) => void;
   /** Called at the end for each likely mistake in the binding that affects only actions that were never taken. */
   readonly onWarning?: (text: string) => void;
@@ -54,6 +56,9 @@ class Walks<S, A extends Tagged> {
     this.sides = new Sides(program, binding);
     this.options = options;
     this.tally = new Tally(this.sides);
+    const known = [...this.sides.actionTypes, ...program.instances.map(({ name }) => name)];
+    const unknown = options.rare?.find((name) => !known.includes(name));
+    if (unknown !== undefined) options.onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
     this.comparison = pairCheck(this.sides, (c) => this.within.push(c));
   }
 
@@ -94,6 +99,7 @@ class Walks<S, A extends Tagged> {
 
   private choose(at: Pair<S>, swarm: Swarm): CodeSuccessor<S, A> | undefined {
     const { sides, visited } = this;
+    const { rare = [] } = this.options;
     const steps = [...this.within, ...this.comparison.successors.filter((c) => c.label === STUTTER)];
     const moving = steps.filter((c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at));
     return swarm.choose(
@@ -103,6 +109,7 @@ class Walks<S, A extends Tagged> {
         action: step.claim.steps[0]?.name ?? step.action.type,
         // By convention, the first parameter of an action is the process that takes it.
         actor: sides.action(step.claim.steps[0]?.label ?? STUTTER)?.parameters[0]?.value,
+        isRare: rare.includes(step.action.type) || rare.includes(step.claim.steps[0]?.name ?? ''),
         isNew: visited.find(pairA(step), pairB(step)) < 0,
       })),
     );
