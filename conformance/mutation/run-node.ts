@@ -16,6 +16,8 @@ export interface MutationOptions {
   /** Returns the names of a mutant's models. They are checked in order until one finds a difference. */
   models(mutant: Mutant): readonly string[];
   readonly mutants: readonly Mutant[];
+  /** The sources of the catalogue, if the caller has already read them. */
+  readonly sources?: Sources;
   /** Given if the mutants are schemata. It is called before each run to get the generated mutants that are still alive. */
   readonly together?: () => Together;
   readonly signal: AbortSignal;
@@ -35,7 +37,7 @@ const LIMITS: ChildLimits = { seconds: 1200, megabytes: 3072 };
  */
 export async function runMutants(catalogue: Catalogue, options: MutationOptions): Promise<readonly MutantReport[]> {
   const { mutants, signal } = options;
-  const sources = await readSources(options.root, catalogue);
+  const sources = options.sources ?? (await readSources(options.root, catalogue));
   // A generated mutant cannot be stale.
   for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
   const reports = new Map<string, MutantReport>();
@@ -66,12 +68,14 @@ async function runMutant(
 ): Promise<MutantReport> {
   const { root, signal } = options;
   const started = performance.now();
+  const together = options.together?.();
+  // An earlier model has caught the last of the generated mutants.
+  if (together?.alive.length === 0) return { ...reportOf(mutant, [], 0, undefined), verdict: 'equivalent', message: undefined };
   const copy = writeCopy(sources, mutant);
   try {
     const { breaks, story } = mutant;
     const { url, folder } = copy;
     const models = options.models(mutant);
-    const together = options.together?.();
     const more = { ...(story && { story }), ...(together && { together }), ...(!('at' in mutant) && { id: mutant.id }) };
     const job = { protocol: catalogue.protocol, url, folder, models, breaks, root, ...more };
     const { findings, failure, unloadable, refused } = await child.run(job, signal, (p) => options.onProgress?.(mutant, p));

@@ -28,6 +28,7 @@ export interface Request extends Registry {
   readonly only?: readonly string[];
   readonly model?: string;
   readonly since?: string;
+  readonly trustKnown?: boolean;
   readonly shard?: Shard;
   readonly workers?: number;
 }
@@ -128,6 +129,7 @@ export async function runGenerated(request: Request, program: URL, watcher: Watc
       root: packageRoot(),
       program,
       signal: watcher.signal,
+      trustKnown: request.trustKnown === true,
       ...(workers === undefined ? {} : { workers }),
       onProgress: (run, p) =>
         watcher.onProgress(`${run.title} in the model ${p.model} of ${catalogue.protocol}, ${counted(p.states, 'state')}`),

@@ -63,6 +63,11 @@ class Suspicion {
     if (!this.isAnywhere) this.recent.push(args.filter((x) => typeof x === 'object' && x !== null));
   }
 
+  /** Whether a call has differed since `concerns` last ran. */
+  get isFresh(): boolean {
+    return this.recent.length > 0;
+  }
+
   /** Returns whether the difference can show in the state that was expanded last. `parts` comes from `partsOf`. */
   concerns(parts: ReadonlySet<unknown>): boolean {
     for (const args of this.recent) {
@@ -118,6 +123,11 @@ export class Shadows {
   /** Returns the number of the last call that reached a mutant's site. */
   private callAt(mutant: number): number {
     return this.switch.reached[this.sites[mutant] ?? 0] ?? 0;
+  }
+
+  /** Whether any mutant is still being checked, or must be checked alone. */
+  get hasMutants(): boolean {
+    return this.alive.size > 0 || this.fixed.size > 0;
   }
 
   /** Stops making shadow calls for a mutant. */
@@ -223,8 +233,14 @@ export interface SharedFinding {
   readonly open: readonly number[];
 }
 
-/** The number of state pairs at which a suspect is compared before it is left to be checked alone. */
-const MAX_COMPARISONS = 500;
+/**
+ * Limits the state pairs at which a suspect is compared. A `fresh` pair is one at which a call has just differed, and most mutants are
+ * caught at the first. A `repeated` pair only contains the arguments of an earlier call. A suspect that is not caught is checked alone.
+ */
+const MAX_COMPARISONS = { fresh: 60, repeated: 30 };
+
+/** Ends a search early, because it has caught all its mutants. */
+class AllCaught extends Error {}
 
 /** Searches a model with the original code, whose functions must be wrapped by `shadows`. @throws TlaError */
 export function walkWithAll(
@@ -240,7 +256,7 @@ export function walkWithAll(
 interface Trial<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   readonly check: PairCheck<S, A>;
-  tries: number;
+  readonly tries: Record<keyof typeof MAX_COMPARISONS, number>;
 }
 
 class SharedWalk<S, A extends Tagged> {
@@ -251,6 +267,7 @@ class SharedWalk<S, A extends Tagged> {
   private readonly trials: Map<number, Trial<S, A>> = new Map();
   private readonly killed: Caught[] = [];
   private readonly open: Set<number> = new Set();
+  private pairs = 0;
 
   constructor(kept: KeptProgram, binding: Binding<S, A>, shadows: Shadows, options: SearchOptions) {
     this.kept = kept;
@@ -261,6 +278,20 @@ class SharedWalk<S, A extends Tagged> {
 
   run(): Finding & { readonly shared: SharedFinding } {
     const { shadows, killed, open } = this;
+    const finding = this.search();
+    return { ...finding, shared: { killed, met: shadows.met(), open: [...open, ...shadows.suspects.keys(), ...shadows.fixed] } };
+  }
+
+  private search(): Finding {
+    try {
+      return this.searchToEnd();
+    } catch (error) {
+      if (!(error instanceof AllCaught)) throw error;
+      return { verdict: 'identical', by: undefined, depth: 0, states: this.pairs, violation: undefined, message: undefined };
+    }
+  }
+
+  private searchToEnd(): Finding {
     const result = this.kept.run((program) => {
       // The program may have been recompiled, which invalidates the trials that were bound to the old one.
       this.trials.clear();
@@ -274,19 +305,20 @@ class SharedWalk<S, A extends Tagged> {
       states,
       violation: undefined,
       message: message ?? divergence?.message,
-      shared: { killed, met: shadows.met(), open: [...open, ...shadows.suspects.keys(), ...shadows.fixed] },
     };
   }
 
   /** Compares the suspects that may behave differently at this pair. */
   private examine(program: Program, pair: Pair<S>, pathTo: () => PairPath<S, A>): void {
     const { shadows } = this;
+    this.pairs += 1;
     if (shadows.suspects.size === 0) return;
     const parts = partsOf(pair.state);
     let path: PairPath<S, A> | undefined;
     for (const [mutant, suspicion] of [...shadows.suspects]) {
-      if (!suspicion.concerns(parts)) continue;
-      const found = shadows.as(mutant, () => this.attempt(program, mutant, pair));
+      const kind = suspicion.isFresh ? 'fresh' : 'repeated';
+      if (!suspicion.concerns(parts) || this.trials.get(mutant)?.tries[kind] === MAX_COMPARISONS[kind]) continue;
+      const found = shadows.as(mutant, () => this.attempt(program, mutant, pair, kind));
       if (found === undefined) continue;
       // A difference counts only if the mutant can reach this pair.
       path ??= pathTo();
@@ -298,15 +330,16 @@ class SharedWalk<S, A extends Tagged> {
       this.trials.delete(mutant);
       shadows.drop(mutant);
     }
+    if (!shadows.hasMutants && this.open.size === 0) throw new AllCaught();
   }
 
   /** Compares a mutant at one pair. */
-  private attempt(program: Program, mutant: number, pair: Pair<S>): Divergence | undefined {
+  private attempt(program: Program, mutant: number, pair: Pair<S>, kind: keyof typeof MAX_COMPARISONS): Divergence | undefined {
     try {
       let trial = this.trials.get(mutant);
       if (trial === undefined) {
         const sides = new Sides(program, this.binding);
-        trial = { sides, check: pairCheck(sides), tries: 0 };
+        trial = { sides, check: pairCheck(sides), tries: { fresh: 0, repeated: 0 } };
         this.trials.set(mutant, trial);
         const initial = initialPairs(sides);
         if ('divergence' in initial) return initial.divergence;
@@ -314,8 +347,8 @@ class SharedWalk<S, A extends Tagged> {
       const { sides, check } = trial;
       const own = sides.pair(pair.state);
       if (!check.compare(own)) return divergenceOf(sides, own, [], check.mismatches, check.successors);
-      trial.tries += 1;
-      if (trial.tries >= MAX_COMPARISONS) this.postpone(mutant);
+      trial.tries[kind] += 1;
+      if (trial.tries.fresh === MAX_COMPARISONS.fresh) this.postpone(mutant);
       return undefined;
     } catch (error) {
       if (error instanceof LayoutMismatch) {

@@ -70,7 +70,14 @@ export async function readSources(root: string, catalogue: Pick<Catalogue, 'entr
   const texts = new Map<string, string>();
   const compiled = new Map<string, string>();
   const packages = new Set<string>();
-  const compile = (path: string, text: string): string => transpile(ts, path, text);
+  // The schemata are compiled for every model, so the latest result for each file is kept.
+  const latest = new Map<string, { readonly text: string; readonly output: string }>();
+  const compile = (path: string, text: string): string => {
+    const known = latest.get(path);
+    const output = known?.text === text ? known.output : transpile(ts, path, text);
+    latest.set(path, { text, output });
+    return output;
+  };
   const visit = (path: string): void => {
     if (texts.has(path)) return;
     const text = readSource(root, path);

@@ -25,7 +25,10 @@ export interface Asked {
   readonly models: readonly string[];
 }
 
-type SurveyOptions = Omit<MutationOptions, 'models' | 'mutants' | 'together' | 'limits' | 'onReport'>;
+interface SurveyOptions extends Omit<MutationOptions, 'models' | 'mutants' | 'sources' | 'together' | 'limits' | 'onReport'> {
+  /** Checks the known survivors and equivalent mutants alone in only one model of each binding. Such checks take most of a run's time. */
+  readonly trustKnown: boolean;
+}
 
 /** A single mutant is stopped after `seconds`, plus `times` the duration of all shared searches. */
 const SINGLE_RUN_LIMITS = { seconds: 60, times: 4, megabytes: 3072 };
@@ -52,6 +55,7 @@ export async function survey(
       { ...catalogue, ...bound },
       {
         ...options,
+        sources,
         mutants: runs,
         models: (run) => [run.id],
         together: () => ({ sites, ofMemory, alive: known.alive() }),
@@ -66,6 +70,7 @@ export async function survey(
     megabytes: SINGLE_RUN_LIMITS.megabytes,
   };
   // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
+  if (options.trustKnown) known.spareKnown();
   const rounds = [
     asked.map(({ bound, models }) => ({ bound, models: models.slice(0, 1) })),
     asked.map(({ bound, models }) => ({ bound, models: models.slice(1) })),
@@ -74,7 +79,7 @@ export async function survey(
     const open = known.open(bound, models);
     const reports = await runMutants(
       { ...catalogue, ...bound },
-      { ...options, limits, mutants: [...open.keys()], models: (mutant) => open.get(mutant) ?? [] },
+      { ...options, sources, limits, mutants: [...open.keys()], models: (mutant) => open.get(mutant) ?? [] },
     );
     for (const report of reports) known.addSingle(report);
   }
@@ -139,14 +144,28 @@ class Findings {
     return new Map(entries);
   }
 
+  /** For each binding, leaves a listed mutant open only in the first model. The other open models no longer count as having checked it. */
+  spareKnown(): void {
+    for (const [n, places] of this.left) {
+      const mutant = this.mutants[n];
+      if (mutant?.control !== true && mutant?.reason === undefined) continue;
+      const first = places.filter((place, k) => places.findIndex(({ bound }) => bound === place.bound) === k);
+      const isSpared = (place: Place): boolean => places.includes(place) && !first.includes(place);
+      const checked = this.met.get(n)?.filter((place) => !isSpared(place));
+      this.left.set(n, first);
+      if (checked !== undefined && checked.length > 0) this.met.set(n, checked);
+    }
+  }
+
   /** Records the results of a search with all mutants. */
   addShared(bound: Bound, { shared, id: model, states }: MutantReport): void {
-    for (const n of shared?.met ?? []) listAt(this.met, n).push({ bound, model });
-    for (const n of shared?.open ?? []) listAt(this.left, n).push({ bound, model });
+    const place = { bound, model };
+    for (const n of shared?.met ?? []) listAt(this.met, n).push(place);
+    for (const n of shared?.open ?? []) listAt(this.left, n).push(place);
     for (const { mutant: n, by, depth } of shared?.killed ?? []) {
       const mutant = this.mutants[n];
       if (mutant === undefined || this.killed.has(n)) continue;
-      const models = [nameOf({ bound, model })];
+      const models = [nameOf(place)];
       this.killed.set(n, { ...reportOf(mutant), verdict: 'killed', by, depth, models, states });
     }
   }

@@ -41,13 +41,14 @@ export function registerMutate(program: Command, host: Host): void {
     .option('--model <name>', 'check only this model')
     .option(
       '--generated',
-      'use generated mutants instead of the catalogue; each deletes or negates a guard, shifts a comparison or a number by one, drops an operand, or skips the update of a field',
+      'use generated mutants instead of the catalogue; each makes one small change, such as a deleted guard, an index that is off by one, swapped arguments, or a field that is not updated',
     )
     .option(
       '--specification',
       'mutate the specification instead of the code: delete each guard in turn, and check that a model then violates a property',
     )
     .option('--since <revision>', 'with --generated or --specification: mutate only lines changed since this git revision')
+    .option('--trust-known', 'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly')
     .option('--workers <n>', 'number of mutants to check in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
     .addOption(jsonOption())
@@ -79,8 +80,9 @@ interface Found extends MutationResult {
 type Style = Pick<MutateFlags, 'json'>;
 
 /** The kind of mutants that the options select. @throws TlaError `usage` */
-function kindOf({ generated, specification, since }: MutateFlags): Found['kind'] {
+function kindOf({ generated, specification, since, trustKnown }: MutateFlags): Found['kind'] {
   if (specification === true && generated === true) throw usageError('--generated and --specification cannot be used together');
+  if (trustKnown === true && generated !== true) throw usageError('--trust-known needs --generated');
   if (specification === true) return 'specification';
   if (since !== undefined && generated !== true) throw usageError('--since needs --generated or --specification');
   return generated === true ? 'generated' : 'known';

@@ -129,7 +129,8 @@ export function generatedText(
       const { file, line, before, after, why } = mutants.get(id) ?? {};
       return { file, line, before, after, why };
     });
-    return `${JSON.stringify({ ...document, leftOut })}\n`;
+    const listedButKilled = reports.filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined)).map((r) => r.id);
+    return `${JSON.stringify({ ...document, leftOut, listedButKilled })}\n`;
   }
   const remarks = reports.flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
   return joinBlocks([remarks, leftOutText(leftOut), closing(claim(verdict, reports), options)]);

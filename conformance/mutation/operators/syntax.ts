@@ -86,7 +86,7 @@ export function syntaxOperator({ ts }: Context): Operator {
     const matched = armOf(ts, node);
     if (matched !== undefined) return arm(matched);
     if (ts.isCallExpression(node)) return call(node);
-    return guardChanges(ts, node);
+    return [...guardChanges(ts, node), ...otherGuards(ts, node)];
   };
 }
 
@@ -100,4 +100,17 @@ function guardChanges(ts: Compiler, node: Node): readonly Change[] {
   // The `compare` mutation already negates an equality.
   const isEquality = ts.isBinaryExpression(condition) && ['===', '!=='].includes(textOf(condition.operatorToken));
   return isEquality ? [deleted] : [deleted, replaced('negated', condition, `!(${textOf(condition)})`, condition)];
+}
+
+/** Deletes a guard of another form: an early return of some value, or a returned `CONDITION ? undefined : ...`. */
+function otherGuards(ts: Compiler, node: Node): readonly Change[] {
+  // A capital letter marks a definition of the specification. In other functions, most early returns only save time.
+  const isSpecified = (): boolean => /^[A-Z]/.test(ts.findAncestor(node, ts.isFunctionDeclaration)?.name?.text ?? '');
+  if (ts.isConditionalExpression(node) && ts.isReturnStatement(node.parent) && isSpecified()) {
+    const rest = [node.whenTrue, node.whenFalse].filter((branch) => textOf(branch) !== 'undefined');
+    return rest.length === 1 ? rest.map((branch) => replaced('no-guard', node, `(${textOf(branch)})`, node)) : [];
+  }
+  if (!ts.isIfStatement(node) || node.elseStatement !== undefined || !ts.isReturnStatement(node.thenStatement)) return [];
+  const result = node.thenStatement.expression?.getText() ?? 'undefined';
+  return result !== 'undefined' && (result === 'false' || isSpecified()) ? [replaced('no-guard', node, ';', node.expression)] : [];
 }

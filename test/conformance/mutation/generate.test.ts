@@ -7,7 +7,7 @@ import { generatedText } from '../../../conformance/cli/print/mutation.ts';
 import { type GeneratedMutant, mutantsOf } from '../../../conformance/mutation/generate.ts';
 import { withReasons } from '../../../conformance/mutation/select-node.ts';
 import { changedLines, loadCompiler, MutationSetupError } from '../../../conformance/mutation/sources-node.ts';
-import { generateAll } from '../../../conformance/mutation/survey-node.ts';
+import { generateAll, reportOf as generatedReport } from '../../../conformance/mutation/survey-node.ts';
 import { overall, reportOf } from '../../../conformance/mutation/verdict.ts';
 import { Folder } from '../cli/support.ts';
 
@@ -68,6 +68,16 @@ describe('the mutants of a file', () => {
       '6 Step: next.votes[m.slot] = m.vote becomes next.votes[m.slot + 1] = m.vote',
       '7 Step: next.reading.acks.push(m.from) becomes nothing',
       '10 clear: delete next.lease becomes nothing',
+    ]);
+  });
+
+  it('delete an early return of any value in a definition of the specification, and a guard that returns false anywhere', () => {
+    const code = `function Step(s) { if (s.stale) return { s }; return s.big ? undefined : next(s); }
+      function helper(s) { if (s.cached) return s.cached; if (s.big) return false; return s.small ? undefined : s; }`;
+    expect(changesOf(code)).toEqual([
+      '1 Step: if (s.stale) return { s }; becomes nothing',
+      '1 Step: s.big ? undefined : next(s) becomes (next(s))',
+      '2 helper: if (s.big) return false; becomes nothing',
     ]);
   });
 
@@ -158,6 +168,24 @@ describe('lockstep mutate --generated', () => {
     expect(() => withReasons([first], [], [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }], 'mutants')).toThrow(
       /out of date: .* Phase9-no-guard-00000/,
     );
+  });
+
+  it('reports a known survivor that a model now kills', () => {
+    const all = mutantsOf(ts, 'step.ts', STEP);
+    const [listed = expect.unreachable()] = withReasons(all, [], [{ id: all[0]?.id ?? '', reason: 'Too deep.' }], 'mutants');
+    const report = { ...generatedReport(listed), verdict: 'killed', by: 'Step', depth: 1, models: ['small'], states: 1 } as const;
+    const print = (json: boolean) =>
+      generatedText('ok', [report], [{ all, elsewhere: [] }], { colors: false, seconds: 1, command: '', json });
+    expect(print(false)).toContain('although it is listed as a known survivor: Too deep.');
+    expect(JSON.parse(print(true)).listedButKilled).toEqual([listed.id]);
+  });
+
+  it('stops as soon as the chosen mutants are killed', async () => {
+    const { id } = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
+    const { out } = await folder.run(['mutate', 'paxos', '--generated', '--json', '--only', id]);
+    const [report] = JSON.parse(out).mutants;
+    expect(report).toMatchObject({ verdict: 'killed', models: ['small'] });
+    expect(report.states).toBeLessThan(100);
   });
 
   it('refuses a mutant that nobody can make, and --since without --generated', async () => {

@@ -59,7 +59,11 @@ async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows;
 
 it('suspects each mutant that gives something else in a call, one that never ends, and none that a memory of the original would hide', async () => {
   const { code, shadows, titled } = await load();
-  expect(titled(shadows.fixed)).toEqual(['(memory.get(s) ?? 0) > 2 becomes (memory.get(s) ?? 0) >= 2', '1 < 2 becomes 1 <= 2']);
+  expect(titled(shadows.fixed)).toEqual([
+    'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
+    '(memory.get(s) ?? 0) > 2 becomes (memory.get(s) ?? 0) >= 2',
+    '1 < 2 becomes 1 <= 2',
+  ]);
   expect(code.Step({ term: 1, log: 0 }, 1)).toEqual({ term: 1, log: 0, first: true });
   expect(titled(shadows.suspects.keys())).toEqual([
     'known !== undefined becomes known === undefined',
