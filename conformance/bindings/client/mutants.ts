@@ -208,7 +208,7 @@ const ofTheClient: readonly Mutant[] = [
     breaks: 'EventualReply',
     file: ACTIONS,
     in: 'RequestFor',
-    find: 'Math.min(Lowest(s), serial)',
+    find: 'Lowest(s)',
     replace: 'serial',
     model: 'pipelined',
   },
