@@ -2,7 +2,7 @@
  * Records the initial states of the deep models in spec/PROTOCOL/MC*Deep.tla, and checks that the specification allows every step of the
  * runs that lead there. `conform` fails if a recorded state is out of date. Arguments limit the work to some protocols.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { startOf } from '../conformance/bindings/common/deep.ts';
 import { bindings } from '../conformance/bindings/index.ts';
@@ -17,6 +17,11 @@ import { findSpec, loadSpec } from '../conformance/project/spec-files.ts';
 import type { Tagged } from '../src/core/index.ts';
 
 const root = packageRoot();
+
+interface Deep {
+  readonly binding: AnyBinding;
+  readonly model: BoundModel;
+}
 
 /** The conjuncts of the state after the run. @throws Error if code and specification differ on the way */
 function recorded<S, A extends Tagged>(program: Program, binding: Binding<S, A>, config: string): string {
@@ -70,13 +75,24 @@ function undeclared(spec: string, configs: readonly string[]): readonly string[]
   return [...new Set(names)].filter((name) => module.lookup(name) === undefined);
 }
 
-async function record(spec: string, models: readonly { readonly binding: AnyBinding; readonly model: BoundModel }[]): Promise<void> {
+async function record(spec: string, models: readonly Deep[]): Promise<void> {
   const named = undeclared(
     spec,
     models.map(({ model }) => model.config),
   );
   // The models can only be loaded once the module exists.
-  writeFileSync(join(root, spec), moduleText(spec, new Map(), named));
+  const path = join(root, spec);
+  let text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  writeFileSync(path, moduleText(spec, new Map(), named));
+  try {
+    text = moduleText(spec, await startsOf(spec, models), named);
+  } finally {
+    writeFileSync(path, text);
+  }
+}
+
+/** The last state of each run, by name. */
+async function startsOf(spec: string, models: readonly Deep[]): Promise<ReadonlyMap<string, string>> {
   const starts = new Map<string, string>();
   for (const { binding, model: bound } of models) {
     const { model } = await loadSpec(root, spec, { config: join(dirname(spec), bound.config) });
@@ -84,10 +100,10 @@ async function record(spec: string, models: readonly { readonly binding: AnyBind
     const kept = KeptProgram.ofValues(withoutProperties(model));
     const state = binding.open((typed) => kept.run((program) => recorded(program, typed, bound.config)));
     if ((starts.get(start) ?? state) !== state)
-      throw new Error(`${bound.config}: another model ends the run ${start} in a different state`);
+      throw new Error(`${bound.config}: another model ends the run ${start} in a different state; give the run a second name`);
     starts.set(start, state);
   }
-  writeFileSync(join(root, spec), moduleText(spec, starts, named));
+  return starts;
 }
 
 const wanted = process.argv.slice(2);

@@ -45,7 +45,7 @@ OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
 \* @type: Seq(Set(SERVER));
 FourTerms == <<{s1}, {s2}, {s1}, {s2}>>
 \* @type: Seq(Set(SERVER));
-AnyoneAlways == <<Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server>>
+AnyoneAlways == <<Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server, Server>>
 
 \* Who votes after a change of several at once.
 OneReplaced == {{s1, s3}, {s3}}
@@ -54,6 +54,9 @@ FirstAlone == {{s1}}
 OtherAlone == {{s2}}
 BothVote == {{s1, s2}}
 AnyOfTwo == SUBSET {s1, s2}
+AnyOfThree == SUBSET {s1, s2, s3}
+AllOfFour == {{s1, s2, s3, s4}}
+NewOfFive == {{s3, s4, s5}}
 SeveralOfFive == {{s1}, {s1, s2, s3}, {s2, s3}, {s3, s4, s5}, {s1, s2, s4}, {s1, s2, s3, s4, s5}}
 
 \* A leader may send AppendEntries at any time, and each that it sends may come at any time from then on; so the number of
@@ -65,11 +68,19 @@ RefusalsBound ==
     Cardinality({m \in msgs : m.type \in {"RequestVoteResponse", "RequestPreVoteResponse"} /\ ~ m.voteGranted}) <= MaxRefusals
 
 \* For random walks, which would otherwise spend all terms on failed elections: each further term needs an election or a commit.
-TermsAreEarned == \A i \in Server : 2 * currentTerm[i] <= 4 + Cardinality(elections) + Len(committed)
+TermsAreEarned ==
+    LET first == IF elections = {} THEN 0 ELSE -Max({-e.term : e \in elections})
+    IN  \A i \in Server : 2 * (currentTerm[i] - first) <= 4 + Cardinality(elections) + Len(committed)
+
+\* For random walks, which would otherwise use up all commands and reads at once.
+ClientsWait == \A i \in Server : LastIndex(i) <= Len(committed) + 5 /\ Cardinality(reading[i].queue) <= 2
 
 \* With two servers that stand in turn, one after the other, and a third: only that one votes for others.
 OthersVote == \A m \in msgs : m.type = "RequestVoteResponse" => m.from \notin {s1, s2}
 
-\* And each of the two sends its log to one other: the first to the second, the second to the third.
+\* Nobody starts a PreVote after term 1.
+NoNewPreVotes == \A m \in msgs : m.type = "RequestPreVoteRequest" => m.term <= 1
+
+\* Each of the first two leaders sends its log to one other: the first to the second, the second to the third.
 FromOneToNext == \A m \in msgs : m.type = "AppendEntriesRequest" => (m.leaderId = s1 /\ m.to = s2) \/ (m.leaderId = s2 /\ m.to = s3)
 =============================================================================

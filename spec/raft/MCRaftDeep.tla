@@ -3,16 +3,16 @@
 EXTENDS MCRaft, TLC
 
 \* Start is the name of a run.
-CONSTANTS Start, v1, v2, r1
+CONSTANTS Start, v1, v2, r1, r2, r3, r4
 
 \* The state at the end of that run.
 DeepInit ==
     \/ /\ Start = "long"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
-       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1]>> @@
-              s2 :> <<[type |-> "noop", term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1]>> @@
-              s3 :> <<[type |-> "noop", term |-> 1], [type |-> "value", value |-> v1, term |-> 1]>>)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2]>> @@
+              s2 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1]>> @@
+              s3 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>>)
        /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
               s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
               s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
@@ -32,22 +32,340 @@ DeepInit ==
        /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
               s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
               s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
-       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, from |-> s2, to |-> s1, term |-> 1],
-              [type |-> "RequestVoteRequest", to |-> s2, term |-> 1, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
-              [type |-> "RequestVoteRequest", to |-> s3, term |-> 1, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
-              [type |-> "AppendEntriesResponse", from |-> s2, to |-> s1, matchIndex |-> 9, term |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
-              [type |-> "AppendEntriesResponse", from |-> s3, to |-> s1, matchIndex |-> 2, term |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
-              [type |-> "AppendEntriesRequest", leaderId |-> s1, to |-> s2, term |-> 1, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v2, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1], [type |-> "value", value |-> v1, term |-> 1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
-              [type |-> "AppendEntriesRequest", leaderId |-> s1, to |-> s3, term |-> 1, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", value |-> v1, term |-> 1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s2, to |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 9, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s3, to |-> s1, matchIndex |-> 2, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
        /\ elections = {[term |-> 1, leader |-> s1]}
        /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v1, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v2, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v2, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v1, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v2, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v1, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v1, term |-> 1]],
-              [term |-> 1, entry |-> [type |-> "value", value |-> v1, term |-> 1]]>>
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]]>>
        /\ asked = <<>>
+    \/ /\ Start = "behind"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 0)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
+       /\ log = (s1 :> <<[type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<[type |-> "value", term |-> 1, value |-> v1]>> @@
+              s3 :> <<>>)
+       /\ snapshot = (s1 :> [machine |-> <<v1, v2>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 2, lastIncludedTerm |-> 1] @@
+              s2 :> [machine |-> <<v1, v2>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 2, lastIncludedTerm |-> 1] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower" @@ s3 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ commitIndex = (s1 :> 2 @@ s2 :> 2 @@ s3 :> 0)
+       /\ lastApplied = (s1 :> 2 @@ s2 :> 2 @@ s3 :> 0)
+       /\ machine = (s1 :> <<v1, v2>> @@ s2 :> <<v1, v2>> @@ s3 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 4 @@ s3 :> 1) @@
+              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 3 @@ s3 :> 0) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s2, to |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 2, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 2, prevLogTerm |-> 1, leaderCommit |-> 2],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]]>>
+       /\ asked = <<>>
+    \/ /\ Start = "five"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 0 @@ s4 :> 1 @@ s5 :> 1)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil @@ s4 :> Nil @@ s5 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>> @@
+              s2 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>> @@
+              s3 :> <<>> @@
+              s4 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>> @@
+              s5 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s4 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s5 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower" @@ s3 :> "Follower" @@ s4 :> "Follower" @@ s5 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil @@ s4 :> s1 @@ s5 :> s1)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {} @@ s5 :> {})
+       /\ commitIndex = (s1 :> 3 @@ s2 :> 2 @@ s3 :> 0 @@ s4 :> 2 @@ s5 :> 2)
+       /\ lastApplied = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>> @@ s4 :> <<>> @@ s5 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 4 @@ s3 :> 1 @@ s4 :> 4 @@ s5 :> 4) @@
+              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1) @@
+              s4 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1) @@
+              s5 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 3 @@ s3 :> 0 @@ s4 :> 3 @@ s5 :> 3) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0) @@
+              s4 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0) @@
+              s5 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil @@ s4 :> Nil @@ s5 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s4 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s5 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s2, to |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 2, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s4, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s5, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]]>>, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 1],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>, prevLogIndex |-> 2, prevLogTerm |-> 1, leaderCommit |-> 2],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s4, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 2],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s5, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 2]}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
+              [term |-> 1, entry |-> [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]]],
+              [term |-> 1, entry |-> [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]]>>
+       /\ asked = <<>>
+    \/ /\ Start = "figure8"
+       /\ currentTerm = (s1 :> 3 @@ s2 :> 2 @@ s3 :> 3)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s2 @@ s3 :> s1)
+       /\ log = (s1 :> <<[type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<[type |-> "value", term |-> 2, value |-> v2]>> @@
+              s3 :> <<[type |-> "value", term |-> 1, value |-> v1]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Leader" @@ s3 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s2 @@ s3 :> s1)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ commitIndex = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ lastApplied = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 2 @@ s2 :> 2 @@ s3 :> 2) @@
+              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 1) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s3, to |-> s1],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 2, from |-> s3, to |-> s2],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 3, from |-> s3, to |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s2],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s2],
+              [type |-> "RequestVoteRequest", term |-> 3, to |-> s2, lastLogIndex |-> 1, lastLogTerm |-> 1, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 3, to |-> s3, lastLogIndex |-> 1, lastLogTerm |-> 1, candidateId |-> s1],
+              [type |-> "AppendEntriesResponse", term |-> 3, from |-> s3, to |-> s1, matchIndex |-> 0, round |-> 0, prevLogIndex |-> 1, success |-> FALSE],
+              [type |-> "AppendEntriesResponse", term |-> 3, from |-> s3, to |-> s1, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 3, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<>>, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 0],
+              [type |-> "AppendEntriesRequest", term |-> 3, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<[type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ elections = {[term |-> 1, leader |-> s1], [term |-> 2, leader |-> s2], [term |-> 3, leader |-> s1]}
+       /\ committed = <<>>
+       /\ asked = <<>>
+    \/ /\ Start = "competing"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 2 @@ s3 :> 2)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s2 @@ s3 :> s2)
+       /\ log = (s1 :> <<[type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<[type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 2, value |-> v2]>> @@
+              s3 :> <<[type |-> "value", term |-> 1, value |-> v1]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Leader" @@ s3 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s2 @@ s3 :> Nil)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ commitIndex = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ lastApplied = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 2 @@ s3 :> 2) @@
+              s2 :> (s1 :> 2 @@ s2 :> 2 @@ s3 :> 2) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 1 @@ s3 :> 1) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s3, to |-> s1],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 2, from |-> s3, to |-> s2],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s1, lastLogIndex |-> 1, lastLogTerm |-> 1, candidateId |-> s2],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s3, lastLogIndex |-> 1, lastLogTerm |-> 1, candidateId |-> s2],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s3, to |-> s1, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<[type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ elections = {[term |-> 1, leader |-> s1], [term |-> 2, leader |-> s2]}
+       /\ committed = <<>>
+       /\ asked = <<>>
+    \/ /\ Start = "second"
+       /\ currentTerm = (s1 :> 2 @@ s2 :> 2 @@ s3 :> 2 @@ s4 :> 2)
+       /\ votedFor = (s1 :> Nil @@ s2 :> s2 @@ s3 :> s2 @@ s4 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 2]>> @@
+              s2 :> <<[type |-> "noop", term |-> 2]>> @@
+              s3 :> <<>> @@
+              s4 :> <<[type |-> "noop", term |-> 2]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s4 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Follower" @@ s2 :> "Leader" @@ s3 :> "Follower" @@ s4 :> "Follower")
+       /\ leaderId = (s1 :> s2 @@ s2 :> s2 @@ s3 :> Nil @@ s4 :> s2)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {})
+       /\ commitIndex = (s1 :> 0 @@ s2 :> 1 @@ s3 :> 0 @@ s4 :> 0)
+       /\ lastApplied = (s1 :> 0 @@ s2 :> 1 @@ s3 :> 0 @@ s4 :> 0)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>> @@ s4 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1) @@
+              s2 :> (s1 :> 2 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 2) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1) @@
+              s4 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0) @@
+              s2 :> (s1 :> 1 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 1) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0) @@
+              s4 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> s1 @@ s3 :> Nil @@ s4 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {[index |-> 1, read |-> r1]}, round |-> 1, acks |-> {s2}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s4 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "TimeoutNowRequest", term |-> 2, leaderId |-> s2, to |-> s1],
+              [type |-> "RequestPreVoteResponse", voteGranted |-> TRUE, term |-> 0, from |-> s3, to |-> s1],
+              [type |-> "RequestPreVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s3, to |-> s2],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s3, to |-> s1],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 2, from |-> s3, to |-> s2],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s2],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s2],
+              [type |-> "RequestPreVoteRequest", term |-> 0, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestPreVoteRequest", term |-> 0, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestPreVoteRequest", term |-> 1, to |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s2],
+              [type |-> "RequestPreVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s2],
+              [type |-> "AppendEntriesResponse", term |-> 2, from |-> s1, to |-> s2, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 2, from |-> s4, to |-> s2, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 2, leaderId |-> s2, to |-> s1, round |-> 0, entries |-> <<[type |-> "noop", term |-> 2]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [type |-> "AppendEntriesRequest", term |-> 2, leaderId |-> s2, to |-> s4, round |-> 0, entries |-> <<[type |-> "noop", term |-> 2]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ elections = {[term |-> 1, leader |-> s1], [term |-> 2, leader |-> s2]}
+       /\ committed = <<[term |-> 2, entry |-> [type |-> "noop", term |-> 2]]>>
+       /\ asked = (r1 :> 1)
+    \/ /\ Start = "late"
+       /\ currentTerm = (s1 :> 9 @@ s2 :> 9 @@ s3 :> 0)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 9], [type |-> "value", term |-> 9, value |-> v1], [type |-> "value", term |-> 9, value |-> v1], [type |-> "value", term |-> 9, value |-> v2], [type |-> "value", term |-> 9, value |-> v2], [type |-> "value", term |-> 9, value |-> v2], [type |-> "value", term |-> 9, value |-> v1], [type |-> "value", term |-> 9, value |-> v1], [type |-> "value", term |-> 9, value |-> v1]>> @@
+              s2 :> <<>> @@
+              s3 :> <<>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower" @@ s3 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> Nil @@ s3 :> Nil)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ commitIndex = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ lastApplied = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 9, from |-> s2, to |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 2, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 3, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 3, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 4, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 4, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 5, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 5, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 6, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 6, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 7, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 7, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 8, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 8, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 9, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 9, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1]}
+       /\ elections = {[term |-> 9, leader |-> s1]}
+       /\ committed = <<>>
+       /\ asked = (r1 :> -1 @@ r2 :> -1 @@ r3 :> -1 @@ r4 :> -1)
+    \/ /\ Start = "five_reads"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 0 @@ s4 :> 1 @@ s5 :> 1)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil @@ s4 :> Nil @@ s5 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>> @@
+              s2 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>> @@
+              s3 :> <<>> @@
+              s4 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>> @@
+              s5 :> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s4 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s5 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower" @@ s3 :> "Follower" @@ s4 :> "Follower" @@ s5 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil @@ s4 :> s1 @@ s5 :> s1)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {} @@ s5 :> {})
+       /\ commitIndex = (s1 :> 3 @@ s2 :> 2 @@ s3 :> 0 @@ s4 :> 2 @@ s5 :> 2)
+       /\ lastApplied = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>> @@ s4 :> <<>> @@ s5 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 4 @@ s3 :> 1 @@ s4 :> 4 @@ s5 :> 4) @@
+              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1) @@
+              s4 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1) @@
+              s5 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1 @@ s4 :> 1 @@ s5 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 3 @@ s3 :> 0 @@ s4 :> 3 @@ s5 :> 3) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0) @@
+              s4 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0) @@
+              s5 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0 @@ s5 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil @@ s4 :> Nil @@ s5 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s4 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s5 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s2, to |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 1, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 2, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s2, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s4, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesResponse", term |-> 1, from |-> s5, to |-> s1, matchIndex |-> 3, round |-> 0, prevLogIndex |-> 0, success |-> TRUE],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]]>>, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 1],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>, prevLogIndex |-> 2, prevLogTerm |-> 1, leaderCommit |-> 2],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s4, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 2],
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s5, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]], [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 2]}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
+              [term |-> 1, entry |-> [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4}]]],
+              [term |-> 1, entry |-> [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]]>>
+       /\ asked = (r1 :> -1 @@ r2 :> -1 @@ r3 :> -1 @@ r4 :> -1)
 ====

@@ -16,6 +16,9 @@ CONSTANT r1    \* the read that is asked for first
 ReadsInOrder == \A r \in Read : asked[r] # -1 => r = r1 \/ asked[r1] # -1
 FirstReads == \A i \in Server : reading[i] # NoReading => i = s1
 
+\* For random walks: one read at a time waits for a round, so that some reads are left for the lease.
+LeasesAreUsed == \A i \in Server : Cardinality(reading[i].queue \cup reading[i].batch) <= 1
+
 \* s3 alone has a vote to give, and says so before as well.
 ThirdVotes == \A m \in msgs : m.type \in {"RequestVoteResponse", "RequestPreVoteResponse"} => m.from = s3
 

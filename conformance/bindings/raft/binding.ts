@@ -40,6 +40,7 @@ import type { Action, Variable } from './generated.ts';
 import { memberActions, memberModels } from './members.ts';
 import { readActions, readModels } from './reads.ts';
 import { snapshotActions, snapshotModels } from './snapshots.ts';
+import { raftWalks } from './walks.ts';
 
 /** The binding does not compile if a variable or an action of the specification is missing from this table. */
 type Table = Omit<Refinement<ObservedRaft, RaftAction, Variable>, 'strangers'> & {
@@ -263,6 +264,7 @@ const raftModels: readonly BoundModel[] = [
   { name: 'pipelined', config: 'models/MCRaft_pipelined.cfg', size: 'default' },
   { name: 'pipelined_batches', config: 'models/MCRaft_pipelined_batches.cfg', size: 'default' },
   { name: 'pipelined_terms', config: 'models/MCRaft_pipelined_terms.cfg', size: 'default' },
+  { name: 'values', config: 'models/MCRaft_values.cfg', size: 'default' },
   { name: 'replication', config: 'models/MCRaft_replication.cfg', size: 'large' },
   { name: 'figure8', config: 'models/MCRaft_figure8.cfg', size: 'large' },
   { name: 'prevote', config: 'models/MCRaft_prevote.cfg', size: 'large' },
@@ -276,7 +278,8 @@ const raftModels: readonly BoundModel[] = [
   { name: 'together', config: 'models/MCRaft_together.cfg', size: 'default' },
   { name: 'replication_large', config: 'models/MCRaft_replication_large.cfg', size: 'large' },
   { name: 'deep', config: 'models/MCRaft_deep.cfg', size: 'large' },
-  { name: 'walks', config: 'models/MCRaft_walks.cfg', size: 'walks', walks: { count: 30, depth: 300 } },
+  { name: 'walks', config: 'models/MCRaft_walks.cfg', size: 'walks' },
+  { name: 'three_walks', config: 'models/MCRaft_three_walks.cfg', size: 'walks', walks: raftWalks(20, 250) },
   ...readModels,
   ...snapshotModels,
   ...memberModels,

@@ -1,13 +1,28 @@
 /** The deep models of Raft.tla, and the runs that they start after. */
 import type { DeepModel, Run } from '../common/deep.ts';
+import { raftWalks } from './walks.ts';
 
-/** Server i wins an election with the votes of these servers. */
-function elect(i: string, ...voters: readonly string[]): Run {
+/** Server i wins the election of a term with the votes of these servers. */
+function elect(i: string, term: number, ...voters: readonly string[]): Run {
+  return [{ type: 'Timeout', i }, ...win(i, term, voters)];
+}
+
+/** Like `elect`, with PreVote and one voter. */
+function preVoteAndElect(i: string, term: number, j: string): Run {
   return [
     { type: 'Timeout', i },
+    { type: 'HandleRequestPreVoteRequest', i: j, j: i, m: { term: term - 1 } },
+    { type: 'HandleRequestPreVoteResponse', i, j },
+    { type: 'BecomeCandidate', i },
+    ...win(i, term, [j]),
+  ];
+}
+
+function win(i: string, term: number, voters: readonly string[]): Run {
+  return [
     ...voters.flatMap((j) => [
-      { type: 'UpdateTerm', i: j },
-      { type: 'HandleRequestVoteRequest', i: j, j: i },
+      { type: 'UpdateTerm', i: j, t: term },
+      { type: 'HandleRequestVoteRequest', i: j, j: i, m: { term } },
       { type: 'HandleRequestVoteResponse', i, j },
     ]),
     { type: 'BecomeLeader', i },
@@ -30,21 +45,96 @@ function replicate(i: string, ...followers: readonly string[]): Run {
   ]);
 }
 
-function commit(i: string): Run {
-  return [{ type: 'AdvanceCommitIndex', i }];
+/** Leader i replicates its log to these followers, and commits it. */
+function commit(i: string, ...followers: readonly string[]): Run {
+  return [...replicate(i, ...followers), { type: 'AdvanceCommitIndex', i }];
 }
+
+/** Server i applies all committed entries, and replaces them with a snapshot. */
+function compact(i: string): Run {
+  return [[{ type: 'Apply', i }], { type: 'TakeSnapshot', i }];
+}
+
+/** Commands in an order with no short period, so that an entry differs from those near it. */
+function commands(n: number): readonly string[] {
+  return Array.from({ length: n }, (_, k) => (Math.floor((k * k) / 3) % 2 === 0 ? 'v1' : 'v2'));
+}
+
+/** Three voters have added s4 and s5 as learners, and both have caught up. */
+const joined: Run = [
+  ...elect('s1', 1, 's2'),
+  ...commit('s1', 's2'),
+  { type: 'AddLearner', i: 's1', j: 's4' },
+  ...commit('s1', 's2'),
+  { type: 'AddLearner', i: 's1', j: 's5' },
+  ...commit('s1', 's2', 's4', 's5'),
+];
 
 export const runs: Readonly<Record<string, Run>> = {
   // s1 has 11 entries, s2 has 9 of them, and s3 has 2. As text, 11 sorts before both.
   long: [
-    ...elect('s1', 's2'),
+    ...elect('s1', 1, 's2'),
     ...request('s1', 'v1'),
     ...replicate('s1', 's3'),
-    ...request('s1', 'v2', 'v2', 'v1', 'v2', 'v1', 'v1', 'v1'),
-    ...replicate('s1', 's2'),
-    ...commit('s1'),
+    ...request('s1', ...commands(7)),
+    ...commit('s1', 's2'),
     ...request('s1', 'v1', 'v2'),
   ],
+  // s1 and s2 have compacted two entries and keep a third. s3 has nothing, and needs the snapshot.
+  behind: [
+    ...elect('s1', 1, 's2'),
+    ...request('s1', 'v1', 'v2'),
+    ...commit('s1', 's2'),
+    ...request('s1', 'v1'),
+    ...replicate('s1', 's2'),
+    ...compact('s1'),
+    ...compact('s2'),
+  ],
+  five: joined,
+  five_reads: joined,
+  // Figure 8 (c) of the paper: s1 leads in term 3, and has copied its entry of term 1 to a majority. s2 has an entry of term 2 there.
+  figure8: [
+    ...elect('s1', 1, 's3'),
+    ...request('s1', 'v1'),
+    { type: 'UpdateTerm', i: 's2' },
+    ...elect('s2', 2, 's3'),
+    ...request('s2', 'v2'),
+    { type: 'UpdateTerm', i: 's1' },
+    ...elect('s1', 3, 's3'),
+    ...replicate('s1', 's3', 's3'),
+  ],
+  // s1 and s2 both lead, in terms 1 and 2. s3 has one command from s1, which s2 has too.
+  competing: [
+    ...elect('s1', 1, 's3'),
+    ...request('s1', 'v1'),
+    ...replicate('s1', 's2', 's3'),
+    ...request('s1', 'v1'),
+    ...elect('s2', 2, 's3'),
+    ...request('s2', 'v2'),
+  ],
+  // s2 has replaced s1, and has committed its first entry. While a read waits, it has told s1 to take over again.
+  second: [
+    ...preVoteAndElect('s1', 1, 's3'),
+    { type: 'UpdateTerm', i: 's2' },
+    ...preVoteAndElect('s2', 2, 's3'),
+    ...commit('s2', 's1', 's4'),
+    { type: 'Apply', i: 's2' },
+    { type: 'ClientRead', i: 's2' },
+    { type: 'StartReadRound', i: 's2' },
+    { type: 'TransferLeadership', i: 's2' },
+    { type: 'SendTimeoutNow', i: 's2' },
+  ],
+  // s1 leads in term 9 and has 9 entries, so that the next term and the next index have two digits.
+  late: [...Array.from({ length: 8 }, () => ({ type: 'Timeout', i: 's1' })), ...elect('s1', 9, 's2'), ...request('s1', ...commands(8))],
 };
 
-export const deepModels: readonly DeepModel[] = [{ name: 'long', config: 'models/MCRaftDeep_long.cfg' }];
+export const deepModels: readonly DeepModel[] = [
+  { name: 'long', config: 'models/MCRaftDeep_long.cfg' },
+  { name: 'behind', config: 'models/MCRaftDeep_behind.cfg' },
+  { name: 'five', config: 'models/MCRaftDeep_five.cfg' },
+  { name: 'overwritten', config: 'models/MCRaftDeep_figure8.cfg' },
+  { name: 'competing', config: 'models/MCRaftDeep_competing.cfg' },
+  { name: 'second', config: 'models/MCRaftDeep_second.cfg' },
+  { name: 'late_walks', config: 'models/MCRaftDeep_late_walks.cfg', walks: raftWalks(12, 200) },
+  { name: 'five_walks', config: 'models/MCRaftDeep_five_walks.cfg', walks: raftWalks(8, 200) },
+];

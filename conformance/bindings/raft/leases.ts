@@ -20,6 +20,7 @@ import { networkOf, processesOf } from '../common/systems.ts';
 import { raftConfig, raftMessages, raftStepOf, raftVariables } from './binding.ts';
 import { quorumLeaseModels } from './check-quorum.ts';
 import type { Variable as RaftVariable } from './generated.ts';
+import { raftWalks } from './walks.ts';
 
 type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
 
@@ -172,6 +173,13 @@ const raftLeaseModels: readonly BoundModel[] = [
   { name: 'lease', config: 'MCRaftLease.cfg', size: 'default' },
   { name: 'leaves', config: 'models/MCRaftLease_leaves.cfg', size: 'default' },
   { name: 'handover', config: 'models/MCRaftLease_handover.cfg', size: 'default' },
+  { name: 'together', config: 'models/MCRaftLease_together.cfg', size: 'default' },
+  {
+    name: 'walks',
+    config: 'models/MCRaftLease_walks.cfg',
+    size: 'walks',
+    walks: raftWalks(12, 250, ['TimedTimeout', 'TimedRestart', 'TimedLoseQuorum', 'TimedSendTimeoutNow']),
+  },
   { name: 'restart', config: 'models/MCRaftLease_restart.cfg', size: 'large' },
   { name: 'transfer', config: 'models/MCRaftLease_transfer.cfg', size: 'large' },
   { name: 'removal', config: 'models/MCRaftLease_removal.cfg', size: 'large' },

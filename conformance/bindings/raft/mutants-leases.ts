@@ -101,4 +101,15 @@ export const leaseMutants: readonly Mutant[] = [
     model: 'handover',
     control: true,
   },
+  {
+    id: 'L10',
+    title: 'leaving a joint configuration renews the lease',
+    why: 'Both majorities have answered, but their promises may be much older than the new lease.',
+    breaks: '',
+    file: 'src/raft/members.ts',
+    in: 'LeaveJoint',
+    find: 'Reconfigure(s,',
+    replace: 'Reconfigure(s.lease === undefined ? s : { ...s, lease: { ...s.lease, left: 1 } },',
+    model: 'together',
+  },
 ];

@@ -443,6 +443,39 @@ const coreMutants: readonly Mutant[] = [
     replace: 'Math.max(nextIndexOf(s, j), m.matchIndex + 1) - 1',
     model: 'pipelined',
   },
+  {
+    id: 'R52',
+    title: "an empty request commits the follower's whole log",
+    why: "A request without entries confirms the log only up to prevLogIndex. The follower's later entries may differ from the leader's.",
+    breaks: 'StateMachineSafety',
+    file: ACTIONS,
+    in: 'HandleAppendEntriesRequest',
+    find: 'Math.min(m.leaderCommit, last)',
+    replace: 'Math.min(m.leaderCommit, m.entries.length === 0 ? LastIndex(s) : last)',
+    model: 'competing',
+  },
+  {
+    id: 'R53',
+    title: 'a pipelining leader sends the wrong commands',
+    why: 'The leader takes entries from matchIndex on, but labels them with nextIndex. The follower stores a command twice.',
+    breaks: 'LogMatching',
+    file: ACTIONS,
+    in: 'AppendEntries',
+    find: 'first - Base(s) - 1',
+    replace: '(IsPipelined(c, s, j) ? matchIndexOf(s, j) : first - 1) - Base(s)',
+    model: 'values',
+  },
+  {
+    id: 'R54',
+    title: 'entries inside the snapshot count as a conflict',
+    why: 'A late request that starts before the snapshot makes the follower drop the entries after it, which it has acknowledged.',
+    breaks: 'CommittedIsDurable',
+    file: LOG,
+    in: 'Conflict',
+    find: 'Base(s) < n && n <= LastIndex(s) && TermAt(s, n) !== entry.term',
+    replace: 'n <= LastIndex(s) && (n < Base(s) || TermAt(s, n) !== entry.term)',
+    model: 'behind',
+  },
 ];
 
 type Code = typeof import('../../../src/raft/index.ts');
@@ -475,7 +508,7 @@ const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.
   },
 });
 
-/** The mutants R1 to R51 of Raft, of which R44 is the control. */
+/** The mutants R1 to R54 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
   ...core,
   entry: 'src/raft/index.ts',
@@ -483,5 +516,5 @@ export const raftMutants: Catalogue = {
   others: [step, lease],
 };
 
-/** The mutants L1 to L9 of Raft with leases, of which L9 is the control. */
+/** The mutants L1 to L10 of Raft with leases, of which L9 is the control. */
 export const raftLeaseMutants: Catalogue = { ...lease, entry: 'src/raft/index.ts', mutants: leaseMutants, beside: 'raft' };

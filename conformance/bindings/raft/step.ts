@@ -29,6 +29,7 @@ import { once, strangersOf } from '../common/systems.ts';
 import { raftConfig, raftHelpers, raftStepOf, raftVariables } from './binding.ts';
 import { quorumStepModels } from './check-quorum.ts';
 import type { Variable } from './generated.ts';
+import { raftWalks } from './walks.ts';
 
 /** These models allow more messages than the others, because one event may send to every member. */
 const models: readonly BoundModel[] = [
@@ -37,7 +38,7 @@ const models: readonly BoundModel[] = [
   { name: 'membership', config: 'models/MCRaft_step_membership.cfg', size: 'default' },
   { name: 'pipelined', config: 'models/MCRaft_step_pipelined.cfg', size: 'default' },
   { name: 'joint', config: 'models/MCRaft_step_joint.cfg', size: 'default' },
-  { name: 'walks', config: 'models/MCRaft_step_walks.cfg', size: 'walks', walks: { count: 15, depth: 150 } },
+  { name: 'walks', config: 'models/MCRaft_step_walks.cfg', size: 'walks', walks: raftWalks(15, 150) },
   ...quorumStepModels,
 ];
 

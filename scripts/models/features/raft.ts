@@ -1,24 +1,31 @@
 /** Raft: the features and settings that the default models must cover. */
 import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
+import { raftLeaseBinding, raftLeaseConfig } from '../../../conformance/bindings/raft/leases.ts';
 import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
 import type { RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
 import type { Features } from './coverage.ts';
 
-/** Of four voters three are a majority: only IsQuorum counts them, and the model `four` has it elect. */
-const QUORUM = 'whether three vote or four matters to IsQuorum alone, which the model four tries with four';
+const CLOCKS = 'Clocks multiply the states, so only random walks combine these features.';
 
 const THREE = ['a', 'b', 'c'];
 
 export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
   title: 'Raft',
   sources: [
+    { binding: raftLeaseBinding(), config: raftLeaseConfig },
     { binding: raftBinding(), config: raftConfig },
     { binding: raftStepBinding(), config: raftConfig },
   ],
   features: {
+    'three voters': ({ initVoters }) => initVoters.length > 2,
+    'two leaders': ({ bounds }) => new Set(bounds.electable.flat()).size > 1,
+    'two commands': ({ values, bounds }) => values.length > 1 && bounds.maxIndex > 1,
+    pipelining: ({ pipelining }) => pipelining === true,
+    'joint consensus': ({ bounds }) => bounds.maxConfigs > 0 && (bounds.newVoters ?? []).length > 0,
+    CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
+    leases: ({ leases }) => leases !== undefined,
     'third term': ({ bounds }) => bounds.electable.length > 2,
-    'four voters': ({ initVoters }) => initVoters.length > 3,
     PreVote: ({ preVote }) => preVote,
     reads: ({ reads }) => reads.length > 0,
     snapshots: ({ bounds }) => bounds.compacting.length > 0,
@@ -27,22 +34,12 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
     transfer: ({ bounds }) => bounds.transferable.length > 0,
     crash: ({ bounds }) => bounds.crashable.length > 0,
     'one entry a request': ({ maxEntries }) => maxEntries === 1,
-    values: ({ bounds }) => bounds.maxIndex > 0,
   },
   apart: {
-    'third term, four voters': QUORUM,
-    'third term, reads': 'StopLeading drops the reads that wait, and replies of an older term are not counted',
-    'third term, learners': 'a learner follows as a voter does, and is in no majority of any term',
-    'third term, transfer': 'StopLeading drops the transferee, and TimeoutNow counts in its own term alone',
-    'four voters, PreVote': QUORUM,
-    'four voters, reads': QUORUM,
-    'four voters, snapshots': QUORUM,
-    'four voters, membership': QUORUM,
-    'four voters, learners': QUORUM,
-    'four voters, transfer': QUORUM,
-    'four voters, crash': QUORUM,
-    'four voters, one entry a request': QUORUM,
-    'four voters, values': QUORUM,
+    'two commands, leases': CLOCKS,
+    'pipelining, leases': CLOCKS,
+    'leases, third term': CLOCKS,
+    'leases, snapshots': CLOCKS,
   },
   settings: {
     fields: {
