@@ -1,36 +1,44 @@
 ------------------------------ MODULE TraceEtcd ------------------------------
 (***************************************************************************)
-(* The logs of etcd-io/raft, in terms of Raft: EtcdSteps has the steps     *)
-(* that an event is.  docs/other-logs.md explains how to write such a      *)
-(* module, and what this one does not notice.                              *)
+(* Translates the logs of etcd-io/raft into steps of RaftApplyTime.        *)
+(* EtcdSteps lists the steps of each event.  docs/other-logs.md explains   *)
+(* how to write such a module, and what this one does not notice.          *)
 (***************************************************************************)
-EXTENDS TraceRaft
+EXTENDS TraceRaft, RaftApplyTime
 
 VARIABLES
-    received,    \* received[i]: the request that i has not yet responded to, if there is one
-    conf,        \* conf[i]: the voters that i has applied, and those before them that still have a say, which the next event tells
-    disk         \* disk[i]: what i has given to its disk
+    received,    \* received[i]: a set with the message that i is handling, or the empty set
+    disk,        \* disk[i]: the durable state in i's last Ready
+    phase,       \* phase[i]: "new", then "starting" or "restarting", then "switching" after each new configuration, else "running"
+    positions,   \* positions[i]: the indexes at which i's configuration may be, because a log does not show the applied index
+    conf         \* conf[i]: AppliedConfig(i), with the outgoing voters that i's events show
+
+etcdVars == <<received, disk, phase, positions, conf>>
+
+Durable(i) ==
+    [currentTerm |-> currentTerm[i], votedFor |-> votedFor[i], log |-> log[i], snapshot |-> snapshot[i], commitIndex |-> commitIndex[i]]
 
 EtcdInit ==
     /\ Init
     /\ received = [i \in Server |-> {}]
-    /\ conf = [i \in Server |-> <<{}, {}>>]
-    /\ disk = [i \in Server |-> [currentTerm |-> 0, votedFor |-> Nil, log |-> <<>>, commitIndex |-> 0]]
-
-\* An entry holds what it changes of the configuration. No event says it where a cluster begins, and where a joint configuration ends.
-Unknown == <<[nid |-> "", action |-> "unknown"]>>
-EndOfJoint == <<[nid |-> "", action |-> "leave"]>>
+    /\ disk = [i \in Server |-> Durable(i)]
+    /\ phase = [i \in Server |-> "new"]
+    /\ positions = [i \in Server |-> {0}]
+    /\ conf = [i \in Server |-> NoSnapshot.config]
 
 -----------------------------------------------------------------------------
-\* What a log shows.
+\* The state and the messages as a log shows them
+
+Outgoing(config) == IF IsJoint(config) THEN config.outgoing ELSE {}
 
 EtcdSeen(i) ==
     [term |-> currentTerm[i], vote |-> votedFor[i], commit |-> commitIndex[i],
-     role |-> "State" \o state[i], log |-> LastIndex(i), conf |-> conf[i]]
+     role |-> "State" \o state[i], log |-> LastIndex(i), conf |-> <<conf[i].voters, Outgoing(conf[i])>>]
 
-\* The round of reads tells heartbeats, and the responses to them, from other requests.
+\* The field `round` distinguishes heartbeats and their responses from other messages.
 HeartbeatRound == 1
 
+\* Raft's message m with etcd's fields. The field `raft` keeps the original.
 EtcdMessage(m) ==
     LET Message(type, from) ==
             [type |-> type, term |-> m.term, from |-> from, to |-> m.to, entries |-> 0, logTerm |-> 0, index |-> 0, commit |-> 0,
@@ -55,29 +63,44 @@ EtcdMessage(m) ==
 EtcdSent == {EtcdMessage(m) : m \in {m \in msgs : m.type # "RequestPreVoteRequest" /\ "isReceived" \notin DOMAIN m}}
 
 -----------------------------------------------------------------------------
-\* The steps of server i that event e is.
+\* The steps of each event
+
+\* The snapshot that i has just received, if it is newer than i's commit index.
+NewSnapshots(i) == {m \in received[i] : m.type = "InstallSnapshotRequest" /\ m.term = currentTerm[i] /\ m.lastIncludedIndex > commitIndex[i]}
+
+\* True if leader j can send a snapshot that ends at index n.
+HasSnapshot(j, n) == state[j] = "Leader" /\ Base(j) <= n /\ n <= commitIndex[j]
+
+\* etcd logs ApplyConfChange whenever it sets a configuration, and shows the new voters but only the old outgoing voters.
+ConfigSteps(i, e, shown) ==
+    LET voters == [voters |-> IF "newconf" \in DOMAIN e.prop.cc THEN e.prop.cc.newconf ELSE <<>>]
+        loaded == [seen |-> e.state @@ [role |-> e.role, log |-> e.log]] @@ voters
+    IN  CASE phase[i] = "starting" -> <<[action |-> "LoadFirstSnapshot", n |-> e.log] @@ loaded>>
+          [] phase[i] = "restarting" -> <<[action |-> "LoadConfig", n |-> e.state.commit, seen |-> [log |-> e.log]] @@ voters>>
+          [] NewSnapshots(i) # {} -> <<[action |-> "LoadSnapshot"] @@ loaded>>
+          [] e.log > LastIndex(i) /\ e.state.commit = e.log /\ currentTerm[i] = 1 /\ Base(i) = 0 ->
+                <<[action |-> "Nothing", seen |-> [term |-> e.state.term, vote |-> e.state.vote, role |-> e.role, conf |-> e.conf]],
+                  [action |-> "Bootstrap"] @@ voters>>
+          [] OTHER -> <<[action |-> "Nothing", seen |-> shown], [action |-> "ApplyChange"] @@ voters>>
 
 EtcdSteps(i, e) ==
     LET named == e.name
         shown == e.state @@ [role |-> e.role, log |-> e.log, conf |-> e.conf]
-        \* An event shows the server as it is after its step, or as it was before.
+        \* Some events show the server after their step, and others before it.
         After(step) == <<[seen |-> shown] @@ step>>
         Before(step) == <<[action |-> "Nothing", seen |-> shown], step>>
-        isStarting == e.state.term = 0 /\ currentTerm[i] > 0
-    IN  CASE named = "InitState" ->
-                IF disk[i].log = <<>> THEN After([action |-> "Load", n |-> e.log]) ELSE <<[action |-> "Restart", seen |-> [log |-> e.log]]>>
+    IN  CASE named = "InitState" -> <<[action |-> "Start", seen |-> IF phase[i] = "new" THEN <<>> ELSE [log |-> e.log]]>>
           [] named = "BecomeFollower" ->
-                After(IF e.state.term > currentTerm[i] THEN [action |-> "UpdateTerm", t |-> e.state.term] ELSE [action |-> "StepDown"])
+                After(CASE e.state.term > currentTerm[i] -> [action |-> "UpdateTerm", t |-> e.state.term]
+                        [] state[i] = "Leader" -> [action |-> "Resign"]
+                        [] OTHER -> [action |-> "StepDown"])
           [] named = "BecomeCandidate" -> After([action |-> "Stand"])
           [] named = "BecomeLeader" -> After([action |-> "BecomeLeader"])
           [] named = "Replicate" -> Before([action |-> "ClientRequest", v |-> <<>>])
-          [] named = "ChangeConf" -> Before([action |-> "ClientRequest", v |-> e.prop.cc.changes])
-          [] named = "Commit" -> After([action |-> "Commit"])
+          [] named = "ChangeConf" -> Before([action |-> "ProposeChange", changes |-> e.prop.cc.changes])
+          [] named = "Commit" -> After([action |-> "CommitEntries"])
           [] named = "Ready" -> After([action |-> "Store"])
-          [] named = "ApplyConfChange" ->
-                <<[action |-> "Load", n |-> e.log],
-                  [action |-> "Nothing", seen |-> IF isStarting THEN [log |-> e.log] ELSE shown],
-                  [action |-> "ApplyConf", voters |-> IF "newconf" \in DOMAIN e.prop.cc THEN e.prop.cc.newconf ELSE <<>>]>>
+          [] named = "ApplyConfChange" -> ConfigSteps(i, e, shown)
           [] named = "SendRequestVoteRequest" -> After([action |-> "Nothing", m |-> e.msg])
           [] named = "SendAppendEntriesRequest" ->
                 After([j |-> e.msg.to, sent |-> e.msg] @@
@@ -86,10 +109,19 @@ EtcdSteps(i, e) ==
                         [] e.msg.type = "MsgSnap" -> [action |-> "SendSnapshot", n |-> e.msg.entries])
           [] named = "SendRequestVoteResponse" ->
                 Before([action |-> IF e.msg.to = i THEN "VoteForItself" ELSE "HandleRequest", j |-> e.msg.to, sent |-> e.msg])
+          [] named = "SendAppendEntriesResponse" /\ e.msg.to = i ->
+                \* A change that names no server, such as the end of a joint configuration, has no event of its own.
+                (IF e.log > LastIndex(i) THEN <<[action |-> "ProposeChange", changes |-> <<>>]>> ELSE <<>>)
+                \o After([action |-> "AcknowledgeItself", sent |-> e.msg])
           [] named = "SendAppendEntriesResponse" ->
-                (IF e.msg.to = i /\ e.log > LastIndex(i) THEN <<[action |-> "ClientRequest", v |-> EndOfJoint]>> ELSE <<>>)
-                \o After([action |-> IF e.msg.to = i THEN "AcknowledgeItself" ELSE "HandleRequest", j |-> e.msg.to, sent |-> e.msg])
-          [] named \in {"ReceiveRequestVoteRequest", "ReceiveAppendEntriesRequest"} -> Before([action |-> "Receive", m |-> e.msg])
+                (IF NewSnapshots(i) = {} THEN <<>> ELSE <<[action |-> "SkipSnapshot", n |-> e.state.commit]>>)
+                \o After([action |-> "HandleRequest", j |-> e.msg.to, sent |-> e.msg])
+          [] named \in {"ReceiveRequestVoteRequest", "ReceiveAppendEntriesRequest"} ->
+                \* An application may send a leader's snapshot itself, without an event.
+                Before(IF e.msg.type = "MsgSnap" /\ e.msg.from \in Server /\ HasSnapshot(e.msg.from, e.msg.entries)
+                          /\ e.msg.term = currentTerm[e.msg.from]
+                       THEN [action |-> "ReceiveSnapshot", j |-> e.msg.from, n |-> e.msg.entries, sent |-> e.msg]
+                       ELSE [action |-> "Receive", m |-> e.msg])
           [] named \in {"ReceiveRequestVoteResponse", "ReceiveAppendEntriesResponse"} ->
                 Before([action |-> IF e.msg.term > currentTerm[i] THEN "Receive" ELSE "HandleResponse", j |-> e.msg.from, m |-> e.msg])
 
@@ -100,120 +132,225 @@ TraceNames(x) ==
     ELSE {x.event.nid} \cup SetOf(x.event.conf[1]) \cup SetOf(x.event.conf[2])
          \cup IF "msg" \in DOMAIN x.event THEN {x.event.msg.to} ELSE {}
 
+\* An event also reveals two earlier steps: the switch to the outgoing voters of a new configuration, and the start of a PreVote.
 TraceLines(x) ==
     IF "event" \notin DOMAIN x THEN <<>>
-    ELSE LET i == x.event.nid
-             asks == IF x.event.role = "StatePreCandidate" /\ state[i] # "PreCandidate" THEN <<[action |-> "Timeout"]>> ELSE <<>>
-             Of(k, step) == [process |-> i] @@ step @@ IF Len(conf[i]) = 1 THEN [outgoing |-> x.event.conf[2]] ELSE <<>>
-         IN  MapSeq(Of, asks \o EtcdSteps(i, x.event))
+    ELSE LET e == x.event
+             i == e.nid
+             switch == IF phase[i] = "switching" /\ e.name # "InitState" THEN <<[action |-> "Switch", outgoing |-> e.conf[2]]>> ELSE <<>>
+             timeout == IF e.role = "StatePreCandidate" /\ state[i] # "PreCandidate" THEN <<[action |-> "Timeout"]>> ELSE <<>>
+             Of(k, step) == [process |-> i] @@ step
+         IN  MapSeq(Of, switch \o timeout \o EtcdSteps(i, e))
 
 -----------------------------------------------------------------------------
-\* What Raft does in another way.
+\* Definitions that TraceEtcd.cfg replaces
 
-\* A configuration holds once it is applied. In a joint one the outgoing voters have a say, too.
-EtcdConfig(i) ==
-    IF conf[i][2] = {} THEN [voters |-> conf[i][1], learners |-> {}]
-    ELSE [voters |-> conf[i][1], learners |-> {}, outgoing |-> conf[i][2]]
+EtcdConfig(i) == conf[i]
 
-\* A leader has an entry once its own disk has it.
+EtcdLatestConfig(i) == IF UnappliedChanges(i, LastIndex(i)) = {} THEN conf[i] ELSE ConfigAt(i, LastIndex(i))
+
+\* A leader counts itself only once its own disk has the entry.
 EtcdAgree(i, n) == {j \in Server : matchIndex[i][j] >= n}
 
-\* Who lacks the entry before the new ones names the last of its own that the leader may have: it has no later term.
+\* A rejection names the last entry that the leader may share, which is the last one whose term is not higher than prevLogTerm. The
+\* response to a heartbeat acknowledges no entry.
 EtcdResponse(i, j, success, prev, match, round) ==
     LET request == CHOOSE m \in msgs : TRUE
         isRefusal == ~success /\ request.term = currentTerm[i]
         shared == {n \in Max2(Base(i), 1) .. Min2(prev, LastIndex(i)) : TermAt(i, n) <= request.prevLogTerm}
-        last == IF isRefusal THEN Max({0} \cup shared) ELSE match
+        last == IF round = HeartbeatRound THEN 0 ELSE IF isRefusal THEN Max({0} \cup shared) ELSE match
     IN  [type |-> "AppendEntriesResponse", to |-> j, term |-> currentTerm[i], from |-> i, success |-> success, isRefusal |-> isRefusal,
          prevLogIndex |-> prev, matchIndex |-> last, matchTerm |-> IF isRefusal /\ last > 0 THEN TermAt(i, last) ELSE 0, round |-> round]
 
-\* Who gets a snapshot tells all that it has committed.
-EtcdSnapshotResponse(i, j, match) ==
-    [type |-> "InstallSnapshotResponse", to |-> j, term |-> currentTerm[i], from |-> i, matchIndex |-> Max2(match, commitIndex[i])]
-
-\* A request that begins before what i has committed is to it one without entries, which begins there. A heartbeat has no term to compare.
-AsReceived(i, m) ==
-    [isReceived |-> TRUE] @@
-    IF m.type # "AppendEntriesRequest" THEN m
-    ELSE IF m.round = HeartbeatRound
-    THEN [m EXCEPT !.prevLogTerm = IF m.prevLogIndex \in Base(i) .. LastIndex(i) THEN TermAt(i, m.prevLogIndex) ELSE 0]
-    ELSE IF m.prevLogIndex < commitIndex[i]
-    THEN [m EXCEPT !.prevLogIndex = commitIndex[i], !.prevLogTerm = TermAt(i, commitIndex[i]), !.entries = <<>>]
-    ELSE m
+\* The history is kept whole, because a restart may undo the installation of a snapshot.
+EtcdKept(S) == [committed |-> committed]
 
 EtcdGiven(line) ==
     LET i == line.process
-        \* Not all messages are in the logs: there are terms of which another server knows. The first one of a cluster begins without a message.
-        isKnown == (line.t = 1 /\ log[i] = <<>>) \/ \E j \in Server : currentTerm[j] >= line.t
+        \* A term may arrive in a message that is not logged, if some server has reached it. Bootstrap starts term 1 without a message.
+        isKnown == (line.t = 1 /\ LastIndex(i) = 0) \/ \E j \in Server : currentTerm[j] >= line.t
         isSilent == line.action = "UpdateTerm" /\ isKnown /\ \A m \in received[i] : m.term # line.t
     IN  [msgs |-> IF "m" \in DOMAIN line THEN {line.m.raft}
-                  ELSE IF isSilent THEN {[isReceived |-> TRUE, type |-> "", to |-> i, term |-> line.t]} ELSE received[i],
-         machine |-> [j \in Server |-> <<>>],
-         asked |-> <<>>,
-         conf |-> [conf EXCEPT ![i] = IF Len(@) = 1 THEN Append(@, SetOf(line.outgoing)) ELSE @],
-         \* What is committed is on the disk, too.
-         commitIndex |-> [commitIndex EXCEPT ![i] = Max2(@, disk[i].commitIndex)]]
-        @@ IF line.action # "Restart" THEN <<>>
-           ELSE [currentTerm |-> [currentTerm EXCEPT ![i] = disk[i].currentTerm],
-                 votedFor |-> [votedFor EXCEPT ![i] = disk[i].votedFor],
-                 log |-> [log EXCEPT ![i] = disk[i].log]]
+                  ELSE IF isSilent THEN {[isReceived |-> TRUE, type |-> "", to |-> i, term |-> line.t]} ELSE received[i]]
+        @@ CASE line.action = "Start" ->
+                    [currentTerm |-> [currentTerm EXCEPT ![i] = disk[i].currentTerm],
+                     votedFor |-> [votedFor EXCEPT ![i] = disk[i].votedFor],
+                     log |-> [log EXCEPT ![i] = disk[i].log],
+                     snapshot |-> [snapshot EXCEPT ![i] = disk[i].snapshot],
+                     commitIndex |-> [commitIndex EXCEPT ![i] = disk[i].commitIndex]]
+             \* A leader forgets a removed server, so one that is added again has acknowledged nothing.
+             [] line.action = "ApplyChange" ->
+                    [matchIndex |-> [matchIndex EXCEPT ![i] = [j \in Server |-> IF j \in Members(i) THEN @[j] ELSE 0]]]
+             [] OTHER -> <<>>
 
 -----------------------------------------------------------------------------
-\* Steps that Raft does not have in this form.
+\* Messages
 
-\* What there is before anything has happened: n entries of term 1, which are committed.
-Begin(i, n) ==
-    LET entries == [k \in 1 .. n |-> ValueEntry(1, Unknown)]
-        CommitOf(k, entry) == [entry |-> entry, term |-> 1]
-    IN  /\ log' = [log EXCEPT ![i] = entries]
-        /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
-        /\ lastApplied' = [lastApplied EXCEPT ![i] = n]
-        /\ committed' = IF committed = <<>> THEN MapSeq(CommitOf, entries) ELSE committed
-        /\ UNCHANGED <<currentTerm, votedFor, snapshot, electionVars, machine, leaderVars, msgs, elections, asked>>
+\* Sends m and changes nothing else.
+Says(m) == UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, historyVars>> /\ Send(m)
 
-\* Is a snapshot about to take the place of i's log?
-IsRestoring(i) == \E m \in received[i] : m.type = "InstallSnapshotRequest" /\ m.lastIncludedIndex > commitIndex[i]
-
-\* A leader tells j how much is committed of what it is known to hold.
+\* A heartbeat carries the leader's commit index, but only as far as j has acknowledged entries.
 Heartbeat(i, j) ==
     LET known == Min2(matchIndex[i][j], commitIndex[i])
     IN  [AppendEntriesRequest(i, j, LastIndex(i), <<>>) EXCEPT !.prevLogIndex = known, !.leaderCommit = known, !.round = HeartbeatRound]
 
-\* Snapshots are taken, and entries thrown away, without an event.
+\* Taking a snapshot has no event, so a snapshot may end at any committed index n.
 SnapshotOf(i, j, n) ==
-    [type |-> "InstallSnapshotRequest", to |-> j, term |-> currentTerm[i], leaderId |-> i,
-     lastIncludedIndex |-> n, lastIncludedTerm |-> TermAt(i, n), data |-> [config |-> <<>>, machine |-> <<>>]]
+    [InstallSnapshotRequest(i, j) EXCEPT !.lastIncludedIndex = n, !.lastIncludedTerm = TermAt(i, n), !.data.config = ConfigAt(i, n)]
 
-\* A message is sent, and nothing else changes.
-Says(m) == UNCHANGED <<durableVars, electionVars, commitIndex, machineVars, leaderVars, historyVars>> /\ Send(m)
+\* Request m as a request without entries, which starts at index n of i's log and commits up to there.
+EmptyRequest(i, m, n) ==
+    [type |-> "AppendEntriesRequest", to |-> i, term |-> m.term, leaderId |-> m.leaderId, prevLogIndex |-> n, prevLogTerm |-> TermAt(i, n),
+     entries |-> <<>>, leaderCommit |-> n, round |-> 0, isReceived |-> TRUE]
 
-\* The next change of the configuration is applied, which makes these the voters.
-ApplyConf(i, voters) ==
-    LET changes == {n \in Max2(lastApplied[i], Base(i)) + 1 .. commitIndex[i] : EntryAt(i, n).value # <<>>}
-        next == IF changes = {} THEN lastApplied[i] ELSE CHOOSE n \in changes : \A k \in changes : n <= k
-        change == IF changes = {} THEN Unknown ELSE EntryAt(i, next).value
-        Those(actions) == {change[k].nid : k \in {k \in DOMAIN change : change[k].action \in actions}}
-    IN  /\ change = Unknown \/ voters = (conf[i][1] \cup Those({"AddNewServer"})) \ Those({"RemoveServer", "AddLearner"})
-        /\ lastApplied' = [lastApplied EXCEPT ![i] = next]
-        /\ UNCHANGED <<durableVars, electionVars, commitIndex, machine, leaderVars, msgs, historyVars>>
+\* Server i answers a request from before its commit index with that index. A heartbeat has no prevLogTerm to compare.
+AsReceived(i, m) ==
+    [isReceived |-> TRUE] @@
+    CASE m.type = "AppendEntriesRequest" /\ m.round = HeartbeatRound ->
+            [m EXCEPT !.prevLogTerm = IF m.prevLogIndex \in Base(i) .. LastIndex(i) THEN TermAt(i, m.prevLogIndex) ELSE 0]
+      [] m.type = "AppendEntriesRequest" /\ m.prevLogIndex < commitIndex[i] -> EmptyRequest(i, m, commitIndex[i])
+      [] m.type = "InstallSnapshotRequest" /\ m.lastIncludedIndex <= commitIndex[i] -> EmptyRequest(i, m, commitIndex[i])
+      [] OTHER -> m
+
+\* Server i does not install snapshot m, and has commit index n afterwards. If its log contains the snapshot's last entry, it only commits
+\* that entry. If it is not a member in the snapshot, it ignores the snapshot.
+MaySkip(i, m, n) ==
+    \/ n = m.lastIncludedIndex /\ n <= LastIndex(i) /\ TermAt(i, n) = m.lastIncludedTerm
+    \/ n = commitIndex[i] /\ i \notin Electors(m.data.config)
+
+\* The steps that change only `received`.
+ReceiveStep(i, line) ==
+    LET named == line.action
+        Receives(m) == received' = [received EXCEPT ![i] = {AsReceived(i, m)}]
+    IN  CASE named = "Receive" -> line.m.to = i /\ Receives(line.m.raft) /\ UNCHANGED vars
+          [] named = "ReceiveSnapshot" -> Says(SnapshotOf(line.j, i, line.n)) /\ Receives(SnapshotOf(line.j, i, line.n))
+          [] named = "SkipSnapshot" ->
+                \E m \in NewSnapshots(i) : MaySkip(i, m, line.n) /\ Receives(EmptyRequest(i, m, line.n)) /\ UNCHANGED vars
+
+-----------------------------------------------------------------------------
+\* Configurations
+
+\* A log never shows learners, so every other server may be a learner at first.
+FirstConfig(voters) == Configuration(voters, Server \ voters)
+
+RECURSIVE Changed(_, _)
+Changed(config, changes) ==
+    IF changes = <<>> THEN config
+    ELSE LET j == Head(changes).nid
+             With(S, action) == IF Head(changes).action = action THEN S \cup {j} ELSE S \ {j}
+         IN  Changed(Configuration(With(config.voters, "AddNewServer"), With(config.learners, "AddLearner")), Tail(changes))
+
+\* The configuration that results from a list of changes. Several changes are always joint. One change is joint if the application asks
+\* for that, which ChangeConf does not show. Such an entry is recorded as a simple change, with the outgoing voters that it may have.
+Proposed(old, changes) ==
+    LET new == Changed(Configuration(old.voters, old.learners), changes)
+    IN  CASE Len(changes) = 0 -> new
+          [] Len(changes) = 1 -> new @@ [mayBeOutgoing |-> old.voters]
+          [] OTHER -> JointConfiguration(new.voters, new.learners, old.voters)
+
+PossibleOutgoing(config) == {Outgoing(config)} \cup IF "mayBeOutgoing" \in DOMAIN config THEN {config.mayBeOutgoing} ELSE {}
+
+\* Server i has applied its log up to one of the indexes in matchingChanges. The highest one counts until a later event rules it out.
+AppliedUpTo(i, matchingChanges) ==
+    /\ matchingChanges # {}
+    /\ positions' = [positions EXCEPT ![i] = matchingChanges]
+    /\ lastApplied' = [lastApplied EXCEPT ![i] = Max(matchingChanges)]
+    /\ UNCHANGED <<durableVars, electionVars, commitIndex, machine, leaderVars, msgs, historyVars>>
+
+WithVoters(i, indexes, voters) == {n \in indexes : ConfigAt(i, n).voters = voters}
+
+\* The first committed change after index n, as a set with at most one index.
+NextChange(i, n) ==
+    LET later == {k \in n + 1 .. commitIndex[i] : EntryAt(i, k).type = "config"}
+    IN  IF later = {} THEN {} ELSE {CHOOSE k \in later : \A other \in later : k <= other}
+
+\* Server i applies the next committed change. The changes of Bootstrap are applied twice, the second time without effect.
+ApplyChange(i, voters) ==
+    LET repeated == {n \in positions[i] : "isBootstrap" \in DOMAIN ConfigAt(i, n)}
+    IN  AppliedUpTo(i, WithVoters(i, repeated \cup UNION {NextChange(i, n) : n \in positions[i]}, voters))
+
+\* After a restart, i loads the configuration of some committed index. Its storage has discarded the entries up to index n.
+LoadConfig(i, n, voters) ==
+    LET changes == {Base(i)} \cup UnappliedChanges(i, commitIndex[i])
+    IN  AppliedUpTo(i, WithVoters(i, {k \in changes : \A next \in NextChange(i, k) : next > n}, voters))
+
+\* The first event after a new configuration shows its outgoing voters.
+Switch(i, outgoing) ==
+    /\ AppliedUpTo(i, {n \in positions[i] : outgoing \in PossibleOutgoing(ConfigAt(i, n))})
+    /\ LET new == AppliedConfig(i)'
+       IN  conf' = [conf EXCEPT ![i] = IF outgoing = {} THEN new ELSE JointConfiguration(new.voters, new.learners, outgoing)]
+
+\* The history contains at least these entries, which exist before the first election.
+CommittedAtFirst(entries) ==
+    LET CommitOf(k, entry) == [entry |-> entry, term |-> 1]
+    IN  committed' = committed \o MapSeq(CommitOf, SubSeq(entries, Len(committed) + 1, Len(entries)))
+
+\* Server i starts for the first time, with empty storage or a snapshot of n entries of term 1.
+LoadFirstSnapshot(i, n, voters) ==
+    /\ snapshot' = [snapshot EXCEPT ![i] = Snapshot(n, Min2(n, 1), FirstConfig(voters), <<>>)]
+    /\ commitIndex' = [commitIndex EXCEPT ![i] = n]
+    /\ lastApplied' = [lastApplied EXCEPT ![i] = n]
+    /\ CommittedAtFirst([k \in 1 .. n |-> NoOpEntry(1)])
+    /\ UNCHANGED <<currentTerm, votedFor, log, electionVars, machine, leaderVars, msgs, elections, asked>>
+
+\* Bootstrap appends, commits and applies one change for each initial voter.
+Bootstrap(i, voters) ==
+    /\ \A n \in ConfigIndexes(i) : "isBootstrap" \in DOMAIN ConfigAt(i, n)
+    /\ Cardinality(voters) = LastIndex(i) + 1
+    /\ log' = [log EXCEPT ![i] = Append(@, ConfigEntry(1, FirstConfig(voters) @@ [isBootstrap |-> TRUE]))]
+    /\ commitIndex' = [commitIndex EXCEPT ![i] = LastIndex(i) + 1]
+    /\ lastApplied' = [lastApplied EXCEPT ![i] = LastIndex(i) + 1]
+    /\ CommittedAtFirst(log'[i])
+    /\ UNCHANGED <<currentTerm, votedFor, snapshot, electionVars, machine, leaderVars, msgs, elections, asked>>
+
+\* The steps that set a configuration. Switch completes each of them.
+ConfigStep(i, line) ==
+    LET named == line.action
+        voters == SetOf(line.voters)
+        IsExact == positions' = [positions EXCEPT ![i] = {lastApplied'[i]}]
+    IN  /\ CASE named = "ApplyChange" -> ApplyChange(i, voters)
+             [] named = "LoadConfig" -> LoadConfig(i, line.n, voters)
+             [] named = "LoadFirstSnapshot" -> LoadFirstSnapshot(i, line.n, voters) /\ IsExact
+             [] named = "LoadSnapshot" -> (\E j \in Server : HandleInstallSnapshotRequest(i, j)) /\ IsExact
+             [] named = "Bootstrap" -> Bootstrap(i, voters) /\ IsExact
+        /\ AppliedConfig(i)'.voters = voters
+        /\ conf' = [conf EXCEPT ![i] = AppliedConfig(i)']
+        /\ phase' = [phase EXCEPT ![i] = "switching"]
+        /\ disk' = IF named = "LoadFirstSnapshot" THEN [disk EXCEPT ![i] = Durable(i)'] ELSE disk
+        /\ UNCHANGED received
+
+-----------------------------------------------------------------------------
+
+\* The steps that change only Raft's variables.
+ProtocolStep(i, line) ==
+    LET named == line.action
+        LeadsRecipient == state[i] = "Leader" /\ line.j \in Members(i)
+    IN  CASE named = "ProposeChange" -> ProposeChange(i, Proposed(LatestConfig(i), line.changes))
+          [] named = "CommitEntries" -> IF Committable(i) # {} THEN CommitEntries(i) ELSE UNCHANGED vars
+          \* A log does not show whom a leader has heard from lately, so it may have heard from nobody.
+          [] named = "Resign" -> LoseQuorum(i, {}) \/ Retire(i)
+          [] named = "SendEntries" -> LeadsRecipient /\ SendEntries(i, line.j, line.prev, line.n)
+          [] named = "SendHeartbeat" -> LeadsRecipient /\ Says(Heartbeat(i, line.j))
+          [] named = "SendSnapshot" -> LeadsRecipient /\ HasSnapshot(i, line.n) /\ Says(SnapshotOf(i, line.j, line.n))
+          [] named = "VoteForItself" -> Says(VoteResponse("RequestVoteResponse", i, i, TRUE))
+          [] named = "AcknowledgeItself" -> Says(EtcdResponse(i, i, TRUE, 0, LastIndex(i), 0))
+          [] OTHER -> RaftStep(i, line)
 
 EtcdStep(i, line) ==
-    LET named == line.action IN
-    /\ received' = [received EXCEPT ![i] = IF named = "Receive" THEN {AsReceived(i, line.m.raft)} ELSE IF named = "HandleRequest" THEN {} ELSE @]
-    /\ conf' = [conf EXCEPT ![i] = IF named = "ApplyConf" THEN <<SetOf(line.voters)>>
-                                   ELSE IF named = "Restart" \/ (named = "Load" /\ IsRestoring(i)) THEN <<{}, {}>> ELSE @]
-    /\ disk' = IF named # "Store" THEN disk
-               ELSE [disk EXCEPT ![i] =
-                        [currentTerm |-> currentTerm[i], votedFor |-> votedFor[i], log |-> log[i], commitIndex |-> commitIndex[i]]]
-    /\ CASE named = "Load" -> IF IsRestoring(i) THEN \E j \in Server : HandleInstallSnapshotRequest(i, j)
-                              ELSE IF LastIndex(i) = 0 /\ line.n > 0 THEN Begin(i, line.n)
-                              ELSE UNCHANGED vars
-         [] named = "Store" -> UNCHANGED vars
-         [] named = "Receive" -> line.m.to = i /\ UNCHANGED vars
-         [] named = "ApplyConf" -> ApplyConf(i, SetOf(line.voters))
-         [] named = "SendHeartbeat" -> state[i] = "Leader" /\ Says(Heartbeat(i, line.j))
-         [] named = "SendSnapshot" -> state[i] = "Leader" /\ line.n <= commitIndex[i] /\ Says(SnapshotOf(i, line.j, line.n))
-         [] named = "VoteForItself" -> Says(VoteResponse("RequestVoteResponse", i, i, TRUE))
-         [] named = "AcknowledgeItself" -> Says(EtcdResponse(i, i, TRUE, 0, LastIndex(i), 0))
-         [] OTHER -> RaftStep(i, line)
+    LET named == line.action
+        IsDone == received' = [received EXCEPT ![i] = {}]
+    IN  CASE named \in {"ApplyChange", "LoadConfig", "LoadFirstSnapshot", "LoadSnapshot", "Bootstrap"} -> ConfigStep(i, line)
+          [] named \in {"Receive", "ReceiveSnapshot", "SkipSnapshot"} -> ReceiveStep(i, line) /\ UNCHANGED <<disk, phase, positions, conf>>
+          [] named = "Switch" ->
+                Switch(i, SetOf(line.outgoing)) /\ phase' = [phase EXCEPT ![i] = "running"] /\ UNCHANGED <<received, disk>>
+          [] named = "Start" ->
+                /\ Restart(i) /\ IsDone
+                /\ phase' = [phase EXCEPT ![i] = IF @ = "new" THEN "starting" ELSE "restarting"]
+                /\ UNCHANGED <<disk, positions, conf>>
+          [] named = "Store" -> disk' = [disk EXCEPT ![i] = Durable(i)] /\ IsDone /\ UNCHANGED <<vars, phase, positions, conf>>
+          [] named = "HandleRequest" -> HandleRequest(i, line.j) /\ IsDone /\ UNCHANGED <<disk, phase, positions, conf>>
+          \* A candidate has applied every committed change, so only the highest position remains.
+          [] named = "Stand" ->
+                Stand(i) /\ positions' = [positions EXCEPT ![i] = {lastApplied[i]}] /\ UNCHANGED <<received, disk, phase, conf>>
+          [] OTHER -> ProtocolStep(i, line) /\ UNCHANGED etcdVars
 =============================================================================

@@ -16,7 +16,7 @@ function checked(folder: string, config: string): readonly string[] {
 
 /** The module whose properties a model has: one that plants mistakes, or adds crashes, snapshots or members to it, has the same. */
 function moduleOf(model: { readonly module: string }): string {
-  return model.module.replace(/(OnDisk|Snapshots|Members)?(Bug|Symmetry|Deep)?$/, '');
+  return model.module.replace(/(OnDisk|Snapshots|Members|ApplyTime)?(Bug|Symmetry|Deep)?$/, '');
 }
 
 describe.each(folders)('spec/%s', (folder) => {

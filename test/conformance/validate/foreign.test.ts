@@ -1,31 +1,19 @@
 /** Logs of other implementations: they are explained, and a changed number is found where it stands. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { foreignFormats } from '../../../conformance/bindings/traces.ts';
-import { findSpec } from '../../../conformance/project/spec-files.ts';
-import { foreignConstants, foreignLines, processesIn } from '../../../conformance/validate/foreign.ts';
-import type { ValidationResult } from '../../../conformance/validate/result.ts';
-import { Specification } from '../../../conformance/validate/specification.ts';
-import { Validator } from '../../../conformance/validate/validator.ts';
+import { type Validate, validatorOf } from './foreign-validator.ts';
 
 /** A log of a run of ours, and the specification that it is held against. */
 interface Case {
   readonly lines: readonly string[];
-  readonly validated: (lines: readonly string[]) => ValidationResult;
+  readonly validated: Validate;
 }
 
 function caseOf(format: string): Case {
-  const name = `${format}.ndjson`;
-  const lines = readFileSync(new URL(`logs/${name}`, import.meta.url), 'utf8')
+  const lines = readFileSync(new URL(`logs/${format}.ndjson`, import.meta.url), 'utf8')
     .trimEnd()
     .split('\n');
-  const files = findSpec(process.cwd(), foreignFormats[format] ?? '', {});
-  const processes = processesIn(new Specification(files, foreignConstants([])), foreignLines({ name, lines }));
-  const spec = new Specification(files, foreignConstants(processes));
-  const logs = processes.map((one) => ({ name, header: { protocol: format, process: one, groups: [] }, turns: () => [].values() }));
-  const validated = (some: readonly string[]): ValidationResult =>
-    new Validator(spec, logs, 0, { areWhole: true, foreignName: name, foreign: foreignLines({ name, lines: some }) }).run();
-  return { lines, validated };
+  return { lines, validated: validatorOf(format, lines) };
 }
 
 /** Changes the last line that has these texts, and says in which one the explanation ends. */
@@ -52,7 +40,7 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
     ['the term of an entry', ['"SendAppendEntriesRequest"', '"MsgApp"'], '"logTerm":3', '"logTerm":2'],
     ['what a response confirms', ['"SendAppendEntriesResponse"', '"from":"3"'], '"index":7', '"index":6'],
     ['what a refusal proposes', ['"SendAppendEntriesResponse"', '"reject":true'], '"rejectHint":0', '"rejectHint":1'],
-    ['the index of a snapshot', ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":4'],
+    ['the index of a snapshot', ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":9'],
     ['a vote that is refused', ['"SendRequestVoteResponse"', '"from":"3"'], '"reject":false', '"reject":true'],
     ['the voters', ['"ApplyConfChange"'], '"newconf":["2","3","4"]', '"newconf":["1","3","4"]'],
     ['who is in a majority', ['"BecomeLeader"'], '"conf":[["2","3","4"]', '"conf":[["1","2","3","4"]'],
@@ -61,8 +49,13 @@ describe('a log of etcd-io/raft, with a lost entry, a snapshot, and a transfer i
     expect(found).toBe(changed);
   });
 
+  it('finds a snapshot with another committed index when the follower installs it', () => {
+    const [changed, found] = foundAfter(one, ['"ReceiveAppendEntriesRequest"', '"MsgSnap"'], '"entries":5', '"entries":4');
+    expect(found).toBe(changed + 1);
+  });
+
   it('finds a message that nobody has sent', () => {
-    const changed = one.lines.filter((line) => !(line.includes('"SendAppendEntriesRequest"') && line.includes('"MsgSnap"')));
+    const changed = one.lines.filter((line) => !(line.includes('"SendAppendEntriesRequest"') && line.includes('"MsgApp"')));
     expect(one.validated(changed).at?.message).toMatch(/^no server sent this message: /);
   });
 });
