@@ -14,6 +14,8 @@ import { pullRaftReconfigBinding } from './pull-raft/reconfig.ts';
 import { pullRaftSyncBinding, pullRaftSyncStepBinding } from './pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from './pull-raft/step.ts';
 import { jointRaftBinding, raftBinding } from './raft/binding.ts';
+import { raftExtendedBinding } from './raft/extended.ts';
+import { raftExtendedStepBinding } from './raft/extended-step.ts';
 import { raftLeaseBinding } from './raft/leases.ts';
 import { jointRaftStepBinding, raftStepBinding } from './raft/step.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
@@ -56,6 +58,8 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding(raftBinding()),
   anyBinding(raftStepBinding()),
   anyBinding(raftLeaseBinding()),
+  anyBinding(raftExtendedBinding()),
+  anyBinding(raftExtendedStepBinding()),
   anyBinding(pullRaftBinding()),
   anyBinding(pullRaftStepBinding()),
   anyBinding(pullRaftSyncBinding()),

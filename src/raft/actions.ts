@@ -17,6 +17,7 @@ import {
   Electors,
   EntryAt,
   forEveryServer,
+  IsPipelined,
   LastIndex,
   LogOk,
   MayBeNeeded,
@@ -25,6 +26,7 @@ import {
   Merged,
   matchIndexOf,
   nextIndexOf,
+  type Pipelining,
   StopLeading,
   UpToDate,
   Voters,
@@ -189,16 +191,6 @@ export function ClientRequest(c: RaftConfig, s: RaftState, v: Value): RaftOutcom
   if (s.transferee !== undefined) return undefined;
   if (c.bounds !== undefined && LastIndex(s) >= c.bounds.maxIndex) return undefined;
   return { state: { ...s, log: append(s.log, { term: s.currentTerm, type: 'value', value: v }) }, send: none() };
-}
-
-type Pipelining = Pick<RaftConfig, 'pipelining'>;
-
-/**
- * Raft!IsPipelined, thesis 10.2.2. True if the leader sends entries to j without waiting for replies. Pipelining starts only after j has
- * acknowledged an entry, because until then the leader does not know where their logs match.
- */
-function IsPipelined(c: Pipelining, s: RaftState, j: string): boolean {
-  return c.pipelining === true && matchIndexOf(s, j) > 0;
 }
 
 /**

@@ -87,6 +87,20 @@ const plainMessage = tagged<RaftMessage>({
   InstallSnapshotResponse: { to: name, term: index, from: name, matchIndex: index },
   TimeoutNowRequest: { to: name, term: index, leaderId: name },
   ReadResponse: { term: is(0), read: text, index },
+  ReadIndexRequest: { to: name, term: index, from: name, read: text },
+  ReadIndexResponse: { to: name, term: index, from: name, read: text, index },
+  SnapshotChunkRequest: {
+    to: name,
+    term: index,
+    leaderId: name,
+    lastIncludedIndex: index,
+    lastIncludedTerm: index,
+    config: configuration,
+    offset: index,
+    data: machine,
+    done: flag,
+  },
+  SnapshotChunkResponse: { to: name, term: index, from: name, lastIncludedIndex: index, offset: index },
 });
 
 /**
@@ -97,8 +111,9 @@ export const decode: Reader<RaftMessage> = where(either<RaftMessage>(plainMessag
   match(m)
     .with({ type: 'AppendEntriesRequest' }, (m) => isPosition(m.prevLogIndex, m.prevLogTerm))
     .with({ type: 'AppendEntriesResponse' }, { type: 'InstallSnapshotResponse' }, { type: 'ReadResponse' }, () => true)
-    .with({ type: 'InstallSnapshotRequest' }, (m) => isPosition(m.lastIncludedIndex, m.lastIncludedTerm))
+    .with({ type: 'InstallSnapshotRequest' }, { type: 'SnapshotChunkRequest' }, (m) => isPosition(m.lastIncludedIndex, m.lastIncludedTerm))
     .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => isPosition(m.lastLogIndex, m.lastLogTerm))
     .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, { type: 'TimeoutNowRequest' }, () => true)
+    .with({ type: 'ReadIndexRequest' }, { type: 'ReadIndexResponse' }, { type: 'SnapshotChunkResponse' }, () => true)
     .exhaustive(),
 );

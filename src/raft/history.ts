@@ -2,7 +2,7 @@
 import { match } from 'ts-pattern';
 import { compare, except, insert, mapOf, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
 import { Base, EntryAt } from './log.ts';
-import type { RaftLeaseAction, RaftStepAction } from './next.ts';
+import type { RaftExtendedAction, RaftExtendedStepAction, RaftLeaseAction, RaftStepAction } from './next.ts';
 import { protocol } from './protocol.ts';
 import { plan, type RaftEvent } from './step.ts';
 import type { CommittedEntry, Index, RaftAction, RaftHistory, RaftInput, RaftModelConfig, RaftState, RaftSystem } from './types.ts';
@@ -35,7 +35,7 @@ function remember(h: RaftHistory, i: string, input: RaftInput, before: RaftState
   return match(input)
     .with({ type: 'BecomeLeader' }, () => update(h, { elections: insert(h.elections, { term: before.currentTerm, leader: i }) }))
     .with({ type: 'AdvanceCommitIndex' }, () => update(h, { committed: CommittedBy(before, after.commitIndex, h.committed) }))
-    .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, ({ r }) =>
+    .with({ type: 'ClientRead' }, { type: 'LeaseRead' }, { type: 'FollowerRead' }, ({ r }) =>
       h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined,
     )
     .otherwise(() => h);
@@ -51,8 +51,18 @@ export function raftLeaseObserver(c: RaftModelConfig): Observer<RaftSystem, Raft
   return observerOfActions(() => initHistory(c), remember);
 }
 
+/** Tracks the history variables for `raftExtended`. */
+export function raftExtendedObserver(c: RaftModelConfig): Observer<RaftSystem, RaftExtendedAction, RaftHistory> {
+  return observerOfActions(() => initHistory(c), remember);
+}
+
 /** Tracks the history variables for `raftStep`, by replaying the actions of each event. */
 export function raftStepObserver(c: RaftModelConfig): Observer<RaftSystem, RaftStepAction, RaftHistory> {
+  return raftExtendedStepObserver(c);
+}
+
+/** The same for `raftExtendedStep`. */
+export function raftExtendedStepObserver(c: RaftModelConfig): Observer<RaftSystem, RaftExtendedStepAction, RaftHistory> {
   return observerOfEvents(
     () => initHistory(c),
     remember,

@@ -4,7 +4,15 @@ import type { RaftAction, RaftInput, RaftOutcome, RaftState, TimedInput } from '
 
 export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
-export { initHistory, raftLeaseObserver, raftObserver, raftStepObserver } from './history.ts';
+export { extendedOf } from './extended.ts';
+export {
+  initHistory,
+  raftExtendedObserver,
+  raftExtendedStepObserver,
+  raftLeaseObserver,
+  raftObserver,
+  raftStepObserver,
+} from './history.ts';
 export { type Invariant, invariants, leaseInvariants, type StepProperty, stepProperties } from './invariants.ts';
 export {
   Base,
@@ -30,7 +38,17 @@ export {
   Voters,
 } from './log.ts';
 export { delivery, isBetweenServers, sender } from './messages.ts';
-export { type RaftLeaseAction, type RaftStepAction, raft, raftLease, raftStep } from './next.ts';
+export {
+  type RaftExtendedAction,
+  type RaftExtendedStepAction,
+  type RaftLeaseAction,
+  type RaftStepAction,
+  raft,
+  raftExtended,
+  raftExtendedStep,
+  raftLease,
+  raftStep,
+} from './next.ts';
 export { progress } from './progress.ts';
 export { protocol } from './protocol.ts';
 export { plan, type RaftEvent, step, type Taken } from './step.ts';

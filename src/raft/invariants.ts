@@ -70,6 +70,13 @@ function isBody(v: Sets, m: RaftMessage): boolean {
     .with({ type: 'InstallSnapshotResponse' }, (m) => v.isServer(m.from) && v.isIndex(m.matchIndex))
     .with({ type: 'TimeoutNowRequest' }, (m) => v.isServer(m.leaderId))
     .with({ type: 'ReadResponse' }, (m) => v.isRead(m.read) && v.isIndex(m.index))
+    .with({ type: 'ReadIndexRequest' }, (m) => v.isServer(m.from) && v.isRead(m.read))
+    .with({ type: 'ReadIndexResponse' }, (m) => v.isServer(m.from) && v.isRead(m.read) && v.isIndex(m.index))
+    .with(
+      { type: 'SnapshotChunkRequest' },
+      (m) => v.isServer(m.leaderId) && isSnapshot(v, { ...m, machine: m.data }) && v.isIndex(m.offset),
+    )
+    .with({ type: 'SnapshotChunkResponse' }, (m) => v.isServer(m.from) && v.isIndex(m.lastIncludedIndex) && v.isIndex(m.offset))
     .exhaustive();
 }
 

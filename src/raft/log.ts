@@ -182,6 +182,16 @@ export function matchIndexOf(s: RaftState, j: string): Index {
   return s.matchIndex[j] ?? 0;
 }
 
+export type Pipelining = Pick<RaftConfig, 'pipelining'>;
+
+/**
+ * Raft!IsPipelined, thesis 10.2.2. True if the leader sends entries to j without waiting for replies. Pipelining starts only after j has
+ * acknowledged an entry, because until then the leader does not know where their logs match.
+ */
+export function IsPipelined(c: Pipelining, s: RaftState, j: string): boolean {
+  return c.pipelining === true && matchIndexOf(s, j) > 0;
+}
+
 /** Raft!Agree: the voters that the leader knows to have its entry at index n. */
 function Agree(i: string, s: RaftState, n: Index): readonly string[] {
   return Electors(Config(s)).filter((j) => j === i || matchIndexOf(s, j) >= n);

@@ -15,8 +15,12 @@ import type {
   RaftConfig,
   RaftMessage,
   RaftState,
+  ReadIndexRequest,
+  ReadIndexResponse,
   ReadResponse,
   ServerMessage,
+  SnapshotChunkRequest,
+  SnapshotChunkResponse,
   TimeoutNowRequest,
   VoteRequest,
   VoteResponse,
@@ -92,6 +96,28 @@ export function readResponse(read: string, index: Index): ReadResponse {
   return { type: 'ReadResponse', term: 0, read, index };
 }
 
+/** RaftExtended!ReadIndexRequest. */
+export function readIndexRequest(i: string, s: RaftState, j: string, read: string): ReadIndexRequest {
+  return { type: 'ReadIndexRequest', to: j, term: s.currentTerm, from: i, read };
+}
+
+/** RaftExtended!ReadIndexResponse. */
+export function readIndexResponse(i: string, s: RaftState, j: string, read: string, index: Index): ReadIndexResponse {
+  return { type: 'ReadIndexResponse', to: j, term: s.currentTerm, from: i, read, index };
+}
+
+/** RaftExtended!SnapshotChunkRequest: at most `size` values of the snapshot, after the first `offset` values. */
+export function snapshotChunkRequest(i: string, s: RaftState, j: string, offset: number, size: number): SnapshotChunkRequest {
+  const { lastIncludedIndex, lastIncludedTerm, config, machine } = s.snapshot;
+  const chunk = { offset, data: machine.slice(offset, offset + size), done: offset + size >= machine.length };
+  return { type: 'SnapshotChunkRequest', to: j, term: s.currentTerm, leaderId: i, lastIncludedIndex, lastIncludedTerm, config, ...chunk };
+}
+
+/** RaftExtended!SnapshotChunkResponse. */
+export function snapshotChunkResponse(i: string, s: RaftState, j: string, lastIncludedIndex: Index, offset: number): SnapshotChunkResponse {
+  return { type: 'SnapshotChunkResponse', to: j, term: s.currentTerm, from: i, lastIncludedIndex, offset };
+}
+
 /** The server that sent a message. It is the parameter `j` of the action that handles the message. */
 export function sender(m: ServerMessage): string {
   return match(m)
@@ -99,6 +125,8 @@ export function sender(m: ServerMessage): string {
     .with({ type: 'AppendEntriesResponse' }, { type: 'InstallSnapshotResponse' }, (m) => m.from)
     .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => m.candidateId)
     .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) => m.from)
+    .with({ type: 'ReadIndexRequest' }, { type: 'ReadIndexResponse' }, { type: 'SnapshotChunkResponse' }, (m) => m.from)
+    .with({ type: 'SnapshotChunkRequest' }, (m) => m.leaderId)
     .exhaustive();
 }
 
@@ -119,5 +147,9 @@ export function delivery(m: ServerMessage): Delivery {
     .with({ type: 'InstallSnapshotRequest' }, (m) => ({ type: 'HandleInstallSnapshotRequest', m }))
     .with({ type: 'InstallSnapshotResponse' }, (m) => ({ type: 'HandleInstallSnapshotResponse', m }))
     .with({ type: 'TimeoutNowRequest' }, (m) => ({ type: 'HandleTimeoutNowRequest', m }))
+    .with({ type: 'ReadIndexRequest' }, (m) => ({ type: 'HandleReadIndexRequest', m }))
+    .with({ type: 'ReadIndexResponse' }, (m) => ({ type: 'HandleReadIndexResponse', m }))
+    .with({ type: 'SnapshotChunkRequest' }, (m) => ({ type: 'HandleSnapshotChunkRequest', m }))
+    .with({ type: 'SnapshotChunkResponse' }, (m) => ({ type: 'HandleSnapshotChunkResponse', m }))
     .exhaustive();
 }

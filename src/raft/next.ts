@@ -6,13 +6,29 @@ import { type Assembly, type Move, moveOf, received, unlessRefused } from '../co
 import { delivery, isBetweenServers, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { type EntryLimits, type RaftEvent, step } from './step.ts';
-import type { RaftAction, RaftDurable, RaftInput, RaftMessage, RaftModelConfig, RaftState, TimedInput } from './types.ts';
+import type {
+  Delivery,
+  ExtendedInput,
+  RaftAction,
+  RaftDurable,
+  RaftInput,
+  RaftMessage,
+  RaftModelConfig,
+  RaftState,
+  TimedInput,
+} from './types.ts';
 
 /** An action of RaftLease.tla that one server takes. `Elapse` is missing, because time passes for all servers at once. */
 export type RaftLeaseAction = RaftAction | { readonly type: 'LeaseRead'; readonly i: string; readonly r: string };
 
 /** An event at running server `i`, or its crash. */
 export type RaftStepAction = ({ readonly i: string } & Exclude<RaftEvent, TimedInput>) | { readonly type: 'Restart'; readonly i: string };
+
+/** An action of RaftExtended.tla that one server takes. */
+export type RaftExtendedAction = RaftLeaseAction | ({ readonly i: string } & Exclude<ExtendedInput, Delivery>);
+
+/** An event at a running server that may have leases. */
+export type RaftExtendedStepAction = RaftStepAction | Extract<RaftLeaseAction, TimedInput>;
 
 /** Raft!Lengths: with pipelining, a request may carry fewer entries than fit. */
 function shorterLengths(c: RaftModelConfig): readonly number[] {
@@ -74,7 +90,7 @@ function deliveries(c: RaftModelConfig, m: RaftMessage): readonly RaftAction[] {
 }
 
 /** `UpdateTerm` needs any message with its term. Every other action names its message, if it has one. */
-function move(c: RaftModelConfig, action: RaftLeaseAction): Move<RaftInput, RaftMessage> {
+function move(c: RaftModelConfig, action: RaftExtendedAction): Move<RaftInput, RaftMessage> {
   if (action.type !== 'UpdateTerm') return moveOf<RaftMessage, RaftInput>(c, action);
   const { i, t } = action;
   return { kind: 'receive', at: i, input: (m) => (m.to === i && m.term === t ? action : undefined) };
@@ -93,7 +109,35 @@ export const raft: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, 
 /** RaftLease!TimedNext, without `Elapse`. */
 export const raftLease: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftLeaseAction> = {
   ...raft,
-  actions: (c) => [...actions(c), ...c.servers.flatMap((i) => c.reads.map((r) => ({ type: 'LeaseRead', i, r }) as const))],
+  actions: (c) => [...actions(c), ...forEachRead(c, 'LeaseRead')],
+};
+
+function forEachRead<T extends string>(
+  c: RaftModelConfig,
+  type: T,
+): readonly { readonly type: T; readonly i: string; readonly r: string }[] {
+  return c.servers.flatMap((i) => c.reads.map((r) => ({ type, i, r })));
+}
+
+/** Every instance of the new actions of RaftExtended.tla that do not need a message. */
+function extendedActions(c: RaftModelConfig): readonly RaftExtendedAction[] {
+  const pairs = c.servers.flatMap((i) => c.servers.map((j) => ({ i, j })));
+  return [
+    ...forEachRead(c, 'FollowerRead'),
+    ...forEachRead(c, 'RequestReadIndex'),
+    ...c.servers.map((i) => ({ type: 'SendReadIndexes', i }) as const),
+    ...c.servers.map((i) => ({ type: 'AnswerFollowerReads', i }) as const),
+    ...pairs.map((pair) => ({ type: 'AppendRetained', ...pair }) as const),
+    ...shorterLengths(c).flatMap((n) => pairs.map((pair) => ({ type: 'AppendRetained', ...pair, n }) as const)),
+    ...pairs.map((pair) => ({ type: 'SendSnapshotChunk', ...pair }) as const),
+  ];
+}
+
+/** RaftExtended!ExtendedNext, without `Elapse`. */
+export const raftExtended: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftExtendedAction> = {
+  ...raft,
+  actions: (c) => [...extendedActions(c), ...raftLease.actions(c)],
+  move,
 };
 
 /** The limits that a model tries for a heartbeat with pipelining: send nothing, or send one server fewer entries than fit. */
@@ -126,5 +170,12 @@ export const raftStep: Assembly<RaftModelConfig, RaftState, RaftEvent, RaftMessa
   processes: (c) => c.servers,
   actions: events,
   deliveries: (c, m) => (isBetweenServers(c, m) ? received(c, m) : []),
+  move: moveOf<RaftMessage, RaftEvent>,
+};
+
+/** Running servers that also get reads by lease. */
+export const raftExtendedStep: Assembly<RaftModelConfig, RaftState, RaftEvent, RaftMessage, RaftDurable, RaftExtendedStepAction> = {
+  ...raftStep,
+  actions: (c) => [...events(c), ...forEachRead(c, 'LeaseRead')],
   move: moveOf<RaftMessage, RaftEvent>,
 };

@@ -3,21 +3,28 @@ import { match } from 'ts-pattern';
 import { none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
+import * as chunks from './chunks.ts';
+import { started, Upkeep } from './extended.ts';
+import * as followers from './follower-reads.ts';
 import * as timed from './leases.ts';
 import { NoSnapshot } from './log.ts';
+import { AppendRetained } from './retained.ts';
 import type { Entry, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftOutcome, RaftState } from './types.ts';
 
 /** Raft!Init, for one server: a follower in term 0, with an empty log. */
 export function init(c: RaftConfig): RaftState {
   const state = actions.Restart(c, { currentTerm: 0, votedFor: undefined, log: none(), snapshot: NoSnapshot(c) });
-  return c.leases === undefined ? state : { ...state, promise: 0, lease: timed.NoLease };
+  return started(c, c.leases === undefined ? state : { ...state, promise: 0, lease: timed.NoLease });
 }
 
-/**
- * Runs the action that an input names, in the order of Raft!Next. With leases, the actions of RaftLease.tla replace some of them. As in
- * the specification, the caller must make sure that the servers named in an input exist.
- */
+/** Runs the action that an input names. As in the specification, the caller must make sure that the servers named in an input exist. */
 export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
+  const result = dispatch(c, i, s, input);
+  return result && Upkeep(c, s, result);
+}
+
+/** The actions in the order of Raft!Next, and then those of the extensions. With leases, the actions of RaftLease.tla replace some of them. */
+function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
   const { leases } = c;
   return match(input)
     .with({ type: 'Timeout' }, () => (leases ? timed.TimedTimeout(c, i, s) : actions.Timeout(c, i, s)))
@@ -47,7 +54,7 @@ export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): 
     .with({ type: 'StartReadRound' }, () => (leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s)))
     .with({ type: 'AnswerReads' }, () => (leases ? timed.TimedAnswerReads(s) : actions.AnswerReads(s)))
     .with({ type: 'TakeSnapshot' }, ({ machine }) => actions.TakeSnapshot(c, i, s, machine))
-    .with({ type: 'InstallSnapshot' }, ({ j }) => actions.InstallSnapshot(i, s, j))
+    .with({ type: 'InstallSnapshot' }, ({ j }) => ((c.chunkSize ?? 0) === 0 ? actions.InstallSnapshot(i, s, j) : undefined))
     .with({ type: 'HandleInstallSnapshotRequest' }, ({ m }) => actions.HandleInstallSnapshotRequest(i, s, m))
     .with({ type: 'HandleInstallSnapshotResponse' }, ({ m }) => actions.HandleInstallSnapshotResponse(s, m))
     .with({ type: 'AddLearner' }, ({ j }) => actions.AddLearner(c, s, j))
@@ -65,6 +72,16 @@ export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): 
     .with({ type: 'LoseQuorum' }, ({ heard }) => (leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard)))
     .with({ type: 'LeaseRead' }, ({ r }) => timed.LeaseRead(s, r))
     .with({ type: 'Elapse' }, ({ d }) => timed.Elapse(s, d))
+    .with({ type: 'FollowerRead' }, ({ r }) => followers.FollowerRead(c, i, s, r))
+    .with({ type: 'RequestReadIndex' }, ({ r }) => followers.RequestReadIndex(i, s, r))
+    .with({ type: 'HandleReadIndexRequest' }, ({ m }) => followers.HandleReadIndexRequest(i, s, m))
+    .with({ type: 'SendReadIndexes' }, () => followers.SendReadIndexes(i, s))
+    .with({ type: 'HandleReadIndexResponse' }, ({ m }) => followers.HandleReadIndexResponse(s, m))
+    .with({ type: 'AnswerFollowerReads' }, () => followers.AnswerFollowerReads(s))
+    .with({ type: 'AppendRetained' }, ({ j, n }) => AppendRetained(c, i, s, j, n))
+    .with({ type: 'SendSnapshotChunk' }, ({ j }) => chunks.SendSnapshotChunk(c, i, s, j))
+    .with({ type: 'HandleSnapshotChunkRequest' }, ({ m }) => chunks.HandleSnapshotChunkRequest(i, s, m))
+    .with({ type: 'HandleSnapshotChunkResponse' }, ({ m }) => chunks.HandleSnapshotChunkResponse(s, m))
     .exhaustive();
 }
 
@@ -86,7 +103,7 @@ export function durable(s: RaftState): RaftDurable {
 
 /** The state of a server that restarts from its durable variables. */
 export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
-  return c.leases ? timed.TimedRestart(c, c.leases, i, d) : actions.Restart(c, d);
+  return started(c, c.leases ? timed.TimedRestart(c, c.leases, i, d) : actions.Restart(c, d));
 }
 
 /** One Raft server, which takes one action of the specification per step. */

@@ -34,6 +34,8 @@ export function StartReadRound(i: string, s: RaftState): RaftOutcome {
  */
 export function AnswerReads(s: RaftState): RaftOutcome {
   const { batch, acks } = s.reading;
+  // RaftExtended!XAnswerReads: the read indexes of followers are sent first.
+  if (batch.some((q) => q.from !== undefined)) return undefined;
   if (!Decides(acks, Config(s))) return undefined;
   if (!batch.every((q) => q.index <= s.lastApplied)) return undefined;
   const state = produce(s, (next) => {

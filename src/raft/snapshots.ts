@@ -1,5 +1,6 @@
 /** The actions of spec/raft/Raft.tla for snapshots: section 7 and Figure 13. */
 import { items, none, produce, update, within } from '../core/index.ts';
+import { NeedsSnapshot } from './extended.ts';
 import { Base, ConfigAt, Members, matchIndexOf, nextIndexOf, TermAt } from './log.ts';
 import { installSnapshotRequest, installSnapshotResponse } from './messages.ts';
 import type { InstallSnapshotRequest, InstallSnapshotResponse, RaftConfig, RaftOutcome, RaftState, Value } from './types.ts';
@@ -23,7 +24,7 @@ export function TakeSnapshot(c: RaftConfig, i: string, s: RaftState, condensed?:
 export function InstallSnapshot(i: string, s: RaftState, j: string): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (j === i || !Members(s).includes(j)) return undefined;
-  if (nextIndexOf(s, j) > Base(s)) return undefined;
+  if (!NeedsSnapshot(s, j)) return undefined;
   return { state: s, send: [installSnapshotRequest(i, s, j)] };
 }
 

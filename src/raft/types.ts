@@ -24,7 +24,7 @@
  * | `asked`           | `s.history.asked`                 |                                                            |
  *
  * With leases (spec/raft/RaftLease.tla), a server also has `promise` and `lease`, and `permitted` is the set of messages in `s.network`
- * that have that flag.
+ * that have that flag. The variables of spec/raft/RaftExtended.tla are the fields of a server's `extended`.
  *
  * Messages have the same fields as in the specification. A `ReadResponse` goes to a client, so it omits `to` instead of using `Nil`.
  */
@@ -82,6 +82,8 @@ export interface Snapshot {
 export interface WaitingRead {
   readonly read: string;
   readonly index: Index;
+  /** Only on a leader, for a follower read: the follower that asked for the index. */
+  readonly from?: string;
 }
 
 /** `reading[i]`: the reads that wait on a leader (thesis 6.4). */
@@ -151,6 +153,12 @@ export interface RaftConfig {
   readonly condense?: (machine: readonly Value[]) => readonly Value[];
   /** Turns on leases, during which a leader answers reads without a round of heartbeats (thesis 6.4.1). Default: off. */
   readonly leases?: LeaseTimes;
+  /** Followers and learners accept reads, and ask the leader only for a read index (thesis 6.4). Default: false. */
+  readonly followerReads?: boolean | undefined;
+  /** The largest number of values of a snapshot's `machine` in one message (Figure 13). Default: 0, which sends a snapshot in one piece. */
+  readonly chunkSize?: number | undefined;
+  /** How many entries a server keeps in memory behind its snapshot, for followers that are slightly behind. Default: 0. */
+  readonly maxRetained?: number | undefined;
   readonly bounds?: RaftBounds;
 }
 
@@ -180,6 +188,20 @@ export interface Lease {
   readonly yielded: boolean;
 }
 
+/** The volatile state of follower reads, chunks and retained entries. */
+export interface Extended {
+  /** On a follower: the reads that have no read index yet. */
+  readonly asking: readonly string[];
+  /** On a follower: the reads that it answers once it has applied their index. */
+  readonly waiting: readonly WaitingRead[];
+  /** On a follower: the last index of the snapshot that it is receiving, or 0, and the data so far. */
+  readonly incoming: { readonly index: Index; readonly data: List<Value> };
+  /** On a leader: how many values of its snapshot each follower has reported to have. */
+  readonly offsets: Readonly<Record<string, number>>;
+  /** The entries that end at the snapshot's last index, and the term of the entry before them. */
+  readonly retained: { readonly prevTerm: Term; readonly entries: readonly Entry[] };
+}
+
 export type Role = 'Follower' | 'PreCandidate' | 'Candidate' | 'Leader';
 
 /** One server, with the names of Figure 2. */
@@ -198,6 +220,8 @@ export interface RaftState extends RaftDurable {
   readonly promise?: number;
   /** Only with leases. */
   readonly lease?: Lease;
+  /** Only with `followerReads`, `chunkSize` or `maxRetained`. */
+  readonly extended?: Extended;
 }
 
 /** The arguments of the RequestVote RPC (Figure 2), or of a PreVote (thesis 9.6). */
@@ -288,6 +312,49 @@ export interface ReadResponse {
   readonly index: Index;
 }
 
+/** A follower asks its leader for the index that it must apply before it answers a read (thesis 6.4). */
+export interface ReadIndexRequest {
+  readonly type: 'ReadIndexRequest';
+  readonly to: string;
+  readonly term: Term;
+  readonly from: string;
+  readonly read: string;
+}
+
+/** The read index: the leader's commitIndex when the request arrived. */
+export interface ReadIndexResponse {
+  readonly type: 'ReadIndexResponse';
+  readonly to: string;
+  readonly term: Term;
+  readonly from: string;
+  readonly read: string;
+  readonly index: Index;
+}
+
+/** The arguments of the InstallSnapshot RPC for one chunk (Figure 13). `data` follows the first `offset` values of the snapshot's `machine`. */
+export interface SnapshotChunkRequest {
+  readonly type: 'SnapshotChunkRequest';
+  readonly to: string;
+  readonly term: Term;
+  readonly leaderId: string;
+  readonly lastIncludedIndex: Index;
+  readonly lastIncludedTerm: Term;
+  readonly config: Configuration;
+  readonly offset: number;
+  readonly data: readonly Value[];
+  readonly done: boolean;
+}
+
+/** The follower has `offset` values of this snapshot. A complete snapshot is acknowledged by an `InstallSnapshotResponse` instead. */
+export interface SnapshotChunkResponse {
+  readonly type: 'SnapshotChunkResponse';
+  readonly to: string;
+  readonly term: Term;
+  readonly from: string;
+  readonly lastIncludedIndex: Index;
+  readonly offset: number;
+}
+
 /** A message from one server to another. */
 export type ServerMessage =
   | VoteRequest<'RequestPreVoteRequest'>
@@ -298,7 +365,11 @@ export type ServerMessage =
   | AppendEntriesResponse
   | InstallSnapshotRequest
   | InstallSnapshotResponse
-  | TimeoutNowRequest;
+  | TimeoutNowRequest
+  | ReadIndexRequest
+  | ReadIndexResponse
+  | SnapshotChunkRequest
+  | SnapshotChunkResponse;
 
 /** `Messages` of the specification. */
 export type RaftMessage = ServerMessage | ReadResponse;
@@ -366,7 +437,22 @@ export type RaftInput =
   // CheckQuorum. `heard` lists the servers that the leader has heard from during the last election timeout.
   | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   // Leases.
-  | TimedInput;
+  | TimedInput
+  | ExtendedInput;
+
+/** The actions that RaftExtended.tla adds. */
+export type ExtendedInput =
+  // Follower reads.
+  | { readonly type: 'FollowerRead' | 'RequestReadIndex'; readonly r: string }
+  | { readonly type: 'HandleReadIndexRequest'; readonly m: ReadIndexRequest }
+  | { readonly type: 'SendReadIndexes' | 'AnswerFollowerReads' }
+  | { readonly type: 'HandleReadIndexResponse'; readonly m: ReadIndexResponse }
+  // Retained entries. `n` is the same as for `AppendEntries`.
+  | { readonly type: 'AppendRetained'; readonly j: string; readonly n?: number }
+  // Snapshots in chunks.
+  | { readonly type: 'SendSnapshotChunk'; readonly j: string }
+  | { readonly type: 'HandleSnapshotChunkRequest'; readonly m: SnapshotChunkRequest }
+  | { readonly type: 'HandleSnapshotChunkResponse'; readonly m: SnapshotChunkResponse };
 
 /** The inputs that only a server with leases needs: a read by lease, and the time `d` that has passed on its clock. */
 export type TimedInput = { readonly type: 'LeaseRead'; readonly r: string } | { readonly type: 'Elapse'; readonly d: number };
@@ -379,6 +465,6 @@ export type Delivery = Extract<RaftInput, { readonly m: object }>;
  * because several messages may fit the same parameters, and each of them is a different step.
  */
 export type RaftAction =
-  | ({ readonly i: string } & Exclude<RaftInput, Delivery | TimedInput>)
+  | ({ readonly i: string } & Exclude<RaftInput, Delivery | TimedInput | ExtendedInput>)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };

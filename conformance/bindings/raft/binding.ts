@@ -1,6 +1,6 @@
 /** The binding between spec/raft/Raft.tla and src/raft. It maps every variable and every action. */
 import { match } from 'ts-pattern';
-import { at, items, type List, type Model } from '../../../src/core/index.ts';
+import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   type CommittedEntry,
@@ -10,6 +10,9 @@ import {
   type Index,
   type ObservedRaft,
   type RaftAction,
+  type RaftDurable,
+  type RaftHistory,
+  type RaftInput,
   type RaftMessage,
   type RaftModelConfig,
   type RaftState,
@@ -36,14 +39,21 @@ import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
 import { quorumModels } from './check-quorum.ts';
 import { deepModels, runs } from './deep.ts';
-import type { Action, Variable } from './generated.ts';
+import { ACTIONS, type Action, type Variable } from './generated.ts';
 import { memberActions, memberModels } from './members.ts';
 import { readActions, readModels } from './reads.ts';
 import { snapshotActions, snapshotModels } from './snapshots.ts';
 import { raftWalks } from './walks.ts';
 
+/** The actions of Raft.tla. `RaftAction` also has those that handle the messages of RaftExtended.tla, which no server sends here. */
+type BasicAction = Exclude<RaftAction, code.ExtendedInput>;
+
+function isBasic(a: RaftAction): a is BasicAction {
+  return Object.hasOwn(ACTIONS, a.type);
+}
+
 /** The binding does not compile if a variable or an action of the specification is missing from this table. */
-type Table = Omit<Refinement<ObservedRaft, RaftAction, Variable>, 'strangers'> & {
+type Table = Omit<Refinement<ObservedRaft, BasicAction, Variable>, 'strangers'> & {
   readonly actions: Readonly<Record<Action['type'], unknown>>;
 };
 
@@ -75,7 +85,7 @@ export function raftConfig(constant: (name: string) => Plain): RaftModelConfig {
 }
 
 /** Converts values of the code to TLA+ values. Results are cached by object identity. */
-interface Values {
+export interface Values {
   readonly name: (x: string | undefined) => TlaValue;
   readonly names: (x: readonly string[]) => TlaValue;
   readonly configuration: (x: Configuration) => TlaValue;
@@ -84,10 +94,11 @@ interface Values {
   readonly machine: (x: List<string>) => TlaValue;
   readonly snapshot: (x: Snapshot) => TlaValue;
   readonly indexes: (x: Readonly<Record<string, Index>>) => TlaValue;
+  readonly reads: (x: readonly WaitingRead[]) => TlaValue;
   readonly reading: (x: Reading) => TlaValue;
 }
 
-function values(t: Tla, { servers }: RaftModelConfig): Values {
+export function values(t: Tla, { servers }: RaftModelConfig): Values {
   const nil = t.model('Nil');
   const name = (x: string | undefined): TlaValue => (x === undefined ? nil : t.model(x));
   const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
@@ -101,7 +112,9 @@ function values(t: Tla, { servers }: RaftModelConfig): Values {
     return t.record(x.type === 'value' ? { ...head, value: t.model(x.value) } : { ...head, config: configuration(x.config) });
   });
   const machine = t.cached((x: List<string>) => t.seq(items(x).map(t.model)));
-  const reads = t.cached((x: readonly WaitingRead[]) => t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index) }))));
+  const reads = t.cached((x: readonly WaitingRead[]) =>
+    t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index), ...(q.from !== undefined && { from: t.model(q.from) }) }))),
+  );
   return {
     name,
     names,
@@ -118,6 +131,7 @@ function values(t: Tla, { servers }: RaftModelConfig): Values {
       }),
     ),
     indexes: t.cached((x: Readonly<Record<string, Index>>) => t.fn(servers, (j) => t.int(x[j] ?? -1))),
+    reads,
     reading: t.cached((x: Reading) =>
       t.record({ queue: reads(x.queue), batch: reads(x.batch), round: t.int(x.round), acks: names(x.acks) }),
     ),
@@ -161,13 +175,32 @@ function message(t: Tla, v: Values): (m: RaftMessage) => TlaValue {
       .with({ type: 'InstallSnapshotResponse' }, (m) => ({ from: v.name(m.from), matchIndex: t.int(m.matchIndex) }))
       .with({ type: 'TimeoutNowRequest' }, (m) => ({ leaderId: v.name(m.leaderId) }))
       .with({ type: 'ReadResponse' }, (m) => ({ read: t.model(m.read), index: t.int(m.index) }))
+      .with({ type: 'ReadIndexRequest' }, (m) => ({ from: v.name(m.from), read: t.model(m.read) }))
+      .with({ type: 'ReadIndexResponse' }, (m) => ({ from: v.name(m.from), read: t.model(m.read), index: t.int(m.index) }))
+      .with({ type: 'SnapshotChunkRequest' }, (m) => ({
+        leaderId: v.name(m.leaderId),
+        lastIncludedIndex: t.int(m.lastIncludedIndex),
+        lastIncludedTerm: t.int(m.lastIncludedTerm),
+        config: v.configuration(m.config),
+        offset: t.int(m.offset),
+        data: v.machine(m.data),
+        done: t.bool(m.done),
+      }))
+      .with({ type: 'SnapshotChunkResponse' }, (m) => ({
+        from: v.name(m.from),
+        lastIncludedIndex: t.int(m.lastIncludedIndex),
+        offset: t.int(m.offset),
+      }))
       .exhaustive();
     return t.record({ type: t.str(m.type), to: v.name(m.to), term: t.int(m.term), ...fields });
   });
 }
 
+/** Maps an action of the code to a step of the specification. */
+export type StepOf = (a: Parameters<ReturnType<typeof specStepOf>>[0] & { readonly heard?: readonly string[] }) => SpecStep;
+
 /** Maps an action to the specification's step with the same name and parameters. */
-export function raftStepOf(t: Tla): (a: Parameters<ReturnType<typeof specStepOf>>[0] & { readonly heard?: readonly string[] }) => SpecStep {
+export function raftStepOf(t: Tla): StepOf {
   const specStep = specStepOf(t);
   return (a) => (a.heard === undefined ? specStep(a) : { name: a.type, parameters: [t.model(a.i), t.set(a.heard.map(t.model))] });
 }
@@ -304,7 +337,7 @@ export function boundStory(name: string): Story {
 }
 
 /** The file that implements an action. */
-function sourceOf(name: string): { readonly file: string; readonly name: string } {
+export function sourceOf(name: string): { readonly file: string; readonly name: string } {
   const features: Readonly<Record<string, readonly string[]>> = { reads: readActions, snapshots: snapshotActions, members: memberActions };
   const feature = Object.keys(features).find((key) => at(features, key).includes(name));
   return { file: `src/raft/${feature ?? 'actions'}.ts`, name };
@@ -315,14 +348,19 @@ function sourceOf(name: string): { readonly file: string; readonly name: string 
  * @param assembly the code to check
  * @param own the module that `assembly` comes from, which may be a mutant
  */
-export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
-  const binding: Binding<ObservedRaft, RaftAction, Variable> = {
+export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, BasicAction, Variable> {
+  const binding: Binding<ObservedRaft, BasicAction, Variable> = {
     protocol: 'raft',
     spec: 'spec/raft/MCRaft.tla',
     models: raftModels,
-    code: (constant): Model<ObservedRaft, RaftAction> => {
+    code: (constant): Model<ObservedRaft, BasicAction> => {
       const config = raftConfig(constant);
-      return observed(rememberingModel(assembly, config), raftObserver(config));
+      const basic: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, BasicAction> = {
+        ...assembly,
+        actions: (c) => assembly.actions(c).filter(isBasic),
+        deliveries: (c, m) => assembly.deliveries?.(c, m).filter(isBasic) ?? [],
+      };
+      return observed<RaftState, RaftMessage, BasicAction, RaftHistory>(rememberingModel(basic, config), raftObserver(config));
     },
     refinement: (t, constant): Table => {
       const config = raftConfig(constant);
@@ -334,7 +372,7 @@ export function raftBinding(assembly: typeof raft = raft, own: typeof code = cod
 }
 
 /** @deprecated Use `raftBinding`, which includes joint consensus. */
-export function jointRaftBinding(own: typeof code = code): Binding<ObservedRaft, RaftAction, Variable> {
+export function jointRaftBinding(own: typeof code = code): Binding<ObservedRaft, BasicAction, Variable> {
   return raftBinding(own.joint.raft, own);
 }
 

@@ -3,7 +3,7 @@ import type { DeepModel, Run } from '../common/deep.ts';
 import { raftWalks } from './walks.ts';
 
 /** Server i wins the election of a term with the votes of these servers. */
-function elect(i: string, term: number, ...voters: readonly string[]): Run {
+export function elect(i: string, term: number, ...voters: readonly string[]): Run {
   return [{ type: 'Timeout', i }, ...win(i, term, voters)];
 }
 
@@ -29,12 +29,12 @@ function win(i: string, term: number, voters: readonly string[]): Run {
   ];
 }
 
-function request(i: string, ...values: readonly string[]): Run {
+export function request(i: string, ...values: readonly string[]): Run {
   return values.map((v) => ({ type: 'ClientRequest', i, v }));
 }
 
 /** Leader i sends one request to each of these followers, and receives the replies. */
-function replicate(i: string, ...followers: readonly string[]): Run {
+export function replicate(i: string, ...followers: readonly string[]): Run {
   return followers.flatMap((j) => [
     { type: 'AppendEntries', i, j },
     [
@@ -46,7 +46,7 @@ function replicate(i: string, ...followers: readonly string[]): Run {
 }
 
 /** Leader i replicates its log to these followers, and commits it. */
-function commit(i: string, ...followers: readonly string[]): Run {
+export function commit(i: string, ...followers: readonly string[]): Run {
   return [...replicate(i, ...followers), { type: 'AdvanceCommitIndex', i }];
 }
 

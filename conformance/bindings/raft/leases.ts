@@ -2,13 +2,12 @@
  * The binding between spec/raft/RaftLease.tla and src/raft/leases.ts. The specification calls every step that does not involve time
  * `Untimed`. The binding of Raft.tla checks those steps one by one.
  */
-import { at, kept, type Model, mapOf } from '../../../src/core/index.ts';
+import { at, type Model, mapOf } from '../../../src/core/index.ts';
 import {
   type Lease,
   type ObservedRaft,
   type RaftLeaseAction,
   type RaftModelConfig,
-  type RaftState,
   raftLease,
   raftLeaseObserver,
 } from '../../../src/raft/index.ts';
@@ -16,19 +15,14 @@ import { observed } from '../../../src/system/index.ts';
 import { type Binding, type BoundModel, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
 import { asNames, asNumber, asNumbers, type Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { networkOf, processesOf } from '../common/systems.ts';
+import { networkOf, processesOf, renamed } from '../common/systems.ts';
 import { raftConfig, raftMessages, raftStepOf, raftVariables } from './binding.ts';
 import { quorumLeaseModels } from './check-quorum.ts';
+import { type Elapse, elapsed, withClocks } from './clocks.ts';
 import type { Variable as RaftVariable } from './generated.ts';
 import { raftWalks } from './walks.ts';
 
-type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
-
-/** Time passes. `d` says how far each server's clock advances. */
-interface Elapse {
-  readonly type: 'Elapse';
-  readonly d: Readonly<Record<string, number>>;
-}
+export type Variable = RaftVariable | 'promise' | 'lease' | 'permitted';
 
 /** The actions of Raft.tla for which RaftLease.tla has a `Timed` version. */
 const TIMED = [
@@ -75,11 +69,6 @@ export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelCon
   };
 }
 
-/** `[servers -> rates]`. */
-function functions(servers: readonly string[], rates: readonly number[]): readonly Elapse['d'][] {
-  return servers.reduce<readonly Elapse['d'][]>((all, i) => all.flatMap((d) => rates.map((rate) => ({ ...d, [i]: rate }))), [{}]);
-}
-
 /** MCRaftLease!Led: s1 is leader, its first entry is committed and on every disk, and the network is empty. */
 function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
   const entry = { term: 1, type: 'noop' } as const;
@@ -106,24 +95,9 @@ function timedModel(
   startsLed: boolean,
 ): Model<ObservedRaft, Action> {
   const servers = observed(rememberingModel(assembly, config), raftLeaseObserver(config));
-  const named = kept((action: RaftLeaseAction): Step => ({ type: nameOf(action), action }));
-  const elapses = functions(config.servers, rates).map((d): Elapse => ({ type: 'Elapse', d }));
-  // The same server state occurs in many states of the system, so the results are cached.
-  const elapsed = kept((_: RaftState) => new Map<number, RaftState>());
-  const elapse = (i: string, p: RaftState, d: number): RaftState => {
-    const after = elapsed(p).get(d) ?? assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state ?? p;
-    elapsed(p).set(d, after);
-    return after;
-  };
-  return {
-    init: () => servers.init().map((s) => (startsLed ? led(config, s) : s)),
-    actions: (s) => [...[...servers.actions(s)].map(named), ...elapses],
-    next: (s, action) => {
-      if (action.type !== 'Elapse') return servers.next(s, action.action);
-
-      return { ...s, processes: mapOf(config.servers, (i) => elapse(i, at(s.processes, i), at(action.d, i))) };
-    },
-  };
+  const named = renamed(servers, (action): Step => ({ type: nameOf(action), action }));
+  const timed = withClocks(named, config.servers, rates, (i, p, d) => assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state);
+  return { ...timed, init: () => timed.init().map((s) => (startsLed ? led(config, s) : s)) };
 }
 
 /** The name and the parameters of each step in the specification. */
@@ -148,18 +122,20 @@ function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
     TimedRestart: step,
     TimedLoseQuorum: step,
     Untimed: step,
-    Elapse: ({ d }) => [{ name: 'Elapse', parameters: [t.fn(servers, (i) => t.int(at(d, i)))] }],
+    Elapse: (a) => [{ name: 'Elapse', parameters: [elapsed(t, servers, a)] }],
   };
 }
 
-function variables(t: Tla, config: RaftModelConfig): Table['variables'] {
+/** Computes the variables of RaftLease.tla. Without leases, they keep their initial values. */
+export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variables'] {
   const { servers } = config;
   const message = raftMessages(t, config);
   const lease = t.cached((x: Lease) => t.record({ left: t.int(x.left), claim: t.int(x.claim), yielded: t.bool(x.yielded) }));
-  const none: Lease = { left: -1, claim: -1, yielded: false };
+  const missing = config.leases === undefined ? 0 : -1;
+  const none: Lease = { left: missing, claim: missing, yielded: false };
   return {
     ...raftVariables(t, config),
-    promise: ofPart(processesOf, (all) => t.fn(servers, (i) => t.int(at(all, i).promise ?? -1))),
+    promise: ofPart(processesOf, (all) => t.fn(servers, (i) => t.int(at(all, i).promise ?? missing))),
     lease: ofPart(processesOf, (all) => t.fn(servers, (i) => lease(at(all, i).lease ?? none))),
     permitted: ofPart(networkOf, (network) =>
       t.set(network.filter((m) => m.type === 'RequestVoteRequest' && m.permitted === true).map(message)),
@@ -197,7 +173,7 @@ export function raftLeaseBinding(assembly: typeof raftLease = raftLease): Bindin
     code: (constant) => timedModel(assembly, raftLeaseConfig(constant), asNumbers(constant('Rates')), constant('StartsLed') === true),
     refinement: (t, constant): Table => {
       const config = raftLeaseConfig(constant);
-      return { variables: variables(t, config), actions: steps(t, config) };
+      return { variables: leaseVariables(t, config), actions: steps(t, config) };
     },
     source: (name) => (name === 'Untimed' ? { file: 'src/raft/protocol.ts', name: 'step' } : { file: 'src/raft/leases.ts', name }),
   };

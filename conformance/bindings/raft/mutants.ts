@@ -4,6 +4,8 @@ import { invariants, leaseInvariants, type ObservedRaft, progress, type RaftActi
 import type { Plain } from '../../lockstep/binding.ts';
 import { boundByModels, type Catalogue, type Mutant, type Properties } from '../../mutation/catalogue.ts';
 import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
+import { raftExtendedBinding } from './extended.ts';
+import { raftExtendedStepBinding } from './extended-step.ts';
 import { raftLeaseBinding, raftLeaseConfig } from './leases.ts';
 import { leaseMutants } from './mutants-leases.ts';
 import { memberMutants } from './mutants-members.ts';
@@ -508,12 +510,16 @@ const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.
   },
 });
 
+/** Servers with follower reads, chunks and retained entries. */
+const extended = boundByModels('raft/extended', (own?: Code) => raftExtendedBinding(own));
+const extendedStep = boundByModels('raft/extended-step', (own?: Code) => raftExtendedStepBinding(own));
+
 /** The mutants R1 to R54 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
   ...core,
   entry: 'src/raft/index.ts',
   mutants: [...coreMutants, ...snapshotMutants, ...memberMutants].sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true })),
-  others: [step, lease],
+  others: [step, lease, extended, extendedStep],
 };
 
 /** The mutants L1 to L10 of Raft with leases, of which L9 is the control. */

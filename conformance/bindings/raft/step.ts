@@ -22,11 +22,10 @@ import {
 } from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../lockstep/binding.ts';
-import type { Tla } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, strangersOf } from '../common/systems.ts';
-import { raftConfig, raftHelpers, raftStepOf, raftVariables } from './binding.ts';
+import { raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
 import { quorumStepModels } from './check-quorum.ts';
 import type { Variable } from './generated.ts';
 import { raftWalks } from './walks.ts';
@@ -53,8 +52,7 @@ function actionOf(i: string, input: RaftInput): RaftInput & { readonly i: string
   return 'm' in input ? { ...input, i, j: sender(input.m) } : { ...input, i };
 }
 
-function steps(t: Tla, config: RaftModelConfig, own: typeof code): Table['actions'] {
-  const specStep = raftStepOf(t);
+function steps(specStep: StepOf, config: RaftModelConfig, own: typeof code): Table['actions'] {
   const ofServer = perEvent((server: RaftState, a: { readonly i: string } & RaftEvent) =>
     own.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
   );
@@ -103,20 +101,33 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
 /** A server must take these actions as soon as they are enabled, because no later event triggers them. */
 const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'AdvanceCommitIndex', 'Apply', 'AnswerReads', 'LeaveJoint', 'Retire'];
 
+/** The actions by which a leader brings a follower up to date. At most one of them is enabled at a time. */
+const REPLICATION = ['AppendEntries', 'InstallSnapshot'];
+
+/** Adapts the binding to a module that extends Raft.tla, and that may add actions to `AT_ONCE` and `REPLICATION`. */
+export interface Dialect {
+  readonly specStep: StepOf;
+  readonly atOnce?: readonly string[];
+  readonly replication?: readonly string[];
+}
+
 /**
  * The actions that a server must take for an event. The specification only says which actions are allowed. A running server must take the
  * action that the event asks for, and then those in `AT_ONCE`. Without pipelining, a leader must also send new entries, and send more to a
  * follower that has replied and is still behind. With pipelining, the heartbeat event names the receivers.
  */
-function owedSteps(t: Tla, config: RaftModelConfig): NonNullable<Table['owed']> {
+function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table['owed']> {
   const { servers, pipelining = false } = config;
-  const specStep = raftStepOf(t);
+  const { specStep } = dialect;
   const replication = mapOf(servers, (i) =>
-    mapOf(servers, (j) => [specStep({ type: 'AppendEntries', i, j }), specStep({ type: 'InstallSnapshot', i, j })].map(once)),
+    mapOf(servers, (j) => {
+      const unless = [...REPLICATION, ...(dialect.replication ?? [])].map((type) => specStep({ type, i, j }));
+      return unless.map((step): Owed => ({ ...step, unless }));
+    }),
   );
   const toAll = mapOf(servers, (i) => servers.flatMap((j) => at(at(replication, i), j)));
   const settled = mapOf(servers, (i) => [
-    ...AT_ONCE.map((type) => specStep({ type, i })),
+    ...[...AT_ONCE, ...(dialect.atOnce ?? [])].map((type) => specStep({ type, i })),
     ...servers.map((j) => specStep({ type: 'SendTimeoutNow', i, j })),
   ]);
   const heard = kept((m: Parameters<typeof delivery>[0]) => ({
@@ -155,6 +166,18 @@ function owedSteps(t: Tla, config: RaftModelConfig): NonNullable<Table['owed']> 
   };
 }
 
+/** Everything in the binding except the variables. */
+export function eventRules(dialect: Dialect, config: RaftModelConfig, own: typeof code): Omit<Table, 'variables'> {
+  return {
+    actions: steps(dialect.specStep, config, own),
+    owed: owedSteps(dialect, config),
+    properties: properties(config),
+    strangers: strangersOf(config.servers, (to, candidateId, { currentTerm }): RaftMessage => {
+      return { type: 'RequestVoteRequest', to, term: currentTerm + 1, candidateId, lastLogIndex: 0, lastLogTerm: 0 };
+    }),
+  };
+}
+
 /**
  * Binds Raft.tla to running servers.
  * @param assembly the code to check
@@ -178,12 +201,7 @@ export function raftStepBinding(
       const config = raftConfig(constant);
       return {
         variables: raftVariables(t, config),
-        actions: steps(t, config, own),
-        owed: owedSteps(t, config),
-        properties: properties(config),
-        strangers: strangersOf(config.servers, (to, candidateId, { currentTerm }): RaftMessage => {
-          return { type: 'RequestVoteRequest', to, term: currentTerm + 1, candidateId, lastLogIndex: 0, lastLogTerm: 0 };
-        }),
+        ...eventRules({ specStep: raftStepOf(t) }, config, own),
         helpers: raftHelpers(t, config, own),
       };
     },

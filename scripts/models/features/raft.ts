@@ -1,5 +1,7 @@
 /** Raft: the features and settings that the default models must cover. */
 import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
+import { raftExtendedBinding, raftExtendedConfig } from '../../../conformance/bindings/raft/extended.ts';
+import { raftExtendedStepBinding } from '../../../conformance/bindings/raft/extended-step.ts';
 import { raftLeaseBinding, raftLeaseConfig } from '../../../conformance/bindings/raft/leases.ts';
 import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
 import type { RaftConfig, RaftModelConfig } from '../../../src/raft/index.ts';
@@ -16,6 +18,8 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
     { binding: raftLeaseBinding(), config: raftLeaseConfig },
     { binding: raftBinding(), config: raftConfig },
     { binding: raftStepBinding(), config: raftConfig },
+    { binding: raftExtendedBinding(), config: raftExtendedConfig },
+    { binding: raftExtendedStepBinding(), config: raftExtendedConfig },
   ],
   features: {
     'three voters': ({ initVoters }) => initVoters.length > 2,
@@ -34,12 +38,13 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
     transfer: ({ bounds }) => bounds.transferable.length > 0,
     crash: ({ bounds }) => bounds.crashable.length > 0,
     'one entry a request': ({ maxEntries }) => maxEntries === 1,
+    'follower reads': ({ followerReads }) => followerReads === true,
+    chunks: ({ chunkSize = 0 }) => chunkSize > 0,
+    'retained entries': ({ maxRetained = 0 }) => maxRetained > 0,
   },
   apart: {
     'two commands, leases': CLOCKS,
-    'pipelining, leases': CLOCKS,
     'leases, third term': CLOCKS,
-    'leases, snapshots': CLOCKS,
   },
   settings: {
     fields: {
@@ -51,6 +56,9 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       pipelining: true,
       checkQuorum: true,
       maxEntries: true,
+      followerReads: true,
+      chunkSize: true,
+      maxRetained: true,
       condense: 'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
       leases: 'the binding of leases has its own settings',
       bounds: 'running servers have none',

@@ -1,0 +1,58 @@
+/** The models of RaftExtended.tla, and the runs that its deep models start after. */
+import type { BoundModel } from '../../lockstep/binding.ts';
+import type { DeepModel, Run } from '../common/deep.ts';
+import { commit, elect, replicate, request } from './deep.ts';
+import { raftWalks } from './walks.ts';
+
+export const extendedRuns: Readonly<Record<string, Run>> = {
+  // s1 leads, and s1 and s2 know that four entries are committed. s1 has applied three of them, and s2 all. s3 has only the first.
+  behind: [
+    ...elect('s1', 1, 's3'),
+    ...replicate('s1', 's3'),
+    ...request('s1', 'v1', 'v2', 'v2'),
+    ...replicate('s1', 's2'),
+    ...commit('s1'),
+    ...replicate('s1', 's2'),
+    ...Array.from({ length: 3 }, () => ({ type: 'Apply', i: 's1' })),
+    [{ type: 'Apply', i: 's2' }],
+  ],
+  // s1 and s2 both lead. s2 has committed an entry in the second term, while the learner s4 still follows s1.
+  deposed: [
+    ...elect('s1', 1, 's3'),
+    ...replicate('s1', 's2', 's3'),
+    ...commit('s1'),
+    ...replicate('s1', 's4'),
+    { type: 'Apply', i: 's4' },
+    ...elect('s2', 2, 's3'),
+    ...replicate('s2', 's3'),
+    ...commit('s2'),
+  ],
+};
+
+/** The actions that depose a leader or stop its work. */
+const RARE = ['XTimeout', 'XRestart', 'XLoseQuorum', 'XRemoveServer'];
+
+export const extendedDeepModels: readonly DeepModel[] = [
+  { name: 'follower_reads', config: 'models/MCRaftExtendedDeep_follower_reads.cfg' },
+  { name: 'chunks', config: 'models/MCRaftExtendedDeep_chunks.cfg' },
+  { name: 'chunks_leaders', config: 'models/MCRaftExtendedDeep_chunks_leaders.cfg' },
+  { name: 'retained', config: 'models/MCRaftExtendedDeep_retained.cfg' },
+  { name: 'walks_behind', config: 'models/MCRaftExtendedDeep_walks.cfg', walks: raftWalks(6, 70, RARE) },
+];
+
+export const extendedModels: readonly BoundModel[] = [
+  { name: 'small', config: 'models/MCRaftExtended_small.cfg', size: 'small' },
+  { name: 'terms', config: 'models/MCRaftExtended_terms.cfg', size: 'default' },
+  { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
+  { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
+  { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
+  { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(5, 120, RARE) },
+];
+
+export const extendedStepModels: readonly BoundModel[] = [
+  { name: 'catch_up', config: 'models/MCRaftExtended_catch_up.cfg', size: 'default' },
+  { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
+  { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
+  { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
+  { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(6, 60, RARE) },
+];

@@ -1,0 +1,69 @@
+/** The binding between spec/raft/RaftExtended.tla and running servers (src/raft/step.ts), with or without leases. */
+import { match } from 'ts-pattern';
+import { at, type Model, mapValues } from '../../../src/core/index.ts';
+import * as code from '../../../src/raft/index.ts';
+import { observed } from '../../../src/system/index.ts';
+import type { Binding, OwedStep, Refinement } from '../../lockstep/binding.ts';
+import type { Tla } from '../../lockstep/tla.ts';
+import { rememberingModel } from '../../system/model.ts';
+import { rememberingObserver } from '../../system/remember.ts';
+import { once } from '../common/systems.ts';
+import type { StepOf } from './binding.ts';
+import { type Elapse, withClocks } from './clocks.ts';
+import { elapseStep, extendedStepOf, extendedVariables, raftExtendedConfig, ratesOf, type Variable } from './extended.ts';
+import { extendedStepModels } from './extended-models.ts';
+import { eventRules } from './step.ts';
+
+type Action = code.RaftExtendedStepAction | Elapse;
+type Table = Refinement<code.ObservedRaft, Action, Variable>;
+type Owed = OwedStep<code.ObservedRaft>;
+
+/** What a server must do for an event, in addition to the duties in step.ts. */
+function moreOwed(specStep: StepOf, a: Action, to: code.ObservedRaft, from: code.ObservedRaft): readonly Owed[] {
+  // A repeated message does not change the network, so the duty to repeat it is tested in an empty network.
+  const again = (action: Parameters<StepOf>[0]): Owed => ({ ...once(specStep(action)), in: { ...to, network: [] } });
+  const stateOf = (s: code.ObservedRaft, i: string): code.Extended => code.extendedOf(at(s.processes, i));
+  return match<Action, readonly Owed[]>(a)
+    .with({ type: 'LeaseRead' }, (read) => [once(specStep(read))])
+    .with({ type: 'ClientRead' }, ({ i, r }) => ['FollowerRead', 'RequestReadIndex'].map((type) => once(specStep({ type, i, r }))))
+    .with({ type: 'HeartbeatTimeout' }, ({ i }) => stateOf(to, i).asking.map((r) => again({ type: 'RequestReadIndex', i, r })))
+    .with({ type: 'Receive', m: { type: 'SnapshotChunkResponse' } }, ({ i, m: { from: j } }) =>
+      stateOf(to, i).offsets[j] === stateOf(from, i).offsets[j] ? [] : [again({ type: 'SendSnapshotChunk', i, j })],
+    )
+    .otherwise(() => []);
+}
+
+function isTimed(a: Action): a is Exclude<Action, code.RaftStepAction> {
+  return a.type === 'Elapse' || a.type === 'LeaseRead';
+}
+
+function table(t: Tla, config: code.RaftModelConfig, own: typeof code): Table {
+  const specStep = extendedStepOf(t);
+  const dialect = { specStep, atOnce: ['SendReadIndexes', 'AnswerFollowerReads'], replication: ['AppendRetained', 'SendSnapshotChunk'] };
+  const { actions, owed, properties = {}, strangers } = eventRules(dialect, config, own);
+  return {
+    variables: extendedVariables(t, config),
+    actions: { ...actions, LeaseRead: (a) => [specStep(a)], Elapse: elapseStep(t, config.servers) },
+    owed: (a, to, from) => [...(isTimed(a) ? [] : (owed?.(a, to, from) ?? [])), ...moreOwed(specStep, a, to, from)],
+    properties: mapValues(properties, (holds) => (a, to, from) => isTimed(a) || holds(a, to, from)),
+    strangers,
+  };
+}
+
+/** Binds RaftExtended.tla to running servers. `own` is the code to check, which may be a mutant. */
+export function raftExtendedStepBinding(own: typeof code = code): Binding<code.ObservedRaft, Action, Variable> {
+  return {
+    protocol: 'raft',
+    part: 'extended-step',
+    relation: 'refines',
+    spec: 'spec/raft/MCRaftExtended.tla',
+    models: extendedStepModels,
+    code: (constant): Model<code.ObservedRaft, Action> => {
+      const config = raftExtendedConfig(constant);
+      const servers = observed(rememberingModel(own.raftExtendedStep, config), rememberingObserver(own.raftExtendedStepObserver(config)));
+      return withClocks(servers, config.servers, ratesOf(constant), (i, p, d) => own.step(config, i, p, { type: 'Elapse', d }).state);
+    },
+    refinement: (t, constant) => table(t, raftExtendedConfig(constant), own),
+    source: () => ({ file: 'src/raft/step.ts', name: 'step' }),
+  };
+}
