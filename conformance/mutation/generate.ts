@@ -1,12 +1,12 @@
 /** Generates mutants by making every possible small change to the syntax trees of a protocol. */
 import type { Bug, Catalogue } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
-import type { Change, Context } from './operators/change.ts';
-import { indexOperator } from './operators/indexes.ts';
-import { oldValueOperator } from './operators/old-values.ts';
-import { orderOperator } from './operators/order.ts';
-import { quorumOperator } from './operators/quorums.ts';
-import { syntaxOperator } from './operators/syntax.ts';
+import type { Change, Context } from './operator.ts';
+import { indexOperator } from './operator-indexes.ts';
+import { oldValueOperator } from './operator-old-values.ts';
+import { orderOperator } from './operator-order.ts';
+import { quorumOperator } from './operator-quorums.ts';
+import { syntaxOperator } from './operator-syntax.ts';
 import { type Compiler, type Node, type SourceFile, type Sources, typedProgram } from './sources-node.ts';
 
 /** A generated mutant and its place in the source. */

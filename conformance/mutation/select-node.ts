@@ -28,6 +28,7 @@ export interface Request extends Registry {
   readonly only?: readonly string[];
   readonly model?: string;
   readonly since?: string;
+  readonly verdictsOnly?: boolean;
   readonly trustKnown?: boolean;
   readonly shard?: Shard;
   readonly workers?: number;
@@ -94,7 +95,7 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
       root: packageRoot(),
       program,
       models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
-      mutants,
+      mutants: request.verdictsOnly === true ? mutants.map(({ story: _, ...mutant }) => ({ ...mutant, breaks: '' })) : mutants,
       signal: watcher.signal,
       ...(workers === undefined ? {} : { workers }),
       onProgress: (mutant, p) => watcher.onProgress(`${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`),

@@ -49,6 +49,7 @@ export function registerMutate(program: Command, host: Host): void {
     )
     .option('--since <revision>', 'with --generated or --specification: mutate only lines changed since this git revision')
     .option('--trust-known', 'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly')
+    .option('--verdicts-only', 'save time by not searching for the property that each bug of the catalogue violates')
     .option('--workers <n>', 'number of mutants to check in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
     .addOption(jsonOption())

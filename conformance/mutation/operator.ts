@@ -1,5 +1,5 @@
 /** A mutation operator returns the changes that it can make to one node of a syntax tree. */
-import type { Block, Compiler, Expression, Node, ObjectLiteralExpression, TypeChecker } from '../sources-node.ts';
+import type { Block, Compiler, Expression, Node, ObjectLiteralExpression, TypeChecker } from './sources-node.ts';
 
 export interface Context {
   readonly ts: Compiler;

@@ -1,7 +1,7 @@
 /** The mutations that need no types: guards, comparisons, operands, writes, fields of an update, and arms of a `match`. */
-import { type Arm, armOf, isInRecipe } from '../forms.ts';
-import type { BinaryExpression, CallExpression, Compiler, Expression, Node, ObjectLiteralExpression } from '../sources-node.ts';
-import { type Change, type Context, type Operator, replaced, textOf, withoutField } from './change.ts';
+import { type Arm, armOf, isInRecipe } from './forms.ts';
+import { type Change, type Context, type Operator, replaced, textOf, withoutField } from './operator.ts';
+import type { BinaryExpression, CallExpression, Compiler, Expression, Node, ObjectLiteralExpression } from './sources-node.ts';
 
 /** Maps an ordering to the one that differs for equal operands, and an equality to its negation. */
 const NEIGHBOURS: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===' };

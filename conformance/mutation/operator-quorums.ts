@@ -1,7 +1,8 @@
 /** Mutations that take a quorum of the wrong set of servers, or ask the wrong set who is a member. */
-import type { CallExpression, Expression, Node, PropertyAccessExpression, Type } from '../sources-node.ts';
-import { type Change, type Context, descendants, type Operator, replaced, replacedValue, textOf } from './change.ts';
-import { alternativesTo, calledName, calleeOf, isSameType } from './types.ts';
+
+import { type Change, type Context, descendants, type Operator, replaced, replacedValue, textOf } from './operator.ts';
+import type { CallExpression, Expression, Node, PropertyAccessExpression, Type } from './sources-node.ts';
+import { alternativesTo, calledName, calleeOf, isSameType } from './typed-nodes.ts';
 
 /** These match the usual names of a test for a quorum, of the sets that decide, of all known servers, and of the members without a vote. */
 const QUORUM = /quorum|majority/i;

@@ -1,7 +1,8 @@
 /** Mutations of order: swapped arguments, swapped stages of an event, and swapped writes. */
-import type { Block, CallExpression, Node, Type } from '../sources-node.ts';
-import { type Change, type Context, descendants, type Operator, swapped, textOf } from './change.ts';
-import { calledName, calleeOf, isSameType } from './types.ts';
+
+import { type Change, type Context, descendants, type Operator, swapped, textOf } from './operator.ts';
+import type { Block, CallExpression, Node, Type } from './sources-node.ts';
+import { calledName, calleeOf, isSameType } from './typed-nodes.ts';
 
 /** Matches the usual names of functions whose arguments can be exchanged. */
 const SYMMETRIC = /^(is|are)?(same|equal|overlap|intersect|agree|count)/i;

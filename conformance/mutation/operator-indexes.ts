@@ -1,8 +1,9 @@
 /** Mutations of indexes and bounds: an index that is off by one, a minimum for a maximum, and a bound that is left out. */
-import type { CallExpression, Expression, Node } from '../sources-node.ts';
-import { type Change, type Context, type Operator, replaced, replacedValue, textOf } from './change.ts';
-import { isNamedNumber } from './syntax.ts';
-import { alternativesTo, calledName, calleeOf } from './types.ts';
+
+import { type Change, type Context, type Operator, replaced, replacedValue, textOf } from './operator.ts';
+import { isNamedNumber } from './operator-syntax.ts';
+import type { CallExpression, Expression, Node } from './sources-node.ts';
+import { alternativesTo, calledName, calleeOf } from './typed-nodes.ts';
 
 /** Matches the usual names of the type of a position in a log. */
 const INDEX_TYPE = /^\w*(Index|Slot)$/;
@@ -23,7 +24,7 @@ export function indexOperator(context: Context): Operator {
     (RETURNS_INDEX.includes(calledName(context, node)) || INDEX_TYPE.test(calleeOf(context, node)?.returns ?? ''));
   const hasIndex = (node: Node): boolean => termsOf(node).some(returnsIndex);
 
-  /** Returns the numbers to add to an expression. It leaves out the results that the operators of `syntax.ts` produce. */
+  /** Returns the numbers to add to an expression. It leaves out the results that the operators of operator-syntax.ts produce. */
   const offsetsOf = (node: Expression): readonly number[] => {
     const { parent } = node;
     const [, ...added] = termsOf(node);

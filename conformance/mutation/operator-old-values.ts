@@ -1,7 +1,8 @@
 /** Mutations that use the value before an update instead of the value after it. */
-import type { CallExpression, Expression, Identifier, Node, ObjectLiteralExpression, Type } from '../sources-node.ts';
-import { type Change, type Context, descendants, type Operator, replaced, replacedValue, textOf, withoutField } from './change.ts';
-import { fieldType, isRecord, isSameType } from './types.ts';
+
+import { type Change, type Context, descendants, type Operator, replaced, replacedValue, textOf, withoutField } from './operator.ts';
+import type { CallExpression, Expression, Identifier, Node, ObjectLiteralExpression, Type } from './sources-node.ts';
+import { fieldType, isRecord, isSameType } from './typed-nodes.ts';
 
 export function oldValueOperator(context: Context): Operator {
   const { ts, checker } = context;

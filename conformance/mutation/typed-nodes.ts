@@ -1,6 +1,7 @@
 /** The questions that the mutation operators ask the type checker. */
-import type { CallExpression, Node, ParameterDeclaration, Type } from '../sources-node.ts';
-import { type Context, textOf } from './change.ts';
+
+import { type Context, textOf } from './operator.ts';
+import type { CallExpression, Node, ParameterDeclaration, Type } from './sources-node.ts';
 
 /** Returns whether each type is assignable to the other. An unknown type equals no type. */
 export function isSameType({ ts, checker }: Context, a: Type, b: Type): boolean {
