@@ -85,6 +85,8 @@ export interface Question {
     readonly runs: number;
     readonly depth: number;
     readonly seed: number;
+    /** Embedded engine only: the names of actions to take seldom. */
+    readonly rare?: readonly string[] | undefined;
     /** The absolute path of a folder in which to save each behaviour for `conform` to replay. By default, none is saved. */
     readonly folder?: string;
   };

@@ -12,6 +12,14 @@ export interface WalkModel {
   readonly config: string;
   /** The most steps in one walk. */
   readonly depth: number;
+  /** The actions to take seldom. */
+  readonly rare: readonly string[];
+}
+
+/** A step binding may name the code's actions, so the names from all of the protocol's bindings are used. */
+function rareActions(protocol: string): readonly string[] {
+  const models = bindings.filter((binding) => binding.protocol === protocol).flatMap((binding) => binding.models);
+  return [...new Set(models.flatMap(({ walks }) => walks?.rare ?? []))];
 }
 
 /** A configuration that several bindings share is listed once. */
@@ -24,7 +32,14 @@ export function walkModels(): readonly WalkModel[] {
         spec,
         config: posix.join(posix.dirname(spec), config),
         depth: walks?.depth ?? DEPTH,
+        rare: rareActions(binding.protocol),
       })),
   );
   return all.filter(({ config }, i) => all.findIndex((other) => other.config === config) === i);
+}
+
+/** The arguments of `lockstep` that check a model's properties in random behaviours. */
+export function simulationArguments({ spec, config, depth, rare }: WalkModel, runs: number, seed: number): readonly string[] {
+  const args = ['check', spec, '--config', config, '--simulate', String(runs), '--depth', String(depth), '--seed', String(seed)];
+  return rare.length === 0 ? args : [...args, '--rare', rare.join(',')];
 }

@@ -10,7 +10,7 @@ import { titleOf } from '../../conformance/lockstep/binding.ts';
 import { packageRoot } from '../../conformance/project/folder.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';
-import { type WalkModel, walkModels } from '../models/walks.ts';
+import { simulationArguments, type WalkModel, walkModels } from '../models/walks.ts';
 import { byApalacheRecord, byExitCode, byModelRecord, bySimulation, type Judge } from './judge.ts';
 
 export const PARTS = ['check', 'conform', 'simulate', 'mutate', 'tlc', 'apalache'] as const;
@@ -75,9 +75,8 @@ function modelCheck(part: 'check' | 'tlc', { name, spec, config, expected }: Sub
 }
 
 /** `conform` checks no properties, so the checker also simulates the models for walks. */
-function propertyWalks({ name, spec, config, depth }: WalkModel, { seed, walks }: Settings): Check {
-  const args = ['check', spec, '--config', config, '--simulate', String(walks), '--depth', String(depth), '--seed', String(seed)];
-  return { part: 'check', name, seed, args, judge: byExitCode };
+function propertyWalks(model: WalkModel, { seed, walks }: Settings): Check {
+  return { part: 'check', name: model.name, seed, args: simulationArguments(model, walks, seed), judge: byExitCode };
 }
 
 function conformChecks({ seed, walks }: Settings): readonly Check[] {

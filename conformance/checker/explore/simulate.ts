@@ -21,6 +21,8 @@ export interface SimulateOptions {
   readonly depth: number;
   /** The same seed gives the same behaviours. */
   readonly seed: number;
+  /** The names of actions to take seldom. Crashes and timeouts, for example, otherwise undo progress as fast as it is made. */
+  readonly rare?: readonly string[] | undefined;
   /** Keep the behaviours for the result. */
   readonly keep?: boolean;
   /** No new behaviour starts after this many seconds. Default: no limit. */
@@ -181,8 +183,8 @@ class Simulation {
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
     this.guards = new Float64Array(program.guardCounts?.length ?? 0);
-    const { depth, seed, keep = false, checkDeadlock = program.model.checkDeadlock, skipsInitial = false } = options;
-    const walkOptions = { depth, seed, keep, checkDeadlock, skipsInitial };
+    const { depth, seed, rare, keep = false, checkDeadlock = program.model.checkDeadlock, skipsInitial = false } = options;
+    const walkOptions = { depth, seed, rare, keep, checkDeadlock, skipsInitial };
     const { known } = this;
     this.walker = new Walker(program, walkOptions, known, transcript);
     this.round = gather === undefined ? 1 : ROUND;

@@ -21,7 +21,12 @@ export interface WalkOptions {
   readonly keep: boolean;
   /** Skips the parts of properties that constrain the initial state. */
   readonly skipsInitial: boolean;
+  /** The names of the actions to take seldom. */
+  readonly rare?: readonly string[] | undefined;
 }
+
+/** Rare actions compete with the others in one of this many steps. */
+const RARITY = 20;
 
 /** Why a behaviour ended before it reached the maximum length. */
 export interface End {
@@ -338,13 +343,19 @@ export class Walker implements Sink {
       program.next();
       if (this.successors === 0 && options.checkDeadlock) return ended({ verdict: 'deadlock', message: 'Deadlock reached' });
       if (run.ended) break;
-      at = random.step(this.candidates, {
-        name: (c) => program.instances[c.instance]?.name ?? '',
-        changes: (c) => c.fpA !== fpA || c.fpB !== fpB,
-        fresh: (c) => this.known.find(c.fpA, c.fpB) < 0 && this.own.find(c.fpA, c.fpB) < 0,
-      });
+      at = this.choose(at, random);
     }
     return ended();
+  }
+
+  private choose(from: Candidate, random: Random): Candidate | undefined {
+    const { candidates, program } = this;
+    const { rare = [] } = this.options;
+    const name = (c: Candidate): string => program.instances[c.instance]?.name ?? '';
+    const changes = (c: Candidate): boolean => c.fpA !== from.fpA || c.fpB !== from.fpB;
+    const fresh = (c: Candidate): boolean => this.known.find(c.fpA, c.fpB) < 0 && this.own.find(c.fpA, c.fpB) < 0;
+    const common = rare.length === 0 || random.below(RARITY) === 0 ? [] : candidates.filter((c) => !rare.includes(name(c)) && changes(c));
+    return random.step(common.length > 0 ? common : candidates, { name, changes, fresh });
   }
 
   private goTo({ instance, fpA, fpB }: Candidate): void {

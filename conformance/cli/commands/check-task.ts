@@ -36,6 +36,7 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly simulate?: number;
   readonly shard?: Shard;
   readonly depth?: number;
+  readonly rare?: readonly string[];
   readonly seed?: number;
   readonly traceOut?: string;
   /** The specification may write files and start programs. */
@@ -92,6 +93,7 @@ export function refuseOptions(flags: CheckFlags): void {
     ],
     [simulate !== undefined && memory !== undefined, '--memory bounds a search; random behaviours keep no states that could go to disk'],
     depth,
+    [flags.rare !== undefined && simulate === undefined, '--rare needs --simulate'],
   ];
   const own = (option: string, given: boolean): Refusal => [
     given,
@@ -103,6 +105,7 @@ export function refuseOptions(flags: CheckFlags): void {
     own('--checkpoint', checkpoint !== undefined),
     own('--resume', flags.resume === true),
     own('--shard', flags.shard !== undefined),
+    own('--rare', flags.rare !== undefined),
     own('--allow-io', flags.allowIo === true),
     own('--skip-java', flags.skipJava === true),
     own('--require-coverage', flags.requireCoverage === true),
@@ -117,7 +120,7 @@ export function refuseOptions(flags: CheckFlags): void {
 /** Reads the model for the embedded engine. @throws TlaError */
 export async function embeddedTask(host: Host, spec: string, flags: CheckFlags): Promise<Task> {
   const { io } = host;
-  const { simulate, depth = DEPTH, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
+  const { simulate, depth = DEPTH, rare, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
   const { runs: share, seed } = randomShare(simulate ?? 0, flags.seed, shard);
   const runs = simulate === undefined ? undefined : share;
   const files = findModel(host.io.cwd, host.argv, spec, flags);
@@ -140,7 +143,7 @@ export async function embeddedTask(host: Host, spec: string, flags: CheckFlags):
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(memory === undefined ? {} : { memory }),
     ...(flags.checkpoint === undefined ? {} : { checkpoint: { folder: absolute(flags.checkpoint), resume: flags.resume === true } }),
-    ...(runs === undefined ? {} : { simulate: { runs, depth, seed, ...folder } }),
+    ...(runs === undefined ? {} : { simulate: { runs, depth, seed, rare, ...folder } }),
   };
   return {
     engine: embeddedEngine(),
@@ -161,10 +164,14 @@ export function commandLine({ argv }: Host, seed: number, matters: boolean): str
 }
 
 /** Warnings about options that have no effect on this model. */
-function withoutEffect(model: Model, { workers, memory, checkpoint, simulate }: CheckFlags): readonly string[] {
+function withoutEffect(model: Model, { workers, memory, checkpoint, simulate, rare = [] }: CheckFlags): readonly string[] {
   if (simulate !== undefined) {
     const why = workers > 1 ? whyInOrder(model) : undefined;
-    return why === undefined ? [] : [`--workers has no effect: one thread runs the behaviours, because ${why}`];
+    const unknown = rare.filter((name) => model.module.lookup(name) === undefined);
+    return [
+      ...(why === undefined ? [] : [`--workers has no effect: one thread runs the behaviours, because ${why}`]),
+      ...(unknown.length === 0 ? [] : [`--rare names ${unknown.join(', ')}, which module ${model.module.name} does not define`]),
+    ];
   }
   const why = workers > 1 || memory !== undefined || checkpoint !== undefined ? whyAlone(model) : undefined;
   if (why === undefined) return [];

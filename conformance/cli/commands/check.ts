@@ -56,6 +56,11 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--simulate <n>', 'check this many random behaviours instead of all reachable states', positiveInteger('--simulate'))
     .option('--depth <n>', `with --simulate: steps in each behaviour (default: ${DEPTH})`, positiveInteger('--depth'))
     .option(
+      '--rare <names>',
+      'with --simulate: take these actions seldom, such as Crash,Timeout, so that behaviours get further',
+      nameList('--rare'),
+    )
+    .option(
       '--seed <n>',
       'random seed for --simulate and RandomElement; the choices do not depend on --workers (default: random)',
       seedOption,
