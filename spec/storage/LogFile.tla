@@ -322,8 +322,8 @@ FailStop == [][~ Serves => UNCHANGED <<page, wrote, acked>> /\ (memory' = memory
 \* A server does not go down by itself while it has nothing to write: what is durable cannot fail to be written.
 FailsOnlyWriting == [][status' = "failed" => status = "failed" \/ dirty # {}]_vars
 
-\* A new record's mark covers every record that is known to be durable, so recovery notices the loss of any of them.
-MarksCoverSynced == [][Serves /\ length' > length => cache'[length'].mark >= synced]_vars
+\* A new record's mark covers every record that is synced or acknowledged, so recovery notices the loss of any of them.
+MarksCoverSynced == [][Serves /\ length' > length => cache'[length'].mark >= synced /\ synced >= Len(acked)]_vars
 
 \* The saved state machine never goes back, and a restart continues from it.
 MonotonicPage == [][page'.index >= page.index /\ memory'.index >= page'.index]_vars

@@ -163,17 +163,6 @@ const ofTheServers: readonly Mutant[] = [
     replace: 'e.time',
     model: 'both',
   },
-  {
-    id: 'C19',
-    title: "a command runs at its entry's time instead of the log's",
-    why: "The clock of a new leader is behind the old one's, so the application sees time go back.",
-    breaks: 'time never goes back',
-    file: SESSIONS,
-    in: 'Execute',
-    find: 'c.machine.execute(m.value, e.op, m.time)',
-    replace: 'c.machine.execute(m.value, e.op, e.time)',
-    model: 'renewal',
-  },
 ];
 
 const ofTheClient: readonly Mutant[] = [
@@ -238,6 +227,20 @@ const ofTheClient: readonly Mutant[] = [
   },
 ];
 
+const ofTheApplication: readonly Mutant[] = [
+  {
+    id: 'C19',
+    title: "a command runs at its entry's time instead of the log's",
+    why: "The clock of a new leader is behind the old one's, so the application sees time go back.",
+    breaks: 'time never goes back',
+    file: SESSIONS,
+    in: 'Execute',
+    find: 'c.machine.execute(m.value, e.op, m.time)',
+    replace: 'c.machine.execute(m.value, e.op, e.time)',
+    model: 'renewal',
+  },
+];
+
 // The log may contain duplicates by design if the state machine filters them.
 const { LogHasNoDuplicates: _, ...always } = invariants;
 
@@ -247,5 +250,5 @@ export const clientMutants: Catalogue = {
     properties: (constant) => propertiesOf(clientConfig(constant), { invariants: always, stepProperties }),
   }),
   entry: 'src/client/index.ts',
-  mutants: [...ofTheServers, ...ofTheClient],
+  mutants: [...ofTheServers, ...ofTheClient, ...ofTheApplication],
 };

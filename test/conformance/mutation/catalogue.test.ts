@@ -111,8 +111,8 @@ describe('the catalogue of pull-based Raft', () => {
 });
 
 describe('the catalogue of clients', () => {
-  it('is C1 to C16, and C17, the control', () => {
-    expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 17 }, (_, i) => `C${i + 1}`));
+  it('is C1 to C19, of which C17 is the control', () => {
+    expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `C${i + 1}`));
     expect(clientMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['C17']);
   });
 });
