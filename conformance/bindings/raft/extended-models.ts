@@ -55,4 +55,5 @@ export const extendedStepModels: readonly BoundModel[] = [
   { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
   { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
   { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(6, 60, RARE) },
+  { name: 'lease_walks', config: 'models/MCRaftExtended_lease_walks.cfg', size: 'walks', walks: raftWalks(8, 120, RARE) },
 ];

@@ -60,9 +60,12 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       chunkSize: true,
       maxRetained: true,
       condense: 'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
-      leases: 'the binding of leases has its own settings',
+      leases: true,
       bounds: 'running servers have none',
     },
-    servers: { 'the default server': raft.config(THREE, (machine) => machine, THREE) },
+    servers: {
+      'the default server': raft.config(THREE, (machine) => machine, THREE),
+      'a server with leases': raft.config(THREE, (machine) => machine, THREE, { electionTimeout: 1000, leaseTime: 800 }),
+    },
   },
 };
