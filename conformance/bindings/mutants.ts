@@ -15,7 +15,7 @@ import { pullRaftMembersMutants } from './pull-raft/mutants-members.ts';
 import { pullRaftArbitersMutants, pullRaftReconfigMutants } from './pull-raft/mutants-reconfig.ts';
 import { pullRaftSyncMutants } from './pull-raft/mutants-snapshots.ts';
 import { raftKnown } from './raft/known.ts';
-import { raftLeaseMutants, raftMutants } from './raft/mutants.ts';
+import { raftExtendedMutants, raftLeaseMutants, raftMutants } from './raft/mutants.ts';
 import { storageKnown } from './storage/known.ts';
 import { storageMutants } from './storage/mutants.ts';
 
@@ -27,6 +27,7 @@ export const catalogues: readonly Catalogue[] = [
   multiPaxosMembersMutants,
   raftMutants,
   raftLeaseMutants,
+  raftExtendedMutants,
   pullRaftMutants,
   pullRaftSyncMutants,
   pullRaftMembersMutants,

@@ -41,6 +41,17 @@ OneChangeOrTransfer ==
 \* s1 never learns of a later term.
 FirstIsCutOff == currentTerm[s1] = 1
 
-\* s2 takes its snapshot only as leader, and s1 applies nothing more.
-SecondCompactsLate == (Base(s2) > 0 => state[s2] = "Leader") /\ lastApplied[s1] = 3
+\* s2 takes its snapshot only as leader.
+SecondCompactsLate == Base(s2) > 0 => state[s2] = "Leader"
+
+\* After the run "behind", the snapshot of s1 ends before that of s2, or at the same index.
+FirstCompactsLess == lastApplied[s1] = 3
+FirstCompactsAll == Base(s1) # 3
+
+\* In place of Encoded and Decoded. Each value names its snapshot, and a value of another snapshot cannot be decoded.
+Tagged(i) == [k \in DOMAIN snapshot[i].machine |-> <<currentTerm[i], Base(i), snapshot[i].machine[k]>>]
+Untagged(m, data) ==
+    LET IsOwn(x) == x[1] = m.term /\ x[2] = m.lastIncludedIndex
+        own == SelectSeq(data, IsOwn)
+    IN  [k \in DOMAIN own |-> own[k][3]]
 =============================================================================

@@ -183,9 +183,14 @@ NeedsSnapshot(i, j) == nextIndex[i][j] <= RetainedBase(i)
 -----------------------------------------------------------------------------
 \* Snapshots in chunks (Figure 13)
 
+\* The data of i's snapshot, and the state machine that the complete data means. All snapshots here start with the same values, so
+\* mixed chunks would do no harm. A model can override both with an encoding that differs between snapshots, as real ones do.
+Encoded(i) == snapshot[i].machine
+Decoded(m, data) == data
+
 \* The chunk of i's snapshot after the first `offset` values. The configuration is small, so every chunk carries it.
 SnapshotChunkRequest(i, j, offset) ==
-    LET all == snapshot[i].machine
+    LET all == Encoded(i)
     IN  [type |-> "SnapshotChunkRequest", to |-> j, term |-> currentTerm[i], leaderId |-> i,
          lastIncludedIndex |-> Base(i), lastIncludedTerm |-> snapshot[i].lastIncludedTerm, config |-> snapshot[i].config,
          offset |-> offset, data |-> SubSeq(all, offset + 1, Min2(offset + ChunkSize, Len(all))),
@@ -219,7 +224,7 @@ HandleSnapshotChunkRequest(i, j) ==
         /\ m.term <= currentTerm[i]
         /\ LET data == IF Continues(i, m) THEN Received(i, m) \o m.data ELSE Received(i, m)
            IN  IF m.term < currentTerm[i] \/ m.lastIncludedIndex <= commitIndex[i] \/ (Continues(i, m) /\ m.done)
-               THEN /\ ReceiveSnapshot(i, j, [m EXCEPT !.data = [config |-> m.config, machine |-> data]])
+               THEN /\ ReceiveSnapshot(i, j, [m EXCEPT !.data = [config |-> m.config, machine |-> Decoded(m, data)]])
                     /\ UNCHANGED <<currentTerm, votedFor, leaderVars, historyVars>>
                     /\ Rest
                ELSE /\ state' = [state EXCEPT ![i] = "Follower"]
@@ -369,14 +374,6 @@ ExtendedTypeOK ==
         /\ incoming[i] \in [index : Indexes, data : Seq(Value)]
         /\ offsets[i] \in [Server -> Indexes]
         /\ retained[i] \in [prevTerm : Terms, entries : Seq(Entries)] /\ Len(retained[i].entries) <= MaxRetained
-
-\* Every value of a partial snapshot came, at its position, in a chunk of that snapshot from the current leader. StateMachineSafety
-\* cannot show this, because all snapshots here start with the same values. Real snapshots do not.
-ChunksAreOfOneSnapshot ==
-    \A i \in Server : \A k \in DOMAIN incoming[i].data :
-        \E m \in msgs :
-            /\ m.type = "SnapshotChunkRequest" /\ m.to = i /\ m.term = currentTerm[i] /\ m.lastIncludedIndex = incoming[i].index
-            /\ k - m.offset \in DOMAIN m.data /\ m.data[k - m.offset] = incoming[i].data[k]
 
 \* A leader skips only data that the follower has acknowledged for this snapshot and in this term.
 OffsetsAreAcknowledged ==

@@ -19,6 +19,9 @@ function moduleOf(model: { readonly module: string }): string {
   return model.module.replace(/(OnDisk|Snapshots|Members|ApplyTime)?(Bug|Symmetry|Deep)?$/, '');
 }
 
+/** The modules whose properties a module inherits, together with their bug models. */
+const PARENTS: Readonly<Record<string, readonly string[]>> = { MCRaftExtended: ['MCRaft', 'MCRaftLease'] };
+
 describe.each(folders)('spec/%s', (folder) => {
   const models = modelsOf(folder);
   // Trace*.cfg are for the logs of running servers: they have no states of their own.
@@ -53,7 +56,8 @@ describe.each(folders)('spec/%s', (folder) => {
     for (const model of models.filter(({ result }) => result === 'ok')) {
       const properties = checked(folder, model.config);
       expect(properties).not.toEqual([]);
-      expect(properties.filter((property) => !violated.has(`${moduleOf(model)} ${property}`))).toEqual([]);
+      const modules = [moduleOf(model), ...(PARENTS[moduleOf(model)] ?? [])];
+      expect(properties.filter((property) => !modules.some((module) => violated.has(`${module} ${property}`)))).toEqual([]);
     }
   });
 });

@@ -112,4 +112,15 @@ export const leaseMutants: readonly Mutant[] = [
     replace: 'Reconfigure(s.lease === undefined ? s : { ...s, lease: { ...s.lease, left: 1 } },',
     model: 'together',
   },
+  {
+    id: 'L11',
+    title: 'a leader that loses its quorum keeps its lease',
+    why: 'The server has stepped down and may vote for another one, but still answers reads from its old state.',
+    breaks: 'OnlyLeadersHaveLeases',
+    file: LEASES,
+    in: 'TimedLoseQuorum',
+    find: 'withLease(result, NoLease)',
+    replace: 'result',
+    model: 'quorum',
+  },
 ];

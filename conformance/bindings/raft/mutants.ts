@@ -4,9 +4,11 @@ import { invariants, leaseInvariants, type ObservedRaft, progress, type RaftActi
 import type { Plain } from '../../lockstep/binding.ts';
 import { boundByModels, type Catalogue, type Mutant, type Properties } from '../../mutation/catalogue.ts';
 import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
-import { raftExtendedBinding } from './extended.ts';
+import { raftExtendedBinding, raftExtendedConfig } from './extended.ts';
 import { raftExtendedStepBinding } from './extended-step.ts';
 import { raftLeaseBinding, raftLeaseConfig } from './leases.ts';
+import { quorumMutants } from './mutants-check-quorum.ts';
+import { extendedMutants } from './mutants-extended.ts';
 import { leaseMutants } from './mutants-leases.ts';
 import { memberMutants } from './mutants-members.ts';
 import { snapshotMutants } from './mutants-snapshots.ts';
@@ -511,16 +513,29 @@ const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.
 });
 
 /** Servers with follower reads, chunks and retained entries. */
-const extended = boundByModels('raft/extended', (own?: Code) => raftExtendedBinding(own));
+const extended = boundByModels('raft/extended', (own?: Code) => raftExtendedBinding(own), {
+  limits: { states: 10_000, walks: 0, steps: 0 },
+  properties: (constant) => {
+    const c = raftExtendedConfig(constant);
+    // These two invariants reject the new messages.
+    const { TypeOK: _, ResponsesHaveRequests: __, ...others } = invariants;
+    return { states: mapValues(others, (holds) => (s: ObservedRaft) => holds(c, s)), steps: {} };
+  },
+});
 const extendedStep = boundByModels('raft/extended-step', (own?: Code) => raftExtendedStepBinding(own));
 
-/** The mutants R1 to R54 of Raft, of which R44 is the control. */
+/** The mutants R1 to R56 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
   ...core,
   entry: 'src/raft/index.ts',
-  mutants: [...coreMutants, ...snapshotMutants, ...memberMutants].sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true })),
+  mutants: [...coreMutants, ...snapshotMutants, ...memberMutants, ...quorumMutants].sort((a, b) =>
+    a.id.localeCompare(b.id, 'en', { numeric: true }),
+  ),
   others: [step, lease, extended, extendedStep],
 };
 
-/** The mutants L1 to L10 of Raft with leases, of which L9 is the control. */
+/** The mutants L1 to L11 of Raft with leases, of which L9 is the control. */
 export const raftLeaseMutants: Catalogue = { ...lease, entry: 'src/raft/index.ts', mutants: leaseMutants, beside: 'raft' };
+
+/** The mutants E1 to E11 of follower reads, chunks and retained entries, of which E11 is the control. */
+export const raftExtendedMutants: Catalogue = { ...extended, entry: 'src/raft/index.ts', mutants: extendedMutants, beside: 'raft' };

@@ -86,8 +86,8 @@ describe('the catalogue of MultiPaxos with snapshots', () => {
 });
 
 describe('the catalogue of Raft', () => {
-  it('is R1 to R54, of which R44 is the control', () => {
-    expect(raftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 54 }, (_, i) => `R${i + 1}`));
+  it('is R1 to R56, of which R44 is the control', () => {
+    expect(raftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 56 }, (_, i) => `R${i + 1}`));
   });
 
   it('names for each bug a property of the code that it breaks', () => {

@@ -6,6 +6,9 @@ import { config, model, start } from './models.ts';
 
 const { next, parameters, position } = specification('raft/Raft');
 
+/** The actions that RaftExtended.tla adds. It gives the inherited ones names that start with X. */
+const added = [...read('spec/raft/RaftExtended.tla').matchAll(/^ {4}\\\/ \\E .* : ([^X]\w+)\(/gm)].map(([, name]) => name);
+
 const files = ['actions', 'reads', 'snapshots', 'members'].map((name) => read(`src/raft/${name}.ts`));
 const code = files.join('\n');
 
@@ -15,7 +18,7 @@ describe('Raft.tla and src/raft', () => {
     expect(exported(code).toSorted()).toEqual(next.toSorted());
     for (const names of files.map(exported)) expect(names).toEqual(next.filter((name) => names.includes(name)));
     const dispatched = [...read('src/raft/protocol.ts').matchAll(/\.with\(\{ type: '(\w+)'/g)].map(([, name]) => name);
-    expect(dispatched).toEqual([...next.filter((name) => name !== 'Restart'), 'LeaseRead', 'Elapse']);
+    expect(dispatched).toEqual([...next.filter((name) => name !== 'Restart'), 'LeaseRead', 'Elapse', ...added]);
     expect(Object.keys(actions).sort()).toEqual([...next].sort());
     expect([...next].sort((a, b) => position(a) - position(b))).toEqual(next);
   });
