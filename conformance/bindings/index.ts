@@ -40,6 +40,8 @@ export {
   pullRaftSyncBinding,
   pullRaftSyncStepBinding,
   raftBinding,
+  raftExtendedBinding,
+  raftExtendedStepBinding,
   raftLeaseBinding,
   raftOnDiskBinding,
   raftStepBinding,

@@ -45,6 +45,9 @@ import { readActions, readModels } from './reads.ts';
 import { snapshotActions, snapshotModels } from './snapshots.ts';
 import { raftWalks } from './walks.ts';
 
+/** The exports of src/raft that a binding of Raft.tla needs. A caller may pass a copy from an earlier release. */
+export type RaftCode = Omit<typeof code, 'actions' | 'extendedOf' | `raftExtended${string}`>;
+
 /** The actions of Raft.tla. `RaftAction` also has those that handle the messages of RaftExtended.tla, which no server sends here. */
 type BasicAction = Exclude<RaftAction, code.ExtendedInput>;
 
@@ -348,7 +351,7 @@ export function sourceOf(name: string): { readonly file: string; readonly name: 
  * @param assembly the code to check
  * @param own the module that `assembly` comes from, which may be a mutant
  */
-export function raftBinding(assembly: typeof raft = raft, own: typeof code = code): Binding<ObservedRaft, BasicAction, Variable> {
+export function raftBinding(assembly: typeof raft = raft, own: RaftCode = code): Binding<ObservedRaft, BasicAction, Variable> {
   const binding: Binding<ObservedRaft, BasicAction, Variable> = {
     protocol: 'raft',
     spec: 'spec/raft/MCRaft.tla',
@@ -372,14 +375,14 @@ export function raftBinding(assembly: typeof raft = raft, own: typeof code = cod
 }
 
 /** @deprecated Use `raftBinding`, which includes joint consensus. */
-export function jointRaftBinding(own: typeof code = code): Binding<ObservedRaft, BasicAction, Variable> {
+export function jointRaftBinding(own: RaftCode = code): Binding<ObservedRaft, BasicAction, Variable> {
   return raftBinding(own.joint.raft, own);
 }
 
 type RaftHelper = Helper<RaftState, RaftMessage>;
 
 /** Evaluates operators of Raft.tla in the code, so that the report of a difference can name the operator that disagrees. */
-export function raftHelpers(t: Tla, config: RaftModelConfig, own: typeof code): Readonly<Record<string, RaftHelper>> {
+export function raftHelpers(t: Tla, config: RaftModelConfig, own: RaftCode): Readonly<Record<string, RaftHelper>> {
   const v = values(t, config);
   const { ofProcess, ofMessage, ofSets } = asked<RaftState, RaftMessage>(t, message(t, v));
   const atIndex =

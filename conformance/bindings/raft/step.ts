@@ -25,7 +25,7 @@ import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } fr
 import { rememberingModel } from '../../system/model.ts';
 import { perEvent, rememberingObserver } from '../../system/remember.ts';
 import { once, strangersOf } from '../common/systems.ts';
-import { raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
+import { type RaftCode, raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
 import { quorumStepModels } from './check-quorum.ts';
 import type { Variable } from './generated.ts';
 import { raftWalks } from './walks.ts';
@@ -52,7 +52,7 @@ function actionOf(i: string, input: RaftInput): RaftInput & { readonly i: string
   return 'm' in input ? { ...input, i, j: sender(input.m) } : { ...input, i };
 }
 
-function steps(specStep: StepOf, config: RaftModelConfig, own: typeof code): Table['actions'] {
+function steps(specStep: StepOf, config: RaftModelConfig, own: RaftCode): Table['actions'] {
   const ofServer = perEvent((server: RaftState, a: { readonly i: string } & RaftEvent) =>
     own.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
   );
@@ -167,7 +167,7 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
 }
 
 /** Everything in the binding except the variables. */
-export function eventRules(dialect: Dialect, config: RaftModelConfig, own: typeof code): Omit<Table, 'variables'> {
+export function eventRules(dialect: Dialect, config: RaftModelConfig, own: RaftCode): Omit<Table, 'variables'> {
   return {
     actions: steps(dialect.specStep, config, own),
     owed: owedSteps(dialect, config),
@@ -185,7 +185,7 @@ export function eventRules(dialect: Dialect, config: RaftModelConfig, own: typeo
  */
 export function raftStepBinding(
   assembly: typeof raftStep = raftStep,
-  own: typeof code = code,
+  own: RaftCode = code,
 ): Binding<ObservedRaft, RaftStepAction, Variable> {
   return {
     protocol: 'raft',
@@ -210,6 +210,6 @@ export function raftStepBinding(
 }
 
 /** @deprecated Use `raftStepBinding`, which includes joint consensus. */
-export function jointRaftStepBinding(own: typeof code = code): Binding<ObservedRaft, RaftStepAction, Variable> {
+export function jointRaftStepBinding(own: RaftCode = code): Binding<ObservedRaft, RaftStepAction, Variable> {
   return raftStepBinding(own.joint.raftStep, { ...own, ...own.joint });
 }
