@@ -121,34 +121,59 @@ SyncRestart(i) ==
     /\ SyncCrash(i, MayHaveLost(i))
     /\ UNCHANGED <<msgs, historyVars>>
 
-\* All other steps of PullRaft have nothing to do with snapshots.
+\* The other actions of PullRaft do not involve snapshots. Each has a name of its own, so that traces and bindings can tell them apart.
+SyncTimeout(i) == Timeout(i) /\ UNCHANGED base
+SyncBecomeCandidate(i) == BecomeCandidate(i) /\ UNCHANGED base
+SyncUpdateTerm(i, t) == UpdateTerm(i, t) /\ UNCHANGED base
+SyncHandleRequestVoteRequest(i, j) == HandleRequestVoteRequest(i, j) /\ UNCHANGED base
+SyncHandleRequestVoteResponse(i, j) == HandleRequestVoteResponse(i, j) /\ UNCHANGED base
+SyncBecomePrimary(i) == BecomePrimary(i) /\ UNCHANGED base
+SyncWriteFirstEntry(i) == WriteFirstEntry(i) /\ UNCHANGED base
+SyncClientRequest(i, v) == ClientRequest(i, v) /\ UNCHANGED base
+SyncChooseSyncSource(i, j) == ChooseSyncSource(i, j) /\ UNCHANGED base
+SyncPullEntries(i) == PullEntries(i) /\ UNCHANGED base
+SyncGetMore(i) == GetMore(i) /\ UNCHANGED base
+SyncHandlePullEntriesResponse(i, j) == HandlePullEntriesResponse(i, j) /\ UNCHANGED base
+SyncRollback(i, j) == Rollback(i, j) /\ UNCHANGED base
+SyncLeaveSyncSource(i, j) == LeaveSyncSource(i, j) /\ UNCHANGED base
+SyncUpdatePosition(i) == UpdatePosition(i) /\ UNCHANGED base
+SyncHandleUpdatePositionRequest(i, j) == HandleUpdatePositionRequest(i, j) /\ UNCHANGED base
+SyncAdvanceCommitPoint(i) == AdvanceCommitPoint(i) /\ UNCHANGED base
+SyncHeartbeat(i, j) == Heartbeat(i, j) /\ UNCHANGED base
+SyncHandleHeartbeatRequest(i, j) == HandleHeartbeatRequest(i, j) /\ UNCHANGED base
+SyncHandleHeartbeatResponse(i, j) == HandleHeartbeatResponse(i, j) /\ UNCHANGED base
+SyncClientRead(i, r) == ClientRead(i, r) /\ UNCHANGED base
+SyncStartReadRound(i) == StartReadRound(i) /\ UNCHANGED base
+SyncAnswerReads(i) == AnswerReads(i) /\ UNCHANGED base
+SyncStepDown(i, j) == StepDown(i, j) /\ UNCHANGED base
+SyncHandleStepUpRequest(i, j) == HandleStepUpRequest(i, j) /\ UNCHANGED base
+
 Other ==
-    /\ \/ \E i \in Server : Timeout(i)
-       \/ \E i \in Server : BecomeCandidate(i)
-       \/ \E i \in Server, t \in 1 .. MaxTerm : UpdateTerm(i, t)
-       \/ \E i, j \in Server : HandleRequestVoteRequest(i, j)
-       \/ \E i, j \in Server : HandleRequestVoteResponse(i, j)
-       \/ \E i \in Server : BecomePrimary(i)
-       \/ \E i \in Server : WriteFirstEntry(i)
-       \/ \E i \in Server, v \in Value : ClientRequest(i, v)
-       \/ \E i, j \in Server : ChooseSyncSource(i, j)
-       \/ \E i \in Server : PullEntries(i)
-       \/ \E i \in Server : GetMore(i)
-       \/ \E i, j \in Server : HandlePullEntriesResponse(i, j)
-       \/ \E i, j \in Server : Rollback(i, j)
-       \/ \E i, j \in Server : LeaveSyncSource(i, j)
-       \/ \E i \in Server : UpdatePosition(i)
-       \/ \E i, j \in Server : HandleUpdatePositionRequest(i, j)
-       \/ \E i \in Server : AdvanceCommitPoint(i)
-       \/ \E i, j \in Server : Heartbeat(i, j)
-       \/ \E i, j \in Server : HandleHeartbeatRequest(i, j)
-       \/ \E i, j \in Server : HandleHeartbeatResponse(i, j)
-       \/ \E i \in Server, r \in Read : ClientRead(i, r)
-       \/ \E i \in Server : StartReadRound(i)
-       \/ \E i \in Server : AnswerReads(i)
-       \/ \E i, j \in Server : StepDown(i, j)
-       \/ \E i, j \in Server : HandleStepUpRequest(i, j)
-    /\ UNCHANGED base
+    \/ \E i \in Server : SyncTimeout(i)
+    \/ \E i \in Server : SyncBecomeCandidate(i)
+    \/ \E i \in Server, t \in 1 .. MaxTerm : SyncUpdateTerm(i, t)
+    \/ \E i, j \in Server : SyncHandleRequestVoteRequest(i, j)
+    \/ \E i, j \in Server : SyncHandleRequestVoteResponse(i, j)
+    \/ \E i \in Server : SyncBecomePrimary(i)
+    \/ \E i \in Server : SyncWriteFirstEntry(i)
+    \/ \E i \in Server, v \in Value : SyncClientRequest(i, v)
+    \/ \E i, j \in Server : SyncChooseSyncSource(i, j)
+    \/ \E i \in Server : SyncPullEntries(i)
+    \/ \E i \in Server : SyncGetMore(i)
+    \/ \E i, j \in Server : SyncHandlePullEntriesResponse(i, j)
+    \/ \E i, j \in Server : SyncRollback(i, j)
+    \/ \E i, j \in Server : SyncLeaveSyncSource(i, j)
+    \/ \E i \in Server : SyncUpdatePosition(i)
+    \/ \E i, j \in Server : SyncHandleUpdatePositionRequest(i, j)
+    \/ \E i \in Server : SyncAdvanceCommitPoint(i)
+    \/ \E i, j \in Server : SyncHeartbeat(i, j)
+    \/ \E i, j \in Server : SyncHandleHeartbeatRequest(i, j)
+    \/ \E i, j \in Server : SyncHandleHeartbeatResponse(i, j)
+    \/ \E i \in Server, r \in Read : SyncClientRead(i, r)
+    \/ \E i \in Server : SyncStartReadRound(i)
+    \/ \E i \in Server : SyncAnswerReads(i)
+    \/ \E i, j \in Server : SyncStepDown(i, j)
+    \/ \E i, j \in Server : SyncHandleStepUpRequest(i, j)
 
 SyncNext ==
     \/ \E i \in Server : TakeSnapshot(i)

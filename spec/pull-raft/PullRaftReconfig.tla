@@ -203,33 +203,53 @@ HandleConfigResponse(i, j) ==
 
 -----------------------------------------------------------------------------
 
-\* The other steps do not depend on the configuration.
-Same ==
-    /\ \/ \E i \in Server, t \in 1 .. MaxTerm : UpdateTerm(i, t)
-       \/ \E i, j \in Server : HandleRequestVoteResponse(i, j)
-       \/ \E i \in Server : WriteFirstEntry(i)
-       \/ \E i \in Server, v \in Value : ClientRequest(i, v)
-       \/ \E i, j \in Server : ChooseSyncSource(i, j)
-       \/ \E i \in Server : PullEntries(i)
-       \/ \E i \in Server : GetMore(i)
-       \/ \E i, j \in Server : HandlePullEntriesResponse(i, j)
-       \/ \E i, j \in Server : Rollback(i, j)
-       \/ \E i, j \in Server : LeaveSyncSource(i, j)
-       \/ \E i \in Server : UpdatePosition(i)
-       \/ \E i, j \in Server : HandleUpdatePositionRequest(i, j)
-       \/ \E i, j \in Server : Heartbeat(i, j)
-       \/ \E i, j \in Server : HandleHeartbeatRequest(i, j)
-       \/ \E i, j \in Server : HandleHeartbeatResponse(i, j)
-       \/ \E i \in Server, r \in Read : ClientRead(i, r)
-       \/ \E i \in Server : StartReadRound(i)
-    /\ UNCHANGED <<base, configVars>>
+\* The other actions do not depend on the configuration. Each has a name of its own, so that traces and bindings can tell them apart.
+ConfigUpdateTerm(i, t) == UpdateTerm(i, t) /\ UNCHANGED <<base, configVars>>
+ConfigHandleRequestVoteResponse(i, j) == HandleRequestVoteResponse(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigWriteFirstEntry(i) == WriteFirstEntry(i) /\ UNCHANGED <<base, configVars>>
+ConfigClientRequest(i, v) == ClientRequest(i, v) /\ UNCHANGED <<base, configVars>>
+ConfigChooseSyncSource(i, j) == ChooseSyncSource(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigPullEntries(i) == PullEntries(i) /\ UNCHANGED <<base, configVars>>
+ConfigGetMore(i) == GetMore(i) /\ UNCHANGED <<base, configVars>>
+ConfigHandlePullEntriesResponse(i, j) == HandlePullEntriesResponse(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigRollback(i, j) == Rollback(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigLeaveSyncSource(i, j) == LeaveSyncSource(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigUpdatePosition(i) == UpdatePosition(i) /\ UNCHANGED <<base, configVars>>
+ConfigHandleUpdatePositionRequest(i, j) == HandleUpdatePositionRequest(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigHeartbeat(i, j) == Heartbeat(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigHandleHeartbeatRequest(i, j) == HandleHeartbeatRequest(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigHandleHeartbeatResponse(i, j) == HandleHeartbeatResponse(i, j) /\ UNCHANGED <<base, configVars>>
+ConfigClientRead(i, r) == ClientRead(i, r) /\ UNCHANGED <<base, configVars>>
+ConfigStartReadRound(i) == StartReadRound(i) /\ UNCHANGED <<base, configVars>>
 
-\* The steps for snapshots do not depend on it either.
+Same ==
+    \/ \E i \in Server, t \in 1 .. MaxTerm : ConfigUpdateTerm(i, t)
+    \/ \E i, j \in Server : ConfigHandleRequestVoteResponse(i, j)
+    \/ \E i \in Server : ConfigWriteFirstEntry(i)
+    \/ \E i \in Server, v \in Value : ConfigClientRequest(i, v)
+    \/ \E i, j \in Server : ConfigChooseSyncSource(i, j)
+    \/ \E i \in Server : ConfigPullEntries(i)
+    \/ \E i \in Server : ConfigGetMore(i)
+    \/ \E i, j \in Server : ConfigHandlePullEntriesResponse(i, j)
+    \/ \E i, j \in Server : ConfigRollback(i, j)
+    \/ \E i, j \in Server : ConfigLeaveSyncSource(i, j)
+    \/ \E i \in Server : ConfigUpdatePosition(i)
+    \/ \E i, j \in Server : ConfigHandleUpdatePositionRequest(i, j)
+    \/ \E i, j \in Server : ConfigHeartbeat(i, j)
+    \/ \E i, j \in Server : ConfigHandleHeartbeatRequest(i, j)
+    \/ \E i, j \in Server : ConfigHandleHeartbeatResponse(i, j)
+    \/ \E i \in Server, r \in Read : ConfigClientRead(i, r)
+    \/ \E i \in Server : ConfigStartReadRound(i)
+
+\* The actions for snapshots do not depend on it either.
+ConfigTakeSnapshot(i) == TakeSnapshot(i) /\ UNCHANGED configVars
+ConfigHandlePullEntriesRequest(i, j) == SyncHandlePullEntriesRequest(i, j) /\ UNCHANGED configVars
+ConfigInitialSync(i, j) == InitialSync(i, j) /\ UNCHANGED configVars
+
 SameSync ==
-    /\ \/ \E i \in Server : TakeSnapshot(i)
-       \/ \E i, j \in Server : SyncHandlePullEntriesRequest(i, j)
-       \/ \E i, j \in Server : InitialSync(i, j)
-    /\ UNCHANGED configVars
+    \/ \E i \in Server : ConfigTakeSnapshot(i)
+    \/ \E i, j \in Server : ConfigHandlePullEntriesRequest(i, j)
+    \/ \E i, j \in Server : ConfigInitialSync(i, j)
 
 ReconfigNext ==
     \/ \E i \in Server : ConfigTimeout(i)

@@ -345,7 +345,9 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
     }
     const next = nextMembers(config, wanted);
     const told = [...new Set([...allMembers(config), ...allMembers(next)])];
-    return andThen(take(c, i, { type: 'Reconfigure', wanted: next }), announce(c, i, told))(run);
+    // The new voters may already have reported an entry or confirmed a read.
+    const settleAmongNew: Course = (changed) => settle(among(c, changed.state), i)(changed);
+    return andThen(take(c, i, { type: 'Reconfigure', wanted: next }), inTurn(announce(c, i, told), settleAmongNew))(run);
   };
 }
 

@@ -298,9 +298,8 @@ const FILES: Partial<Readonly<Record<string, string>>> = {
   HandleConfigResponse: 'members',
 };
 
-/** Finds the function of an action. The specifications of the features add a prefix to some actions, and group the unchanged ones. */
+/** Finds the function of an action. The specifications of the features add a prefix to the actions that they take over. */
 export function source(action: string): { readonly file: string; readonly name: string } {
-  if (['Other', 'Same', 'SameSync'].includes(action)) return { file: 'src/pull-raft/protocol.ts', name: 'step' };
   const name = action.replace(/^(Sync|Config)/, '');
   return { file: `src/pull-raft/${FILES[name] ?? 'actions'}.ts`, name };
 }

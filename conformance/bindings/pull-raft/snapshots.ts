@@ -1,57 +1,23 @@
-/**
- * Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event. That specification groups all actions
- * that do not involve snapshots as `Other`. The bindings of PullRaft.tla tell those actions apart.
- */
-import type {
-  ObservedPullRaft,
-  PullRaftAction,
-  PullRaftMessage,
-  PullRaftModelConfig,
-  SnapshotsEvent,
-} from '../../../src/pull-raft/index.ts';
+/** Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event. */
+import type { ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, SnapshotsEvent } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import type { Binding, Plain, SpecStep } from '../../lockstep/binding.ts';
+import type { Binding, Plain } from '../../lockstep/binding.ts';
 import { asNames, type Tla } from '../../lockstep/tla.ts';
-import { once, renamed, specStepOf, strangersOf } from '../common/systems.ts';
+import { renamed, strangersOf } from '../common/systems.ts';
 import { type Code, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
 import type { Variable } from './generated.ts';
-import { coreEvents, plannedSteps, type Running, runningSystemOf } from './step.ts';
+import { type Named, syncNames } from './names.ts';
+import { owedSteps, type Running, runningProperties } from './running.ts';
+import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
 
 const SPEC = 'spec/pull-raft/MCPullRaftInitialSync.tla';
 
 export type SyncVariable = Variable | 'base';
-type Name = 'TakeSnapshot' | 'SyncHandlePullEntriesRequest' | 'InitialSync' | 'SyncRestart' | 'Other';
-
-/** The specification's names for the code's actions. */
-const NAMES: Partial<Readonly<Record<PullRaftAction['type'], Name>>> = {
-  TakeSnapshot: 'TakeSnapshot',
-  HandlePullEntriesRequest: 'SyncHandlePullEntriesRequest',
-  InitialSync: 'InitialSync',
-  Restart: 'SyncRestart',
-};
-
-/** An action of the code, under its name in the specification. */
-export interface Named<N> {
-  readonly type: N;
-  readonly action: PullRaftAction;
-}
-
-function named(action: PullRaftAction): Named<Name> {
-  return { type: NAMES[action.type] ?? 'Other', action };
-}
 
 /** Reads the model's constants into the code's configuration. */
 export function pullRaftSyncConfig(constant: (name: string) => Plain): PullRaftModelConfig {
   const config = pullRaftConfig(constant);
   return { ...config, bounds: { ...config.bounds, compacting: asNames(constant('Compacting')) } };
-}
-
-function stepOf(t: Tla): (action: PullRaftAction) => SpecStep {
-  const specStep = specStepOf(t);
-  return (action) => {
-    const name = named(action).type;
-    return { name, parameters: name === 'Other' ? [] : specStep(action).parameters };
-  };
 }
 
 /** The variables of PullRaftInitialSync.tla. */
@@ -60,7 +26,7 @@ export function syncVariables(t: Tla, config: PullRaftModelConfig): Variables<Sy
 }
 
 /** The binding of PullRaftInitialSync.tla, action by action. */
-export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named<Name>, SyncVariable> {
+export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named, SyncVariable> {
   return {
     protocol: 'pull-raft',
     part: 'initial-sync',
@@ -73,20 +39,13 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
       { name: 'unchained', config: 'models/MCPullRaftInitialSync_unchained.cfg', size: 'default' },
       { name: 'terms', config: 'models/MCPullRaftInitialSync_terms.cfg', size: 'default' },
     ],
-    code: (constant) => renamed(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant)), named),
-    refinement: (t, constant) => {
-      const specStep = stepOf(t);
-      const step = (a: Named<Name>): readonly SpecStep[] => [specStep(a.action)];
-      return {
-        variables: syncVariables(t, pullRaftSyncConfig(constant)),
-        actions: { TakeSnapshot: step, SyncHandlePullEntriesRequest: step, InitialSync: step, SyncRestart: step, Other: step },
-      };
-    },
+    code: (constant) => renamed(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant)), syncNames.named),
+    refinement: (t, constant) => ({ variables: syncVariables(t, pullRaftSyncConfig(constant)), actions: syncNames.table(t) }),
     source,
   };
 }
 
-/** The binding of PullRaftInitialSync.tla, event by event. It only requires the steps that involve snapshots, because step.ts requires the others. */
+/** The binding of PullRaftInitialSync.tla, event by event. */
 export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, SnapshotsEvent, SyncVariable> {
   return {
     protocol: 'pull-raft',
@@ -97,7 +56,7 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
     code: (constant) => runningSystemOf(own.pullRaftSnapshotsStep, pullRaftSyncConfig(constant), own),
     refinement: (t, constant) => {
       const config = pullRaftSyncConfig(constant);
-      const specStep = stepOf(t);
+      const specStep = syncNames.stepOf(t);
       const planned = plannedSteps(config, own, specStep);
       return {
         variables: syncVariables(t, config),
@@ -114,13 +73,8 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
             snapshot: { position, machine: ['{"term":1}'] },
           };
         }),
-        // A member must take a snapshot when asked to, and must install a snapshot that it can use.
-        owed: (a, to) => {
-          if (a.type === 'TakeSnapshot') return [once(specStep(a))];
-          if (a.type !== 'Receive' || a.m.type !== 'PullEntriesResponse' || a.m.snapshot === undefined) return [];
-          const { i, m } = a;
-          return [{ ...specStep({ type: 'InitialSync', i, j: m.from, m }), in: { ...to, network: [m] } }];
-        },
+        owed: owedSteps(config, specStep),
+        properties: runningProperties(config, own),
       };
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),

@@ -1,0 +1,229 @@
+/**
+ * The rules that every running member follows, in all three bindings of src/pull-raft/step.ts. The specification only says which steps are
+ * allowed, so without these rules, code that did nothing would pass.
+ */
+import { match, P } from 'ts-pattern';
+import { at, compare, kept, mapOf, none, type Observed, type System, within } from '../../../src/core/index.ts';
+import {
+  ConfigIsHeld,
+  ConfigOf,
+  inputs,
+  isBetweenMembers,
+  LastIndex,
+  LastPosition,
+  LastTerm,
+  type PullRaftAction,
+  type PullRaftEvent,
+  type PullRaftHistory,
+  type PullRaftInput,
+  type PullRaftMessage,
+  type PullRaftModelConfig,
+  type PullRaftStepAction,
+  type RunningMember,
+  type Taken,
+} from '../../../src/pull-raft/index.ts';
+import type { OwedStep } from '../../lockstep/binding.ts';
+import { perEvent } from '../../system/remember.ts';
+import { once } from '../common/systems.ts';
+import type { Code } from './binding.ts';
+import type { StepOf } from './names.ts';
+
+/** A system of running members, with its history variables. */
+export type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
+export type MemberEvent = { readonly i: string } & PullRaftEvent;
+
+type Owed = OwedStep<Running>;
+
+/** The action in which member i takes this input. */
+export function actionOf(i: string, input: PullRaftInput): PullRaftAction {
+  return 'm' in input ? { ...input, i, j: input.m.from } : { ...input, i };
+}
+
+/** The members that a primary sends heartbeats to. */
+function heartbeatReceivers(c: PullRaftModelConfig, { config }: RunningMember): readonly string[] {
+  return config === undefined ? (c.members ?? c.servers) : [...config.voters, ...config.learners];
+}
+
+/** True if the message shows that its sender is the primary of the member's term. */
+function isOfPrimary(m: PullRaftMessage, { currentTerm }: RunningMember): boolean {
+  return m.term === currentTerm && (m.type === 'HeartbeatRequest' || (m.type === 'PullEntriesResponse' && m.primary));
+}
+
+/** True if m is a query from a member that is up to date. Such a query waits for new entries. */
+function waits(m: PullRaftMessage, s: RunningMember): boolean {
+  return m.type === 'PullEntriesRequest' && m.exclusive && m.index === LastIndex(s);
+}
+
+/** One event at one member, with the member's state before it and the code's result. */
+export interface Handled extends Taken {
+  readonly a: MemberEvent;
+  readonly before: RunningMember;
+}
+
+/** A rule about the handling of one event. */
+export type Rule = (c: PullRaftModelConfig, handled: Handled) => boolean;
+
+/** True if the member took an action of this type. */
+export function took({ taken }: Handled, type: PullRaftInput['type']): boolean {
+  return taken.some((input) => input.type === type);
+}
+
+/** True if the primary's heartbeat shows that the member's log has diverged. A continued query would then wait for ever. */
+function learnsOfFork({ a, state }: Handled): boolean {
+  if (a.type !== 'Receive' || a.m.type !== 'HeartbeatRequest' || !isOfPrimary(a.m, state)) return false;
+  return a.m.position.term > LastTerm(state) && a.m.position.index <= LastIndex(state);
+}
+
+/** The rules for every event except a restart. */
+const RULES: Readonly<Record<string, Rule>> = {
+  /** A member learns the primary from a heartbeat. It forgets the primary when its term changes, or, without a vote, at a timeout. */
+  KnowsThePrimary: (_, { a, before, state }) => {
+    if (a.type === 'Receive' && a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, state)) return state.primary === a.m.from;
+    const isLost = a.type === 'ElectionTimeout' && state.config?.voters.includes(a.i) === false;
+    return state.primary === (state.currentTerm === before.currentTerm && !isLost ? before.primary : undefined);
+  },
+  /** A member keeps exactly the queries of up-to-date members waiting, and only the latest query of each. */
+  OthersWaitForMore: (_, { a, before, state }) => {
+    const asked = a.type === 'Receive' && waits(a.m, state) ? [a.m] : [];
+    const others = before.waiting.filter((m) => asked.every(({ from }) => from !== m.from));
+    const waiting = [...others.filter((m) => waits(m, state)), ...asked];
+    return state.waiting.length === waiting.length && waiting.every((m) => state.waiting.some((known) => compare(known, m) === 0));
+  },
+  /** A member answers a query only if the query has just arrived or has been waiting, and does not wait any longer. */
+  AnswersWhatWasAsked: (_, { a, before, state, taken }) => {
+    const asked = [...before.waiting, ...(a.type === 'Receive' ? [a.m] : [])].filter((m) => !waits(m, state));
+    return taken.every((input) => input.type !== 'HandlePullEntriesRequest' || asked.some((m) => compare(m, input.m) === 0));
+  },
+  /** A member chooses a sync source only when that source has just shown that it is the primary. */
+  PullsFromThePrimary: (_, { a, state, taken }) =>
+    taken.every((input) => input.type !== 'ChooseSyncSource' || (a.type === 'Receive' && input.j === a.m.from && isOfPrimary(a.m, state))),
+  /** A member starts a query exactly when it has to compare logs, or when its previous query may have been lost. */
+  StartsQueries: (_, handled) => {
+    const { a, before, state } = handled;
+    const repeats = a.type === 'HeartbeatTimeout' && before.cursor === -1;
+    const isDue = repeats || took(handled, 'ChooseSyncSource') || took(handled, 'InitialSync') || learnsOfFork(handled);
+    return took(handled, 'PullEntries') === (isDue && state.syncSource !== undefined);
+  },
+  /** A member continues its query exactly when the query was answered or may have been lost. */
+  ContinuesQueries: (_, handled) => {
+    const isDue = handled.a.type === 'HeartbeatTimeout' || took(handled, 'HandlePullEntriesResponse');
+    return took(handled, 'GetMore') === (isDue && handled.state.cursor !== -1);
+  },
+  /** A member reports to its sync source exactly when its log has grown or a report has told it something new. */
+  ReportsNews: (_, handled) => {
+    const { before, state } = handled;
+    const isTold = took(handled, 'HandleUpdatePositionRequest') && compare(state.lastPosition, before.lastPosition) !== 0;
+    return took(handled, 'UpdatePosition') === ((isTold || LastIndex(state) > LastIndex(before)) && state.syncSource !== undefined);
+  },
+  /** A primary sends heartbeats to exactly its members: when it is elected, when its timer expires, and when its configuration changes. */
+  SendsHeartbeats: (c, handled) => {
+    const { a, before, state, send } = handled;
+    const hasNewConfig = took(handled, 'BringConfig') || took(handled, 'Reconfigure');
+    const isDue = hasNewConfig || took(handled, 'BecomePrimary') || (a.type === 'HeartbeatTimeout' && before.state === 'Primary');
+    const due = (s: RunningMember): readonly string[] =>
+      isDue && within(c.bounds.heartbeating, a.i) ? heartbeatReceivers(c, s).filter((j) => j !== a.i) : [];
+    const told = send.flatMap((m) => (m.type === 'HeartbeatRequest' ? [m.to] : []));
+    return due(state).every((j) => told.includes(j)) && told.every((j) => due(state).includes(j) || due(before).includes(j));
+  },
+  /** Queries, reports and heartbeats describe the member's log and round of reads as they are after the event. */
+  SendsNothingOutdated: (_, { a, state, send }) =>
+    send.every((message) =>
+      match(message)
+        .with({ type: 'PullEntriesRequest' }, (m) => m.index === LastIndex(state) && m.to === state.syncSource)
+        .with({ type: 'UpdatePositionRequest' }, (m) => compare(m.positions[a.i], LastPosition(state)) === 0)
+        .with({ type: 'HeartbeatRequest' }, (m) => compare(m.position, LastPosition(state)) === 0)
+        .otherwise(() => true),
+    ) &&
+    (state.state !== 'Primary' || send.every((m) => m.type !== 'HeartbeatRequest' || m.round === state.reading.round)),
+  /** A round of reads starts with the next heartbeats. It starts at once if the primary is the only voter. */
+  StartsReadRounds: (c, handled) => {
+    const { a, before } = handled;
+    const isAlone = compare(ConfigOf(c, before).voters, [a.i]) === 0;
+    const isDue = a.type === 'HeartbeatTimeout' ? before.reading.queue.length > 0 : isAlone && took(handled, 'ClientRead');
+    return took(handled, 'StartReadRound') === (isDue && before.reading.batch.length === 0);
+  },
+  /** A primary hands over only when it is asked to, or when a majority has confirmed a configuration in which it has no vote. */
+  HandsOverForAReason: (_, { a, state, taken }) => {
+    const isRemoved = state.config?.voters.includes(a.i) === false && ConfigIsHeld(state);
+    return taken.every((input) => input.type !== 'StepDown' || isRemoved || (a.type === 'TransferLeadership' && input.j === a.j));
+  },
+};
+
+/** The properties of a binding of running members: the common rules, and `more`. */
+export function runningProperties(
+  config: PullRaftModelConfig,
+  own: Code,
+  more: Readonly<Record<string, Rule>> = {},
+): Readonly<Record<string, (a: PullRaftStepAction, to: Running, from: Running) => boolean>> {
+  const rules = Object.entries({ ...RULES, ...more });
+  const brokenBy = perEvent((before: RunningMember, a: MemberEvent) => {
+    const handled: Handled = { a, before, ...own.step(config, a.i, before, a) };
+    return rules.flatMap(([name, holds]) => (holds(config, handled) ? [] : [name]));
+  });
+  return {
+    ...mapOf(
+      rules.map(([name]) => name),
+      (name) => (a: PullRaftStepAction, _: Running, from: Running) =>
+        a.type === 'Restart' || !brokenBy(at(from.processes, a.i), a).includes(name),
+    ),
+    /** A restart erases the bookkeeping that the specification lacks. */
+    RestartsAfresh: (a, to) => {
+      const { primary, waiting, wanted } = at(to.processes, a.i);
+      return a.type !== 'Restart' || (primary === undefined && waiting.length === 0 && wanted === undefined);
+    },
+  };
+}
+
+/** A member must take these actions as soon as they are enabled, because no later event would trigger them. */
+const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AdvanceCommitPoint', 'AnswerReads'] as const;
+
+/** The steps that a member must take for an event: what the event asks for, and then every enabled action in `AT_ONCE`. */
+export function owedSteps(
+  config: PullRaftModelConfig,
+  specStep: StepOf,
+): (a: PullRaftStepAction, to: Running, from: Running) => readonly Owed[] {
+  const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
+  /** The actions that can handle a message. The receiver must take one of them. */
+  const asks = kept((m: PullRaftMessage) => {
+    const steps = isBetweenMembers(config, m) ? inputs(m).map((input) => specStep(actionOf(m.to, input))) : [];
+    return steps.map((step) => ({ ...step, unless: steps }));
+  });
+  const networkOf = kept((m: PullRaftMessage) => [m]);
+  const answers = (m: PullRaftMessage, to: Running): readonly Owed[] => {
+    // Only this message has been delivered, so the others are hidden.
+    const alone = { ...to, network: networkOf(m) };
+    return asks(m).map((step) => ({ ...step, in: alone }));
+  };
+  const received = (i: string, m: PullRaftMessage, to: Running, from: Running): readonly Owed[] => {
+    const [before, after] = [at(from.processes, i), at(to.processes, i)];
+    // A member that has left the primary, for example to roll back, must choose it again.
+    const follows = m.type !== 'PullEntriesResponse' || (before.syncSource === m.from && after.syncSource === undefined);
+    return [
+      specStep({ type: 'UpdateTerm', i, t: m.term }),
+      ...(waits(m, after) ? [] : answers(m, to)),
+      ...(follows && isOfPrimary(m, after) ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })] : []),
+    ];
+  };
+  const asked = (action: PullRaftStepAction, to: Running, from: Running): readonly Owed[] =>
+    match(action)
+      .with({ type: 'Receive' }, ({ i, m }) => received(i, m, to, from))
+      .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
+      .with({ type: 'TransferLeadership' }, ({ i, j }) => [once(specStep({ type: 'StepDown', i, j }))])
+      .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, { type: 'TakeSnapshot' }, { type: 'Restart' }, (a) => [once(specStep(a))])
+      // The properties say what these events require.
+      .with({ type: P.union('HeartbeatTimeout', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters') }, () => none<Owed>())
+      .exhaustive();
+  return (a, to, from) => {
+    const { i } = a;
+    const [before, after] = [at(from.processes, i), at(to.processes, i)];
+    const { wanted, config: known } = after;
+    // A primary that has removed itself hands over as soon as it can.
+    const isDone = wanted !== undefined && compare(wanted.voters, known?.voters) === 0 && ConfigIsHeld(after);
+    return [
+      ...asked(a, to, from),
+      ...at(settled, i),
+      ...(isDone && !wanted.voters.includes(i) ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j })) : []),
+      ...before.waiting.filter((m) => !waits(m, after)).flatMap((m) => answers(m, to)),
+    ];
+  };
+}
