@@ -6,6 +6,9 @@
 (***************************************************************************)
 EXTENDS PullLogArbiters, MCPullLogReconfig
 
+\* The members change only after the first term.
+ChangesLater == \A i \in Server : config[i].version > 1 => config[i].term > 1
+
 \* Who gets a vote may stand at once: in place of MayStandNext.
 StandsAtOnce(i, standing) == TRUE
 
@@ -17,6 +20,9 @@ FewCommitWithConfig(i) == ConfigIsHeld(i)
 
 \* The same, once a majority is in the primary's term, though some of them may have an older configuration.
 FewCommitWithTerm(i) == TermIsHeld(i)
+
+\* A new primary changes the members before it has committed in its term: in place of DataIsHeld.
+OwnDataIsHeld(i) == \A c \in committed : c.term = currentTerm[i] => IsHeldByData(i, c.index)
 
 \* The vote of an arbiter counts as a copy of the data: in place of Holders.
 ArbitersCount(i, n) ==

@@ -17,6 +17,7 @@ ThreeTerms == <<{s1}, {s2}, {s1, s3}>>
 FirstTwice == <<{s1}, {s1}, {s2}>>
 EachAgain == <<{s1}, {s2}, {s1}, {s2}>>
 SecondTwice == <<{s1}, {s2}, {s2}>>
+Anybody == [t \in 1 .. 20 |-> Server]
 
 \* Members come, and do not leave; after the first term nobody writes.
 MembersCome ==
@@ -25,6 +26,14 @@ MembersCome ==
 
 \* The primaries of the first two terms write an entry each, and those after them none.
 TwoEntries == \A i \in Server : \A n \in DOMAIN log[i] : log[i][n] <= 2 /\ (n > 1 => log[i][n] # log[i][n - 1])
+
+\* An action constraint that keeps a random walk from spending its terms on elections. The newest primary commits before it steps down or
+\* is replaced. In every third term, it only has to write.
+MakesProgress ==
+    LET newest == {i \in Server : state[i] = "Primary" /\ \A j \in Server : currentTerm[j] <= currentTerm[i]}
+    IN  \A i \in newest : elections' # elections \/ state'[i] # "Primary" =>
+            \/ \E c \in committed : c.term = currentTerm[i]
+            \/ currentTerm[i] % 3 = 0 /\ LastTerm(i) = currentTerm[i]
 
 \* The primary may leave, as in PullRaftReconfig.tla: in place of Stays.
 MayLeave(i, members) == members # {}

@@ -50,6 +50,9 @@ FirstTwice == <<{s1}, {s1}>>
 FirstAgain == <<{s1}, {s1}, {s2}>>
 \* @type: Seq(Set(NAME));
 OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>
+\* @type: Seq(Set(NAME));
+EachTwice == <<{s1}, {s2}, {s1}, {s2}>>
+AnyVoter == [t \in 1 .. 12 |-> Voter]
 
 \* Who may pull from whom.
 FromAnyone == [i \in Server |-> Server]
@@ -66,6 +69,7 @@ EachOther == [i \in Server |-> IF i = s2 THEN {s3} ELSE IF i = s3 THEN {s1, s2} 
 ThirdFromFirst == [i \in Server |-> IF i = s3 THEN {s1} ELSE {}]
 ThirdFromBoth == [i \in Server |-> IF i = s3 THEN {s1, s2} ELSE {}]
 Tree == [i \in Server |-> IF i = s1 THEN {s2} ELSE IF i = s2 THEN {s1} ELSE IF i = s3 THEN {s1, s2} ELSE IF i = s4 THEN {s2} ELSE {s3}]
+SecondAndThirdPull == [i \in Server |-> IF i = s2 THEN {s1} ELSE IF i = s3 THEN {s1, s2} ELSE {}]
 FirstAndStale == [i \in Server |-> IF i = s3 THEN {s1} ELSE IF i = s4 THEN {s1, s2} ELSE {}]
 
 \* A message may be sent at any time, and each that was sent may come at any time from then on; so the number of states grows
@@ -76,6 +80,79 @@ ReportsBound == Sent("UpdatePositionRequest") <= MaxReports
 HeartbeatsBound == Sent("HeartbeatRequest") <= MaxHeartbeats /\ Sent("HeartbeatResponse") <= MaxHeartbeats
 RollbacksBound == \A i \in Server : rollbackId[i] <= MaxRollbacks
 RefusalsBound == Cardinality({m \in msgs : m.type = "RequestVoteResponse" /\ ~ m.voteGranted}) <= MaxRefusals
+
+\* Bounds the messages of all types together. A configuration that uses this bound overrides MaxMessages.
+MaxMessages == 0
+MessagesBound == Cardinality(msgs) <= MaxMessages
+
+\* True if enough of the members that candidate i has asked would still vote for it.
+CanWin(i) ==
+    LET others == {m.to : m \in {n \in msgs : n.type = "RequestVoteRequest" /\ n.from = i /\ n.term = currentTerm[i]}}
+        Supports(j) ==
+            /\ state[i] = "DryRunCandidate" \/ currentTerm[j] < currentTerm[i] \/ votedFor[j] \in {Nil, i}
+            /\ ~ Newer(LastPosition(j), LastPosition(i))
+    IN  2 * Cardinality({j \in others : Supports(j)}) >= Cardinality(others)
+
+\* True if the newest term has a primary, or a candidate that can win.
+IsLed ==
+    \E i \in Server :
+        /\ state[i] # "Secondary"
+        /\ \A j \in Server : currentTerm[j] <= currentTerm[i]
+        /\ state[i] = "Primary" \/ CanWin(i)
+
+\* True if message m can tell its receiver something new.
+IsNews(m) ==
+    CASE m.type \in {"PullEntriesResponse", "SnapshotResponse"} -> m.index = LastIndex(m.to) /\ syncSource[m.to] = m.from
+      [] m.type = "HeartbeatRequest" -> state[m.from] = "Primary" \/ reading[m.to].batch # {}
+      [] m.type = "HeartbeatResponse" -> m.term > currentTerm[m.to] \/ (reading[m.to].batch # {} /\ m.round = reading[m.to].round)
+      [] m.type = "RequestVoteResponse" -> state[m.to] = IF m.dryRun THEN "DryRunCandidate" ELSE "Candidate"
+      [] m.type = "UpdatePositionRequest" -> \E j \in Server \ {m.to} : Newer(m.positions[j], lastPosition[m.to][j])
+      [] m.type = "RequestVoteRequest" -> ~ IsLed
+      [] OTHER -> TRUE
+
+\* Member i starts an election or a dry run in this step.
+Campaigns(i) ==
+    IF state'[i] = "DryRunCandidate"
+    THEN votesGranted'[i] = {i} /\ (state[i] # "DryRunCandidate" \/ votesGranted[i] # {i})
+    ELSE state'[i] # "Secondary" /\ state[i] # "DryRunCandidate" /\ currentTerm'[i] > currentTerm[i]
+
+\* Member i crashes, steps down or leaves its sync source in this step.
+FallsBack(i) ==
+    /\ state'[i] = "Secondary" /\ currentTerm'[i] = currentTerm[i] /\ log'[i] = log[i]
+    /\ \/ state[i] # "Secondary"
+       \/ rollbackId'[i] # rollbackId[i]
+       \/ syncSource'[i] = Nil /\ syncSource[i] # Nil
+       \/ lastPosition'[i] = NoPositions /\ lastPosition[i] # NoPositions
+       \/ Newer(commitPoint[i], commitPoint'[i])
+
+\* The number of messages serves as a clock that makes faults rare. Faults wait until the newest term has a primary that has
+\* committed. In every third term, the primary need not commit, so that logs diverge.
+MayFail ==
+    /\ Cardinality(msgs) % 8 = 0
+    /\ \E i \in Server :
+        /\ Writable(i) /\ (HasCommittedInTerm(i) \/ currentTerm[i] % 3 = 0)
+        /\ \A j \in Server : currentTerm[j] <= currentTerm[i]
+
+\* An action constraint that keeps a random walk from spending its steps on useless messages and on faults. `conform` still compares
+\* every step from each state that the walk visits.
+MakesProgress ==
+    IF UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading>>
+    THEN msgs' = msgs \/ \E m \in msgs' \ msgs : IsNews(m)
+    ELSE \A i \in Server :
+        /\ FallsBack(i) => MayFail
+        /\ Campaigns(i) => IF IsLed THEN MayFail ELSE IsLed'
+        /\ written' # written /\ Writable(i) /\ log'[i] # log[i] => LastIndex(i) < commitPoint[i].index + 4
+        /\ syncSource'[i] \notin {Nil, syncSource[i]} =>
+            LET j == syncSource'[i]
+            IN  \/ state[j] = "Primary" /\ (syncSource[i] = Nil \/ currentTerm[j] >= currentTerm[syncSource[i]])
+                \/ Chaining /\ Newer(LastPosition(j), LastPosition(i)) /\ (syncSource[i] = Nil \/ MayFail)
+
+\* The first command is always the same one, and later commands differ from it.
+CommandsInOrder ==
+    \A t \in DOMAIN written : \A n \in 2 .. Len(written[t]) : (n = 2) = (written[t][n].value = CHOOSE v \in Value : TRUE)
+
+\* After the first election, only s3 votes.
+OthersVoteLater == \A m \in msgs : m.type = "RequestVoteResponse" => m.from = IF m.term = 1 THEN s2 ELSE s3
 
 \* With two members that stand in turn, one after the other, and a third: only that one votes for others.
 OthersVote == \A m \in msgs : m.type = "RequestVoteResponse" => m.from \notin {s1, s2}

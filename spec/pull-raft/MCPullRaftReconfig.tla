@@ -37,6 +37,15 @@ SecondInVain ==
         /\ m.type = "RequestVoteResponse" => m.from = s2
         /\ m.type = "UpdatePositionRequest" => m.term = 3
 
+\* Of five members, s1 and the learner s4 act. s2 stays primary of term 2 and sends nothing.
+FirstAndFourthAct ==
+    /\ state[s2] = "Primary" /\ config[s2].term = 1
+    /\ \A m \in msgs :
+        /\ m.type = "HeartbeatRequest" => m.to = s4
+        /\ m.type = "ConfigRequest" => m.to = s4 \/ (m.to = s2 /\ m.config.version < 3 /\ m.term = 1)
+        /\ m.type = "RequestVoteResponse" => m.voteGranted /\ m.from = IF m.to = s1 THEN s2 ELSE s3
+        /\ m.type \in {"PullEntriesResponse", "SnapshotResponse"} /\ m.to = s2 => m.position.index <= m.index + MaxEntries + 1 /\ m.index >= m.commitPoint.index
+
 \* Nobody writes: what is said of elections alone.
 NobodyWrites == \A t \in DOMAIN written : written[t] = <<>>
 
@@ -47,11 +56,19 @@ FirstLeaves == {Members({s1, s2}, {}), Members({s2}, {})}
 SecondLearns == {Members({s1}, {s2}), Members({s1, s2}, {})}
 AnyOfTwo == UNION {{Members(voters, learners) : learners \in SUBSET ({s1, s2} \ voters)} : voters \in {{s1}, {s2}, {s1, s2}}}
 AnyOfFour == UNION {{Members(voters, learners) : learners \in SUBSET ({s4} \ voters)} : voters \in SUBSET {s1, s2, s3, s4} \ {{}}}
+AnyOfFive ==
+    {Members(voters, Server \ voters) : voters \in {{s1, s2, s3}, {s1, s2, s3, s4}, {s1, s2, s3, s5}, {s1, s4, s5}, {s1, s2}, {s2, s3}, {s4}, Server}}
+        \cup {Members(voters, {}) : voters \in {{s1, s2, s3}, {s2, s3, s4, s5}, {s3, s4, s5}, {s1, s2, s4}, {s2}}}
+AnyOfAll == UNION {{Members(voters, learners) : learners \in SUBSET (Server \ voters)} : voters \in SUBSET Server \ {{}}}
+TwoJoin == {Members({s1, s2, s3}, {s4, s5}), Members({s1, s2, s3, s4}, {s5}), Members(Server, {})}
 SecondLeaves == {Members({s1}, {})}
 OthersLeave == {Members({s1, s3}, {}), Members({s1}, {})}
 FirstThenThirdLeaves == {Members({s2, s3}, {}), Members({s2}, {})}
 OthersCome == {Members({s1, s2}, {}), Members({s1, s2, s3}, {})}
 TwoBranches == {Members({s1, s2}, {}), Members({s2, s3, s4}, {})}
+
+\* Who may pull from whom.
+NewFromFirst == [i \in Server |-> IF i \in {s2, s4} THEN {s1} ELSE {}]
 
 \* Who may stand in which term.
 EachThenBoth == <<{s1}, {s2}, {s1, s3}>>
@@ -136,6 +153,9 @@ AnybodyBrings(i) ==
     /\ config[i].term < currentTerm[i]
     /\ config' = [config EXCEPT ![i].term = currentTerm[i]]
     /\ UNCHANGED <<syncVars, heldBy>>
+
+\* A majority of the first voters confirms reads: in place of ConfigAnswerReads.
+FirstVotersConfirm(i) == IsMajority(reading[i].acks, InitVoter) /\ AnswerBatch(i) /\ UNCHANGED <<base, configVars>>
 
 \* A candidate needs no votes: in place of ConfigBecomePrimary.
 ElectsItself(i) ==

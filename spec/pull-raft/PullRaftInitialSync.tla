@@ -147,6 +147,7 @@ SyncStartReadRound(i) == StartReadRound(i) /\ UNCHANGED base
 SyncAnswerReads(i) == AnswerReads(i) /\ UNCHANGED base
 SyncStepDown(i, j) == StepDown(i, j) /\ UNCHANGED base
 SyncHandleStepUpRequest(i, j) == HandleStepUpRequest(i, j) /\ UNCHANGED base
+SyncLoseQuorum(i, heard) == LoseQuorum(i, heard) /\ UNCHANGED base
 
 Other ==
     \/ \E i \in Server : SyncTimeout(i)
@@ -174,6 +175,7 @@ Other ==
     \/ \E i \in Server : SyncAnswerReads(i)
     \/ \E i, j \in Server : SyncStepDown(i, j)
     \/ \E i, j \in Server : SyncHandleStepUpRequest(i, j)
+    \/ \E i \in Server, heard \in SUBSET Server : SyncLoseQuorum(i, heard)
 
 SyncNext ==
     \/ \E i \in Server : TakeSnapshot(i)

@@ -117,7 +117,7 @@ ConfigAnswerReads(i) ==
     /\ UNCHANGED <<base, configVars>>
 
 -----------------------------------------------------------------------------
-\* Handing over, and restarts
+\* Stepping down, and restarts
 
 \* A primary hands over only to a voter.
 ConfigStepDown(i, j) ==
@@ -129,6 +129,14 @@ ConfigHandleStepUpRequest(i, j) ==
     /\ MayStepUp(i, j)
     /\ i \in Voters(i)
     /\ ConfigStartElection(i)
+
+\* A primary that has removed itself does not count itself.
+ConfigLoseQuorum(i, heard) ==
+    /\ CheckQuorum
+    /\ state[i] = "Primary"
+    /\ ~ IsQuorumOf(i, heard \cup {i})
+    /\ Resign(i)
+    /\ UNCHANGED <<base, configVars>>
 
 \* A configuration is durable, so a restart keeps it.
 ConfigRestart(i) ==
@@ -260,6 +268,7 @@ ReconfigNext ==
     \/ \E i \in Server : ConfigAnswerReads(i)
     \/ \E i, j \in Server : ConfigStepDown(i, j)
     \/ \E i, j \in Server : ConfigHandleStepUpRequest(i, j)
+    \/ \E i \in Server, heard \in SUBSET Server : ConfigLoseQuorum(i, heard)
     \/ \E i \in Server : ConfigRestart(i)
     \/ \E i \in Server : BringConfig(i)
     \/ \E i \in Server, wanted \in Wanted : Reconfigure(i, wanted)

@@ -67,6 +67,7 @@ TraceStep(i, line) ==
       [] named = "AnswerReads" -> ConfigAnswerReads(i)
       [] named = "StepDown" -> ConfigStepDown(i, line.j)
       [] named = "HandleStepUpRequest" -> ConfigHandleStepUpRequest(i, line.j)
+      [] named = "LoseQuorum" -> ConfigLoseQuorum(i, SetOf(line.heard))
       [] named = "Restart" -> TraceRestart(i)
       [] named = "BringConfig" -> BringConfig(i)
       [] named = "Reconfigure" -> Reconfigure(i, [voters |-> SetOf(line.wanted.voters), learners |-> SetOf(line.wanted.learners)])

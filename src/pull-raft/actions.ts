@@ -418,3 +418,16 @@ export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): Pull
   const cut = snapshot === undefined ? whole : { ...whole, snapshot };
   return config === undefined ? cut : { ...cut, config, heldBy: none() };
 }
+
+// CheckQuorum.
+
+/**
+ * PullRaft!LoseQuorum, thesis 6.2, as in MongoDB. During the last election timeout, the primary has heard only from the members in `heard`.
+ * They are not a majority, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote.
+ */
+export function LoseQuorum(c: PullRaftConfig, i: string, s: PullRaftState, heard: readonly string[]): PullRaftOutcome {
+  if (c.checkQuorum !== true) return undefined;
+  if (s.state !== 'Primary') return undefined;
+  if (IsQuorum(c, [...heard, i])) return undefined;
+  return { state: { ...s, state: 'Secondary', reading: NoReading }, send: none() };
+}

@@ -2,10 +2,11 @@
  * The whole system for each specification: the domains of the quantifiers in its Next. Actions that handle a message come from the
  * network, and the others from the constants. Only an action's guards decide whether it is enabled.
  */
-import { type Assembly, moveOf, none, received, unlessIdle } from '../core/index.ts';
+import { type Assembly, insert, moveOf, none, received, unlessIdle } from '../core/index.ts';
 import type { MemberChange } from '../core/members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
+import { subsets } from './reconfig.ts';
 import { type PullRaftEvent, type PullRaftStepAction, type RunningMember, runningProtocol, step } from './step.ts';
 import type { PullRaftAction, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftModelConfig, PullRaftState } from './types.ts';
 
@@ -46,6 +47,17 @@ function pairs<const T>(c: Config, type: T): readonly { readonly type: T; readon
   return each(c, type).flatMap((action) => c.servers.map((j) => ({ ...action, j })));
 }
 
+/** The action of this type for each member i and each set of members. Without CheckQuorum, one set shows that the action is disabled. */
+function eachHeard<const T>(c: Config, type: T): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
+  const sets = subsets(c.checkQuorum === true ? c.servers : none());
+  return each(c, type).flatMap((action) => sets.map((heard) => ({ ...action, heard })));
+}
+
+/** The sets of voters that an operator may request. Several memberships can have the same voters. */
+function wantedVoters({ bounds }: Config): readonly (readonly string[])[] {
+  return (bounds.wanted ?? none()).reduce<readonly (readonly string[])[]>((sets, { voters }) => insert(sets, voters), none());
+}
+
 /** The actions that a message enables. Its receiver can adopt its term, if it has one, and can handle it. */
 function deliveries(c: Config, m: PullRaftMessage): readonly PullRaftAction[] {
   if (!isBetweenMembers(c, m)) return [];
@@ -75,6 +87,7 @@ export const pullRaft: Actions<CoreAction> = {
     ...each(c, 'AnswerReads'),
     ...pairs(c, 'StepDown'),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+    ...eachHeard(c, 'LoseQuorum'),
   ],
   deliveries: (c, m) => deliveries(c, m).filter(isCore),
   move: (c, action: PullRaftAction) => {
@@ -113,6 +126,7 @@ export const pullRaftStep: Events<CoreEvent> = {
     ...each(c, 'ClientRead').flatMap((event) => c.reads.map((r) => ({ ...event, r }))),
     ...pairs(c, 'TransferLeadership'),
     ...c.bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
+    ...eachHeard(c, 'QuorumTimeout'),
   ],
   deliveries: received,
   move: moveOf<PullRaftMessage, PullRaftEvent>,
@@ -132,6 +146,6 @@ export const pullRaftMembersStep: Events<PullRaftStepAction> = {
     ...pairs(c, 'AddLearner'),
     ...pairs(c, 'AddServer'),
     ...pairs(c, 'RemoveServer'),
-    ...each(c, 'ChangeVoters').flatMap((event) => (c.bounds.wanted ?? none()).map(({ voters }) => ({ ...event, voters }))),
+    ...each(c, 'ChangeVoters').flatMap((event) => wantedVoters(c).map((voters) => ({ ...event, voters }))),
   ],
 };

@@ -44,6 +44,7 @@ export function step(constants: PullRaftConfig, i: string, s: PullRaftState, inp
     .with({ type: 'AnswerReads' }, () => reads.AnswerReads(c, i, s))
     .with({ type: 'StepDown' }, ({ j }) => actions.StepDown(c, i, s, j))
     .with({ type: 'HandleStepUpRequest' }, ({ m }) => actions.HandleStepUpRequest(c, i, s, m))
+    .with({ type: 'LoseQuorum' }, ({ heard }) => actions.LoseQuorum(c, i, s, heard))
     .with({ type: 'TakeSnapshot' }, ({ machine }) => snapshots.TakeSnapshot(c, i, s, machine))
     .with({ type: 'InitialSync' }, ({ m }) => snapshots.InitialSync(c, s, m))
     .with({ type: 'BringConfig' }, () => members.BringConfig(c, i, s))

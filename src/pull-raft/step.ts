@@ -77,6 +77,8 @@ export type PullRaftEvent =
   | { readonly type: 'ClientRequest'; readonly v: Value }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'TransferLeadership'; readonly j: string }
+  /** For `checkQuorum`. `heard` lists the members that a primary has heard from during the last election timeout. */
+  | { readonly type: 'QuorumTimeout'; readonly heard: readonly string[] }
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
   | MemberChange;
 
@@ -412,6 +414,7 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
     .with({ type: 'ElectionTimeout' }, () => andThen(take(c, i, { type: 'Timeout' }), settle(c, i)))
     .with({ type: 'HeartbeatTimeout' }, () => onHeartbeatTimeout(c, i))
     .with({ type: 'TransferLeadership' }, ({ j }) => (c.servers.includes(j) ? take(c, i, { type: 'StepDown', j }) : ignore))
+    .with({ type: 'QuorumTimeout' }, ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
     .with({ type: 'TakeSnapshot' }, (snapshot) => take(c, i, snapshot))
     .when(isChange, (change) => requestChange(c, i, change))
     .exhaustive();

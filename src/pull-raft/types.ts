@@ -109,6 +109,8 @@ export interface PullRaftConfig {
   readonly dryRun: boolean;
   /** A member may continue a query after the last entry that it received, without comparing the logs again. */
   readonly cursor: boolean;
+  /** A primary steps down when a `QuorumTimeout` says that it has heard from no majority. The default is false. */
+  readonly checkQuorum?: boolean;
   /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
   readonly bounds?: PullRaftBounds;
@@ -313,6 +315,8 @@ type LocalInput =
   | { readonly type: 'ChooseSyncSource' | 'Heartbeat' | 'StepDown'; readonly j: string }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'StartReadRound' | 'AnswerReads' }
+  /** `heard` lists the members that the primary has heard from during the last election timeout. */
+  | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   /** A server passes its serialized state machine as `machine`. Without it, the snapshot contains the entries themselves. */
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
   | { readonly type: 'BringConfig' }

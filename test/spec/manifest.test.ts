@@ -20,7 +20,11 @@ function moduleOf(model: { readonly module: string }): string {
 }
 
 /** The modules whose properties a module inherits, together with their bug models. */
-const PARENTS: Readonly<Record<string, readonly string[]>> = { MCRaftExtended: ['MCRaft', 'MCRaftLease'] };
+const PARENTS: Readonly<Record<string, readonly string[]>> = {
+  MCRaftExtended: ['MCRaft', 'MCRaftLease'],
+  MCPullRaftInitialSync: ['MCPullRaft'],
+  MCPullRaftReconfig: ['MCPullRaft', 'MCPullRaftInitialSync'],
+};
 
 describe.each(folders)('spec/%s', (folder) => {
   const models = modelsOf(folder);

@@ -44,8 +44,15 @@ export function pullRaftArbitersBinding(
     models: [
       { name: 'joins', config: 'MCPullLogArbiters.cfg', size: 'default' },
       { name: 'leaves', config: 'models/MCPullLogArbiters_leaves.cfg', size: 'default' },
+      { name: 'again', config: 'models/MCPullLogArbiters_again.cfg', size: 'default' },
       { name: 'many', config: 'models/MCPullLogArbiters_many.cfg', size: 'large' },
       { name: 'logs', config: 'models/MCPullLogArbiters_logs.cfg', size: 'small' },
+      {
+        name: 'walks',
+        config: 'models/MCPullLogArbiters_walks.cfg',
+        size: 'walks',
+        walks: { count: 8, depth: 100, rare: ['Elect', 'StepDown'] },
+      },
     ],
     code: (constant) => renamed(own.replicaSet(arbitersConfig(constant)), named),
     refinement: (t, constant) => {

@@ -33,9 +33,12 @@ import {
 } from '../../lockstep/binding.ts';
 import { asMap, asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
-import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
+import { withDeepModels } from '../common/deep.ts';
+import { asked, type Helper, historyOf, networkOf, processesOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
+import { coreStepOf } from './names.ts';
 import { readsModels } from './reads.ts';
+import { coreRuns } from './runs.ts';
 
 /** The module under test, which is src/pull-raft or a mutant of it. */
 export type Code = typeof code;
@@ -86,6 +89,7 @@ export function pullRaftConfig(constant: (name: string) => Plain): PullRaftModel
     chaining: constant('Chaining') === true,
     dryRun: constant('DryRun') === true,
     cursor: constant('Cursor') === true,
+    checkQuorum: constant('CheckQuorum') === true,
     maxEntries: asNumber(constant('MaxEntries')),
     bounds: {
       electable: asSets(constant('Electable')),
@@ -179,7 +183,7 @@ function message(t: Tla, v: Values): (m: PullRaftMessage) => TlaValue {
 
 /** The table of actions, in the order of the specification. */
 function steps(t: Tla): Table['actions'] {
-  const specStep = specStepOf(t);
+  const specStep = coreStepOf(t);
   const step = (a: PullRaftAction): readonly SpecStep[] => [specStep(a)];
   return {
     Timeout: step,
@@ -209,6 +213,7 @@ function steps(t: Tla): Table['actions'] {
     StepDown: step,
     HandleStepUpRequest: step,
     Restart: step,
+    LoseQuorum: step,
   };
 }
 
@@ -280,9 +285,11 @@ const models: readonly BoundModel[] = [
   { name: 'refused', config: 'models/MCPullRaft_refused.cfg', size: 'default' },
   { name: 'forked', config: 'models/MCPullRaft_forked.cfg', size: 'default' },
   { name: 'late', config: 'models/MCPullRaft_late.cfg', size: 'default' },
+  { name: 'commands', config: 'models/MCPullRaft_commands.cfg', size: 'default' },
   ...readsModels,
   { name: 'deep', config: 'models/MCPullRaft_deep.cfg', size: 'large' },
   { name: 'walks', config: 'models/MCPullRaft_walks.cfg', size: 'walks' },
+  { name: 'walks_strict', config: 'models/MCPullRaft_walks_strict.cfg', size: 'walks', walks: { count: 3, depth: 200 } },
 ];
 
 const FILES: Partial<Readonly<Record<string, string>>> = {
@@ -317,7 +324,7 @@ export function systemOf<A extends PullRaftAction>(
 
 /** The binding of PullRaft.tla, action by action. */
 export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, CoreAction, Variable> {
-  return {
+  const binding: Binding<ObservedPullRaft, CoreAction, Variable> = {
     protocol: 'pull-raft',
     spec: 'spec/pull-raft/MCPullRaft.tla',
     models,
@@ -328,4 +335,10 @@ export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, Cor
     },
     source,
   };
+  return withDeepModels(binding, coreRuns, [
+    { name: 'long', config: 'models/MCPullRaftDeep_long.cfg' },
+    { name: 'split', config: 'models/MCPullRaftDeep_split.cfg' },
+    { name: 'stale', config: 'models/MCPullRaftDeep_stale.cfg' },
+    { name: 'figure8', config: 'models/MCPullRaftDeep_figure8.cfg' },
+  ]);
 }

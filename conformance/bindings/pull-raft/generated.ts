@@ -197,6 +197,7 @@ export const ACTIONS = {
   StepDown: ['i', 'j'],
   HandleStepUpRequest: ['i', 'j'],
   Restart: ['i'],
+  LoseQuorum: ['i', 'heard'],
 } as const;
 
 /** A step's label: an action with its parameters. */
@@ -227,4 +228,5 @@ export type Action =
   | { readonly type: 'AnswerReads'; readonly i: Server }
   | { readonly type: 'StepDown'; readonly i: Server; readonly j: Server }
   | { readonly type: 'HandleStepUpRequest'; readonly i: Server; readonly j: Server }
-  | { readonly type: 'Restart'; readonly i: Server };
+  | { readonly type: 'Restart'; readonly i: Server }
+  | { readonly type: 'LoseQuorum'; readonly i: Server; readonly heard: ReadonlySet<Server> };

@@ -4,11 +4,14 @@ import type { Members, ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, P
 import * as code from '../../../src/pull-raft/index.ts';
 import type { Binding, Plain } from '../../lockstep/binding.ts';
 import { asMaps, asNames, asNumber, type Tla } from '../../lockstep/tla.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { renamed, strangersOf } from '../common/systems.ts';
 import { type Code, perMember, source, systemOf, type Variables, values } from './binding.ts';
 import { membersNames, type Named } from './names.ts';
 import { owedSteps, type Running, runningProperties } from './running.ts';
 import { MEMBERS_RULES } from './running-members.ts';
+import { membersRuns } from './runs.ts';
+import { membersStepRuns } from './runs-step.ts';
 import { pullRaftSyncConfig, type SyncVariable, syncVariables } from './snapshots.ts';
 import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
 
@@ -17,7 +20,7 @@ const SPEC = 'spec/pull-raft/MCPullRaftReconfig.tla';
 type MembersVariable = SyncVariable | 'config' | 'heldBy';
 
 /** Reads the model's constants into the code's configuration. */
-function configOf(constant: (name: string) => Plain): PullRaftModelConfig {
+export function pullRaftMembersConfig(constant: (name: string) => Plain): PullRaftModelConfig {
   const config = pullRaftSyncConfig(constant);
   const wanted = asMaps(constant('Wanted')).map(
     (x): Members => ({ voters: asNames(x.get('voters') ?? none()), learners: asNames(x.get('learners') ?? none()) }),
@@ -39,7 +42,7 @@ function variables(t: Tla, c: PullRaftModelConfig): Variables<MembersVariable> {
 
 /** The binding of PullRaftReconfig.tla, action by action. */
 export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRaft, Named, MembersVariable> {
-  return {
+  const binding: Binding<ObservedPullRaft, Named, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members',
     spec: SPEC,
@@ -52,17 +55,23 @@ export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRa
       { name: 'three', config: 'models/MCPullRaftReconfig_three.cfg', size: 'small' },
       { name: 'again', config: 'models/MCPullRaftReconfig_again.cfg', size: 'default' },
       { name: 'rival', config: 'models/MCPullRaftReconfig_rival.cfg', size: 'default' },
-      { name: 'walks', config: 'models/MCPullRaftReconfig_walks.cfg', size: 'walks' },
+      { name: 'walks', config: 'models/MCPullRaftReconfig_walks.cfg', size: 'walks', walks: { count: 3, depth: 180 } },
     ],
-    code: (constant) => renamed(systemOf(own.pullRaftMembers, configOf(constant)), membersNames.named),
-    refinement: (t, constant) => ({ variables: variables(t, configOf(constant)), actions: membersNames.table(t) }),
+    code: (constant) => renamed(systemOf(own.pullRaftMembers, pullRaftMembersConfig(constant)), membersNames.named),
+    refinement: (t, constant) => ({ variables: variables(t, pullRaftMembersConfig(constant)), actions: membersNames.table(t) }),
     source,
   };
+  return withDeepModels(binding, membersNames.runs(membersRuns), [
+    { name: 'five', config: 'models/MCPullRaftReconfigDeep_five.cfg' },
+    { name: 'five_short', config: 'models/MCPullRaftReconfigDeep_five_short.cfg' },
+    { name: 'stale', config: 'models/MCPullRaftReconfigDeep_stale.cfg' },
+    { name: 'five_walks', config: 'models/MCPullRaftReconfigDeep_five_walks.cfg', walks: { count: 3, depth: 130 } },
+  ]);
 }
 
 /** The binding of PullRaftReconfig.tla, event by event. */
 export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, PullRaftStepAction, MembersVariable> {
-  return {
+  const binding: Binding<Running, PullRaftStepAction, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members-step',
     relation: 'refines',
@@ -71,10 +80,11 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
       { name: 'step', config: 'models/MCPullRaftReconfig_step.cfg', size: 'default' },
       { name: 'alone', config: 'models/MCPullRaftReconfig_step_alone.cfg', size: 'default' },
       { name: 'leaves', config: 'models/MCPullRaftReconfig_step_leaves.cfg', size: 'default' },
+      { name: 'walks', config: 'models/MCPullRaftReconfig_step_walks.cfg', size: 'walks', walks: { count: 4, depth: 80 } },
     ],
-    code: (constant) => runningSystemOf(own.pullRaftMembersStep, configOf(constant), own),
+    code: (constant) => runningSystemOf(own.pullRaftMembersStep, pullRaftMembersConfig(constant), own),
     refinement: (t, constant) => {
-      const config = configOf(constant);
+      const config = pullRaftMembersConfig(constant);
       const specStep = membersNames.stepOf(t);
       const planned = plannedSteps(config, own, specStep);
       return {
@@ -103,4 +113,8 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
   };
+  return withDeepModels(binding, membersStepRuns, [
+    { name: 'lagging', config: 'models/MCPullRaftReconfigDeep_step_lagging.cfg' },
+    { name: 'grown', config: 'models/MCPullRaftReconfigDeep_step_grown.cfg', walks: { count: 5, depth: 45 } },
+  ]);
 }

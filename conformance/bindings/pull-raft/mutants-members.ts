@@ -102,6 +102,17 @@ const mutants: readonly Mutant[] = [
     story: story('StillStands'),
   },
   {
+    id: 'D10',
+    title: 'the first voters confirm reads',
+    why: 'A primary that was once the only voter answers a read without asking anybody, although the new voters have elected another primary.',
+    breaks: 'ReadsAreLinearizable',
+    file: 'src/pull-raft/protocol.ts',
+    in: 'step',
+    find: 'reads.AnswerReads(c, i, s)',
+    replace: 'reads.AnswerReads(constants, i, s)',
+    model: 'learner',
+  },
+  {
     id: 'D8',
     title: 'the order of the conditions',
     why: 'A control: the configuration must be held, and the log, in either order.',
@@ -119,5 +130,5 @@ const members = boundByModels('pull-raft/members', pullRaftMembersBinding);
 
 export const membersBounds: readonly Bound[] = [members, boundByModels('pull-raft/members-step', pullRaftMembersStepBinding)];
 
-/** The mutants D1 to D9. D8 is the control. */
+/** The mutants D1 to D10. D8 is the control. */
 export const pullRaftMembersMutants: Catalogue = { ...members, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };

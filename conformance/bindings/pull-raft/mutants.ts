@@ -229,6 +229,40 @@ const mutants: readonly Mutant[] = [
     model: 'pair',
     control: true,
   },
+  {
+    id: 'P17',
+    title: 'any heartbeat confirms reads',
+    why: 'The primary counts a heartbeat from another member as a confirmation. That heartbeat may be older than the read, and its sender may have elected another primary since.',
+    breaks: 'CountedHaveAnswered',
+    file: ACTIONS,
+    in: 'HandleHeartbeatRequest',
+    find: 'LearnByHeartbeat(s, m)',
+    replace:
+      '{ ...LearnByHeartbeat(s, m), reading: s.reading.batch.length > 0 && m.term === s.currentTerm ? { ...s.reading, acks: insert(s.reading.acks, m.from) } : s.reading }',
+    model: 'heartbeats',
+  },
+  {
+    id: 'P18',
+    title: 'pulled commands are appended in reverse order',
+    why: 'A response with several entries leaves the member with the same terms as its source, but with other commands.',
+    breaks: 'LogMatching',
+    file: LOG,
+    in: 'Appended',
+    find: 'm.entries.slice(m.exclusive || m.index === 0 ? 0 : 1)',
+    replace: 'm.index === 0 ? m.entries : m.entries.slice(m.exclusive ? 0 : 1).toReversed()',
+    model: 'commands',
+  },
+  {
+    id: 'P19',
+    title: 'a primary that loses its majority keeps its pending reads',
+    why: 'A late confirmation can then complete a round of reads on a member that is no longer primary.',
+    breaks: 'StateHasItsOwn',
+    file: ACTIONS,
+    in: 'LoseQuorum',
+    find: 'reading: NoReading',
+    replace: 'reading: s.reading',
+    model: 'heartbeats',
+  },
 ];
 
 /** The properties of PullRaft.tla and src/pull-raft/progress.ts, for a model with these constants. */
@@ -251,7 +285,7 @@ async function subject(load: LoadModule): Promise<AnySubject> {
   });
 }
 
-/** The mutants P1 to P16. P16 is the control. */
+/** The mutants P1 to P19. P16 is the control. */
 export const pullRaftMutants: Catalogue = {
   protocol: 'pull-raft',
   entry: 'src/pull-raft/index.ts',

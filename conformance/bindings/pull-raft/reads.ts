@@ -7,6 +7,7 @@ export const readsModels: readonly BoundModel[] = [
   { name: 'rounds', config: 'models/MCPullRaft_rounds.cfg', size: 'large' },
   { name: 'reads_pair', config: 'models/MCPullRaft_reads_pair.cfg', size: 'default' },
   { name: 'reads_again', config: 'models/MCPullRaft_reads_again.cfg', size: 'default' },
+  { name: 'heartbeats', config: 'models/MCPullRaft_heartbeats.cfg', size: 'default' },
   { name: 'reads_large', config: 'models/MCPullRaft_reads_large.cfg', size: 'large' },
   { name: 'deposed', config: 'models/MCPullRaft_deposed.cfg', size: 'large' },
 ];

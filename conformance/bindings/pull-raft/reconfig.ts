@@ -27,6 +27,12 @@ export function pullRaftReconfigBinding(own: typeof reconfig = reconfig): Bindin
       { name: 'three', config: 'MCPullLogReconfig.cfg', size: 'default' },
       { name: 'logs', config: 'models/MCPullLogReconfig_logs.cfg', size: 'default' },
       { name: 'forked', config: 'models/MCPullLogReconfig_forked.cfg', size: 'default' },
+      {
+        name: 'walks',
+        config: 'models/MCPullLogReconfig_walks.cfg',
+        size: 'walks',
+        walks: { count: 6, depth: 120, rare: ['BecomePrimary'] },
+      },
     ],
     code: (constant) => own.replicaSet(reconfigConfig(constant)),
     refinement: (t, constant) => {

@@ -147,6 +147,9 @@ const RULES: Readonly<Record<string, Rule>> = {
     const isRemoved = state.config?.voters.includes(a.i) === false && ConfigIsHeld(state);
     return taken.every((input) => input.type !== 'StepDown' || isRemoved || (a.type === 'TransferLeadership' && input.j === a.j));
   },
+  /** A primary checks its majority only when that timer expires, and counts exactly the members that it has heard. */
+  CountsWhomItHeard: (_, { a, taken }) =>
+    taken.every((input) => input.type !== 'LoseQuorum' || (a.type === 'QuorumTimeout' && compare(input.heard, a.heard) === 0)),
 };
 
 /** The properties of a binding of running members: the common rules, and `more`. */
@@ -209,6 +212,7 @@ export function owedSteps(
       .with({ type: 'Receive' }, ({ i, m }) => received(i, m, to, from))
       .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
       .with({ type: 'TransferLeadership' }, ({ i, j }) => [once(specStep({ type: 'StepDown', i, j }))])
+      .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
       .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, { type: 'TakeSnapshot' }, { type: 'Restart' }, (a) => [once(specStep(a))])
       // The properties say what these events require.
       .with({ type: P.union('HeartbeatTimeout', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters') }, () => none<Owed>())

@@ -3,11 +3,14 @@ import type { ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, SnapshotsE
 import * as code from '../../../src/pull-raft/index.ts';
 import type { Binding, Plain } from '../../lockstep/binding.ts';
 import { asNames, type Tla } from '../../lockstep/tla.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { renamed, strangersOf } from '../common/systems.ts';
 import { type Code, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
 import type { Variable } from './generated.ts';
 import { type Named, syncNames } from './names.ts';
 import { owedSteps, type Running, runningProperties } from './running.ts';
+import { syncRuns } from './runs.ts';
+import { syncStepRuns } from './runs-step.ts';
 import { coreEvents, plannedSteps, runningSystemOf } from './step.ts';
 
 const SPEC = 'spec/pull-raft/MCPullRaftInitialSync.tla';
@@ -27,7 +30,7 @@ export function syncVariables(t: Tla, config: PullRaftModelConfig): Variables<Sy
 
 /** The binding of PullRaftInitialSync.tla, action by action. */
 export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named, SyncVariable> {
-  return {
+  const binding: Binding<ObservedPullRaft, Named, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync',
     spec: SPEC,
@@ -38,16 +41,21 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
       { name: 'cursor', config: 'models/MCPullRaftInitialSync_cursor.cfg', size: 'default' },
       { name: 'unchained', config: 'models/MCPullRaftInitialSync_unchained.cfg', size: 'default' },
       { name: 'terms', config: 'models/MCPullRaftInitialSync_terms.cfg', size: 'default' },
+      { name: 'together', config: 'models/MCPullRaftInitialSync_together.cfg', size: 'default' },
     ],
     code: (constant) => renamed(systemOf(own.pullRaftSnapshots, pullRaftSyncConfig(constant)), syncNames.named),
     refinement: (t, constant) => ({ variables: syncVariables(t, pullRaftSyncConfig(constant)), actions: syncNames.table(t) }),
     source,
   };
+  return withDeepModels(binding, syncNames.runs(syncRuns), [
+    { name: 'behind', config: 'models/MCPullRaftInitialSyncDeep_behind.cfg' },
+    { name: 'walks', config: 'models/MCPullRaftInitialSyncDeep_walks.cfg', walks: { count: 3, depth: 120 } },
+  ]);
 }
 
 /** The binding of PullRaftInitialSync.tla, event by event. */
 export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, SnapshotsEvent, SyncVariable> {
-  return {
+  const binding: Binding<Running, SnapshotsEvent, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync-step',
     relation: 'refines',
@@ -79,4 +87,7 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
   };
+  return withDeepModels(binding, syncStepRuns, [
+    { name: 'walks', config: 'models/MCPullRaftInitialSyncDeep_step_walks.cfg', walks: { count: 3, depth: 40 } },
+  ]);
 }

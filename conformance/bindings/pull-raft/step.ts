@@ -18,19 +18,22 @@ import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, Refinement, SpecStep } from '../../lockstep/binding.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { perEvent, rememberingObserver } from '../../system/remember.ts';
-import { specStepOf, strangersOf } from '../common/systems.ts';
+import { withDeepModels } from '../common/deep.ts';
+import { strangersOf } from '../common/systems.ts';
 import { type Code, pullRaftConfig, pullRaftHelpers, pullRaftVariables } from './binding.ts';
 import type { Variable } from './generated.ts';
-import type { StepOf } from './names.ts';
+import { coreStepOf, type StepOf } from './names.ts';
 import { actionOf, type MemberEvent, owedSteps, type Running, runningProperties } from './running.ts';
+import { coreStepRuns } from './runs-step.ts';
 
 /** One event sends several messages, so these models have higher bounds on messages. They still have fewer states. */
 const models: readonly BoundModel[] = [
-  { name: 'pulling', config: 'models/MCPullRaft_step.cfg', size: 'default' },
+  { name: 'pulling', config: 'models/MCPullRaft_step.cfg', size: 'small' },
   { name: 'reads', config: 'models/MCPullRaft_step_reads.cfg', size: 'default' },
   { name: 'rollback', config: 'models/MCPullRaft_step_rollback.cfg', size: 'default' },
   { name: 'waiting', config: 'models/MCPullRaft_step_waiting.cfg', size: 'default' },
   { name: 'unchained', config: 'models/MCPullRaft_step_unchained.cfg', size: 'default' },
+  { name: 'walks', config: 'models/MCPullRaft_step_walks.cfg', size: 'walks', walks: { count: 3, depth: 60 } },
 ];
 
 type Table = Refinement<Running, CoreEvent, Variable>;
@@ -65,13 +68,14 @@ export function coreEvents(planned: Planned): Table['actions'] {
     ClientRequest: planned,
     ClientRead: planned,
     TransferLeadership: planned,
+    QuorumTimeout: planned,
     Restart: planned,
   };
 }
 
 /** The binding of PullRaft.tla, event by event. */
 export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEvent, Variable> {
-  return {
+  const binding: Binding<Running, CoreEvent, Variable> = {
     protocol: 'pull-raft',
     part: 'step',
     relation: 'refines',
@@ -82,8 +86,8 @@ export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEven
       const config = pullRaftConfig(constant);
       return {
         variables: pullRaftVariables(t, config),
-        actions: coreEvents(plannedSteps(config, own, specStepOf(t))),
-        owed: owedSteps(config, specStepOf(t)),
+        actions: coreEvents(plannedSteps(config, own, coreStepOf(t))),
+        owed: owedSteps(config, coreStepOf(t)),
         properties: runningProperties(config, own),
         strangers: strangersOf(config.servers, (to, from, { currentTerm }): PullRaftMessage => {
           return { type: 'RequestVoteRequest', to, from, term: currentTerm + 1, dryRun: false, position: { term: 0, index: 0 } };
@@ -93,4 +97,7 @@ export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEven
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
   };
+  return withDeepModels(binding, coreStepRuns, [
+    { name: 'forked', config: 'models/MCPullRaftDeep_step_forked.cfg', walks: { count: 4, depth: 45 } },
+  ]);
 }

@@ -1,9 +1,17 @@
 /** Pull-based Raft: the features and settings that the default models must cover. */
 import { pullRaftBinding, pullRaftConfig } from '../../../conformance/bindings/pull-raft/binding.ts';
-import type { PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
+import {
+  pullRaftMembersBinding,
+  pullRaftMembersConfig,
+  pullRaftMembersStepBinding,
+} from '../../../conformance/bindings/pull-raft/members.ts';
+import { pullRaftSyncBinding, pullRaftSyncConfig, pullRaftSyncStepBinding } from '../../../conformance/bindings/pull-raft/snapshots.ts';
+import { pullRaftStepBinding } from '../../../conformance/bindings/pull-raft/step.ts';
+import type { PullRaftConfig, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
+import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
 import type { Features } from './coverage.ts';
 
-/** Does a member pull from a primary after it was primary itself, or has pulled from another one? Of two voters both have what is copied. */
+/** True if a member can pull from a primary after it has led or has pulled from an earlier primary. With two voters, logs never diverge. */
 function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelConfig): boolean {
   const pullsFromNext = ([i, sources]: readonly [string, readonly string[]]): boolean =>
     electable.some((next, t) => {
@@ -13,12 +21,27 @@ function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelCon
   return voters.length > 2 && Object.entries(syncFrom).some(pullsFromNext);
 }
 
-export const pullRaftFeatures: Features<ReturnType<typeof pullRaftConfig>> = {
+const THREE = ['a', 'b', 'c'];
+
+// The bindings of reconfig.ts and arbiters.ts are absent, because servers do not run that code and it has none of these settings.
+export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
   title: 'pull-based Raft',
-  sources: [{ binding: pullRaftBinding(), config: pullRaftConfig }],
+  sources: [
+    { binding: pullRaftBinding(), config: pullRaftConfig },
+    { binding: pullRaftStepBinding(), config: pullRaftConfig },
+    { binding: pullRaftSyncBinding(), config: pullRaftSyncConfig },
+    { binding: pullRaftSyncStepBinding(), config: pullRaftSyncConfig },
+    { binding: pullRaftMembersBinding(), config: pullRaftMembersConfig },
+    { binding: pullRaftMembersStepBinding(), config: pullRaftMembersConfig },
+  ],
   features: {
+    'three voters': ({ voters }) => voters.length > 2,
+    'five members': ({ servers }) => servers.length > 4,
+    'two primaries': ({ bounds }) => new Set(bounds.electable.flat()).size > 1,
     'third term': ({ bounds }) => bounds.electable.length > 2,
-    'member that does not vote': ({ servers, voters }) => voters.length < servers.length,
+    'two commands': ({ values, bounds }) => values.length > 1 && bounds.maxIndex > 2,
+    'long log': ({ bounds }) => bounds.maxIndex > 10,
+    'non-voter': ({ servers, voters }) => voters.length < servers.length,
     rollback: rollsBack,
     'dry run': ({ dryRun }) => dryRun,
     reads: ({ reads }) => reads.length > 0,
@@ -27,12 +50,29 @@ export const pullRaftFeatures: Features<ReturnType<typeof pullRaftConfig>> = {
     'no chaining': ({ chaining }) => !chaining,
     "source's term checked": ({ sourceTermChecked }) => sourceTermChecked,
     handover: ({ bounds }) => bounds.successor.length > 0,
+    CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
     crash: ({ bounds }) => bounds.crashable.length > 0,
-    values: ({ bounds }) => bounds.maxIndex > 0,
+    snapshots: ({ bounds }) => (bounds.compacting?.length ?? 0) > 0,
+    membership: ({ bounds }) => (bounds.maxVersion ?? 1) > 1,
   },
-  apart: {
-    'third term, reads': 'UpdateTerm drops the reads that wait, and an answer to a heartbeat confirms in its own term alone',
-    'rollback, reads': 'a primary rolls back nothing, and nobody else has reads that wait',
-    'rollback, handover': 'who has handed over is a secondary as any other, and who stands for it a candidate as any other',
+  apart: {},
+  settings: {
+    fields: {
+      servers: true,
+      voters: true,
+      members: true,
+      positionTerm: true,
+      sourceTermChecked: true,
+      chaining: true,
+      dryRun: true,
+      cursor: true,
+      checkQuorum: true,
+      maxEntries: true,
+      bounds: 'running servers have none',
+    },
+    servers: {
+      'the default server': pullRaft.config(THREE, (machine) => machine, THREE),
+      'a server that starts alone': pullRaft.config(['a'], (machine) => machine, THREE),
+    },
   },
 };

@@ -81,6 +81,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     chaining: true,
     dryRun: true,
     cursor: true,
+    checkQuorum: true,
     maxEntries: MAX_ENTRIES,
   }),
   init: runningProtocol.init,
@@ -96,6 +97,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
       // A handover takes one step, so there is never one to abort.
       .with({ type: 'AbortTransfer' }, () => ({ state: s, send: [], taken: [] }))
       .exhaustive(),
+  checkQuorum: (c, i, s, heard) => step(c, i, s, { type: 'QuorumTimeout', heard }),
   newVoters: {
     step: step,
     whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) ?? 'it makes no sense',

@@ -39,6 +39,7 @@ function parameters(_: PullRaftConfig, input: PullRaftInput): Readonly<Record<st
     .with({ type: 'UpdateTerm' }, ({ t }) => ({ t }))
     .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
     .with({ type: 'ClientRead' }, ({ r }) => ({ r }))
+    .with({ type: 'LoseQuorum' }, ({ heard }) => ({ heard }))
     .with({ type: 'Reconfigure' }, ({ wanted }) => ({ wanted }))
     .with({ j: P.string }, ({ j }) => ({ j }))
     .otherwise((other) => ('m' in other ? { j: other.m.from } : {}));

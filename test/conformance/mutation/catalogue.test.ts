@@ -98,8 +98,8 @@ describe('the catalogue of Raft', () => {
 });
 
 describe('the catalogue of pull-based Raft', () => {
-  it('is P1 to P15, and P16, the control', () => {
-    expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 16 }, (_, i) => `P${i + 1}`));
+  it('is P1 to P19, of which P16 is the control', () => {
+    expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `P${i + 1}`));
     expect(pullRaftMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['P16']);
   });
 

@@ -1,9 +1,9 @@
-/** Handing over. */
+/** Handing over, and stepping down without a majority. */
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
 import { bounded, c, candidate, dryRunCandidate, entries, position, positions, primary, reading, secondary, stepUp } from './make.ts';
 
-const { HandleStepUpRequest, StepDown } = actions;
+const { HandleStepUpRequest, LoseQuorum, StepDown } = actions;
 
 describe('the paper, handover, and thesis 3.10: StepDown', () => {
   const log = entries(1, 2);
@@ -79,5 +79,25 @@ describe('the paper, handover, and thesis 3.10: HandleStepUpRequest', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2))).toBeUndefined();
     expect(HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2))).toBeDefined();
+  });
+});
+
+describe('thesis 6.2: LoseQuorum', () => {
+  const checking = { ...c, checkQuorum: true };
+  const s = primary(2, { log: entries(1, 2), commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
+
+  it('a primary that hears no majority becomes a secondary, keeps its term and its vote, and drops its reads', () => {
+    expect(LoseQuorum(checking, 's1', s, [])).toEqual({ state: { ...s, state: 'Secondary', reading: reading() }, send: [] });
+  });
+
+  it('counts the primary itself once, and does not count non-voters', () => {
+    expect(LoseQuorum(checking, 's1', s, ['s3'])).toBeUndefined();
+    expect(LoseQuorum(checking, 's1', s, ['s1'])?.state.state).toBe('Secondary');
+    expect(LoseQuorum({ ...checking, voters: ['s1', 's2'] }, 's1', s, ['s3'])?.state.state).toBe('Secondary');
+  });
+
+  it('is off by default, and only for primaries', () => {
+    expect(LoseQuorum(c, 's1', s, [])).toBeUndefined();
+    expect(LoseQuorum(checking, 's1', candidate(2), [])).toBeUndefined();
   });
 });

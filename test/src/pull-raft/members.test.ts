@@ -89,6 +89,16 @@ describe('before the first change', () => {
 });
 
 describe('a change', () => {
+  it('commits at once what the remaining voters already have', () => {
+    const cluster = started({ ...five, voters: ['s1', 's2'], members: ['s1', 's2'] });
+    cluster.on('s1', { type: 'AddLearner', j: 's3' });
+    for (const j of ['s2', 's3']) cluster.cutOff.add(j);
+    cluster.on('s1', { type: 'ClientRequest', v: 'x' });
+    expect(cluster.state('s1').commitPoint.index).toBe(1);
+    cluster.on('s1', { type: 'RemoveServer', j: 's2' });
+    expect(cluster.state('s1').commitPoint.index).toBe(2);
+  });
+
   it('brings a learner, gives it a vote, and spreads', () => {
     const cluster = started();
     cluster.on('s1', { type: 'AddLearner', j: 's4' });

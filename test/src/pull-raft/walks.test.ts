@@ -16,6 +16,7 @@ const three = four.slice(0, 3);
 const all = cast(four, { voters: three, maxEntries: 2 });
 const c: PullRaftModelConfig = deepFreeze({
   ...all,
+  checkQuorum: true,
   bounds: { ...all.bounds, crashable: ['s2'], electable: Array.from({ length: 12 }, () => three), maxIndex: 16 },
 });
 
@@ -24,6 +25,7 @@ const WEIGHTS: Weights = {
   Timeout: 1,
   Restart: 1,
   StepDown: 60,
+  LoseQuorum: 1,
   ChooseSyncSource: 4,
   LeaveSyncSource: 4,
   Heartbeat: 3,

@@ -91,17 +91,19 @@ describe.each(PROTOCOLS)('servers of %s that change several voters at once', (pr
   });
 
   it('wait until a majority of the old voters and one of the new ones are there', () => {
-    const { cluster } = start();
+    const { cluster, change } = start();
     const first = cluster.leader() ?? '';
     const [stays = '', away = ''] = NAMES.filter((name) => name !== first);
     for (const name of [stays, away]) cluster.crash(name);
     cluster.servers.get(first)?.change(0, { type: 'ChangeVoters', voters: [first, ...NEW] }, () => {});
     cluster.run(2000);
     const group = (): unknown => cluster.servers.get(first)?.status().groups[0];
-    // Where one comes before another one goes, the new one may be among them.
-    expect(group()).toMatchObject({ outgoing: expect.arrayContaining([...NAMES]) });
+    // A primary of pull-based Raft adds one voter at a time, and forgets the request when it steps down for lack of a majority.
+    const forgets = protocol === 'pull-raft';
+    expect(group()).toMatchObject({ [forgets ? 'voters' : 'outgoing']: expect.arrayContaining([...NAMES]) });
     cluster.boot(stays);
     cluster.run(3000);
+    if (forgets) expect(change({ type: 'ChangeVoters', voters: [first, ...NEW] })).toBeUndefined();
     expect(group()).toMatchObject({ voters: expect.arrayContaining(NEW) });
     expect(group()).not.toHaveProperty('outgoing');
   });
