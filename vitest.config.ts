@@ -20,6 +20,12 @@ const REPLACING: readonly string[] = [
   'test/conformance/traces/recorded.test.ts',
 ];
 
+/**
+ * Tests compile hundreds of small models while every core is busy, so they optimize even later than the command does. On Node.js 20, that saves
+ * about a sixth of the models' CPU time.
+ */
+const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(/^(--interrupt-budget)=\d+$/, '$1=1000000');
+
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification): boolean => LONG.some((name) => moduleId.endsWith(name));
@@ -59,7 +65,7 @@ export default defineConfig({
           exclude: [...REPLACING],
           // The engine is loaded once for each worker, not once for each of some 200 files.
           isolate: false,
-          execArgv: ['--import', 'tsx', OPTIMIZE_LATER],
+          execArgv: ['--import', 'tsx', OPTIMIZE_LATER_STILL],
           experimental: { viteModuleRunner: false, nodeLoader: false },
         },
       },

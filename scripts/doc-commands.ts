@@ -3,13 +3,14 @@
  * (scripts/site/commands.ts). It needs dist/. The same command is run once, wherever it stands. Arguments are documents, in place of all.
  *
  * A check of a small model of spec/, without other options, is not run again: test/spec/models.test.ts holds each of them to its manifest, and here
- * the document is held to that.
+ * the document is held to that. `conform PROTOCOL` is not run again either, because CI runs `conform` for all protocols.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import { bindings } from '../conformance/bindings/index.ts';
 import { EXIT } from '../conformance/cli/shared/host.ts';
 import { OPTIMIZE_LATER } from '../conformance/engines/threads.ts';
 import { folders, modelsOf } from './models/manifest.ts';
@@ -75,7 +76,7 @@ async function main(chosen: readonly string[]): Promise<number> {
   const place = workshop();
   const ran = new Map<string, Ran>();
   const skipped = new Map<string, number>();
-  const tested = testedChecks();
+  const tested = new Map([...testedChecks(), ...bindings.map(({ protocol }) => [`conform ${protocol}`, EXIT.ok] as const)]);
   const compared = new Set<string>();
   let wrong = 0;
   const complain = (text: string): void => {
@@ -93,7 +94,7 @@ async function main(chosen: readonly string[]): Promise<number> {
         const verdict = tested.get(argumentsOf(line));
         if (verdict !== undefined) {
           compared.add(line);
-          if (verdict !== exit) complain(`${path}:${at}: ${line}: the manifest says exit code ${verdict}, and the document ${exit}`);
+          if (verdict !== exit) complain(`${path}:${at}: ${line}: CI expects exit code ${verdict}, but the document says ${exit}`);
           continue;
         }
         const known = ran.get(line);
@@ -110,10 +111,10 @@ async function main(chosen: readonly string[]): Promise<number> {
     rmSync(place, { recursive: true, force: true });
   }
   for (const [why, count] of skipped) console.log(`${count} not run: ${why}`);
-  console.log(`${compared.size} checks compared with the manifests`);
+  console.log(`${compared.size} commands left to the tests and to conform`);
   const seconds = [...ran.values()].reduce((sum, one) => sum + one.seconds, 0);
   console.log(`${ran.size} commands run in ${seconds.toFixed(0)} s of processor time, ${wrong} wrong`);
-  return wrong === 0 && ran.size > 0 ? 0 : 1;
+  return wrong === 0 && ran.size + compared.size > 0 ? 0 : 1;
 }
 
 process.exitCode = await main(process.argv.slice(2));
