@@ -1,6 +1,6 @@
 /** CheckQuorum, thesis 6.2. */
-import { expect, it } from 'vitest';
-import { type RaftConfig, type RaftState, step } from '../../../src/raft/index.ts';
+import { describe, expect, it } from 'vitest';
+import { actions, type RaftConfig, type RaftState, step } from '../../../src/raft/index.ts';
 import { c, follower, leader, members } from './make.ts';
 
 const checking: RaftConfig = { ...c, checkQuorum: true };
@@ -9,27 +9,32 @@ function afterTimeout(s: RaftState, heard: readonly string[], config = checking)
   return step(config, 's1', s, { type: 'QuorumTimeout', heard }).state;
 }
 
-it('a leader that has heard from no quorum steps down, and keeps its term and its vote', () => {
-  expect(afterTimeout(leader(2, { transferee: 's2' }), [])).toEqual(follower({ currentTerm: 2, votedFor: 's1' }));
-});
+describe('thesis 6.2: CheckQuorum', () => {
+  it('a leader that has heard from no quorum steps down, and keeps its term and its vote', () => {
+    expect(actions.LoseQuorum(checking, 's1', leader(2, { transferee: 's2' }), [])).toEqual({
+      state: follower({ currentTerm: 2, votedFor: 's1' }),
+      send: [],
+    });
+  });
 
-it('a leader counts itself, but no learner, and not itself after its removal', () => {
-  expect(afterTimeout(leader(2), ['s3']).state).toBe('Leader');
-  expect(afterTimeout(leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] }), ['s3']).state).toBe('Follower');
-  expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe('Follower');
-});
+  it('a leader counts itself, but no learner, and not itself after its removal', () => {
+    expect(afterTimeout(leader(2), ['s3']).state).toBe('Leader');
+    expect(afterTimeout(leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] }), ['s3']).state).toBe('Follower');
+    expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe('Follower');
+  });
 
-it('a joint configuration needs a majority of the old voters and a majority of the new voters', () => {
-  const joint = leader(2, { log: [{ term: 2, type: 'config', config: { voters: ['s3'], learners: [], outgoing: ['s1', 's2'] } }] });
-  expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(['Follower', 'Follower', 'Leader']);
-});
+  it('a joint configuration needs a majority of the old voters and a majority of the new voters', () => {
+    const joint = leader(2, { log: [{ term: 2, type: 'config', config: { voters: ['s3'], learners: [], outgoing: ['s1', 's2'] } }] });
+    expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(['Follower', 'Follower', 'Leader']);
+  });
 
-it('the option is off by default', () => {
-  expect(afterTimeout(leader(2), [], c).state).toBe('Leader');
-});
+  it('the option is off by default', () => {
+    expect(afterTimeout(leader(2), [], c).state).toBe('Leader');
+  });
 
-it('a leader that steps down loses its lease', () => {
-  const leased = leader(2, { promise: 0, lease: { left: 5, claim: 5, yielded: false } });
-  const after = afterTimeout(leased, [], { ...checking, leases: { electionTimeout: 10, leaseTime: 9 } });
-  expect(after.lease).toEqual({ left: 0, claim: 0, yielded: false });
+  it('a leader that steps down loses its lease', () => {
+    const leased = leader(2, { promise: 0, lease: { left: 5, claim: 5, yielded: false } });
+    const after = afterTimeout(leased, [], { ...checking, leases: { electionTimeout: 10, leaseTime: 9 } });
+    expect(after.lease).toEqual({ left: 0, claim: 0, yielded: false });
+  });
 });

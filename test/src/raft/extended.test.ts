@@ -64,7 +64,7 @@ class Cluster {
   }
 }
 
-describe('follower reads', () => {
+describe('thesis 6.4: follower reads', () => {
   it('wait until the follower has applied what was committed before the read', () => {
     const cluster = new Cluster({ followerReads: true });
     cluster.loses = (m) => m.type === 'AppendEntriesRequest' && m.to === 's3';
@@ -108,7 +108,7 @@ describe('follower reads', () => {
   });
 });
 
-describe('a snapshot in chunks', () => {
+describe('Figure 13: a snapshot in chunks', () => {
   const VALUES = ['a', 'b', 'c', 'd', 'e'];
 
   /** s3 has received two of three chunks. */
@@ -165,7 +165,7 @@ describe('a snapshot in chunks', () => {
   });
 });
 
-describe('retained entries', () => {
+describe('section 7: retained entries', () => {
   it.each([
     [3, 0],
     [2, 1],
@@ -188,7 +188,7 @@ describe('retained entries', () => {
   });
 });
 
-describe('decode', () => {
+describe('Figure 13 and thesis 6.4: decode', () => {
   const head = { to: 's1', term: 2 };
   const position = { lastIncludedIndex: 3, lastIncludedTerm: 1 };
   const config = { voters: ['s1'], learners: [] };
