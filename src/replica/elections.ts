@@ -23,22 +23,12 @@ export function electors({ voters, outgoing = [] }: View): readonly string[] {
   return [...voters, ...outgoing.filter((name) => !voters.includes(name))];
 }
 
-/** A leader without a majority stays silent for this many election timeouts. The others start an election within 1.5 timeouts. */
-const SILENCE = 3;
-
-/**
- * Tracks whether a leader hears a majority. A leader that can send but not receive would suppress elections for ever without committing anything. So it
- * stops sending after an election timeout without a majority (in Ongaro's dissertation, 6.2, it steps down).
- *
- * It resumes when it hears a majority. It also resumes after a while, because a server that has not yet learned of its promotion cannot help to elect
- * another leader.
- */
-export class Contact {
+/** Tracks which servers have sent a message recently. A leader needs this for CheckQuorum (Ongaro's dissertation, 6.2). */
+class Contact {
   private readonly heardAt: Map<string, number> = new Map();
   private readonly patience: number;
-  /** When the leader began to wait for the others. `spokeAt` is when it last sent. */
+  /** When the leader began to wait for the others. */
   private since = 0;
-  private spokeAt = 0;
 
   /** @param patience an election timeout, in milliseconds */
   constructor(patience: number) {
@@ -54,16 +44,6 @@ export class Contact {
     this.heardAt.set(from, now);
   }
 
-  /** Whether the leader may send messages. It needs to hear a majority of both `voters` and `outgoing`, counting itself. */
-  maySpeak(self: string, voters: readonly string[], now: number, outgoing: readonly string[] = voters): boolean {
-    if (now - this.since >= this.patience && ![voters, outgoing].every((names) => this.hearsMajority(self, names, now))) {
-      if (now - this.spokeAt < SILENCE * this.patience) return false;
-      this.begin(now);
-    }
-    this.spokeAt = now;
-    return true;
-  }
-
   /** Whether the leader has waited for an election timeout since `begin`, so that the others have had time to reply. */
   hasWaited(now: number): boolean {
     return now - this.since >= this.patience;
@@ -71,11 +51,6 @@ export class Contact {
 
   hears(server: string, now: number): boolean {
     return now - (this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY) < this.patience;
-  }
-
-  private hearsMajority(self: string, voters: readonly string[], now: number): boolean {
-    const heard = voters.filter((j) => j === self || this.hears(j, now));
-    return 2 * heard.length > voters.length;
   }
 }
 
@@ -166,8 +141,6 @@ export class Timers {
   private tickedAt: number;
   /** The deadline of a leadership transfer. */
   private transferEnds: number | undefined;
-  /** Whether this server is a leader that has stopped sending, because it hears no majority. */
-  private isSilent = false;
   /** Whether `backOff` was called, and no message has arrived since. */
   private isBackingOff = false;
 
@@ -264,14 +237,6 @@ export class Timers {
   /** Starts the deadline of a leadership transfer, which is one election timeout (Ongaro's dissertation, 3.10). */
   handsOver(): void {
     this.transferEnds = this.clock.now() + this.election;
-  }
-
-  /** Whether the server may send messages. `falls silent` is returned once, so that the leader can tell the others to start an election. */
-  speech({ role, voters, outgoing }: View): 'speaks' | 'falls silent' | 'is silent' {
-    const wasSilent = this.isSilent;
-    this.isSilent = role === 'leader' && !this.contact.maySpeak(this.self, voters, this.clock.now(), outgoing);
-    if (!this.isSilent) return 'speaks';
-    return wasSilent ? 'is silent' : 'falls silent';
   }
 
   private placeIn(view: View): number {

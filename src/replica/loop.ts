@@ -17,7 +17,7 @@ import type { Handled, Outgoing, Replica } from './replica.ts';
 export type Body =
   /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. */
   | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true }
-  /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender hears no majority, so the others need a new leader. */
+  /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped down for lack of a quorum, so the others need a new leader. */
   | { readonly kind: 'removed' | 'deaf' };
 
 /** A message for another replica. It is plain JSON data. */
@@ -371,15 +371,13 @@ export class Loop<T> {
     return tokens;
   }
 
-  /** The messages of this turn that are worth sending. A leader that hears no majority sends none. */
+  /** The messages of this turn that are worth sending. */
   private messages(): Pick<Turn<T>, 'sendNow' | 'sendAfterWrite'> {
     const { outgoing, notices: sendAfterWrite, current: view } = this;
     [this.outgoing, this.notices] = [[], []];
     const from = this.timing.self;
     const sendNow: Message[] = [];
-    const speech = this.replica.checksQuorum ? 'speaks' : this.timers.speech(view);
-    if (speech === 'falls silent') for (const to of electors(view)) if (to !== from) sendNow.push({ from, to, body: { kind: 'deaf' } });
-    for (const { to, m, isEarly, missed } of speech === 'speaks' ? this.mail.sorted(outgoing, this.clock.now(), view.term) : [])
+    for (const { to, m, isEarly, missed } of this.mail.sorted(outgoing, this.clock.now(), view.term))
       (isEarly ? sendNow : sendAfterWrite).push({
         from,
         to,

@@ -63,7 +63,7 @@ export interface RawNode {
   receive(message: Message): void;
   /** Appends a value to the log, if this replica leads. To recognise the value when it is applied, put an id into it. */
   propose(value: string): Acceptance | Refusal;
-  /** Asks for a linearizable read. The id comes back in `reads` or `refusedReads`, unless this replica is a leader that has lost contact. */
+  /** Asks for a linearizable read. The id comes back in `reads` or `refusedReads`. */
   read(id: string): void;
   /** Changes the members or the leader, if this replica leads. Add a member with `AddLearner`, and with `AddServer` once it has caught up. */
   change(change: ClusterChange): Acceptance | Refusal;

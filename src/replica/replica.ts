@@ -46,7 +46,6 @@ export interface Replica {
   timed(event: TimedEvent): Handled;
   /** See `Runnable.checkQuorum`. It does nothing if the protocol lacks that method. */
   checkQuorum(heard: readonly string[]): Handled;
-  readonly checksQuorum: boolean;
   /** See `Runnable.whyRefused`. */
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined;
   /** See `Runnable.whyUnsettled`. */
@@ -88,7 +87,6 @@ export interface ReplicaParts<C, S, M, I extends Tagged, D> {
 }
 
 class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
-  readonly checksQuorum: boolean;
   readonly hasPreVote: boolean;
   readonly hasSnapshots: boolean;
   private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
@@ -118,7 +116,6 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     // The replica's own objects are used, because `difference` compares by identity. `meta` is the stored one, because a restart may change it.
     this.onDisk = stored && { ...own, meta: stored.meta };
     this.viewed = { state, view: runnable.view(config, self, state) };
-    this.checksQuorum = runnable.checkQuorum !== undefined;
     this.hasPreVote = runnable.hasPreVote === true;
     this.hasSnapshots = own.machine !== undefined;
     p.tracer?.restarted(group, state);

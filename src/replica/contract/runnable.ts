@@ -114,7 +114,7 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   timed?(c: C, self: string, state: S, event: TimedEvent): Taken<S, M, I>;
   /**
    * CheckQuorum (Ongaro's dissertation, 6.2): a leader steps down unless it forms a quorum with the servers in `heard`. The loop calls this before a
-   * leader's heartbeats. `taken` must be empty if the leader stays.
+   * leader's heartbeats. `taken` must be empty if the leader stays. Without this method, a leader that can send but not receive is never replaced.
    * @param heard the other voters that sent a message during the last election timeout, sorted
    */
   checkQuorum?(c: C, self: string, state: S, heard: readonly string[]): Taken<S, M, I>;

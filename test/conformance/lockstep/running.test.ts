@@ -48,7 +48,7 @@ const running: Readonly<Record<string, Running>> = {
         'AdvanceCommitIndex(s1)',
         'MCRaft_step_reads',
       ],
-      ['answers a read', 'settle', "poll(c, i, { type: 'AnswerReads' }, actions.AnswerReads)", 'AnswerReads(s1)', 'MCRaft_step_reads'],
+      ['answers a read', 'answerReads', "poll(c, i, { type: 'AnswerReads' }, actions.AnswerReads)", 'AnswerReads(s1)', 'MCRaft_step_reads'],
       ['replies', 'receive', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
     ],
   },

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { Contact } from '../../../src/replica/elections.ts';
+import type { View } from '../../../src/replica/contract/runnable.ts';
+import { Timers } from '../../../src/replica/elections.ts';
 import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
 import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
 import { raft } from '../../../src/replica/protocols/raft.ts';
@@ -95,23 +96,28 @@ it('a former leader of MultiPaxos that hears nobody rarely disturbs its successo
   expect(cluster.failed).toEqual([]);
 });
 
-it('a leader speaks while it hears a majority of those who vote, itself among them', () => {
-  const contact = new Contact(100);
-  const speaks = (now: number, voters = ['a', 'b', 'c']): boolean => contact.maySpeak('a', voters, now);
-  contact.begin(1000);
-  expect([speaks(1099), speaks(1100), speaks(1100, ['a'])]).toEqual([true, false, true]);
-  contact.heard('d', 1100);
-  expect(speaks(1100)).toBe(false);
-  contact.heard('b', 1100);
-  expect([speaks(1199), speaks(1199, ['a', 'b', 'c', 'e']), speaks(1200)]).toEqual([true, false, false]);
-  // It was removed, and leads until that is committed.
-  expect(speaks(1150, ['b', 'c'])).toBe(false);
-});
-
-it('and again after a while without one: who does not know yet that it votes says nothing by itself', () => {
-  const contact = new Contact(100);
-  const speaks = (now: number): boolean => contact.maySpeak('a', ['a', 'b'], now);
-  contact.begin(0);
-  const times = Array.from({ length: 24 }, (_, n) => n * 50);
-  expect(times.filter(speaks)).toEqual([0, 50, 350, 400, 700, 750, 1050, 1100]);
+it('a new leader, and one whose process was paused, waits for an election timeout before it counts the voters that it hears', () => {
+  let now = 1000;
+  const view: View = {
+    role: 'leader',
+    term: 1,
+    leader: 'a',
+    commit: 0,
+    first: 1,
+    last: 0,
+    voters: ['a', 'c'],
+    learners: ['d'],
+    outgoing: ['b'],
+  };
+  const timers = new Timers({ self: 'a', heartbeat: 10, election: 100 }, { now: () => now, random: () => 0 }, view);
+  const heardAt = (time: number): readonly string[] | undefined => {
+    now = time;
+    return timers.heardVoters(view);
+  };
+  timers.leads();
+  expect([heardAt(1099), heardAt(1100)]).toEqual([undefined, []]);
+  for (const name of ['b', 'c', 'd']) timers.heard(name);
+  expect([heardAt(1199), heardAt(1200)]).toEqual([['b', 'c'], []]);
+  timers.due(true, 10, view);
+  expect([heardAt(1299), heardAt(1300)]).toEqual([undefined, []]);
 });
