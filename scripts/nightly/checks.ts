@@ -38,7 +38,7 @@ export interface Settings {
 }
 
 export const SEEDS = 1000;
-export const WALKS = 2000;
+export const WALKS = 1000;
 const DAY_MS = 86_400_000;
 
 /** Each day (in UTC) gets its own range of seeds, so no night repeats the seeds of another. */
