@@ -7,6 +7,50 @@ CONSTANTS Start, v1, v2, v3, r1, r2, r3, r4
 
 \* The state at the end of that run.
 DeepInit ==
+    \/ /\ Start = "retained"
+       /\ currentTerm = (s1 :> 2 @@ s2 :> 2 @@ s3 :> 2)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
+       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 2, value |-> Nil], [term |-> 2, value |-> v2], [term |-> 2, value |-> v1]>> @@
+              s2 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 2, value |-> Nil], [term |-> 2, value |-> v2]>> @@
+              s3 :> <<[term |-> 1, value |-> Nil]>>)
+       /\ rollbackId = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ state = (s1 :> "Primary" @@ s2 :> "Secondary" @@ s3 :> "Secondary")
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ syncSource = (s1 :> Nil @@ s2 :> s1 @@ s3 :> s1)
+       /\ cursor = (s1 :> -1 @@ s2 :> 0 @@ s3 :> 0)
+       /\ commitPoint = (s1 :> [index |-> 4, term |-> 2] @@ s2 :> [index |-> 2, term |-> 1] @@ s3 :> [index |-> 1, term |-> 1])
+       /\ lastPosition = (s1 :> (s1 :> [index |-> 0, term |-> 0] @@ s2 :> [index |-> 4, term |-> 2] @@ s3 :> [index |-> 0, term |-> 0]) @@
+              s2 :> (s1 :> [index |-> 0, term |-> 0] @@ s2 :> [index |-> 0, term |-> 0] @@ s3 :> [index |-> 0, term |-> 0]) @@
+              s3 :> (s1 :> [index |-> 0, term |-> 0] @@ s2 :> [index |-> 0, term |-> 0] @@ s3 :> [index |-> 0, term |-> 0]))
+       /\ reading = (s1 :> [batch |-> {}, round |-> 0, queue |-> {}, acks |-> {}] @@
+              s2 :> [batch |-> {}, round |-> 0, queue |-> {}, acks |-> {}] @@
+              s3 :> [batch |-> {}, round |-> 0, queue |-> {}, acks |-> {}])
+       /\ msgs = {[type |-> "UpdatePositionRequest", to |-> s1, from |-> s2, term |-> 1, positions |-> (s1 :> [index |-> 0, term |-> 0] @@ s2 :> [index |-> 1, term |-> 1] @@ s3 :> [index |-> 0, term |-> 0])],
+              [type |-> "UpdatePositionRequest", to |-> s1, from |-> s2, term |-> 1, positions |-> (s1 :> [index |-> 0, term |-> 0] @@ s2 :> [index |-> 2, term |-> 1] @@ s3 :> [index |-> 0, term |-> 0])],
+              [type |-> "UpdatePositionRequest", to |-> s1, from |-> s2, term |-> 2, positions |-> (s1 :> [index |-> 0, term |-> 0] @@ s2 :> [index |-> 4, term |-> 2] @@ s3 :> [index |-> 0, term |-> 0])],
+              [type |-> "PullEntriesRequest", to |-> s1, from |-> s2, index |-> 0, exclusive |-> FALSE, term |-> 0],
+              [type |-> "PullEntriesRequest", to |-> s1, from |-> s2, index |-> 1, exclusive |-> FALSE, term |-> 0],
+              [type |-> "PullEntriesRequest", to |-> s1, from |-> s2, index |-> 2, exclusive |-> FALSE, term |-> 0],
+              [type |-> "PullEntriesRequest", to |-> s1, from |-> s3, index |-> 0, exclusive |-> FALSE, term |-> 0],
+              [type |-> "RequestVoteResponse", to |-> s1, from |-> s2, term |-> 1, voteGranted |-> TRUE, dryRun |-> FALSE],
+              [type |-> "RequestVoteResponse", to |-> s1, from |-> s2, term |-> 2, voteGranted |-> TRUE, dryRun |-> FALSE],
+              [type |-> "RequestVoteRequest", to |-> s2, from |-> s1, term |-> 1, dryRun |-> FALSE, position |-> [index |-> 0, term |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s2, from |-> s1, term |-> 2, dryRun |-> FALSE, position |-> [index |-> 2, term |-> 1]],
+              [type |-> "RequestVoteRequest", to |-> s3, from |-> s1, term |-> 1, dryRun |-> FALSE, position |-> [index |-> 0, term |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s3, from |-> s1, term |-> 2, dryRun |-> FALSE, position |-> [index |-> 2, term |-> 1]],
+              [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 0, commitPoint |-> [index |-> 0, term |-> 0], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 1, term |-> 1]],
+              [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 1, commitPoint |-> [index |-> 1, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 2, term |-> 1]],
+              [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 2, commitPoint |-> [index |-> 2, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> v1], [term |-> 2, value |-> Nil], [term |-> 2, value |-> v2]>>, term |-> 2, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 4, term |-> 2]],
+              [type |-> "PullEntriesResponse", to |-> s3, from |-> s1, index |-> 0, commitPoint |-> [index |-> 1, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 1, term |-> 1]]}
+       /\ elections = {[term |-> 1, primary |-> s1], [term |-> 2, primary |-> s1]}
+       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>,
+              <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 2, value |-> Nil], [term |-> 2, value |-> v2], [term |-> 2, value |-> v1]>>>>
+       /\ committed = <<[term |-> 1, entry |-> [term |-> 1, value |-> Nil]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]],
+              [term |-> 2, entry |-> [term |-> 2, value |-> Nil]],
+              [term |-> 2, entry |-> [term |-> 2, value |-> v2]]>>
+       /\ asked = <<>>
+       /\ base = (s1 :> 2 @@ s2 :> 0 @@ s3 :> 0)
     \/ /\ Start = "behind"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
@@ -82,7 +126,7 @@ DeepInit ==
               [type |-> "RequestVoteRequest", to |-> s3, from |-> s1, term |-> 1, dryRun |-> FALSE, position |-> [index |-> 0, term |-> 0]],
               [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 0, commitPoint |-> [index |-> 0, term |-> 0], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 1, term |-> 1]],
               [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 1, commitPoint |-> [index |-> 1, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 2, term |-> 1]],
-              [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 2, commitPoint |-> [index |-> 2, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 9, term |-> 1]],
+              [type |-> "PullEntriesResponse", to |-> s2, from |-> s1, index |-> 2, commitPoint |-> [index |-> 2, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 9, term |-> 1]],
               [type |-> "PullEntriesResponse", to |-> s3, from |-> s1, index |-> 0, commitPoint |-> [index |-> 1, term |-> 1], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil]>>, term |-> 1, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE, position |-> [index |-> 1, term |-> 1]]}
        /\ elections = {[term |-> 1, primary |-> s1]}
        /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2]>>,

@@ -55,6 +55,13 @@ SyncInit ==
 \* The position of the last entry in i's snapshot.
 BasePosition(i) == LastOf(SubSeq(log[i], 1, base[i]))
 
+\* How many of the entries that a snapshot covers are kept with it, so that a slightly slow member needs no initial sync. MongoDB's
+\* oplog likewise reaches back beyond the last checkpoint. A configuration may override this definition, as in `MaxRetained = 2`.
+MaxRetained == 0
+
+\* Member i can send the entries after this index. Of the entry at this index, it knows only the term.
+Oldest(i) == Max2(base[i] - MaxRetained, 0)
+
 \* Member i replaces all that it knows to be committed by what that has made.
 TakeSnapshot(i) ==
     /\ i \in Compacting
@@ -62,12 +69,12 @@ TakeSnapshot(i) ==
     /\ base' = [base EXCEPT ![i] = commitPoint[i].index]
     /\ UNCHANGED vars
 
-\* The entries that i sends in answer to query m. Of the last one in its snapshot only the term is left, which is all that is compared.
+\* The entries that i sends in answer to query m. The entry at Oldest(i) has no value, because only its term is compared.
 \* @type: (NAME, $message) => $message;
 EntriesResponse(i, m) ==
     LET answer == PullEntriesResponse(i, m.from, m.index, m.exclusive)
-    IN  IF m.index = base[i] /\ base[i] > 0 /\ ~ m.exclusive
-        THEN [answer EXCEPT !.entries = <<Entry(BasePosition(i).term, Nil)>> \o Tail(@)]
+    IN  IF m.index = Oldest(i) /\ m.index > 0 /\ ~ m.exclusive
+        THEN [answer EXCEPT !.entries = <<Entry(log[i][m.index].term, Nil)>> \o Tail(@)]
         ELSE answer
 
 \* The snapshot of i, for one that needs entries which i no longer has. Here it is the entries themselves, as if each had left a trace in the data.
@@ -80,7 +87,7 @@ SnapshotResponse(i, m) ==
 SyncHandlePullEntriesRequest(i, j) ==
     /\ \E m \in msgs :
         /\ m.type = "PullEntriesRequest" /\ m.to = i /\ m.from = j
-        /\ Send(IF m.index < base[i] THEN SnapshotResponse(i, m) ELSE EntriesResponse(i, m))
+        /\ Send(IF m.index < Oldest(i) THEN SnapshotResponse(i, m) ELSE EntriesResponse(i, m))
     /\ UNCHANGED <<durableVars, electionVars, sourceVars, positionVars, reading, historyVars, base>>
 
 \* Does snapshot m answer what i would ask its sync source j now? The same is asked of entries: see Current.

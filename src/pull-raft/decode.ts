@@ -1,6 +1,15 @@
 import { match } from 'ts-pattern';
 import { type Reader, read } from '../core/index.ts';
-import type { ConfigId, Entry, MemberConfig, Position, PullRaftDurable, PullRaftMessage, PullRaftSnapshot } from './types.ts';
+import type {
+  ConfigId,
+  Entry,
+  MemberConfig,
+  Position,
+  PullRaftDurable,
+  PullRaftMessage,
+  PullRaftSnapshot,
+  RetainedEntries,
+} from './types.ts';
 
 /**
  * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
@@ -28,11 +37,25 @@ const position: Reader<Position> = (x) => {
   return { term: found[0], index: found[1] };
 };
 
-/** A snapshot covers at least one entry. */
+const entries = list(entry);
+
+const retained: Reader<RetainedEntries> = (x) => {
+  const fields = fieldsOf(x, ['after', 'entries']) ?? [];
+  const found = [position(fields[0]), entries(fields[1])] as const;
+  return all(found) ? { after: found[0], entries: found[1] } : undefined;
+};
+
+/** A snapshot covers at least one entry. Its retained entries end at its position. */
 const snapshot: Reader<PullRaftSnapshot> = (x) => {
-  const fields = fieldsOf(x, ['position', 'machine']) ?? [];
+  const hasRetained = peek(x, 'retained') !== undefined;
+  const fields = fieldsOf(x, ['position', 'machine', ...(hasRetained ? ['retained'] : [])]) ?? [];
   const found = [position(fields[0]), list(text)(fields[1])] as const;
-  return all(found) && found[0].index > 0 ? { position: found[0], machine: found[1] } : undefined;
+  if (!all(found) || found[0].index === 0) return undefined;
+  const [last, machine] = found;
+  if (!hasRetained) return { position: last, machine };
+  const kept = retained(fields[2]);
+  const fits = kept?.entries.at(-1)?.term === last.term && kept.after.index + kept.entries.length === last.index;
+  return fits ? { position: last, machine, retained: kept } : undefined;
 };
 
 /** Versions are counted from 1. */
@@ -50,8 +73,6 @@ const memberConfig: Reader<MemberConfig> = (x) => {
   const [voters, learners, id] = found;
   return voters.length > 0 && learners.every((j) => !voters.includes(j)) ? { voters, learners, ...id } : undefined;
 };
-
-const entries = list(entry);
 
 function durableFields(x: unknown): PullRaftDurable | undefined {
   const hasSnapshot = peek(x, 'snapshot') !== undefined;

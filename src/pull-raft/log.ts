@@ -11,6 +11,7 @@ import type {
   PullRaftConfig,
   PullRaftDurable,
   PullRaftState,
+  RetainedEntries,
   Term,
 } from './types.ts';
 
@@ -55,6 +56,11 @@ export function LastOf(entries: List<Entry>): Position {
 /** PullRaftInitialSync!base: the last index that the member's snapshot covers, or 0 without a snapshot. */
 export function Base(s: PullRaftDurable): Index {
   return s.snapshot?.position.index ?? 0;
+}
+
+/** The entries that a member has kept behind its snapshot. `after.index` is PullRaftInitialSync!Oldest. */
+export function Retained({ snapshot }: PullRaftDurable): RetainedEntries {
+  return snapshot?.retained ?? { after: snapshot?.position ?? NoPosition, entries: none() };
 }
 
 /** `log[i][k]`, for an index after the snapshot. */

@@ -1,6 +1,6 @@
 import { match } from 'ts-pattern';
-import { none } from '../core/index.ts';
-import { Base, Id, LastIndex, LastPosition, Positions } from './log.ts';
+import { type List, none } from '../core/index.ts';
+import { Base, Id, LastIndex, LastPosition, Positions, Retained } from './log.ts';
 import type {
   ConfigRequest,
   ConfigResponse,
@@ -43,14 +43,19 @@ export function pullEntriesRequest(i: string, s: PullRaftState, j: string, exclu
   return { type: 'PullEntriesRequest', to: j, from: i, term: 0, index: LastIndex(s), exclusive };
 }
 
+/** The entries from index n to `last`, of a list whose first entry follows the index `before`. */
+function between(list: List<Entry>, before: Index, n: Index, last: Index): readonly Entry[] {
+  return list.slice(Math.max(0, n - before - 1), Math.max(0, last - before));
+}
+
 /**
- * PullRaftInitialSync!EntriesResponse: the entries from index n to `last`. The last entry of a snapshot is sent without its value, which
- * is enough because the receiver only compares its term.
+ * PullRaftInitialSync!EntriesResponse: the entries from index n to `last`. The entry before the oldest one that the member has is sent
+ * without its value, which is enough because the receiver only compares its term.
  */
 function entriesFrom(s: PullRaftState, n: Index, last: Index): readonly Entry[] {
-  const base = Base(s);
-  const entries = s.log.slice(Math.max(0, n - base - 1), Math.max(0, last - base));
-  return s.snapshot !== undefined && n === base ? [{ term: s.snapshot.position.term }, ...entries] : entries;
+  const { after, entries } = Retained(s);
+  const compared = n === after.index ? [{ term: after.term }] : [];
+  return [...compared, ...between(entries, after.index, n, last), ...between(s.log, Base(s), n, last)];
 }
 
 /** PullRaft!PullEntriesResponse, or PullRaftInitialSync!SnapshotResponse if the requested entries have been compacted. */
@@ -65,7 +70,7 @@ export function pullEntriesResponse(
   const { currentTerm: term, commitPoint, rollbackId, syncSource } = s;
   const first = exclusive ? index + 1 : Math.max(index, 1);
   const last = Math.min(index + (c.maxEntries ?? LastIndex(s)), LastIndex(s));
-  const snapshot = index < Base(s) ? s.snapshot : undefined;
+  const snapshot = index < Retained(s).after.index ? s.snapshot : undefined;
   const entries: readonly Entry[] = snapshot === undefined ? entriesFrom(s, first, last) : none();
   const answer = { type: 'PullEntriesResponse', to: j, from: i, term, index, exclusive, entries } as const;
   const metadata = { position: LastPosition(s), commitPoint, rollbackId, primary: s.state === 'Primary' };

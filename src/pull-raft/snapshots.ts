@@ -1,7 +1,16 @@
 /** Log compaction and initial sync: the actions of spec/pull-raft/PullRaftInitialSync.tla. */
 import { none, within } from '../core/index.ts';
-import { Allowed, Base, IsAnswer } from './log.ts';
-import type { PullEntriesResponse, PullRaftConfig, PullRaftOutcome, PullRaftState } from './types.ts';
+import { Allowed, Base, IsAnswer, Retained } from './log.ts';
+import type { PullEntriesResponse, PullRaftConfig, PullRaftOutcome, PullRaftState, RetainedEntries } from './types.ts';
+
+/** The last `count` entries of `known`. */
+function lastOf(known: RetainedEntries, count: number): RetainedEntries {
+  const dropped = known.entries.length - count;
+  const last = known.entries[dropped - 1];
+  return last === undefined
+    ? known
+    : { after: { term: last.term, index: known.after.index + dropped }, entries: known.entries.slice(dropped) };
+}
 
 /** PullRaftInitialSync!TakeSnapshot. The member replaces the entries up to its commit point with a snapshot. */
 export function TakeSnapshot(c: PullRaftConfig, i: string, s: PullRaftState, machine?: readonly string[]): PullRaftOutcome {
@@ -10,7 +19,10 @@ export function TakeSnapshot(c: PullRaftConfig, i: string, s: PullRaftState, mac
   const { commitPoint: position } = s;
   const covered = position.index - Base(s);
   const serialized = machine ?? [...(s.snapshot?.machine ?? none()), ...s.log.slice(0, covered).map((entry) => JSON.stringify(entry))];
-  return { state: { ...s, log: s.log.slice(covered), snapshot: { position, machine: serialized } }, send: none() };
+  const { maxRetained = 0 } = c;
+  const { after, entries } = Retained(s);
+  const kept = maxRetained === 0 ? {} : { retained: lastOf({ after, entries: [...entries, ...s.log.slice(0, covered)] }, maxRetained) };
+  return { state: { ...s, log: s.log.slice(covered), snapshot: { position, machine: serialized, ...kept } }, send: none() };
 }
 
 /** PullRaftInitialSync!InitialSync. The member replaces its log with its sync source's snapshot. It keeps its term and its vote. */

@@ -36,12 +36,21 @@ export interface Position {
 /** The last known position of each member. */
 export type PositionMap = Readonly<Record<string, Position>>;
 
+/** The last entries that a snapshot covers. They are kept so that a slightly slow member needs no initial sync. */
+export interface RetainedEntries {
+  /** The position before the first of these entries. */
+  readonly after: Position;
+  readonly entries: readonly Entry[];
+}
+
 /** Replaces a member's log entries up to a position (PullRaftInitialSync.tla). */
 export interface PullRaftSnapshot {
   /** The position of the last entry that the snapshot covers. */
   readonly position: Position;
   /** The state machine at that position, serialized as strings. */
   readonly machine: readonly string[];
+  /** Is omitted if `maxRetained` is 0. It is stored and sent together with the snapshot. */
+  readonly retained?: RetainedEntries;
 }
 
 /** Identifies a configuration. Configurations are ordered by term, and then by version. */
@@ -113,6 +122,8 @@ export interface PullRaftConfig {
   readonly checkQuorum?: boolean;
   /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
+  /** `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is 0. Older releases reject such snapshots. */
+  readonly maxRetained?: number;
   readonly bounds?: PullRaftBounds;
 }
 

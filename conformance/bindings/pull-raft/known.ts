@@ -1,5 +1,5 @@
 /** The generated mutants of src/pull-raft, and the deleted guards of its specifications, that no model catches. */
-import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
+import { alike, BOUNDS, type KnownMutants } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
@@ -13,10 +13,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       ]),
       ...alike(BOUNDS, ['MayStand-no-operand-6yyui', 'ClientRequest-no-operand-g8lwl']),
       { id: 'EntryAt-compare-ghptu', reason: 'No action looks up the last entry of the snapshot, because it is already committed.' },
-      {
-        id: 'entriesFrom-no-operand-fixen',
-        reason: 'The operand only narrows the type. Without a snapshot, base is 0 and n is at least 1.',
-      },
       {
         id: 'Rollback-no-guard-z6fkc',
         reason: 'The guard only narrows the type. Every log extends the empty log, so the last guard refuses.',
@@ -37,31 +33,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'InitialSync-no-guard-ub1r7', reason: 'The guard narrows the type. The action is only tried for a response with a snapshot.' },
       { id: 'Restart-keep-field-uw1fq', reason: 'A missing heldBy is read as the empty set.' },
       { id: 'started-keep-field-nrhey', reason: 'A missing field is read as undefined, which is the intended value.' },
-    ],
-    surviving: [
-      ...alike('The mutant only sends more queries, which the specification allows at any time.', [
-        'receiveHeartbeat-no-operand-8f5wk',
-        'receiveHeartbeat-no-operand-joh8t',
-        'receiveHeartbeat-compare-7mho0',
-      ]),
-      {
-        id: 'receiveHeartbeat-compare-31fu6',
-        reason: 'The mutant omits a query that the binding does not list as owed. step.test.ts covers it.',
-      },
-      {
-        id: 'withMembers-keep-field-kvgsw',
-        reason: 'The field only selects the recipients of heartbeats, and no default model shows the difference.',
-      },
-      { id: 'durable-keep-field-ornr7', reason: SHORT_LOGS },
-      { id: 'isCore-quantifier-9xusg', reason: 'The core models never send the messages of snapshots or membership changes.' },
-      ...alike(OFFERED_EVENTS, ['pullRaftSnapshotsStep-keep-field-txdmi', 'pullRaftMembersStep-keep-field-qn6v0']),
-      { id: 'isBetweenMembers-no-operand-ozxf9', reason: NOBODY },
-      { id: 'receiveEntries-no-operand-055or', reason: 'It needs a member that leaves a source which was primary in an older term.' },
-      { id: 'receiveReport-compare-bn9tv', reason: 'It needs a chain of three running members.' },
-      {
-        id: 'receiveConfig-compare-9tgrt',
-        reason: 'It needs three members, and a second primary that is elected before it hears of a change.',
-      },
     ],
     implied: [
       {

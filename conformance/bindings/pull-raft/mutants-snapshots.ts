@@ -45,8 +45,8 @@ const mutants: readonly Mutant[] = [
     breaks: '',
     file: 'src/pull-raft/messages.ts',
     in: 'entriesFrom',
-    find: 's.snapshot !== undefined && n === base ? [{ term: s.snapshot.position.term }, ...entries] : entries',
-    replace: 'entries',
+    find: 'n === after.index ? [{ term: after.term }] : []',
+    replace: '[]',
     model: 'cursor',
   },
   {
@@ -82,11 +82,22 @@ const mutants: readonly Mutant[] = [
     model: 'small',
     control: true,
   },
+  {
+    id: 'I8',
+    title: 'the entry before the retained ones gets the term of the snapshot',
+    why: 'A member whose log ends at that entry concludes that the logs have diverged, and rolls back a committed entry.',
+    breaks: '',
+    file: SYNC,
+    in: 'lastOf',
+    find: 'term: last.term',
+    replace: 'term: known.entries.at(-1)?.term ?? last.term',
+    model: 'retained',
+  },
 ];
 
 const sync = boundByModels('pull-raft/initial-sync', pullRaftSyncBinding);
 
 export const snapshotsBounds: readonly Bound[] = [sync, boundByModels('pull-raft/initial-sync-step', pullRaftSyncStepBinding)];
 
-/** The mutants I1 to I7. I7 is the control. */
+/** The mutants I1 to I8. I7 is the control. */
 export const pullRaftSyncMutants: Catalogue = { ...sync, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };

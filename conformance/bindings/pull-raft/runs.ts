@@ -50,11 +50,7 @@ function pull(i: string, j: string, ...indexes: readonly number[]): Run {
 
 /** Member j reports its position, and primary i commits. */
 function commit(i: string, j: string): Run {
-  return [
-    { type: 'UpdatePosition', i: j },
-    { type: 'HandleUpdatePositionRequest', i, j },
-    { type: 'AdvanceCommitPoint', i },
-  ];
+  return [{ type: 'UpdatePosition', i: j }, [{ type: 'HandleUpdatePositionRequest', i, j }], { type: 'AdvanceCommitPoint', i }];
 }
 
 function snapshot(i: string): Run {
@@ -155,7 +151,28 @@ const behind: Run = [
 ];
 
 /** The runs of PullRaftInitialSync.tla. */
-export const syncRuns: Readonly<Record<string, Run>> = { behind, behind_walks: behind };
+export const syncRuns: Readonly<Record<string, Run>> = {
+  behind,
+  behind_walks: behind,
+  // s1 has a snapshot at index 2, and has since been elected again and has committed up to index 4 with s2. s3 has one entry.
+  retained: [
+    ...led,
+    ...adopt('s3', 1),
+    ...choose('s3', 's1'),
+    ...pull('s3', 's1', 0),
+    ...write('s1', '1'),
+    ...pull('s2', 's1', 1),
+    ...commit('s1', 's2'),
+    ...snapshot('s1'),
+    { type: 'LoseQuorum', i: 's1' },
+    ...elect('s1', 's2', 2),
+    ...write('s1', '2'),
+    ...pull('s2', 's1', 2),
+    ...commit('s1', 's2'),
+    ...write('s1', '1'),
+    ...adopt('s3', 2),
+  ],
+};
 
 /**
  * s1 has taken a snapshot, added the learners s4 and s5, and written two more commands. s2 has then been elected without the second one,

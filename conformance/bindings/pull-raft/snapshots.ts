@@ -2,7 +2,7 @@
 import type { ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, SnapshotsEvent } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import type { Binding, Plain } from '../../lockstep/binding.ts';
-import { asNames, type Tla } from '../../lockstep/tla.ts';
+import { asNames, asNumber, type Tla } from '../../lockstep/tla.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { renamed, strangersOf } from '../common/systems.ts';
 import { type Code, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
@@ -20,7 +20,8 @@ export type SyncVariable = Variable | 'base';
 /** Reads the model's constants into the code's configuration. */
 export function pullRaftSyncConfig(constant: (name: string) => Plain): PullRaftModelConfig {
   const config = pullRaftConfig(constant);
-  return { ...config, bounds: { ...config.bounds, compacting: asNames(constant('Compacting')) } };
+  const bounds = { ...config.bounds, compacting: asNames(constant('Compacting')) };
+  return { ...config, maxRetained: asNumber(constant('MaxRetained')), bounds };
 }
 
 /** The variables of PullRaftInitialSync.tla. */
@@ -48,6 +49,7 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
     source,
   };
   return withDeepModels(binding, syncNames.runs(syncRuns), [
+    { name: 'retained', config: 'models/MCPullRaftInitialSyncDeep_retained.cfg' },
     { name: 'behind', config: 'models/MCPullRaftInitialSyncDeep_behind.cfg' },
     { name: 'walks', config: 'models/MCPullRaftInitialSyncDeep_walks.cfg', walks: { count: 3, depth: 120 } },
   ]);

@@ -53,6 +53,7 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
     CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
     crash: ({ bounds }) => bounds.crashable.length > 0,
     snapshots: ({ bounds }) => (bounds.compacting?.length ?? 0) > 0,
+    'retained entries': ({ maxRetained = 0 }) => maxRetained > 0,
     membership: ({ bounds }) => (bounds.maxVersion ?? 1) > 1,
   },
   apart: {},
@@ -68,6 +69,7 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
       cursor: true,
       checkQuorum: true,
       maxEntries: true,
+      maxRetained: true,
       bounds: 'running servers have none',
     },
     servers: {

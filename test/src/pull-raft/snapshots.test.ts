@@ -94,3 +94,29 @@ describe('the paper, sync source: snapshots from the network and the disk', () =
     }
   });
 });
+
+describe('the paper, sync source: entries that are retained behind a snapshot', () => {
+  const retaining = { ...c, maxRetained: 2 };
+  const log = items(entries(1, 1, 2, 2));
+  const upTo = (s: PullRaftState, term: number, index: number): PullRaftState =>
+    TakeSnapshot(retaining, 's1', { ...s, commitPoint: position(term, index) }, ['made'])?.state ?? expect.unreachable();
+  const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
+  const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
+
+  it('come from the previous snapshot and from the log', () => {
+    expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
+  });
+
+  it('spare an initial sync to a member that has the entry before them', () => {
+    expect(answer(1)).toMatchObject({ entries: [{ term: 1 }, ...log.slice(1)] });
+    expect(answer(0)).toMatchObject({ entries: [], snapshot: twice.snapshot });
+  });
+
+  it('are decoded only if they end at the position of the snapshot', () => {
+    const durable = protocol.durable(twice);
+    expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
+    expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));
+    const wrong = [{ after: position(1, 2), entries: log.slice(1, 3) }, { after: position(1, 1), entries: log.slice(0, 2) }, 'none'];
+    for (const retained of wrong) expect(decodeDurable({ ...durable, snapshot: { ...twice.snapshot, retained } })).toBeUndefined();
+  });
+});
