@@ -4,6 +4,7 @@
  */
 import type { Span, TextEdit } from './edit.ts';
 import type { GeneratedMutant } from './generate.ts';
+import { descendants } from './operator.ts';
 import type { Compiler, Node, Sources } from './sources-node.ts';
 
 /** The name of the global variable that holds the switch. It must be set before the copy is loaded. */
@@ -49,17 +50,23 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
     };
   });
   if (mutants.length === 0 || first === undefined) throw new Error('without mutants there are no schemata');
-  const ofMemory = mutants.flatMap((mutant, n) => (usesCache(sources.texts.get(mutant.file) ?? '', mutant.site) ? [n] : []));
+  const cacheUses = new Map(withCaches.map((file) => [file, cacheUsesIn(ts, file, sources.texts.get(file) ?? '')]));
+  const ofMemory = mutants.flatMap(({ file, site }, n) =>
+    cacheUses.get(file)?.some(({ start, end }) => start < site.end && site.start < end) ? [n] : [],
+  );
   return { copy: { ...first, also }, sites, ofMemory };
 }
 
 /** Disables caches, because a cached result of the original would hide the result of a mutant. */
 const DISABLE_CACHES = 'const WeakMap = class { has() { return false; } get() { return undefined; } set() { return this; } };';
 
-/** Returns whether the code at a site reads or writes a cache of its module. */
-function usesCache(text: string, { start, end }: Span): boolean {
-  const here = text.slice(start, end);
-  return [...text.matchAll(/(\w+) = new WeakMap/g)].some(([, name]) => new RegExp(`\\b${name}\\.`).test(here));
+/** Returns the statements that read or write a cache of their module. All code in them may compute or use a cached value. */
+function cacheUsesIn(ts: Compiler, file: string, text: string): readonly Span[] {
+  const names = [...text.matchAll(/(\w+) = new WeakMap/g)].map(([, name]) => name);
+  return descendants(ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true))
+    .filter((node) => ts.isPropertyAccessExpression(node) && names.includes(node.expression.getText()))
+    .flatMap((use) => ts.findAncestor(use, ts.isStatement) ?? [])
+    .map((statement) => ({ start: statement.getStart(), end: statement.end }));
 }
 
 /** Returns the code of a site with the mutant applied. */

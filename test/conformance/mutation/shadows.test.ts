@@ -62,6 +62,7 @@ it('suspects each mutant that gives something else in a call, one that never end
   expect(titled(shadows.fixed)).toEqual([
     'if ((memory.get(s) ?? 0) > 2) return false; becomes nothing',
     '(memory.get(s) ?? 0) > 2 becomes (memory.get(s) ?? 0) >= 2',
+    's.term > 0 becomes s.term >= 0',
     '1 < 2 becomes 1 <= 2',
   ]);
   expect(code.Step({ term: 1, log: 0 }, 1)).toEqual({ term: 1, log: 0, first: true });
@@ -74,6 +75,17 @@ it('suspects each mutant that gives something else in a call, one that never end
   const other = await load();
   expect(other.code.Step({ term: 0, log: 0 }, 1)).toBe(undefined);
   expect(other.titled(other.shadows.suspects.keys())).toContain('s.term > 0 becomes s.term >= 0');
+});
+
+it('leaves all mutants of a statement that uses a cache to be checked alone', () => {
+  const text = `const least = new WeakMap();
+    function note(s, times) { least.set(s, times.reduce((a, b) => Math.min(...[a, b]))); return s.size > 0; }`;
+  const mutants = mutantsOf(ts, FILE, text);
+  const { ofMemory } = schemataOf(ts, { texts: new Map([[FILE, text]]) }, mutants);
+  expect(mutants.map(({ after }, n) => [after, ofMemory.includes(n)])).toEqual([
+    ['Math.max(...[a, b])', true],
+    ['s.size >= 0', false],
+  ]);
 });
 
 it('stops a mutant that calls itself again and again, before what it collects uses up the memory', async () => {
