@@ -3,7 +3,7 @@
 EXTENDS MCRaftExtended, TLC
 
 \* Start is the name of a run.
-CONSTANTS Start, v1, v2, r1
+CONSTANTS Start, v1, v2, r1, r2
 
 \* The state at the end of that run.
 DeepInit ==
@@ -47,10 +47,10 @@ DeepInit ==
               [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 1, term |-> 1, from |-> s3, prevLogIndex |-> 0, success |-> TRUE],
               [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 1, term |-> 1, from |-> s4, prevLogIndex |-> 0, success |-> TRUE],
               [round |-> 0, type |-> "AppendEntriesResponse", to |-> s2, matchIndex |-> 2, term |-> 2, from |-> s3, prevLogIndex |-> 0, success |-> TRUE],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, entries |-> <<[type |-> "noop", term |-> 1]>>, term |-> 1, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, entries |-> <<[type |-> "noop", term |-> 1]>>, term |-> 1, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, entries |-> <<[type |-> "noop", term |-> 2]>>, term |-> 2, leaderId |-> s2, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 0],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s4, entries |-> <<[type |-> "noop", term |-> 1]>>, term |-> 1, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 1]}
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, term |-> 2, entries |-> <<[type |-> "noop", term |-> 2]>>, leaderId |-> s2, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 0],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s4, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 1]}
        /\ elections = {[term |-> 1, leader |-> s1], [term |-> 2, leader |-> s2]}
        /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
               [term |-> 2, entry |-> [type |-> "noop", term |-> 2]]>>
@@ -63,10 +63,10 @@ DeepInit ==
        /\ permitted = {}
        /\ asking = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {})
        /\ waiting = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {})
-       /\ incoming = (s1 :> [index |-> 0, data |-> <<>>] @@
-              s2 :> [index |-> 0, data |-> <<>>] @@
-              s3 :> [index |-> 0, data |-> <<>>] @@
-              s4 :> [index |-> 0, data |-> <<>>])
+       /\ incoming = (s1 :> [data |-> <<>>, index |-> 0] @@
+              s2 :> [data |-> <<>>, index |-> 0] @@
+              s3 :> [data |-> <<>>, index |-> 0] @@
+              s4 :> [data |-> <<>>, index |-> 0])
        /\ offsets = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0) @@
               s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0) @@
               s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0) @@
@@ -75,6 +75,76 @@ DeepInit ==
               s2 :> [prevTerm |-> 0, entries |-> <<>>] @@
               s3 :> [prevTerm |-> 0, entries |-> <<>>] @@
               s4 :> [prevTerm |-> 0, entries |-> <<>>])
+    \/ /\ Start = "asked"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 1)
+       /\ votedFor = (s1 :> s1 @@ s2 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, config |-> [voters |-> {s1}, learners |-> {s2}]] @@
+              s2 :> [machine |-> <<>>, lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, config |-> [voters |-> {s1}, learners |-> {s2}]])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s1)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {})
+       /\ commitIndex = (s1 :> 2 @@ s2 :> 2)
+       /\ lastApplied = (s1 :> 1 @@ s2 :> 1)
+       /\ machine = (s1 :> <<>> @@ s2 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 3) @@ s2 :> (s1 :> 1 @@ s2 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 2) @@ s2 :> (s1 :> 0 @@ s2 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil)
+       /\ reading = (s1 :> [round |-> 0, queue |-> {[index |-> 1, from |-> s2, read |-> r1]}, batch |-> {}, acks |-> {}] @@
+              s2 :> [round |-> 0, queue |-> {}, batch |-> {}, acks |-> {}])
+       /\ msgs = {[type |-> "ReadIndexRequest", to |-> s1, term |-> 1, from |-> s2, read |-> r1],
+              [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 1, term |-> 1, from |-> s2, prevLogIndex |-> 0, success |-> TRUE],
+              [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 2, term |-> 1, from |-> s2, prevLogIndex |-> 0, success |-> TRUE],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 1],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, term |-> 1, entries |-> <<[type |-> "value", term |-> 1, value |-> v1]>>, leaderId |-> s1, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 2]}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]]>>
+       /\ asked = (r1 :> 1 @@ r2 :> -1)
+       /\ promise = (s1 :> 0 @@ s2 :> 0)
+       /\ lease = (s1 :> [left |-> 0, claim |-> 0, yielded |-> FALSE] @@ s2 :> [left |-> 0, claim |-> 0, yielded |-> FALSE])
+       /\ permitted = {}
+       /\ asking = (s1 :> {} @@ s2 :> {r1})
+       /\ waiting = (s1 :> {} @@ s2 :> {})
+       /\ incoming = (s1 :> [data |-> <<>>, index |-> 0] @@ s2 :> [data |-> <<>>, index |-> 0])
+       /\ offsets = (s1 :> (s1 :> 0 @@ s2 :> 0) @@ s2 :> (s1 :> 0 @@ s2 :> 0))
+       /\ retained = (s1 :> [prevTerm |-> 0, entries |-> <<>>] @@ s2 :> [prevTerm |-> 0, entries |-> <<>>])
+    \/ /\ Start = "ahead"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 1)
+       /\ votedFor = (s1 :> s1 @@ s2 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<[type |-> "noop", term |-> 1]>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, config |-> [voters |-> {s1}, learners |-> {s2}]] @@
+              s2 :> [machine |-> <<>>, lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, config |-> [voters |-> {s1}, learners |-> {s2}]])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> s1)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {})
+       /\ commitIndex = (s1 :> 5 @@ s2 :> 0)
+       /\ lastApplied = (s1 :> 4 @@ s2 :> 0)
+       /\ machine = (s1 :> <<v1, v2, v2>> @@ s2 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 2) @@ s2 :> (s1 :> 1 @@ s2 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 1) @@ s2 :> (s1 :> 0 @@ s2 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil)
+       /\ reading = (s1 :> [round |-> 0, queue |-> {}, batch |-> {}, acks |-> {}] @@
+              s2 :> [round |-> 0, queue |-> {}, batch |-> {}, acks |-> {}])
+       /\ msgs = {[round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 1, term |-> 1, from |-> s2, prevLogIndex |-> 0, success |-> TRUE],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]]>>
+       /\ asked = <<>>
+       /\ promise = (s1 :> 0 @@ s2 :> 0)
+       /\ lease = (s1 :> [left |-> 0, claim |-> 0, yielded |-> FALSE] @@ s2 :> [left |-> 0, claim |-> 0, yielded |-> FALSE])
+       /\ permitted = {}
+       /\ asking = (s1 :> {} @@ s2 :> {})
+       /\ waiting = (s1 :> {} @@ s2 :> {})
+       /\ incoming = (s1 :> [data |-> <<>>, index |-> 0] @@ s2 :> [data |-> <<>>, index |-> 0])
+       /\ offsets = (s1 :> (s1 :> 0 @@ s2 :> 0) @@ s2 :> (s1 :> 0 @@ s2 :> 0))
+       /\ retained = (s1 :> [prevTerm |-> 0, entries |-> <<>>] @@ s2 :> [prevTerm |-> 0, entries |-> <<>>])
     \/ /\ Start = "behind"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> Nil @@ s3 :> s1)
@@ -105,9 +175,9 @@ DeepInit ==
               [type |-> "RequestVoteRequest", to |-> s3, term |-> 1, candidateId |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0],
               [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 1, term |-> 1, from |-> s3, prevLogIndex |-> 0, success |-> TRUE],
               [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 4, term |-> 1, from |-> s2, prevLogIndex |-> 0, success |-> TRUE],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, entries |-> <<>>, term |-> 1, leaderId |-> s1, prevLogIndex |-> 4, prevLogTerm |-> 1, leaderCommit |-> 4],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2]>>, term |-> 1, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
-              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, entries |-> <<[type |-> "noop", term |-> 1]>>, term |-> 1, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, term |-> 1, entries |-> <<>>, leaderId |-> s1, prevLogIndex |-> 4, prevLogTerm |-> 1, leaderCommit |-> 4],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s2, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
        /\ elections = {[term |-> 1, leader |-> s1]}
        /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
               [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
@@ -121,9 +191,9 @@ DeepInit ==
        /\ permitted = {}
        /\ asking = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
        /\ waiting = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
-       /\ incoming = (s1 :> [index |-> 0, data |-> <<>>] @@
-              s2 :> [index |-> 0, data |-> <<>>] @@
-              s3 :> [index |-> 0, data |-> <<>>])
+       /\ incoming = (s1 :> [data |-> <<>>, index |-> 0] @@
+              s2 :> [data |-> <<>>, index |-> 0] @@
+              s3 :> [data |-> <<>>, index |-> 0])
        /\ offsets = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
               s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
               s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))

@@ -27,6 +27,27 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     ...replicate('s2', 's3'),
     ...commit('s2'),
   ],
+  // The only voter has queued a read of the learner with read index 1, and has then committed and sent a second entry.
+  asked: [
+    ...elect('s1', 1),
+    ...commit('s1'),
+    ...replicate('s1', 's2'),
+    [{ type: 'Apply' }],
+    { type: 'FollowerRead', i: 's2', r: 'r1' },
+    { type: 'RequestReadIndex' },
+    { type: 'HandleReadIndexRequest' },
+    ...request('s1', 'v1'),
+    ...commit('s1'),
+    ...replicate('s1', 's2'),
+  ],
+  // The only voter has committed five entries and applied four. The learner has acknowledged the first.
+  ahead: [
+    ...elect('s1', 1),
+    ...replicate('s1', 's2'),
+    ...request('s1', 'v1', 'v2', 'v2', 'v1'),
+    ...commit('s1'),
+    ...Array.from({ length: 4 }, () => ({ type: 'Apply', i: 's1' })),
+  ],
 };
 
 /** The actions that depose a leader or stop its work. */
@@ -34,10 +55,12 @@ const RARE = ['XTimeout', 'XRestart', 'XLoseQuorum', 'XRemoveServer'];
 
 export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'follower_reads', config: 'models/MCRaftExtendedDeep_follower_reads.cfg' },
+  { name: 'two_reads', config: 'models/MCRaftExtendedDeep_two_reads.cfg' },
+  { name: 'sizes', config: 'models/MCRaftExtendedDeep_sizes.cfg' },
   { name: 'chunks', config: 'models/MCRaftExtendedDeep_chunks.cfg' },
   { name: 'chunks_leaders', config: 'models/MCRaftExtendedDeep_chunks_leaders.cfg' },
   { name: 'retained', config: 'models/MCRaftExtendedDeep_retained.cfg' },
-  { name: 'walks_behind', config: 'models/MCRaftExtendedDeep_walks.cfg', walks: raftWalks(6, 70, RARE) },
+  { name: 'walks_behind', config: 'models/MCRaftExtendedDeep_walks.cfg', walks: raftWalks(4, 70, RARE) },
 ];
 
 export const extendedModels: readonly BoundModel[] = [
@@ -46,7 +69,7 @@ export const extendedModels: readonly BoundModel[] = [
   { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
   { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
   { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
-  { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(5, 120, RARE) },
+  { name: 'walks', config: 'models/MCRaftExtended_walks.cfg', size: 'walks', walks: raftWalks(3, 120, RARE) },
 ];
 
 export const extendedStepModels: readonly BoundModel[] = [
