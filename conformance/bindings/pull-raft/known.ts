@@ -78,7 +78,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'StepDown-87sav', reason: 'Nothing changes when a secondary steps down.' },
       { id: 'ChangeMembers-ohwp6', reason: 'A change to the same members only raises the version of the configuration.' },
       { id: 'CommitData-05p86', reason: 'An entry that enough members store in its own term is committed, no matter which member counts.' },
-      { id: 'DataIsHeld-ywjya', reason: 'No model reaches a state in which this is the only false guard, so the guard is untested.' },
     ],
   },
   'pull-raft/reconfig': {
