@@ -62,9 +62,7 @@ it.each(clusters)(
   },
 );
 
-const checkingQuorum = clusters.filter(([name]) => name !== 'pull-based Raft');
-
-it.each(checkingQuorum)('a leader of %s steps down in its own term when it hears no majority, and stays while it hears one', (_, make) => {
+it.each(clusters)('a leader of %s steps down in its own term when it hears no majority, and stays while it hears one', (_, make) => {
   const cluster = make();
   cluster.run(2000);
   const leader = cluster.leader() ?? '';
