@@ -46,7 +46,11 @@ import { snapshotActions, snapshotModels } from './snapshots.ts';
 import { raftWalks } from './walks.ts';
 
 /** The exports of src/raft that a binding of Raft.tla needs. A caller may pass a copy from an earlier release. */
-export type RaftCode = { readonly [K in Exclude<keyof typeof code, 'actions' | 'extendedOf' | `raftExtended${string}`>]: (typeof code)[K] };
+export type RaftCode = {
+  readonly [K in Exclude<keyof typeof code, 'extendedOf' | `raftExtended${string}`>]: K extends 'actions'
+    ? { readonly [A in Exclude<keyof typeof code.actions, 'LoseQuorum'>]: (typeof code.actions)[A] }
+    : (typeof code)[K];
+};
 
 /** The actions of Raft.tla. `RaftAction` also has those that handle the messages of RaftExtended.tla, which no server sends here. */
 type BasicAction = Exclude<RaftAction, code.ExtendedInput>;
