@@ -2,6 +2,8 @@
 import { type AnyBinding, anyBinding } from '../lockstep/binding.ts';
 import { clientBinding } from './client/binding.ts';
 import { multiPaxosBinding } from './multi-paxos/binding.ts';
+import { multiPaxosExtendedBinding } from './multi-paxos/extended.ts';
+import { multiPaxosExtendedStepBinding } from './multi-paxos/extended-step.ts';
 import { membersBinding } from './multi-paxos/members.ts';
 import { membersStepBinding } from './multi-paxos/members-step.ts';
 import { snapshotsBinding, snapshotsStepBinding } from './multi-paxos/snapshots.ts';
@@ -57,6 +59,8 @@ export const bindings: readonly AnyBinding[] = [
   anyBinding(snapshotsStepBinding()),
   anyBinding(membersBinding()),
   anyBinding(membersStepBinding()),
+  anyBinding(multiPaxosExtendedBinding()),
+  anyBinding(multiPaxosExtendedStepBinding()),
   anyBinding(raftBinding()),
   anyBinding(raftStepBinding()),
   anyBinding(raftLeaseBinding()),

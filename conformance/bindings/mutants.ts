@@ -5,6 +5,7 @@ import { clientMutants } from './client/mutants.ts';
 import type { KnownMutants } from './common/known.ts';
 import { multiPaxosKnown } from './multi-paxos/known.ts';
 import { multiPaxosMutants } from './multi-paxos/mutants.ts';
+import { multiPaxosExtendedMutants } from './multi-paxos/mutants-extended.ts';
 import { multiPaxosMembersMutants } from './multi-paxos/mutants-members.ts';
 import { multiPaxosSnapshotsMutants } from './multi-paxos/mutants-snapshots.ts';
 import { paxosKnown } from './paxos/known.ts';
@@ -25,6 +26,7 @@ export const catalogues: readonly Catalogue[] = [
   multiPaxosMutants,
   multiPaxosSnapshotsMutants,
   multiPaxosMembersMutants,
+  multiPaxosExtendedMutants,
   raftMutants,
   raftLeaseMutants,
   raftExtendedMutants,

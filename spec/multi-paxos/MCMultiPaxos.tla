@@ -38,4 +38,34 @@ LateReads ==
 
 \* Only the third replica confirms that a leader still leads.
 ThirdConfirms == \A m \in msgs : m.type = "HeartbeatReply" => m.from = r3
+
+\* Clients bring every command to every replica.
+AnyInput == [i \in Replica |-> Value]
+
+-----------------------------------------------------------------------------
+\* A random walk that is left alone uses up its ballots and reads before it commits anything. These constraints pace it.
+
+\* Servers assign the ballots from this one on by name, in rounds of 256.
+FirstByName == 1073741824
+
+\* The highest ballot that any replica has seen, and its round.
+TopBallot == Max({maxBal[i] : i \in Replica})
+TopRound == IF TopBallot < FirstByName THEN TopBallot \div Len(Order) ELSE 1 + (TopBallot - FirstByName) \div 256
+
+\* The owner of the highest ballot has given it up, or has no further promise to expect.
+IsStalled ==
+    LET i == Owner(TopBallot)
+        helps(m) == \/ m.type = "1a" /\ m.bal = TopBallot /\ maxBal[m.to] < m.bal /\ m.first > Base(m.to)
+                    \/ m.type = "1b" /\ m.bal = TopBallot /\ m.from \notin promised[i]
+    IN  phase[i] = "idle" \/ (phase[i] = "prepare" /\ ~ \E m \in msgs : helps(m))
+
+\* Every two committed slots allow another round of elections. Otherwise, the highest ballot is left alone while it can make progress.
+ElectionsAreEarned ==
+    \/ TopRound <= Len(committed) \div 2
+    \/ IsStalled
+    \/ commit' # commit
+    \/ TopBallot' = TopBallot /\ phase'[Owner(TopBallot)] # "idle"
+
+\* Every two committed slots allow another read.
+ReadsAreEarned == Cardinality({r \in Read : asked[r] # -1}) <= 2 + Len(committed) \div 2
 =============================================================================

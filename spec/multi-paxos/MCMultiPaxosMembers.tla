@@ -17,6 +17,9 @@ BothVote == v1 :> {r1, r2}
 LearnsAndVotes == v1 :> {r1} @@ v2 :> {r2}
 LearnsAndJoins == v1 :> {r1} @@ v2 :> {r1, r2}
 
+\* For random walks: all three replicas vote, or the last two do.
+AllOrLastTwo == v1 :> {r1, r2, r3} @@ v2 :> {r2, r3}
+
 \* Who may lead: the second replica alone, or before the first one.
 SecondLeads == <<r2>>
 SecondLeadsFirst == <<r2, r1>>
@@ -35,6 +38,9 @@ DecidedFirst == (\E i \in Replica : maxBal[i] > 1) => committed # <<>>
 
 \* The second command follows the first one.
 InOrder == \A c \in cast : (c.slot = 1 => c.val # v1) /\ (c.slot = 2 => c.val # v2)
+
+\* For random walks: only two of every five slots may change the members, so that leaders also commit other commands.
+FewChanges == \A c \in cast : IsChange(c.val) => c.slot % 5 \in {2, 3}
 
 \* Only the second leader is asked to read.
 SecondReads == (\A i \in Replica : maxBal[i] <= 1) => \A r \in Read : asked[r] = -1

@@ -256,9 +256,11 @@ VotersIn(s) == VotersAfter(SubSeq(committed, 1, s - Alpha))
 
 \* The values that a quorum of the slot's voters accepted at a single ballot.
 ChosenByVoters(s) ==
-    {v \in Entries : \E b \in 1 .. MaxBallot :
-        /\ s - Alpha <= Len(committed)
-        /\ Choose({c.acc : c \in {d \in cast : d.slot = s /\ d.bal = b /\ d.val = v}}, VotersIn(s))}
+    LET here == {c \in cast : c.slot = s}
+        isChosen(x) ==
+            /\ s - Alpha <= Len(committed)
+            /\ Choose({c.acc : c \in {d \in here : d.bal = x.bal /\ d.val = x.val}}, VotersIn(s))
+    IN  {x.val : x \in {y \in here : isChosen(y)}}
 
 \* Two values are never both chosen in a slot, even when the voters change.
 VotersAgree == \A s \in 1 .. MaxSlot : Cardinality(ChosenByVoters(s)) <= 1

@@ -102,7 +102,7 @@ Otherwise ==
        \/ \E i \in Replica : StartReadRound(i)
        \/ \E i \in Replica : AnswerReads(i)
        \/ \E i \in Replica : Restart(i)
-       \/ CheckQuorum /\ \E i \in Replica, S \in SUBSET Replica : LoseQuorum(i, S)
+       \/ \E i \in Replica, S \in SUBSET Replica : LoseQuorum(i, S)
     /\ UNCHANGED snapshotVars
 
 SnapshotsNext ==

@@ -58,8 +58,9 @@ function See(s: MultiPaxosState, b: Ballot): MultiPaxosState {
 /**
  * MultiPaxos!Phase1a, section 3 and section 2.2, phase 1(a). After an election timeout, the replica starts its next ballot, for all slots
  * after its last committed one. It counts its own promise at once.
+ * MultiPaxosExtended!DoPhase1a: it drops the reads that have no index yet, because it has no leader to ask.
  */
-export function Phase1a(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
+export function Phase1a(c: MultiPaxosConfig, i: string, { asking: _, ...s }: MultiPaxosState): Result {
   if (s.phase === 'lead') return undefined;
   const b = NextBallot(c, i, s.maxBal);
   if (b === undefined) return undefined;

@@ -1,13 +1,13 @@
 import { items, type Reader, read } from '../core/index.ts';
 import { Base } from './log.ts';
-import type { Entry, Members, MultiPaxosDurable, MultiPaxosMessage, Snapshot, SnapshotMessage, Vote } from './types.ts';
+import type { Entry, Members, MultiPaxosDurable, MultiPaxosMessage, Snapshot, SnapshotChunk, SnapshotMessage, Vote } from './types.ts';
 
 /**
  * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
  * `undefined` if a field is missing, unknown or invalid.
  */
 
-const { either, index, is, list, name, names, object, tagged, text, where } = read;
+const { either, flag, index, is, list, name, names, object, tagged, text, where } = read;
 
 /** Ballots and slots count from 1. */
 const positive: Reader<number> = (x) => {
@@ -57,13 +57,14 @@ export const decodeDurable: Reader<MultiPaxosDurable> = where(durable, (d) => {
 });
 
 const snapshotMessage = { type: is('Snapshot'), to: name, from: name, slot: positive, machine: list(text) } as const;
+const chunk = { type: is('SnapshotChunk'), to: name, from: name, slot: positive, offset: index, data: list(text), done: flag } as const;
 
 /**
  * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
  * message.
  */
 export const decode: Reader<MultiPaxosMessage> = either<MultiPaxosMessage>(
-  tagged<Exclude<MultiPaxosMessage, SnapshotMessage>>({
+  tagged<Exclude<MultiPaxosMessage, SnapshotMessage | SnapshotChunk>>({
     '1a': { to: name, bal: positive, first: positive },
     '1b': { to: name, from: name, bal: positive, first: positive, votes },
     '2a': { to: name, bal: positive, slot: positive, val: entry },
@@ -71,8 +72,13 @@ export const decode: Reader<MultiPaxosMessage> = either<MultiPaxosMessage>(
     Heartbeat: { to: name, bal: positive, commit: index, round: index },
     HeartbeatReply: { to: name, from: name, bal: positive, round: index, missing: index },
     HandOver: { to: name, from: name, bal: positive },
+    ChunkRequest: { to: name, from: name, slot: positive, offset: index },
+    ReadIndexRequest: { to: name, from: name, read: text },
+    ReadIndexResponse: { to: name, from: name, read: text, index },
     ReadResponse: { bal: is(0), read: text, index },
   }),
   object<Omit<SnapshotMessage, 'members'>>(snapshotMessage),
   object<Required<SnapshotMessage>>({ ...snapshotMessage, members }),
+  object<Omit<SnapshotChunk, 'members'>>(chunk),
+  object<Required<SnapshotChunk>>({ ...chunk, members }),
 );

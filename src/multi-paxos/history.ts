@@ -75,6 +75,13 @@ const UNRECORDED = P.union(
   'HandOver',
   'Retire',
   'LoseQuorum',
+  'RequestReadIndexes',
+  'HandleReadIndexRequest',
+  'HandleReadIndexResponse',
+  'AnswerFollowerReads',
+  'SendRetained',
+  'SendChunk',
+  'ReceiveChunk',
 );
 
 /**
@@ -96,7 +103,9 @@ export function remember(
     )
     .with({ type: 'BecomeLeader' }, { type: 'GoOnProposing' }, { type: 'Propose' }, voted)
     .with({ type: 'Commit' }, () => update(h, { committed: CommittedBy(before, after.commit, h.committed) }))
-    .with({ type: 'ClientRead' }, ({ r }) => (h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined))
+    .with({ type: 'ClientRead' }, { type: 'FollowerRead' }, ({ r }) =>
+      h.asked[r] === -1 ? { ...h, asked: except(h.asked, r, h.committed.length) } : undefined,
+    )
     .with({ type: UNRECORDED }, () => h)
     .exhaustive();
 }

@@ -25,6 +25,7 @@ export { GoOnProposing, HandOver, type MembershipRequest, membersAfter, Retire }
 export { delivered, delivery, isBetweenReplicas, sender } from './messages.ts';
 export {
   multiPaxos,
+  multiPaxosExtended,
   multiPaxosMembers,
   multiPaxosMembersStep,
   multiPaxosSnapshots,

@@ -52,11 +52,18 @@ function isBody(v: Sets, m: MultiPaxosMessage): boolean {
     .with({ type: '1a' }, ({ first }) => v.isSlot(first - 1))
     .with({ type: '1b' }, ({ from, first, votes }) => v.isReplica(from) && v.isSlot(first - 1) && votes.every((x) => isVote(v, x)))
     .with({ type: '2a' }, ({ slot, val }) => v.isSlot(slot) && v.isEntry(val))
-    .with({ type: '2b' }, { type: 'Snapshot' }, ({ from, slot }) => v.isReplica(from) && v.isSlot(slot))
+    .with(
+      { type: '2b' },
+      { type: 'Snapshot' },
+      { type: 'SnapshotChunk' },
+      { type: 'ChunkRequest' },
+      ({ from, slot }) => v.isReplica(from) && v.isSlot(slot),
+    )
     .with({ type: 'Heartbeat' }, ({ commit, round }) => v.isSlot(commit) && v.isRound(round))
     .with({ type: 'HeartbeatReply' }, ({ from, round, missing }) => v.isReplica(from) && v.isRound(round) && v.isSlot(missing))
     .with({ type: 'HandOver' }, ({ from }) => v.isReplica(from))
-    .with({ type: 'ReadResponse' }, ({ read, index }) => v.isRead(read) && v.isSlot(index))
+    .with({ type: 'ReadIndexRequest' }, ({ from, read }) => v.isReplica(from) && v.isRead(read))
+    .with({ type: 'ReadResponse' }, { type: 'ReadIndexResponse' }, ({ read, index }) => v.isRead(read) && v.isSlot(index))
     .exhaustive();
 }
 
@@ -85,9 +92,7 @@ export function TypeOK(c: MultiPaxosModelConfig, s: ObservedMultiPaxos): boolean
       const state = s.processes[i];
       return state !== undefined && isState(v, state);
     }) &&
-    s.network.every(
-      (m) => (m.type === 'ReadResponse' || v.isReplica(m.to)) && (m.type === 'Snapshot' || v.isBallot(m.bal)) && isBody(v, m),
-    ) &&
+    s.network.every((m) => (m.type === 'ReadResponse' || v.isReplica(m.to)) && (!('bal' in m) || v.isBallot(m.bal)) && isBody(v, m)) &&
     cast.every((x) => v.isReplica(x.acc) && v.isSlot(x.slot) && v.isBallot(x.bal) && v.isEntry(x.val)) &&
     committed.every(v.isEntry) &&
     c.reads.every((r) => asked[r] === -1 || v.isSlot(asked[r] ?? -1))

@@ -45,11 +45,10 @@ function nextOf(place: number, maxBal: Ballot, round: number): Ballot {
 /** The minimum of MultiPaxos!OwnBallots: replica i's next ballot above `maxBal`, or `undefined` if it has none within the bounds. */
 export function NextBallot(c: MultiPaxosConfig, i: string, maxBal: Ballot): Ballot | undefined {
   const place = c.order.indexOf(i);
-  const b = place < 0 ? FIRST_BY_NAME : nextOf(place, maxBal, c.order.length);
-  if (b < FIRST_BY_NAME) return b > (c.bounds?.maxBallot ?? b) ? undefined : b;
-  return c.alpha === undefined || c.bounds !== undefined
-    ? undefined
-    : nextOf(PlaceOf(c, i) - 1, Math.max(maxBal, FIRST_BY_NAME - 1), ROUND_SIZE);
+  const byPlace = place < 0 ? FIRST_BY_NAME : nextOf(place, maxBal, c.order.length);
+  if (byPlace >= FIRST_BY_NAME && c.alpha === undefined) return undefined;
+  const b = byPlace < FIRST_BY_NAME ? byPlace : nextOf(PlaceOf(c, i) - 1, Math.max(maxBal, FIRST_BY_NAME - 1), ROUND_SIZE);
+  return b > (c.bounds?.maxBallot ?? b) ? undefined : b;
 }
 
 /** MultiPaxos!AcceptSize: a majority, unless the configuration sets another size. */
@@ -135,6 +134,11 @@ export function Electorates(c: MultiPaxosConfig, s: MultiPaxosDurable, n: Slot =
 /** MultiPaxosMembers!IsSettled: whether every committed change of voters has taken effect. */
 export function IsSettled(c: MultiPaxosConfig, s: MultiPaxosDurable): boolean {
   return Electorates(c, s).length === 1;
+}
+
+/** The value of an optional list in a state. An empty list is left out, so that equal states have the same form. */
+export function unlessEmpty<T>(list: readonly T[]): readonly T[] | undefined {
+  return list.length === 0 ? undefined : list;
 }
 
 /** MultiPaxos!NoReading. */

@@ -18,6 +18,8 @@ import type {
   ReadResponse,
   ReplicaMessage,
   Slot,
+  Snapshot,
+  SnapshotChunk,
   Vote,
 } from './types.ts';
 
@@ -58,6 +60,18 @@ export function readResponse(read: string, index: Slot): ReadResponse {
   return { type: 'ReadResponse', bal: 0, read, index };
 }
 
+/** MultiPaxosExtended!SnapshotChunk. */
+export function snapshotChunk(
+  c: MultiPaxosConfig,
+  to: string,
+  from: string,
+  { machine, ...rest }: Snapshot,
+  offset: number,
+): SnapshotChunk {
+  const data = machine.slice(offset, offset + (c.chunkSize ?? machine.length));
+  return { type: 'SnapshotChunk', to, from, ...rest, offset, data, done: offset + data.length >= machine.length };
+}
+
 /** Builds one message for each replica except i. */
 export function toOthers<M>(c: MultiPaxosConfig, i: string, message: (j: string) => M): readonly M[] {
   return c.replicas.filter((j) => j !== i).map(message);
@@ -94,6 +108,10 @@ export function delivery(message: ReplicaMessage): Delivery {
     .with({ type: '1b' }, (m) => ({ type: 'ReceivePromise', m }))
     .with({ type: 'Snapshot' }, (m) => ({ type: 'InstallSnapshot', m }))
     .with({ type: 'HandOver' }, (m) => ({ type: 'Phase1a', m }))
+    .with({ type: 'SnapshotChunk' }, (m) => ({ type: 'ReceiveChunk', m }))
+    .with({ type: 'ChunkRequest' }, (m) => ({ type: 'SendChunk', m }))
+    .with({ type: 'ReadIndexRequest' }, (m) => ({ type: 'HandleReadIndexRequest', m }))
+    .with({ type: 'ReadIndexResponse' }, (m) => ({ type: 'HandleReadIndexResponse', m }))
     .exhaustive();
 }
 

@@ -12,7 +12,7 @@ import type {
 } from './types.ts';
 
 /**
- * The domains of Next in each of the three specifications, first for single actions and then for the events of running replicas. All
+ * The domains of Next in each of the four specifications, first for single actions and then for the events of running replicas. All
  * assemblies run the same code. They differ only in which actions or events a model checker tries.
  */
 
@@ -57,11 +57,16 @@ export const multiPaxos: OfActions = {
   move: moveOf,
 };
 
+/** The actions that a message in flight makes possible, once there are snapshots. */
+function deliveriesOf(c: Config, m: MultiPaxosMessage): readonly MultiPaxosAction[] {
+  return m.to === undefined ? none() : delivered(c, m).map((input) => ({ ...input, i: m.to }));
+}
+
 /** MultiPaxosSnapshots!SnapshotsNext. */
 export const multiPaxosSnapshots: OfActions = {
   ...multiPaxos,
   actions: (c) => [...multiPaxos.actions(c), ...forReplicas(c, 'TakeSnapshot')],
-  deliveries: (c, m) => (m.to === undefined ? none() : delivered(c, m).map((input) => ({ ...input, i: m.to }))),
+  deliveries: deliveriesOf,
 };
 
 /** Adds the new members to a proposal if its command is one of the model's membership changes. */
@@ -79,6 +84,17 @@ export const multiPaxosMembers: OfActions = {
     ...forReplicas(c, 'GoOnProposing', 'Retire'),
     ...forReplicas(c, 'HandOver').flatMap((a) => c.replicas.map((j) => ({ ...a, j }))),
   ],
+};
+
+/** MultiPaxosExtended!ExtendedNext. */
+export const multiPaxosExtended: OfActions = {
+  ...multiPaxosMembers,
+  actions: (c) => [
+    ...multiPaxosMembers.actions(c),
+    ...forReplicas(c, 'FollowerRead').flatMap((a) => c.reads.map((r) => ({ ...a, r }))),
+    ...forReplicas(c, 'RequestReadIndexes', 'AnswerFollowerReads'),
+  ],
+  deliveries: (c, m) => [...deliveriesOf(c, m), ...(m.type === 'HeartbeatReply' ? [{ type: 'SendRetained', i: m.to, m } as const] : [])],
 };
 
 /** Running replicas, with the events that MultiPaxos.tla covers. */
@@ -105,7 +121,7 @@ export const multiPaxosSnapshotsStep: OfEvents = {
 
 const CHANGES = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer'] as const;
 
-/** Running replicas that also take snapshots and change their membership. */
+/** Running replicas that also take snapshots and change their membership. The options of MultiPaxosExtended.tla add no events. */
 export const multiPaxosMembersStep: OfEvents = {
   ...multiPaxosStep,
   actions: (c) => [

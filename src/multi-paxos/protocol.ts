@@ -2,8 +2,17 @@ import { match } from 'ts-pattern';
 import { none, type Outcome, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
+import { ReceiveChunk, SendChunk } from './chunks.ts';
+import {
+  AnswerFollowerReads,
+  FollowerRead,
+  HandleReadIndexRequest,
+  HandleReadIndexResponse,
+  RequestReadIndexes,
+} from './follower-reads.ts';
 import { GoOnProposing, HandOver, Retire } from './members.ts';
 import { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
+import { SendRetained } from './retained.ts';
 import { InstallSnapshot, SendSnapshot, TakeSnapshot } from './snapshots.ts';
 import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Vote } from './types.ts';
 
@@ -43,6 +52,14 @@ export function step(
     .with({ type: 'HandOver' }, ({ j }) => HandOver(c, i, s, j))
     .with({ type: 'Retire' }, () => Retire(c, i, s))
     .with({ type: 'LoseQuorum' }, ({ heard }) => actions.LoseQuorum(c, i, s, heard))
+    .with({ type: 'FollowerRead' }, ({ r }) => FollowerRead(c, i, s, r))
+    .with({ type: 'RequestReadIndexes' }, () => RequestReadIndexes(c, i, s))
+    .with({ type: 'HandleReadIndexRequest' }, ({ m }) => HandleReadIndexRequest(s, m))
+    .with({ type: 'HandleReadIndexResponse' }, ({ m }) => HandleReadIndexResponse(s, m))
+    .with({ type: 'AnswerFollowerReads' }, () => AnswerFollowerReads(s))
+    .with({ type: 'SendRetained' }, ({ m }) => SendRetained(c, s, m))
+    .with({ type: 'SendChunk' }, ({ m }) => SendChunk(c, i, s, m))
+    .with({ type: 'ReceiveChunk' }, ({ m }) => ReceiveChunk(i, s, m))
     .exhaustive();
 }
 

@@ -1,6 +1,7 @@
 import { type List, none, type Outcome, within } from '../core/index.ts';
 import { Base, IsSettled, LastChange, LastSlot, StepDown, VoteOf } from './log.ts';
-import { sender } from './messages.ts';
+import { sender, snapshotChunk } from './messages.ts';
+import { Retain, RetainedBase } from './retained.ts';
 import type {
   HeartbeatReply,
   Msg1a,
@@ -45,25 +46,34 @@ export function TakeSnapshot(c: MultiPaxosConfig, i: string, s: MultiPaxosState,
   if (s.best.length > 0) return undefined;
   const members = LastChange(s);
   const snapshot: Snapshot = { slot: s.commit, machine: machine ?? MachineAt(s, s.commit), ...(members && { members }) };
-  return { state: { ...s, snapshot, votes: Forget(s, s.commit) }, send: none() };
+  return {
+    state: { ...s, snapshot, votes: Forget(s, s.commit), ...(c.maxRetained !== undefined && { retained: Retain(s, c.maxRetained) }) },
+    send: none(),
+  };
 }
 
-/** MultiPaxosSnapshots!SendSnapshot. The replica sends its snapshot to a candidate or a follower that asks about a slot in it. */
+/**
+ * MultiPaxosSnapshots!SendSnapshot. The replica sends its snapshot to a candidate or a follower that asks about a slot in it.
+ * MultiPaxosExtended!DoSendSnapshot: a follower gets no snapshot if the slot is retained. With `chunkSize`, only the first chunk is sent.
+ */
 export function SendSnapshot(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: Msg1a | HeartbeatReply): Result {
-  const first = m.type === '1a' ? m.first : m.missing;
-  if (first < 1 || first > Base(s)) return undefined;
+  const isLagging = m.type === '1a' ? m.first <= Base(s) : m.missing > 0 && m.missing <= RetainedBase(s);
+  if (!isLagging) return undefined;
   const to = sender(c, m);
   if (to === undefined || s.snapshot === undefined) return undefined;
+  if (c.chunkSize !== undefined) return { state: s, send: [snapshotChunk(c, to, i, s.snapshot, 0)] };
   return { state: s, send: [{ type: 'Snapshot', to, from: i, ...s.snapshot }] };
 }
 
 /**
  * MultiPaxosSnapshots!InstallSnapshot. A snapshot beyond the replica's last committed slot replaces its log up to that point. A candidate
  * gives up its ballot. A leader ignores snapshots, because it commits those slots itself.
+ * MultiPaxosExtended!ForgetPartial: the replica drops its retained slots and its partial snapshots.
  */
 export function InstallSnapshot(s: MultiPaxosState, { type: _, to: __, from: ___, ...snapshot }: SnapshotMessage): Result {
   const { slot } = snapshot;
   if (s.phase === 'lead') return undefined;
   if (slot <= s.commit) return undefined;
-  return { state: { ...s, snapshot, commit: slot, votes: Forget(s, slot), ...StepDown }, send: none() };
+  const { incoming: _incoming, retained: _retained, ...kept } = s;
+  return { state: { ...kept, snapshot, commit: slot, votes: Forget(s, slot), ...StepDown }, send: none() };
 }

@@ -10,11 +10,13 @@ import {
   take as takeAction,
 } from '../core/index.ts';
 import { BecomeLeader, Commit, Heartbeat } from './actions.ts';
+import { AnswerFollowerReads, RequestReadIndexes } from './follower-reads.ts';
 import { Electorates, IsQuorum, Newest, Owner } from './log.ts';
 import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { AnswerReads } from './reads.ts';
+import { SendRetained } from './retained.ts';
 import { SendSnapshot } from './snapshots.ts';
 import type { Members, MultiPaxosConfig, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Value } from './types.ts';
 
@@ -109,15 +111,17 @@ function revealBallot(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Act
 /** Passes a message to the actions that handle it. `before` is the state in which the message arrived. */
 function handle(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
   if (!isBetweenReplicas(c, m)) return nothing;
-  if (m.type === 'Snapshot') {
-    // A candidate retries at once, because its request was refused only for slots that the snapshot covers.
-    const retry = startBallotIf(c, i, () => before.phase === 'prepare');
+  if (m.type === 'Snapshot' || m.type === 'SnapshotChunk') {
+    // A candidate that installs a snapshot retries at once, because its request was refused only for slots that the snapshot covers.
+    const retry = startBallotIf(c, i, (s) => before.phase === 'prepare' && s.phase === 'idle');
     return andThen(take(c, i, delivery(m)), retry);
   }
   const handled = takeAndAdvance(c, i, delivery(m));
   if (!asksForSlots(m)) return handled;
   const sendSnapshot = takeDirectly({ type: 'SendSnapshot', m }, (s) => SendSnapshot(c, i, s, m));
-  return inTurn(sendSnapshot, handled);
+  if (m.type === '1a') return inTurn(sendSnapshot, handled);
+  const sendRetained = takeDirectly({ type: 'SendRetained', m }, (s) => SendRetained(c, s, m));
+  return inTurn(sendSnapshot, sendRetained, handled);
 }
 
 function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
@@ -130,10 +134,18 @@ function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: Mul
   return inTurn(revealBallot(c, i, m), andThen(handle(c, i, before, m), regainLead));
 }
 
-/** Queues a read. A leader that is a quorum by itself starts the round at once, because it needs no replies. */
+function requestReadIndexes(c: MultiPaxosConfig, i: string): Actions {
+  return takeDirectly({ type: 'RequestReadIndexes' }, (s) => RequestReadIndexes(c, i, s));
+}
+
+/**
+ * Queues a read. A leader that is a quorum by itself starts the round at once, because it needs no replies. A follower asks its leader for
+ * the read index.
+ */
 function read(c: MultiPaxosConfig, i: string, r: string): Actions {
   const confirm = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : nothing;
-  return andThen(take(c, i, { type: 'ClientRead', r }), inTurn(confirm, advance(c, i)));
+  const asLeader = andThen(take(c, i, { type: 'ClientRead', r }), inTurn(confirm, advance(c, i)));
+  return inTurn(asLeader, andThen(take(c, i, { type: 'FollowerRead', r }), requestReadIndexes(c, i)));
 }
 
 /** Proposes a membership change, unless the leader refuses it. Its command is empty, except in a model that has a name for the change. */
@@ -149,7 +161,13 @@ function actionsForEvent(c: MultiPaxosConfig, i: string, s: MultiPaxosState, eve
     .with({ type: 'Receive' }, ({ m }) => receive(c, i, s, m))
     .with({ type: 'ElectionTimeout' }, () => startBallotIf(c, i, () => mayRunForElection(c, i, s)))
     .with({ type: 'HeartbeatTimeout' }, () =>
-      inTurn(take(c, i, { type: 'StartReadRound' }), take(c, i, { type: 'Resend' }), take(c, i, { type: 'Heartbeat' }), advance(c, i)),
+      inTurn(
+        take(c, i, { type: 'StartReadRound' }),
+        take(c, i, { type: 'Resend' }),
+        take(c, i, { type: 'Heartbeat' }),
+        advance(c, i),
+        requestReadIndexes(c, i),
+      ),
     )
     .with({ type: 'ClientRequest' }, (request) => takeAndAdvance(c, i, { ...request, type: 'Propose' }))
     .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
@@ -188,7 +206,8 @@ function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
 export function step(c: MultiPaxosConfig, i: string, state: MultiPaxosState, event: MultiPaxosEvent): Taken {
   const start: Taken = { state, send: none(), taken: none() };
   const run = actionsForEvent(c, i, state, event)(start);
-  return run === start ? run : advanceMembership(c, i, run);
+  if (run === start) return run;
+  return takeDirectly({ type: 'AnswerFollowerReads' }, AnswerFollowerReads)(advanceMembership(c, i, run));
 }
 
 /** The actions of the specification that an event leads to, in order. */

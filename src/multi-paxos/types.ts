@@ -26,6 +26,8 @@ import type { List, Observed, System } from '../core/index.ts';
  *
  * With membership changes (MultiPaxosMembers.tla), `current[i]` and `heard[i]` are stored in `s.processes[i].reading`, and each command in
  * `Change` has a `members` field.
+ *
+ * The variables of MultiPaxosExtended.tla are optional fields of a state, except that `relayed[i]` is the field `from` of the pending reads.
  */
 
 /** A ballot number. It encodes a round and the replica that owns the ballot. */
@@ -71,6 +73,15 @@ export interface Vote {
 export interface WaitingRead {
   readonly read: string;
   readonly index: Slot;
+  /** The follower that asked the leader for this read's index. Absent for the leader's own reads. */
+  readonly from?: string;
+}
+
+/** The first commands of the snapshot that replica `from` took after `slot`. */
+export interface PartialSnapshot {
+  readonly from: string;
+  readonly slot: Slot;
+  readonly machine: readonly Value[];
 }
 
 /** `reading[i]`: a leader's pending reads, and the heartbeat replies that it has received. */
@@ -122,6 +133,12 @@ export interface MultiPaxosConfig {
   readonly voters?: readonly string[];
   /** `CheckQuorum`: a leader gives up its ballot when a `QuorumTimeout` says that it has heard from no quorum. Default: false. */
   readonly checkQuorum?: boolean;
+  /** `FollowerReads`: a replica that follows a leader accepts reads. Default: false. */
+  readonly followerReads?: boolean;
+  /** `ChunkSize`: the most commands of a snapshot in one message, at least 1. Default: a snapshot is sent in one piece. */
+  readonly chunkSize?: number;
+  /** `MaxRetained`: how many slots a replica keeps in memory behind its snapshot. Default: 0. */
+  readonly maxRetained?: number;
   readonly bounds?: MultiPaxosBounds;
 }
 
@@ -156,6 +173,14 @@ export interface MultiPaxosState extends MultiPaxosDurable {
   /** For each proposed slot after `commit`, the replicas that accepted the proposal. */
   readonly acks: readonly (readonly string[])[];
   readonly reading: Reading;
+  /** The reads for which this follower has no read index yet. This list and the next three are `undefined` while they are empty. */
+  readonly asking?: readonly string[] | undefined;
+  /** The reads that this replica answers once it has committed their index. */
+  readonly waiting?: readonly WaitingRead[] | undefined;
+  /** The snapshots that this replica has received in part, at most one from each sender. */
+  readonly incoming?: readonly PartialSnapshot[] | undefined;
+  /** The decided values of the last slots that the snapshot covers. */
+  readonly retained?: readonly Entry[] | undefined;
 }
 
 /** A "prepare request" (section 2.2) for all slots from `first` on (section 3). */
@@ -228,6 +253,45 @@ export interface HandOverMessage {
   readonly bal: Ballot;
 }
 
+/** The commands of a snapshot after its first `offset` commands. `done` marks the last chunk. */
+export interface SnapshotChunk {
+  readonly type: 'SnapshotChunk';
+  readonly to: string;
+  readonly from: string;
+  readonly slot: Slot;
+  readonly offset: number;
+  readonly data: readonly Value[];
+  readonly done: boolean;
+  /** The snapshot's `members`. */
+  readonly members?: Members;
+}
+
+/** Asks for the next chunk of a snapshot, of which the sender has the first `offset` commands. */
+export interface ChunkRequest {
+  readonly type: 'ChunkRequest';
+  readonly to: string;
+  readonly from: string;
+  readonly slot: Slot;
+  readonly offset: number;
+}
+
+/** A follower asks the leader which slots a read must see. */
+export interface ReadIndexRequest {
+  readonly type: 'ReadIndexRequest';
+  readonly to: string;
+  readonly from: string;
+  readonly read: string;
+}
+
+/** The follower may answer the read once it has committed slot `index`. */
+export interface ReadIndexResponse {
+  readonly type: 'ReadIndexResponse';
+  readonly to: string;
+  readonly from: string;
+  readonly read: string;
+  readonly index: Slot;
+}
+
 /** The answer to a client's read, which sees the log up to slot `index`. */
 export interface ReadResponse {
   readonly type: 'ReadResponse';
@@ -238,7 +302,19 @@ export interface ReadResponse {
 }
 
 /** A message from one replica to another. */
-export type ReplicaMessage = Msg1a | Msg1b | Msg2a | Msg2b | HeartbeatMsg | HeartbeatReply | SnapshotMessage | HandOverMessage;
+export type ReplicaMessage =
+  | Msg1a
+  | Msg1b
+  | Msg2a
+  | Msg2b
+  | HeartbeatMsg
+  | HeartbeatReply
+  | SnapshotMessage
+  | HandOverMessage
+  | SnapshotChunk
+  | ChunkRequest
+  | ReadIndexRequest
+  | ReadIndexResponse;
 
 /** Any message that a replica sends, to another replica or to a client. */
 export type MultiPaxosMessage = ReplicaMessage | ReadResponse;
@@ -273,7 +349,8 @@ export type MultiPaxosInput =
   | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   | Delivery
   | SnapshotInput
-  | MembersInput;
+  | MembersInput
+  | ExtendedInput;
 
 /** The inputs that MultiPaxosSnapshots.tla adds. */
 export type SnapshotInput =
@@ -285,6 +362,16 @@ export type SnapshotInput =
 /** The inputs that MultiPaxosMembers.tla adds. */
 export type MembersInput = { readonly type: 'GoOnProposing' | 'Retire' } | { readonly type: 'HandOver'; readonly j: string };
 
+/** The inputs that MultiPaxosExtended.tla adds. */
+export type ExtendedInput =
+  | { readonly type: 'FollowerRead'; readonly r: string }
+  | { readonly type: 'RequestReadIndexes' | 'AnswerFollowerReads' }
+  | { readonly type: 'HandleReadIndexRequest'; readonly m: ReadIndexRequest }
+  | { readonly type: 'HandleReadIndexResponse'; readonly m: ReadIndexResponse }
+  | { readonly type: 'SendRetained'; readonly m: HeartbeatReply }
+  | { readonly type: 'SendChunk'; readonly m: ChunkRequest }
+  | { readonly type: 'ReceiveChunk'; readonly m: SnapshotChunk };
+
 /** An input that delivers a message to the action that handles it. */
 export type Delivery =
   | { readonly type: 'Phase1b'; readonly m: Msg1a }
@@ -294,7 +381,8 @@ export type Delivery =
   | { readonly type: 'HandleHeartbeat'; readonly m: HeartbeatMsg }
   | { readonly type: 'HandleHeartbeatReply'; readonly m: HeartbeatReply }
   | Extract<SnapshotInput, { readonly type: 'InstallSnapshot' }>
-  | { readonly type: 'Phase1a'; readonly m: HandOverMessage };
+  | { readonly type: 'Phase1a'; readonly m: HandOverMessage }
+  | Extract<ExtendedInput, { readonly type: 'HandleReadIndexRequest' | 'HandleReadIndexResponse' | 'SendChunk' | 'ReceiveChunk' }>;
 
 /** An action of the whole system: an input for replica `i`, or a crash and restart of that replica. */
 export type MultiPaxosAction = ({ readonly i: string } & MultiPaxosInput) | { readonly type: 'Restart'; readonly i: string };

@@ -21,6 +21,7 @@ function moduleOf(model: { readonly module: string }): string {
 
 /** The modules whose properties a module inherits, together with their bug models. */
 const PARENTS: Readonly<Record<string, readonly string[]>> = {
+  MCMultiPaxosExtended: ['MCMultiPaxos'],
   MCRaftExtended: ['MCRaft', 'MCRaftLease'],
   MCPullRaftInitialSync: ['MCPullRaft'],
   MCPullRaftReconfig: ['MCPullRaft', 'MCPullRaftInitialSync'],

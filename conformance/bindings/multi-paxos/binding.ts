@@ -3,6 +3,7 @@ import { type Assembly, assert, at, items, type List, none, type Tagged } from '
 import type {
   Cast,
   Entry,
+  ExtendedInput,
   MembersInput,
   MultiPaxosAction,
   MultiPaxosConfig,
@@ -27,7 +28,9 @@ import {
 } from '../../lockstep/binding.ts';
 import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { asked, type Helper, historyOf, networkOf, processesOf } from '../common/systems.ts';
+import { coreDeepModels, coreRuns } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 import { readActions, readVariables } from './reads.ts';
 
@@ -37,8 +40,20 @@ export type Module = typeof code;
 /** The functions that correspond to operators of the specification. */
 export type Operators = Pick<Module, 'Owner' | 'IsQuorum' | 'IsPrepareQuorum' | 'VoteAt' | 'Put' | 'Higher' | 'NoVote'>;
 
+/** The actions that MultiPaxosExtended.tla adds. They have the same names in the code. */
+export const EXTENDED_ACTIONS = [
+  'FollowerRead',
+  'RequestReadIndexes',
+  'HandleReadIndexRequest',
+  'HandleReadIndexResponse',
+  'AnswerFollowerReads',
+  'SendRetained',
+  'SendChunk',
+  'ReceiveChunk',
+] as const;
+
 /** An action of MultiPaxos.tla. */
-type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput>;
+type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput | ExtendedInput>;
 
 /** Narrows an assembly's action type for a specification that lacks some actions, and fails if the assembly offers one of them. */
 export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K extends A['type']>(
@@ -131,7 +146,7 @@ export function encoders(t: Tla): Encoders {
   const message = t.cached((m: MultiPaxosMessage) => {
     if (m.type === 'Snapshot')
       return t.record({ to: t.model(m.to), from: t.model(m.from), slot: t.int(m.slot), machine: t.seq(m.machine.map(t.model)) });
-    const head = { type: t.str(m.type), to: t.model(m.to ?? 'Client'), bal: t.int(m.bal) };
+    const head = { type: t.str(m.type), to: t.model(m.to ?? 'Client'), ...('bal' in m && { bal: t.int(m.bal) }) };
     switch (m.type) {
       case '1a':
         return t.record({ ...head, first: t.int(m.first) });
@@ -147,6 +162,21 @@ export function encoders(t: Tla): Encoders {
         return t.record({ ...head, from: t.model(m.from), round: t.int(m.round), missing: t.int(m.missing) });
       case 'HandOver':
         return t.record({ ...head, from: t.model(m.from) });
+      case 'SnapshotChunk':
+        return t.record({
+          ...head,
+          from: t.model(m.from),
+          slot: t.int(m.slot),
+          offset: t.int(m.offset),
+          data: t.seq(m.data.map(t.model)),
+          done: t.bool(m.done),
+        });
+      case 'ChunkRequest':
+        return t.record({ ...head, from: t.model(m.from), slot: t.int(m.slot), offset: t.int(m.offset) });
+      case 'ReadIndexRequest':
+        return t.record({ ...head, from: t.model(m.from), read: t.model(m.read) });
+      case 'ReadIndexResponse':
+        return t.record({ ...head, from: t.model(m.from), read: t.model(m.read), index: t.int(m.index) });
       case 'ReadResponse':
         return t.record({ ...head, read: t.model(m.read), index: t.int(m.index) });
     }
@@ -160,6 +190,7 @@ function parameters(t: Tla, c: MultiPaxosConfig, a: MultiPaxosAction): readonly 
     case 'Propose':
       return [t.model(a.v)];
     case 'ClientRead':
+    case 'FollowerRead':
       return [t.model(a.r)];
     case 'HandOver':
       return [t.model(a.j)];
@@ -246,7 +277,7 @@ export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Table['va
   };
 }
 
-export const multiPaxosModels: readonly BoundModel[] = [
+const multiPaxosModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxos_small.cfg', size: 'small' },
   { name: 'rounds', config: 'models/MCMultiPaxos_rounds.cfg', size: 'default' },
   { name: 'pair', config: 'models/MCMultiPaxos_pair.cfg', size: 'default' },
@@ -261,10 +292,19 @@ export const multiPaxosModels: readonly BoundModel[] = [
   { name: 'ballots', config: 'models/MCMultiPaxos_ballots.cfg', size: 'large' },
   { name: 'slots', config: 'models/MCMultiPaxos_slots.cfg', size: 'large' },
   { name: 'walks', config: 'models/MCMultiPaxos_walks.cfg', size: 'walks' },
+  {
+    name: 'walks_five',
+    config: 'models/MCMultiPaxos_walks_five.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 150, rare: ['Phase1a', 'Restart', 'LoseQuorum'] },
+  },
 ];
 
 /** The file that contains an action of the code. */
 export function fileOf(action: string): string {
+  if (/FollowerRead|ReadIndex/.test(action)) return 'src/multi-paxos/follower-reads.ts';
+  if (/Chunk/.test(action)) return 'src/multi-paxos/chunks.ts';
+  if (action === 'SendRetained') return 'src/multi-paxos/retained.ts';
   if (/Read/.test(action)) return 'src/multi-paxos/reads.ts';
   if (/Snapshot/.test(action)) return 'src/multi-paxos/snapshots.ts';
   return /GoOnProposing|HandOver|Retire/.test(action) ? 'src/multi-paxos/members.ts' : 'src/multi-paxos/actions.ts';
@@ -275,8 +315,16 @@ export function multiPaxosBinding(
   assembly: typeof code.multiPaxos = code.multiPaxos,
   own: Operators = code,
 ): Binding<ObservedMultiPaxos, CoreAction, Variable> {
-  const core = excluding(assembly, ['TakeSnapshot', 'SendSnapshot', 'InstallSnapshot', 'GoOnProposing', 'HandOver', 'Retire']);
-  return {
+  const core = excluding(assembly, [
+    'TakeSnapshot',
+    'SendSnapshot',
+    'InstallSnapshot',
+    'GoOnProposing',
+    'HandOver',
+    'Retire',
+    ...EXTENDED_ACTIONS,
+  ]);
+  const binding: Binding<ObservedMultiPaxos, CoreAction, Variable> = {
     protocol: 'multi-paxos',
     spec: 'spec/multi-paxos/MCMultiPaxos.tla',
     models: multiPaxosModels,
@@ -297,4 +345,5 @@ export function multiPaxosBinding(
     },
     source: (name) => ({ file: fileOf(name), name }),
   };
+  return withDeepModels(binding, coreRuns, coreDeepModels);
 }

@@ -74,13 +74,14 @@ const membersModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxosMembers_small.cfg', size: 'small' },
   { name: 'reads', config: 'models/MCMultiPaxosMembers_reads.cfg', size: 'default' },
   { name: 'quorum', config: 'models/MCMultiPaxosMembers_quorum.cfg', size: 'default' },
-  { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'default' },
+  { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'large' },
   { name: 'successor', config: 'models/MCMultiPaxosMembers_successor.cfg', size: 'default' },
   { name: 'waits', config: 'models/MCMultiPaxosMembers_waits.cfg', size: 'default' },
   { name: 'forgets', config: 'models/MCMultiPaxosMembers_forgets.cfg', size: 'default' },
   { name: 'leaders', config: 'models/MCMultiPaxosMembers_leaders.cfg', size: 'default' },
-  { name: 'behind', config: 'models/MCMultiPaxosMembers_behind.cfg', size: 'default' },
-  { name: 'learners', config: 'models/MCMultiPaxosMembers_learners.cfg', size: 'default' },
+  { name: 'behind', config: 'models/MCMultiPaxosMembers_behind.cfg', size: 'large' },
+  { name: 'learners', config: 'models/MCMultiPaxosMembers_learners.cfg', size: 'large' },
+  { name: 'walks', config: 'models/MCMultiPaxosMembers_walks.cfg', size: 'walks', walks: { count: 1, depth: 120 } },
 ];
 
 /** An action of the code, with its name in MultiPaxosMembers.tla. */

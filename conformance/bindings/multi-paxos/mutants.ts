@@ -10,7 +10,8 @@ import {
   propertiesOf,
   type Story,
 } from '../../mutation/catalogue.ts';
-import { type Module, multiPaxosBinding, multiPaxosConfig, multiPaxosModels } from './binding.ts';
+import { type Module, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
+import { extendedBounds } from './mutants-extended.ts';
 import { membersBounds } from './mutants-members.ts';
 import { snapshotsBounds } from './mutants-snapshots.ts';
 import { multiPaxosStepBinding } from './step.ts';
@@ -313,8 +314,8 @@ export const multiPaxosMutants: Catalogue = {
   protocol: 'multi-paxos',
   entry: 'src/multi-paxos/index.ts',
   spec: multiPaxosBinding().spec,
-  models: multiPaxosModels,
+  models: multiPaxosBinding().models,
   mutants: [...paxos, ...log, ...reads],
   subject,
-  others: [step, ...snapshotsBounds, ...membersBounds],
+  others: [step, ...snapshotsBounds, ...membersBounds, ...extendedBounds],
 };

@@ -75,6 +75,12 @@ const snapshotsModels: readonly BoundModel[] = [
   { name: 'misses', config: 'models/MCMultiPaxosSnapshots_misses.cfg', size: 'default' },
   { name: 'reads', config: 'models/MCMultiPaxosSnapshots_reads.cfg', size: 'default' },
   { name: 'slots', config: 'models/MCMultiPaxosSnapshots_slots.cfg', size: 'default' },
+  {
+    name: 'walks',
+    config: 'models/MCMultiPaxosSnapshots_walks.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 150, rare: ['TakeSnapshot'] },
+  },
 ];
 
 /** The binding of MultiPaxos with snapshots. */

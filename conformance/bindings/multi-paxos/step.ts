@@ -35,6 +35,12 @@ import type { Variable } from './generated.ts';
 const models: readonly BoundModel[] = [
   { name: 'pair', config: 'models/MCMultiPaxos_step.cfg', size: 'default' },
   { name: 'slots', config: 'models/MCMultiPaxos_step_slots.cfg', size: 'large' },
+  {
+    name: 'walks',
+    config: 'models/MCMultiPaxos_step_walks.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 120, rare: ['ElectionTimeout', 'Restart', 'QuorumTimeout'] },
+  },
 ];
 
 /** The events that only MultiPaxosMembers.tla covers. */

@@ -1,31 +1,69 @@
 /** MultiPaxos: the features and settings that the default models must cover. */
 import { multiPaxosBinding, multiPaxosConfig } from '../../../conformance/bindings/multi-paxos/binding.ts';
+import { extendedConfig, multiPaxosExtendedBinding } from '../../../conformance/bindings/multi-paxos/extended.ts';
+import { multiPaxosExtendedStepBinding } from '../../../conformance/bindings/multi-paxos/extended-step.ts';
+import { membersBinding, membersConfig } from '../../../conformance/bindings/multi-paxos/members.ts';
+import { membersStepBinding } from '../../../conformance/bindings/multi-paxos/members-step.ts';
+import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from '../../../conformance/bindings/multi-paxos/snapshots.ts';
+import { multiPaxosStepBinding } from '../../../conformance/bindings/multi-paxos/step.ts';
+import type { MultiPaxosConfig, MultiPaxosModelConfig } from '../../../src/multi-paxos/index.ts';
+import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
 import type { Features } from './coverage.ts';
 
-/** The model rounds has two reads, asked for before and after a slot is used. */
-const BATCH = 'StartReadRound and AnswerReads take all reads that wait, and StepDown drops them: of two, none is left behind';
+/** The settings of a server in a cluster that started with three members, and that two more servers may join. */
+function server(acceptQuorum?: number): MultiPaxosConfig {
+  return multiPaxos.config(['a', 'b', 'c'], (machine) => machine, ['a', 'b', 'c', 'd', 'e'], undefined, acceptQuorum);
+}
 
-export const multiPaxosFeatures: Features<ReturnType<typeof multiPaxosConfig>> = {
+export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfig> = {
   title: 'MultiPaxos',
-  sources: [{ binding: multiPaxosBinding(), config: multiPaxosConfig }],
+  sources: [
+    { binding: multiPaxosBinding(), config: multiPaxosConfig },
+    { binding: multiPaxosStepBinding(), config: multiPaxosConfig },
+    { binding: snapshotsBinding(), config: snapshotsConfig },
+    { binding: snapshotsStepBinding(), config: snapshotsConfig },
+    { binding: membersBinding(), config: membersConfig },
+    { binding: membersStepBinding(), config: membersConfig },
+    { binding: multiPaxosExtendedBinding(), config: extendedConfig },
+    { binding: multiPaxosExtendedStepBinding(), config: extendedConfig },
+  ],
   features: {
-    'third replica': ({ replicas }) => replicas.length > 2,
-    'second leader': ({ order, bounds }) => Math.min(order.length, bounds.maxBallot) > 1,
-    'leading again': ({ order, bounds }) => bounds.maxBallot > order.length,
-    'commands of both leaders': ({ order, bounds }) => order.filter((i) => (bounds.input[i] ?? []).length > 0).length > 1,
-    'second slot': ({ bounds }) => bounds.maxSlot > 1,
+    'three voters': ({ replicas, voters = replicas }) => voters.length >= 3,
+    'five members': ({ replicas }) => replicas.length >= 5,
+    'two leaders': ({ order, bounds }) => Math.min(order.length, bounds.maxBallot) > 1,
+    'two commands': ({ bounds }) => bounds.maxSlot > 1 && new Set(Object.values(bounds.input).flat()).size > 1,
+    'long log': ({ bounds }) => bounds.maxSlot > 10,
     reads: ({ reads }) => reads.length > 0,
-    'second read': ({ reads }) => reads.length > 1,
     crash: ({ bounds }) => bounds.crashable.length > 0,
+    snapshots: ({ bounds: { compacting = [] } }) => compacting.length > 0,
+    membership: ({ bounds: { changes = {} } }) => Object.keys(changes).length > 0,
+    handover: ({ bounds: { successors = [] } }) => successors.length > 0,
+    'flexible quorums': ({ acceptSize }) => acceptSize !== undefined,
+    CheckQuorum: ({ checkQuorum }) => checkQuorum === true,
+    'follower reads': ({ followerReads }) => followerReads === true,
+    chunks: ({ chunkSize }) => chunkSize !== undefined,
+    'retained slots': ({ maxRetained }) => maxRetained !== undefined,
   },
-  apart: {
-    'third replica, second read': BATCH,
-    'second leader, second read': BATCH,
-    'leading again, second read': BATCH,
-    'commands of both leaders, second slot':
-      'Propose takes the next slot, whoever filled those before; the model slots has both, and is large',
-    'commands of both leaders, second read': BATCH,
-    'second slot, second read': BATCH,
-    'second read, crash': BATCH,
+  apart: {},
+  settings: {
+    fields: {
+      replicas: true,
+      order: true,
+      maxEntries: true,
+      acceptSize: true,
+      prepareSize: true,
+      alpha: true,
+      voters: true,
+      checkQuorum: true,
+      followerReads: true,
+      chunkSize: true,
+      maxRetained: true,
+      bounds: 'running servers have none',
+    },
+    servers: {
+      'the default server': server(),
+      'an accept quorum of one': server(1),
+      'an accept quorum of two': server(2),
+    },
   },
 };

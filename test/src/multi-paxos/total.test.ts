@@ -21,7 +21,7 @@ function wrong(before: MultiPaxosState, after: MultiPaxosState, send: readonly M
     'ballots do not go back': after.maxBal >= before.maxBal,
     'commit does not go back': after.commit >= before.commit,
     'a log does not get shorter': after.votes.length >= before.votes.length,
-    'who sends has seen the ballot': send.every((m) => m.type === 'Snapshot' || m.bal <= after.maxBal),
+    'who sends has seen the ballot': send.every((m) => !('bal' in m) || m.bal <= after.maxBal),
   };
   return Object.entries(holds).flatMap(([name, held]) => (held ? [] : [name]));
 }

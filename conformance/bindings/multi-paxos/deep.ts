@@ -1,0 +1,124 @@
+/** The deep models of MultiPaxos, and the runs that they start after. */
+import { mapValues } from '../../../src/core/index.ts';
+import type { ActionPattern, DeepModel, Run } from '../common/deep.ts';
+
+/** One pattern of this type for each replica. */
+function at(type: string, replicas: readonly string[]): readonly ActionPattern[] {
+  return replicas.map((i) => ({ type, i }));
+}
+
+/** Replica i starts a ballot, and leads with the promises of these replicas. */
+function elect(i: string, ...others: readonly string[]): Run {
+  return [{ type: 'Phase1a', i }, [...at('Phase1b', others), { type: 'ReceivePromise', i }], { type: 'BecomeLeader', i }];
+}
+
+function propose(i: string, ...values: readonly string[]): Run {
+  return values.map((v) => ({ type: 'Propose', i, v }));
+}
+
+/** These followers accept and learn all proposals of leader i. The messages to other replicas are lost. */
+function replicate(i: string, ...followers: readonly string[]): Run {
+  const deliveries = [
+    ...at('Phase2b', followers),
+    { type: 'ReceiveAccepted', i },
+    { type: 'Commit', i },
+    { type: 'Heartbeat', i },
+    ...at('HandleHeartbeat', followers),
+    { type: 'HandleHeartbeatReply', i },
+  ];
+  return [deliveries, [{ type: 'Lose' }]];
+}
+
+export const coreRuns: Readonly<Record<string, Run>> = {
+  // r1 has proposed two commands. r3 has accepted the second one, and r2 is starting a ballot.
+  duel: [...elect('r1', 'r3'), ...propose('r1', 'v2', 'v1'), { type: 'Phase2b', i: 'r3', m: { slot: 2 } }, { type: 'Phase1a', i: 'r2' }],
+};
+
+export const coreDeepModels: readonly DeepModel[] = [{ name: 'duel', config: 'models/MCMultiPaxosDeep_duel.cfg' }];
+
+/** r1 leads, and three replicas have committed six slots. */
+const sixSlots: Run = [
+  ...elect('r1', 'r2'),
+  ...propose('r1', 'v1', 'v2', 'v2'),
+  ...replicate('r1', 'r2', 'r3'),
+  ...propose('r1', 'v1', 'v2', 'v1'),
+  ...replicate('r1', 'r2', 'r3'),
+];
+
+/** r1 and r2 have committed eleven slots, and r3 six. The snapshot of r1 ends at slot 9, and the snapshot of r2 at slot 11. */
+const behind: Run = [
+  ...sixSlots,
+  ...propose('r1', 'v1', 'v1', 'v2'),
+  ...replicate('r1', 'r2'),
+  { type: 'TakeSnapshot', i: 'r1' },
+  ...propose('r1', 'v2', 'v1'),
+  ...replicate('r1', 'r2'),
+  { type: 'TakeSnapshot', i: 'r2' },
+];
+
+const OTHERS = ['r2', 'r3', 'r4', 'r5'];
+
+const runs: Readonly<Record<string, Run>> = {
+  // r3 has told the leader that it is behind.
+  follower: [
+    ...behind,
+    { type: 'Heartbeat', i: 'r1' },
+    { type: 'Lose', i: 'r2' },
+    { type: 'HandleHeartbeat', i: 'r3' },
+    { type: 'Lose', i: 'r3' },
+  ],
+  // r3 has started a ballot, and both of the others must answer with a snapshot.
+  candidate: [...behind, { type: 'Phase1a', i: 'r3' }],
+  // r2 has taken over and committed a command. r1 still believes that it leads, and r3 has accepted the command but not learned it.
+  stale: [
+    ...elect('r1', 'r3'),
+    [{ type: 'Lose' }],
+    ...elect('r2', 'r3'),
+    ...propose('r2', 'v1'),
+    [{ type: 'Phase2b', i: 'r3' }, { type: 'ReceiveAccepted' }, { type: 'Commit' }],
+    [{ type: 'Lose' }],
+  ],
+  // Slot 10 has made r4 and r5 voters, from slot 13 on. r1 has a new ballot, and has proposed no-ops and a command up to that slot.
+  five: [
+    ...elect('r1', 'r2'),
+    ...[0, 1, 2].flatMap(() => [...propose('r1', 'v1', 'v2', 'v2'), ...replicate('r1', ...OTHERS)]),
+    { type: 'TakeSnapshot', i: 'r1' },
+    ...propose('r1', 'c3'),
+    ...replicate('r1', ...OTHERS),
+    ...elect('r1', ...OTHERS),
+    ...propose('r1', 'v1'),
+    [{ type: 'Phase2b', i: 'r4' }, { type: 'ReceiveAccepted' }],
+    at('Lose', ['r1', 'r3', 'r4', 'r5']),
+  ],
+};
+
+/** The binding of MultiPaxosExtended.tla wraps each action of the code, and puts `Do` before its name. */
+function wrapped(action: ActionPattern): ActionPattern {
+  return action.type === 'Lose' ? action : { type: `Do${action.type}`, action };
+}
+
+export const extendedRuns: Readonly<Record<string, Run>> = mapValues(runs, (run) =>
+  run.map((step) => ('type' in step ? wrapped(step) : step.map(wrapped))),
+);
+
+export const extendedDeepModels: readonly DeepModel[] = [
+  { name: 'follower', config: 'models/MCMultiPaxosExtendedDeep_follower.cfg' },
+  { name: 'candidate', config: 'models/MCMultiPaxosExtendedDeep_candidate.cfg' },
+  { name: 'stale', config: 'models/MCMultiPaxosExtendedDeep_stale.cfg' },
+  { name: 'five', config: 'models/MCMultiPaxosExtendedDeep_five.cfg' },
+];
+
+export const stepRuns: Readonly<Record<string, Run>> = {
+  // One acceptance chooses a value, so r1 commits by itself. All its proposals to r2 are lost.
+  alone: [
+    { type: 'ElectionTimeout', i: 'r1' },
+    [{ type: 'Receive' }],
+    { type: 'ClientRequest', i: 'r1', v: 'v2' },
+    { type: 'ClientRequest', i: 'r1', v: 'v1' },
+    { type: 'TakeSnapshot', i: 'r1' },
+    { type: 'ClientRequest', i: 'r1', v: 'v1' },
+    [{ type: 'Lose' }],
+  ],
+};
+
+export const stepDeepModels: readonly DeepModel[] = [{ name: 'catch_up', config: 'models/MCMultiPaxosExtendedDeep_step_catch_up.cfg' }];

@@ -1,0 +1,161 @@
+/** Binds running replicas to MultiPaxosExtended.tla. The models include the exact settings of servers, with their ballots by name. */
+import { at, mapOf, none } from '../../../src/core/index.ts';
+import type {
+  MultiPaxosInput,
+  MultiPaxosMessage,
+  MultiPaxosModelConfig,
+  MultiPaxosState,
+  MultiPaxosStepAction,
+  ObservedMultiPaxos,
+} from '../../../src/multi-paxos/index.ts';
+import * as code from '../../../src/multi-paxos/index.ts';
+import { observed } from '../../../src/system/index.ts';
+import type { Binding, BoundModel, OwedStep, Refinement } from '../../lockstep/binding.ts';
+import { asNumber } from '../../lockstep/tla.ts';
+import { rememberingModel } from '../../system/model.ts';
+import { rememberingObserver } from '../../system/remember.ts';
+import { withDeepModels } from '../common/deep.ts';
+import { once, strangersOf } from '../common/systems.ts';
+import type { Module, ToSpecStep } from './binding.ts';
+import { stepDeepModels, stepRuns } from './deep.ts';
+import { type ExtendedVariable, extendedConfig, extendedSpecStep, extendedVariables, type Lose, loseStep, lossy } from './extended.ts';
+import { commandsFor, eventProperties, isIgnored, membershipProperties } from './running.ts';
+import { coreEvents, plannedSteps } from './step.ts';
+
+type Action = MultiPaxosStepAction | Lose;
+type Table = Refinement<ObservedMultiPaxos, Action, ExtendedVariable>;
+type Owed = OwedStep<ObservedMultiPaxos>;
+
+/** The actions that no later event would trigger, so a replica must take them as soon as they are enabled. */
+const FOLLOW_UPS = ['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads', 'AnswerFollowerReads'] as const;
+
+/** The actions that an event asks for. The replica must take each of them that is enabled. */
+function askedFor(
+  c: MultiPaxosModelConfig,
+  a: MultiPaxosStepAction,
+  to: ObservedMultiPaxos,
+  from: ObservedMultiPaxos,
+): readonly MultiPaxosInput[] {
+  const before = at(from.processes, a.i);
+  switch (a.type) {
+    case 'Receive':
+      if (isIgnored(c, before, a.m)) return none();
+      return [...code.delivered(c, a.m), ...(a.m.type === 'HeartbeatReply' ? [{ type: 'SendRetained', m: a.m } as const] : [])];
+    case 'HeartbeatTimeout':
+      return [{ type: 'StartReadRound' }, { type: 'Resend' }, { type: 'RequestReadIndexes' }];
+    case 'ClientRequest':
+      return [{ type: 'Propose', v: a.v }];
+    case 'ClientRead':
+      return [a, { type: 'FollowerRead', r: a.r }, ...(to.history === from.history ? [] : [{ type: 'RequestReadIndexes' } as const])];
+    case 'TakeSnapshot':
+      return [a];
+    case 'QuorumTimeout':
+      return [{ type: 'LoseQuorum', heard: a.heard }];
+    case 'TransferLeadership':
+      return [{ type: 'HandOver', j: a.j }];
+    default:
+      return commandsFor(c, a, before).map((v) => ({ type: 'Propose', v }));
+  }
+}
+
+function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<Table['owed']> {
+  const followUps = mapOf(c.replicas, (i) => FOLLOW_UPS.map((type) => specStep({ type, i })));
+  return (a, to, from) => {
+    if (a.type === 'Lose') return none();
+    // The network contains only the message that was received, so that a step counts even if its messages are already in flight.
+    const network = a.type === 'Receive' ? [a.m] : none<MultiPaxosMessage>();
+    const alone = a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? { ...to, network } : to;
+    const asked = askedFor(c, a, to, from).map((input): Owed => ({ ...once(specStep({ ...input, i: a.i })), in: alone }));
+    return to === from ? asked : [...asked, ...at(followUps, a.i)];
+  };
+}
+
+/** Builds a promise that starts outside the receiver's log. No replica sends such a promise, and merging it would shift the slots. */
+function misplacedPromise(
+  c: MultiPaxosModelConfig,
+  first: (s: MultiPaxosState) => number,
+): (to: string, s: MultiPaxosState) => MultiPaxosMessage {
+  return (to, s) => ({ type: '1b', to, from: c.replicas.findLast((j) => j !== to) ?? to, bal: s.maxBal, first: first(s), votes: [] });
+}
+
+/** The properties are about replicas, so they hold trivially when the network loses messages. */
+function exceptLosses(properties: ReturnType<typeof eventProperties>): NonNullable<Table['properties']> {
+  const holds = (name: string) => (a: Action, to: ObservedMultiPaxos, from: ObservedMultiPaxos) =>
+    a.type === 'Lose' || at(properties, name)(a, to, from);
+  return mapOf(Object.keys(properties), holds);
+}
+
+/** The events that undo progress, so random walks take them rarely. */
+const rare = ['ElectionTimeout', 'Restart', 'QuorumTimeout', 'TakeSnapshot'];
+
+const models: readonly BoundModel[] = [
+  { name: 'reads', config: 'models/MCMultiPaxosExtended_step_reads.cfg', size: 'default' },
+  {
+    name: 'server',
+    config: 'models/MCMultiPaxosExtended_step_server.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 450, rare },
+  },
+  {
+    name: 'accept_two',
+    config: 'models/MCMultiPaxosExtended_step_accept_two.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 300, rare },
+  },
+  {
+    name: 'accept_one',
+    config: 'models/MCMultiPaxosExtended_step_accept_one.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 200, rare },
+  },
+  {
+    name: 'options',
+    config: 'models/MCMultiPaxosExtended_step_options.cfg',
+    size: 'walks',
+    walks: { count: 1, depth: 400, rare },
+  },
+];
+
+/** The binding of running replicas with all options. */
+export function multiPaxosExtendedStepBinding(own: Module = code): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
+  const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
+    protocol: 'multi-paxos',
+    part: 'extended/step',
+    relation: 'refines',
+    spec: 'spec/multi-paxos/MCMultiPaxosExtended.tla',
+    models,
+    code: (constant) => {
+      const config = extendedConfig(constant);
+      const system = observed(rememberingModel(own.multiPaxosMembersStep, config), rememberingObserver(own.multiPaxosStepObserver(config)));
+      return lossy(system, config, asNumber(constant('MaxInbox')));
+    },
+    refinement: (t, constant): Table => {
+      const config = extendedConfig(constant);
+      const specStep = extendedSpecStep(t, config);
+      const planned = plannedSteps(config, own, specStep);
+      return {
+        variables: extendedVariables(t, config),
+        actions: {
+          ...coreEvents(planned, specStep),
+          TransferLeadership: planned,
+          AddLearner: planned,
+          AddServer: planned,
+          RemoveServer: planned,
+          ChangeVoters: planned,
+          TakeSnapshot: planned,
+          Lose: loseStep(t),
+        },
+        owed: owedSteps(config, specStep),
+        properties: exceptLosses({ ...membershipProperties(config, own), ...eventProperties(config, own) }),
+        strangers: strangersOf(
+          config.replicas,
+          (to, from): MultiPaxosMessage => ({ type: 'ReadIndexRequest', to, from, read: 'unknown' }),
+          misplacedPromise(config, (s) => code.Base(s)),
+          misplacedPromise(config, (s) => code.Base(s) + s.best.length + 2),
+        ),
+      };
+    },
+    source: () => ({ file: 'src/multi-paxos/step.ts', name: 'step' }),
+  };
+  return withDeepModels(binding, stepRuns, stepDeepModels);
+}

@@ -1,0 +1,73 @@
+------------------------- MODULE MCMultiPaxosExtended -------------------------
+(***************************************************************************)
+(* Bounds for MultiPaxosExtended, and a network that really loses          *)
+(* messages.  In a network that only grows, sending a message again has no *)
+(* effect, so a replica that resends the wrong messages would look right.  *)
+(***************************************************************************)
+EXTENDS MultiPaxosExtended, MCMultiPaxosMembers
+
+CONSTANTS
+    r4, r5,              \* more replicas
+    c1, c2, c3, c4, c5,  \* the commands that change the members
+    MaxInbox,            \* a replica may lose its messages once it has more than this many
+    MaxMessages          \* the bound on all messages in flight
+
+\* All messages on their way to replica i are lost.
+Lose(i) ==
+    /\ Cardinality({m \in msgs : m.to = i}) + Cardinality({c \in copies : c.to = i}) > MaxInbox
+    /\ msgs' = {m \in msgs : m.to # i}
+    /\ copies' = {c \in copies : c.to # i}
+    /\ UNCHANGED <<maxBal, votes, commit, leaderVars, historyVars, snapshot, current, heard, extraVars>>
+
+LossyNext == ExtendedNext \/ \E i \in Replica : Lose(i)
+
+LossySpec == ExtendedInit /\ [][LossyNext]_extendedVars
+
+\* The voters that the commands name. c1 names the initial voters, so it also stands for a change of learners.
+NoChange == <<>>
+AmongThree == c1 :> {r1, r2} @@ c2 :> {r1, r2, r3} @@ c3 :> {r2, r3} @@ c4 :> {r1, r3} @@ c5 :> {r3}
+AmongFive == c1 :> {r1, r2, r3} @@ c2 :> {r1, r2, r3, r4} @@ c3 :> {r1, r2, r3, r4, r5} @@ c4 :> {r3, r4, r5} @@ c5 :> {r3}
+ToFive == c1 :> {r1, r2, r3} @@ c3 :> {r1, r2, r3, r4, r5}
+
+\* Every command except c5. A single voter would commit everything by itself, and a walk would learn little from that.
+NeverAlone == [i \in Replica |-> Value \ {c5}]
+
+\* Replaces Rounds. A duplicate of a follower's request starts another round, so there can be more rounds than reads.
+AnyRound == Nat
+
+\* Bounds the network, and the rounds of reads.
+FewMessages ==
+    /\ Cardinality({m \in msgs : m.to # Client}) + Cardinality(copies) <= MaxMessages
+    /\ \A i \in Replica : reading[i].round <= Cardinality(Read)
+
+\* For random walks. After a loss, a replica could answer every old message again. Those steps are compared with the code, but a
+\* walk takes them only if the leader still needs the reply.
+RepliesAreNeeded ==
+    LET isNeeded(m) ==
+            /\ phase[m.to] = "lead" /\ maxBal[m.to] = m.bal
+            /\ IF m.type = "2b" THEN m.slot > commit[m.to] ELSE m.missing > 0 \/ m.from \notin current[m.to] \/ reading[m.to].batch # {}
+    IN  UNCHANGED <<maxBal, votes, commit>> => \A m \in msgs' \ msgs : m.type \in {"2b", "HeartbeatReply"} => isNeeded(m)
+
+\* For models that start deep. Their runs lose messages, and the search from there only adds messages, so FewMessages ends it.
+NothingIsLost == msgs \subseteq msgs' /\ copies \subseteq copies'
+
+-----------------------------------------------------------------------------
+\* The ballots of servers. A replica that is not in Order owns ballots from FirstByName on, by a hash of its name.
+
+PlaceOf(i) ==
+    IF \E k \in DOMAIN Order : Order[k] = i
+    THEN (CHOOSE k \in DOMAIN Order : Order[k] = i) - 1
+    ELSE LET digit == CHOOSE k \in 1 .. 5 : <<r1, r2, r3, r4, r5>>[k] = i
+         IN  Len(Order) + ((31 * 114 + 48 + digit) % (256 - Len(Order)))
+
+\* Replaces Owner.
+OwnerByName(b) ==
+    IF b < FirstByName THEN Order[((b - 1) % Len(Order)) + 1] ELSE CHOOSE i \in Replica : PlaceOf(i) = b % 256
+
+\* Replaces OwnBallots, with only the next ballot of i.
+OwnBallotsByName(i) ==
+    IF maxBal[i] < FirstByName /\ PlaceOf(i) < Len(Order)
+    THEN {b \in maxBal[i] + 1 .. maxBal[i] + Len(Order) : OwnerByName(b) = i}
+    ELSE LET start == Max2(maxBal[i], FirstByName) \div 256
+         IN  {b \in {256 * start + PlaceOf(i), 256 * (start + 1) + PlaceOf(i)} : b > maxBal[i]}
+=============================================================================
