@@ -64,6 +64,9 @@ OneAtATime ==
     /\ Len(suffix) + Len(log) - applied[leader] <= 1
     /\ \A k \in 1 .. Len(log) : log[k].time = 0 \/ k > 1
 
+\* One message is in flight, and time begins with the log. The leader may lag behind.
+OneInFlight == Cardinality(msgs) <= 1 /\ \A k \in 1 .. Len(log) : log[k].time = 0 \/ k > 1
+
 \* Like OneAtATime, but two messages may be in flight, so that one can overtake the other.
 TwoInFlight ==
     /\ Cardinality(msgs) <= 2

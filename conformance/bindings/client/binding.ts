@@ -194,6 +194,7 @@ const models: readonly BoundModel[] = [
   { name: 'interleaved', config: 'models/MCClientSessions_interleaved.cfg', size: 'default' },
   { name: 'discarded', config: 'models/MCClientSessions_discarded.cfg', size: 'default' },
   { name: 'returning', config: 'models/MCClientSessions_returning.cfg', size: 'default' },
+  { name: 'lagging', config: 'models/MCClientSessions_lagging.cfg', size: 'default' },
   { name: 'walks', config: 'models/MCClientSessions_walks.cfg', size: 'walks', walks: { count: 8, depth: 300 } },
   { name: 'filters', config: 'models/MCClientSessions_filters.cfg', size: 'large' },
   { name: 'refuses', config: 'models/MCClientSessions_refuses.cfg', size: 'large' },

@@ -1,33 +1,23 @@
 /** The generated mutants of src/client, and the deleted guards of its specifications, that no model catches. */
-import { alike, BOUNDS, type KnownMutants } from '../common/known.ts';
+import { alike, type KnownMutants } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const clientKnown: Readonly<Record<string, KnownMutants>> = {
   client: {
     equivalent: [
-      {
-        id: 'IsFor-no-operand-7c64n',
-        reason: 'A request to register has no session, and a command entry always has one. The compiler needs the test.',
-      },
+      ...alike('A request to register has no session, so it equals no session id. The compiler needs the test.', [
+        'IsFor-no-operand-7c64n',
+        'IsDiscarded-no-guard-yvb0t',
+      ]),
       { id: 'IsFor-no-operand-kkxxu', reason: 'The clients of a model never reuse a serial number, even in another session.' },
       { id: 'actions-one-more-vpdwi', reason: 'No log exceeds the bound, so no server is elected with more entries.' },
-      ...alike(BOUNDS, ['isAllowed-no-operand-17rey', 'AppendEntry-no-operand-w3vhj']),
       { id: 'withSession-compare-wrj7u', reason: 'No client has two sessions, so no two names are equal.' },
     ],
     surviving: [
       {
-        id: 'IsDiscarded-no-operand-8bazw',
-        reason: 'The bug needs a leader that refuses duplicates, and an old command that arrives when its client has a new session.',
-      },
-      {
-        id: 'IsDuplicate-no-operand-efmff',
-        reason: 'The bug needs a leader that refuses duplicates, and a duplicate that arrives when its client has the answer.',
-      },
-      {
         id: 'durable-compare-vmux3',
-        reason: 'Only clients restart as processes in a model, and they read just one number from the disk.',
+        reason: 'The bug needs a restart of the whole cluster as one process. The specification restarts only clients and single servers.',
       },
-      { id: 'DropDuplicate-no-guard-te49i', reason: 'The bug needs a request that two leaders appended, with one of the copies applied.' },
     ],
     implied: [
       ...alike('The parameter only labels the step, because the request contains its client.', [

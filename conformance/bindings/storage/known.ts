@@ -6,13 +6,10 @@ export const storageKnown: Readonly<Record<string, KnownMutants>> = {
   'storage/log-file': {
     equivalent: [
       { id: 'CanRot-no-operand-oztt9', reason: 'A torn or empty record has no mark that could cover another record.' },
-      { id: 'MaySync-no-operand-b0i0j', reason: 'No block is dirty while the server is down or after a sync has failed.' },
       { id: 'Save-no-operand-gqnca', reason: 'With a mapped page, the state machine applies only durable records.' },
       { id: 'Rot-no-guard-p2kt8', reason: 'A covered record was durable, so only rot can tear it, and a model allows one rot.' },
     ],
-    surviving: [{ id: 'Rot-no-guard-xenfl', reason: 'No model has a log that is long enough for a second record to rot noticeably.' }],
     implied: [
-      { id: 'MaySync-imkjs', reason: 'No block is dirty while the server has any other status.' },
       { id: 'Save-2hbsn', reason: 'Saving an unchanged page changes nothing.' },
       { id: 'Crash-siib3', reason: 'A crash of a server that is down changes nothing.' },
       { id: 'Rot-bf70d', reason: 'The next guard requires a mark that covers the record, and a covered record is good until it rots.' },
@@ -30,12 +27,6 @@ export const storageKnown: Readonly<Record<string, KnownMutants>> = {
     ],
   },
   'storage/raft-on-disk': {
-    surviving: [
-      {
-        id: 'AppendEntries-no-guard-z1f0k',
-        reason: "The bug needs a second leader that lacks the first leader's entry, and a follower that has it.",
-      },
-    ],
     implied: [
       { id: 'Sync-oqk15', reason: 'A sync with nothing to write changes nothing.' },
       { id: 'Acknowledge-nyug5', reason: 'For a leader, Acknowledge has the same effect as CountItself.' },
