@@ -13,10 +13,11 @@ type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
 /**
  * MultiPaxosMembers!GoOnProposing. A new leader can propose only `alpha` slots ahead. As those slots are committed, it proposes the
- * remaining reported votes. The last guard also implies that `best` is not empty.
+ * remaining reported votes.
  */
 export function GoOnProposing(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Result {
   if (s.phase !== 'lead') return undefined;
+  if (s.best.length === 0) return undefined;
   const last = LastAgain(c, s);
   if (Proposed(s) >= last) return undefined;
   return ProposeAgain(c, i, s, last);

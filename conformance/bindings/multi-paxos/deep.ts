@@ -78,6 +78,17 @@ const runs: Readonly<Record<string, Run>> = {
     [{ type: 'Phase2b', i: 'r3' }, { type: 'ReceiveAccepted' }, { type: 'Commit' }],
     [{ type: 'Lose' }],
   ],
+  // r3 has become a voter, and r1 has proposed to remove it again before that change is in effect. All have accepted the proposals.
+  undo: [
+    ...elect('r1', 'r2'),
+    ...replicate('r1', 'r2', 'r3'),
+    ...propose('r1', 'c2'),
+    ...replicate('r1', 'r2', 'r3'),
+    ...elect('r1', 'r2', 'r3'),
+    ...propose('r1', 'c1'),
+    [{ type: 'Phase2b' }, { type: 'ReceiveAccepted' }],
+    [{ type: 'Lose' }],
+  ],
   // Slot 10 has made r4 and r5 voters, from slot 13 on. r1 has a new ballot, and has proposed no-ops and a command up to that slot.
   five: [
     ...elect('r1', 'r2'),
@@ -105,6 +116,7 @@ export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'follower', config: 'models/MCMultiPaxosExtendedDeep_follower.cfg' },
   { name: 'candidate', config: 'models/MCMultiPaxosExtendedDeep_candidate.cfg' },
   { name: 'stale', config: 'models/MCMultiPaxosExtendedDeep_stale.cfg' },
+  { name: 'undo', config: 'models/MCMultiPaxosExtendedDeep_undo.cfg' },
   { name: 'five', config: 'models/MCMultiPaxosExtendedDeep_five.cfg' },
 ];
 

@@ -74,7 +74,7 @@ const membersModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCMultiPaxosMembers_small.cfg', size: 'small' },
   { name: 'reads', config: 'models/MCMultiPaxosMembers_reads.cfg', size: 'default' },
   { name: 'quorum', config: 'models/MCMultiPaxosMembers_quorum.cfg', size: 'default' },
-  { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'large' },
+  { name: 'batches', config: 'models/MCMultiPaxosMembers_batches.cfg', size: 'default' },
   { name: 'successor', config: 'models/MCMultiPaxosMembers_successor.cfg', size: 'default' },
   { name: 'waits', config: 'models/MCMultiPaxosMembers_waits.cfg', size: 'default' },
   { name: 'forgets', config: 'models/MCMultiPaxosMembers_forgets.cfg', size: 'default' },
