@@ -39,6 +39,8 @@ TwoStandTwice == <<{s1, s2}, {s1, s2}>>
 \* @type: Seq(Set(SERVER));
 ThreeTerms == <<{s1}, {s2}, {s1}>>
 \* @type: Seq(Set(SERVER));
+OtherTwice == <<{s1}, {s2}, {s2}>>
+\* @type: Seq(Set(SERVER));
 OneStays == <<{s1}, {s1, s2}, {s1}>>
 \* @type: Seq(Set(SERVER));
 OneByOne == <<{s1}, {s2}, {s3}, {s1}, {s2}, {s3}>>

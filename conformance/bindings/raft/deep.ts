@@ -1,5 +1,5 @@
 /** The deep models of Raft.tla, and the runs that they start after. */
-import type { DeepModel, Run } from '../common/deep.ts';
+import type { ActionPattern, DeepModel, Run } from '../common/deep.ts';
 import { raftWalks } from './walks.ts';
 
 /** Server i wins the election of a term with the votes of these servers. */
@@ -124,6 +124,17 @@ export const runs: Readonly<Record<string, Run>> = {
     { type: 'TransferLeadership', i: 's2' },
     { type: 'SendTimeoutNow', i: 's2' },
   ],
+  // s2 became a voter, then the leader, and has just removed itself. Its log has both changes.
+  leaving: [
+    ...elect('s1', 1),
+    ...replicate('s1', 's2'),
+    ...commit('s1'),
+    { type: 'AddServer', i: 's1', j: 's2' },
+    ...commit('s1', 's2'),
+    ...elect('s2', 2, 's1'),
+    ...commit('s2', 's1'),
+    { type: 'RemoveServer', i: 's2', j: 's2' },
+  ],
   // s1 leads in term 9 and has 9 entries, so that the next term and the next index have two digits.
   late: [...Array.from({ length: 8 }, () => ({ type: 'Timeout', i: 's1' })), ...elect('s1', 9, 's2'), ...request('s1', ...commands(8))],
 };
@@ -135,6 +146,28 @@ export const deepModels: readonly DeepModel[] = [
   { name: 'overwritten', config: 'models/MCRaftDeep_figure8.cfg' },
   { name: 'competing', config: 'models/MCRaftDeep_competing.cfg' },
   { name: 'second', config: 'models/MCRaftDeep_second.cfg' },
+  { name: 'leaving', config: 'models/MCRaftDeep_leaving.cfg' },
   { name: 'late_walks', config: 'models/MCRaftDeep_late_walks.cfg', walks: raftWalks(12, 200) },
   { name: 'five_walks', config: 'models/MCRaftDeep_five_walks.cfg', walks: raftWalks(8, 200) },
 ];
+
+/** Running servers i and j exchange messages until nothing changes any more. */
+function exchange(i: string, j: string): Run {
+  const from = (to: string, sender: string): readonly ActionPattern[] =>
+    ['candidateId', 'leaderId', 'from'].map((field) => ({ type: 'Receive', i: to, m: { [field]: sender } }));
+  return [[...from(j, i), ...from(i, j)]];
+}
+
+export const stepRuns: Readonly<Record<string, Run>> = {
+  // s2 has compacted what it got from s1, and runs for election. s3 has nothing, so it will need that snapshot.
+  successor: [
+    { type: 'ElectionTimeout', i: 's1' },
+    ...exchange('s1', 's2'),
+    { type: 'ClientRequest', i: 's1' },
+    ...exchange('s1', 's2'),
+    { type: 'TakeSnapshot', i: 's2' },
+    { type: 'ElectionTimeout', i: 's2' },
+  ],
+};
+
+export const deepStepModels: readonly DeepModel[] = [{ name: 'successor', config: 'models/MCRaftDeep_step_successor.cfg' }];

@@ -1,5 +1,5 @@
 /** The generated mutants of src/raft, and the deleted guards of its specifications, that no model catches. */
-import { alike, BOUNDS, type KnownMutants, NOBODY, SHORT_LOGS } from '../common/known.ts';
+import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const raftKnown: Readonly<Record<string, KnownMutants>> = {
@@ -39,9 +39,43 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         'TimedTimeout-no-guard-gefw7',
         'TimedHandleRequestPreVoteRequest-no-guard-0xmb1',
       ]),
+      { id: 'Timeout-old-value-7uf4s', reason: 'A PreVote changes neither the term nor the log, which are all that the request reads.' },
+      { id: 'Conflict-off-by-one-g2a2h', reason: 'New entries that extend the log replace its end, with or without a conflict.' },
+      ...alike('The log has no entry past its last index.', ['Config-off-by-one-c6wjt', 'Committable-off-by-one-5elm4']),
+      { id: 'Committable-no-bound-u0at3', reason: 'commitIndex is never below the end of the snapshot.' },
+      { id: 'HandleSnapshotChunkRequest-one-added-22cre', reason: 'Any position at or past the end of a list appends to it.' },
+      { id: 'actions-swap-arguments-zv4lp', reason: 'The list has every pair of servers either way.' },
+      ...alike('The field repeats the inherited function, only to give it a wider type.', [
+        'raftExtended-keep-field-oxpfn',
+        'raftExtendedStep-keep-field-diavw',
+      ]),
+      ...alike('At most one of the two stages is enabled, and neither enables the other.', [
+        'replicateTo-swap-stages-prcme',
+        'replicateTo-swap-stages-xkorm',
+        'answerReads-swap-stages-rojav',
+        'followUp-swap-stages-pplf8',
+        'receive-swap-stages-7y33l',
+        'read-swap-stages-mxxfy',
+        'heartbeat-swap-stages-7j3i2',
+        'actionsForEvent-swap-stages-gq2ck',
+      ]),
     ],
     surviving: [
-      { id: 'actionsForEvent-no-arm-lbhrm', reason: 'The models of running servers have no leases, so no time elapses in them.' },
+      ...alike('The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.', [
+        'propose-swap-stages-9kd4e',
+        'receive-swap-stages-kvtr3',
+      ]),
+      {
+        id: 'settle-swap-stages-txhwp',
+        reason:
+          'If one reply confirms a round and commits the removal of the leader, the reads are dropped. A leader may always drop reads when it steps down.',
+      },
+      {
+        id: 'read-wrong-set-rabdl',
+        reason:
+          'A leader that is the only new voter of a joint configuration starts a round before the next heartbeat, which the specification allows.',
+      },
+      { id: 'raftExtendedStep-keep-field-y17t5', reason: OFFERED_EVENTS },
       { id: 'durable-keep-field-nef4d', reason: SHORT_LOGS },
       { id: 'TakeSnapshot-keep-field-qxh2s', reason: 'The specification does not condense the state machine. The snapshot tests do.' },
       { id: 'isBetweenServers-no-operand-gn3kq', reason: NOBODY },
@@ -49,7 +83,6 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'entryLimits-compare-jz0mr',
         reason: 'The models then never limit the entries of a heartbeat, so they only check fewer events.',
       },
-      { id: 'actionsForEvent-no-arm-lbhrm', reason: 'The models of running servers have no leases. leases.test.ts lets time pass.' },
     ],
     implied: [
       { id: 'ForgetLeader-v1gcl', reason: 'The step changes nothing on a server that has no leader.' },

@@ -24,9 +24,11 @@ import { observed } from '../../../src/system/index.ts';
 import type { Binding, BoundModel, OwedStep, Refinement, SpecStep, Stranger } from '../../lockstep/binding.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { perEvent, rememberingObserver } from '../../system/remember.ts';
+import { withDeepModels } from '../common/deep.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import { type RaftCode, raftConfig, raftHelpers, raftStepOf, raftVariables, type StepOf } from './binding.ts';
 import { quorumStepModels } from './check-quorum.ts';
+import { deepStepModels, stepRuns } from './deep.ts';
 import type { Variable } from './generated.ts';
 import { raftWalks } from './walks.ts';
 
@@ -81,6 +83,12 @@ function isCaughtUp(j: string, a: Received, before: RaftState, after: RaftState)
   return Math.max(acknowledged, before.matchIndex[j] ?? 0) === LastIndex(after);
 }
 
+function newRequests(to: ObservedRaft, from: ObservedRaft): readonly Extract<RaftMessage, { readonly type: 'AppendEntriesRequest' }>[] {
+  if (to.network === from.network) return [];
+  const old = new Set(from.network);
+  return to.network.flatMap((m) => (m.type === 'AppendEntriesRequest' && !old.has(m) ? [m] : []));
+}
+
 function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties']> {
   return {
     /** A removed leader sends TimeoutNow to the first voter that has its whole log. The specification would let it just step down. */
@@ -95,6 +103,16 @@ function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties'
     /** A leader that stays in office starts a transfer only on request. */
     HandsOverWhenAsked: (a, to, from) =>
       a.type === 'TransferLeadership' || at(to.processes, a.i).transferee === undefined || at(from.processes, a.i).transferee !== undefined,
+    /** A heartbeat keeps to the caller's limits, which control the flow. It carries the round that it starts, or reads would wait longer. */
+    HeartbeatsFollowTheEvent: (a, to, from) =>
+      a.type !== 'HeartbeatTimeout' ||
+      newRequests(to, from).every((m) => {
+        const limit = a.entries === undefined ? Number.POSITIVE_INFINITY : (a.entries[m.to] ?? -1);
+        return m.entries.length <= limit && m.round === at(to.processes, a.i).reading.round;
+      }),
+    /** A leader does not answer a reply with an empty request, because the two servers would then never stop. */
+    RepliesEndTheExchange: (a, to, from) =>
+      a.type !== 'Receive' || a.m.type !== 'AppendEntriesResponse' || newRequests(to, from).every((m) => m.entries.length > 0),
   };
 }
 
@@ -187,7 +205,7 @@ export function raftStepBinding(
   assembly: typeof raftStep = raftStep,
   own: RaftCode = code,
 ): Binding<ObservedRaft, RaftStepAction, Variable> {
-  return {
+  const binding: Binding<ObservedRaft, RaftStepAction, Variable> = {
     protocol: 'raft',
     part: 'step',
     relation: 'refines',
@@ -207,6 +225,7 @@ export function raftStepBinding(
     },
     source: () => ({ file: 'src/raft/step.ts', name: 'step' }),
   };
+  return withDeepModels(binding, stepRuns, deepStepModels);
 }
 
 /** @deprecated Use `raftStepBinding`, which includes joint consensus. */
