@@ -200,4 +200,58 @@ DeepInit ==
        /\ retained = (s1 :> [prevTerm |-> 0, entries |-> <<>>] @@
               s2 :> [prevTerm |-> 0, entries |-> <<>>] @@
               s3 :> [prevTerm |-> 0, entries |-> <<>>])
+    \/ /\ Start = "unheard"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)
+       /\ log = (s1 :> <<>> @@
+              s2 :> <<>> @@
+              s3 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2]>>)
+       /\ snapshot = (s1 :> [machine |-> <<v1, v2>>, lastIncludedIndex |-> 3, lastIncludedTerm |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {}]] @@
+              s2 :> [machine |-> <<>>, lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, config |-> [voters |-> {s1, s2, s3}, learners |-> {}]] @@
+              s3 :> [machine |-> <<>>, lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, config |-> [voters |-> {s1, s2, s3}, learners |-> {}]])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower" @@ s3 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> Nil @@ s3 :> s1)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ commitIndex = (s1 :> 3 @@ s2 :> 0 @@ s3 :> 0)
+       /\ lastApplied = (s1 :> 3 @@ s2 :> 0 @@ s3 :> 0)
+       /\ machine = (s1 :> <<v1, v2>> @@ s2 :> <<>> @@ s3 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 4) @@
+              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+              s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 3) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil)
+       /\ reading = (s1 :> [round |-> 0, queue |-> {}, batch |-> {}, acks |-> {}] @@
+              s2 :> [round |-> 0, queue |-> {}, batch |-> {}, acks |-> {}] @@
+              s3 :> [round |-> 0, queue |-> {}, batch |-> {}, acks |-> {}])
+       /\ msgs = {[type |-> "RequestPreVoteResponse", to |-> s1, term |-> 0, from |-> s2, voteGranted |-> TRUE],
+              [type |-> "RequestVoteResponse", to |-> s1, term |-> 1, from |-> s2, voteGranted |-> TRUE],
+              [type |-> "RequestVoteRequest", to |-> s2, term |-> 1, candidateId |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0],
+              [type |-> "RequestVoteRequest", to |-> s3, term |-> 1, candidateId |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0],
+              [type |-> "RequestPreVoteRequest", to |-> s2, term |-> 0, candidateId |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0],
+              [type |-> "RequestPreVoteRequest", to |-> s3, term |-> 0, candidateId |-> s1, lastLogIndex |-> 0, lastLogTerm |-> 0],
+              [round |-> 0, type |-> "AppendEntriesResponse", to |-> s1, matchIndex |-> 3, term |-> 1, from |-> s3, prevLogIndex |-> 0, success |-> TRUE],
+              [round |-> 0, type |-> "AppendEntriesRequest", to |-> s3, term |-> 1, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2]>>, leaderId |-> s1, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0]}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]]>>
+       /\ asked = <<>>
+       /\ promise = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ lease = (s1 :> [left |-> 0, claim |-> 0, yielded |-> FALSE] @@
+              s2 :> [left |-> 0, claim |-> 0, yielded |-> FALSE] @@
+              s3 :> [left |-> 0, claim |-> 0, yielded |-> FALSE])
+       /\ permitted = {}
+       /\ asking = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ waiting = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
+       /\ incoming = (s1 :> [data |-> <<>>, index |-> 0] @@
+              s2 :> [data |-> <<>>, index |-> 0] @@
+              s3 :> [data |-> <<>>, index |-> 0])
+       /\ offsets = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
+              s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
+       /\ retained = (s1 :> [prevTerm |-> 0, entries |-> <<>>] @@
+              s2 :> [prevTerm |-> 0, entries |-> <<>>] @@
+              s3 :> [prevTerm |-> 0, entries |-> <<>>])
 ====

@@ -8,7 +8,7 @@ export function elect(i: string, term: number, ...voters: readonly string[]): Ru
 }
 
 /** Like `elect`, with PreVote and one voter. */
-function preVoteAndElect(i: string, term: number, j: string): Run {
+export function preVoteAndElect(i: string, term: number, j: string): Run {
   return [
     { type: 'Timeout', i },
     { type: 'HandleRequestPreVoteRequest', i: j, j: i, m: { term: term - 1 } },
@@ -51,7 +51,7 @@ export function commit(i: string, ...followers: readonly string[]): Run {
 }
 
 /** Server i applies all committed entries, and replaces them with a snapshot. */
-function compact(i: string): Run {
+export function compact(i: string): Run {
   return [[{ type: 'Apply', i }], { type: 'TakeSnapshot', i }];
 }
 

@@ -1,7 +1,7 @@
 /** The models of RaftExtended.tla, and the runs that its deep models start after. */
 import type { BoundModel } from '../../lockstep/binding.ts';
 import type { DeepModel, Run } from '../common/deep.ts';
-import { commit, elect, replicate, request } from './deep.ts';
+import { commit, compact, elect, preVoteAndElect, replicate, request } from './deep.ts';
 import { raftWalks } from './walks.ts';
 
 export const extendedRuns: Readonly<Record<string, Run>> = {
@@ -40,6 +40,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     ...commit('s1'),
     ...replicate('s1', 's2'),
   ],
+  // With PreVote, s1 leads and has a snapshot of two commands. s2 has voted for s1, and has heard nothing since.
+  unheard: [...preVoteAndElect('s1', 1, 's2'), ...request('s1', 'v1', 'v2'), ...commit('s1', 's3'), ...compact('s1')],
   // The only voter has committed five entries and applied four. The learner has acknowledged the first.
   ahead: [
     ...elect('s1', 1),
@@ -59,12 +61,15 @@ export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'sizes', config: 'models/MCRaftExtendedDeep_sizes.cfg' },
   { name: 'chunks', config: 'models/MCRaftExtendedDeep_chunks.cfg' },
   { name: 'chunks_leaders', config: 'models/MCRaftExtendedDeep_chunks_leaders.cfg' },
+  { name: 'chunks_prevote', config: 'models/MCRaftExtendedDeep_chunks_prevote.cfg' },
+  { name: 'retained_only', config: 'models/MCRaftExtendedDeep_retained_only.cfg' },
   { name: 'retained', config: 'models/MCRaftExtendedDeep_retained.cfg' },
   { name: 'walks_behind', config: 'models/MCRaftExtendedDeep_walks.cfg', walks: raftWalks(4, 70, RARE) },
 ];
 
 export const extendedModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaftExtended_small.cfg', size: 'small' },
+  { name: 'joint_reads', config: 'models/MCRaftExtended_joint_reads.cfg', size: 'default' },
   { name: 'terms', config: 'models/MCRaftExtended_terms.cfg', size: 'default' },
   { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
   { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
