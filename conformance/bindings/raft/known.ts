@@ -50,14 +50,19 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         'raftExtendedStep-keep-field-diavw',
       ]),
       ...alike('At most one of the two stages is enabled, and neither enables the other.', [
-        'replicateTo-swap-stages-prcme',
-        'replicateTo-swap-stages-xkorm',
         'answerReads-swap-stages-rojav',
         'followUp-swap-stages-pplf8',
         'receive-swap-stages-7y33l',
         'read-swap-stages-mxxfy',
         'heartbeat-swap-stages-7j3i2',
         'actionsForEvent-swap-stages-gq2ck',
+      ]),
+      ...alike('The mutant only changes when the empty field `extended` is created. Reads and chunks create it when they need it.', [
+        'started-no-operand-7e4hm',
+        'started-no-operand-nbg8r',
+        'started-compare-4cl4g',
+        'started-compare-wwr1h',
+        'started-compare-j6b9t',
       ]),
     ],
     surviving: [
