@@ -400,24 +400,24 @@ DeepInit ==
               [term |-> 1, entry |-> [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2, s3}, learners |-> {s4, s5}]]]>>
        /\ asked = (r1 :> -1 @@ r2 :> -1 @@ r3 :> -1 @@ r4 :> -1)
     \/ /\ Start = "successor"
-       /\ currentTerm = (s1 :> 1 @@ s2 :> 2 @@ s3 :> 0)
-       /\ votedFor = (s1 :> s1 @@ s2 :> s2 @@ s3 :> Nil)
+       /\ currentTerm = (s1 :> 2 @@ s2 :> 2 @@ s3 :> 2)
+       /\ votedFor = (s1 :> s2 @@ s2 :> s2 @@ s3 :> s2)
        /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>> @@
-              s2 :> <<[type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<[type |-> "value", term |-> 1, value |-> v1], [type |-> "noop", term |-> 2]>> @@
               s3 :> <<>>)
        /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
               s2 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 1, lastIncludedTerm |-> 1] @@
               s3 :> [machine |-> <<>>, config |-> [voters |-> {s1, s2, s3}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
-       /\ state = (s1 :> "Leader" @@ s2 :> "Candidate" @@ s3 :> "Follower")
-       /\ leaderId = (s1 :> s1 @@ s2 :> Nil @@ s3 :> Nil)
-       /\ votesGranted = (s1 :> {} @@ s2 :> {s2} @@ s3 :> {})
+       /\ state = (s1 :> "Follower" @@ s2 :> "Leader" @@ s3 :> "Follower")
+       /\ leaderId = (s1 :> Nil @@ s2 :> s2 @@ s3 :> Nil)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {})
        /\ commitIndex = (s1 :> 2 @@ s2 :> 1 @@ s3 :> 0)
        /\ lastApplied = (s1 :> 0 @@ s2 :> 1 @@ s3 :> 0)
        /\ machine = (s1 :> <<>> @@ s2 :> <<>> @@ s3 :> <<>>)
-       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 3 @@ s3 :> 1) @@
-              s2 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1) @@
+              s2 :> (s1 :> 3 @@ s2 :> 3 @@ s3 :> 3) @@
               s3 :> (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1))
-       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 2 @@ s3 :> 0) @@
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
               s2 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0) @@
               s3 :> (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0))
        /\ transferee = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil)
@@ -426,6 +426,8 @@ DeepInit ==
               s3 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
        /\ msgs = {[type |-> "RequestVoteResponse", voteGranted |-> FALSE, term |-> 1, from |-> s2, to |-> s1],
               [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 1, from |-> s2, to |-> s1],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 2, from |-> s1, to |-> s2],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, term |-> 2, from |-> s3, to |-> s2],
               [type |-> "RequestVoteRequest", term |-> 1, to |-> s2, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
               [type |-> "RequestVoteRequest", term |-> 1, to |-> s3, lastLogIndex |-> 0, lastLogTerm |-> 0, candidateId |-> s1],
               [type |-> "RequestVoteRequest", term |-> 2, to |-> s1, lastLogIndex |-> 2, lastLogTerm |-> 1, candidateId |-> s2],
@@ -435,8 +437,10 @@ DeepInit ==
               [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
               [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s2, round |-> 0, entries |-> <<[type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 1, prevLogTerm |-> 1, leaderCommit |-> 1],
               [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 0],
-              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 1]}
-       /\ elections = {[term |-> 1, leader |-> s1]}
+              [type |-> "AppendEntriesRequest", term |-> 1, leaderId |-> s1, to |-> s3, round |-> 0, entries |-> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1]>>, prevLogIndex |-> 0, prevLogTerm |-> 0, leaderCommit |-> 1],
+              [type |-> "AppendEntriesRequest", term |-> 2, leaderId |-> s2, to |-> s1, round |-> 0, entries |-> <<[type |-> "noop", term |-> 2]>>, prevLogIndex |-> 2, prevLogTerm |-> 1, leaderCommit |-> 1],
+              [type |-> "AppendEntriesRequest", term |-> 2, leaderId |-> s2, to |-> s3, round |-> 0, entries |-> <<[type |-> "noop", term |-> 2]>>, prevLogIndex |-> 2, prevLogTerm |-> 1, leaderCommit |-> 1]}
+       /\ elections = {[term |-> 1, leader |-> s1], [term |-> 2, leader |-> s2]}
        /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
               [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]]>>
        /\ asked = <<>>

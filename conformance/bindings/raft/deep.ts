@@ -159,7 +159,7 @@ function exchange(i: string, j: string): Run {
 }
 
 export const stepRuns: Readonly<Record<string, Run>> = {
-  // s2 has compacted what it got from s1, and runs for election. s3 has nothing, so it will need that snapshot.
+  // s2 has compacted what it got from s1, and has just been elected. s3 has nothing, so it needs that snapshot.
   successor: [
     { type: 'ElectionTimeout', i: 's1' },
     ...exchange('s1', 's2'),
@@ -167,6 +167,9 @@ export const stepRuns: Readonly<Record<string, Run>> = {
     ...exchange('s1', 's2'),
     { type: 'TakeSnapshot', i: 's2' },
     { type: 'ElectionTimeout', i: 's2' },
+    { type: 'Receive', i: 's1', m: { candidateId: 's2' } },
+    { type: 'Receive', i: 's3', m: { candidateId: 's2' } },
+    { type: 'Receive', i: 's2', m: { from: 's3' } },
   ],
 };
 
