@@ -79,6 +79,7 @@ export const extendedModels: readonly BoundModel[] = [
 
 export const extendedStepModels: readonly BoundModel[] = [
   { name: 'catch_up', config: 'models/MCRaftExtended_catch_up.cfg', size: 'default' },
+  { name: 'read_waits', config: 'models/MCRaftExtended_read_waits.cfg', size: 'default' },
   { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
   { name: 'voters', config: 'models/MCRaftExtended_voters.cfg', size: 'default' },
   { name: 'leases', config: 'models/MCRaftExtended_leases.cfg', size: 'default' },
