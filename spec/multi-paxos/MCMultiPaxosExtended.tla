@@ -27,6 +27,7 @@ LossySpec == ExtendedInit /\ [][LossyNext]_extendedVars
 NoChange == <<>>
 AmongThree == c1 :> {r1, r2} @@ c2 :> {r1, r2, r3} @@ c3 :> {r2, r3} @@ c4 :> {r1, r3} @@ c5 :> {r3}
 AmongFive == c1 :> {r1, r2, r3} @@ c2 :> {r1, r2, r3, r4} @@ c3 :> {r1, r2, r3, r4, r5} @@ c4 :> {r3, r4, r5} @@ c5 :> {r3}
+ToSecond == c1 :> {r1, r2} @@ c2 :> {r2}
 ToFive == c1 :> {r1, r2, r3} @@ c3 :> {r1, r2, r3, r4, r5}
 
 \* Every command except c5. A single voter would commit everything by itself, and a walk would learn little from that.

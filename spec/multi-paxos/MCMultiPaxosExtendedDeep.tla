@@ -119,6 +119,55 @@ DeepInit ==
        /\ relayed = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
        /\ incoming = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
        /\ retained = (r1 :> <<v1, v1, v2>> @@ r2 :> <<v2, v2, v1>> @@ r3 :> <<>>)
+    \/ /\ Start = "overtaken"
+       /\ maxBal = (r1 :> 3 @@ r2 :> 1 @@ r3 :> 3)
+       /\ votes = (r1 :> <<[bal |-> 1, val |-> v1], [bal |-> 1, val |-> v2], [bal |-> 1, val |-> v2], [bal |-> 1, val |-> v1], [bal |-> 1, val |-> v2], [bal |-> 1, val |-> v1], [bal |-> 1, val |-> v2]>> @@
+              r2 :> <<[bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None]>> @@
+              r3 :> <<[bal |-> 1, val |-> v1], [bal |-> 1, val |-> v2], [bal |-> 1, val |-> v2], [bal |-> 1, val |-> v1], [bal |-> 1, val |-> v2], [bal |-> 1, val |-> v1], [bal |-> 3, val |-> v2]>>)
+       /\ commit = (r1 :> 7 @@ r2 :> 7 @@ r3 :> 6)
+       /\ phase = (r1 :> "idle" @@ r2 :> "idle" @@ r3 :> "lead")
+       /\ promised = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ best = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
+       /\ acks = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<{r3}>>)
+       /\ reading = (r1 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}] @@
+              r2 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}] @@
+              r3 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}])
+       /\ msgs = {[to |-> r3, votes |-> <<[bal |-> 1, val |-> v2]>>, bal |-> 3, type |-> "1b", from |-> r1, first |-> 7],
+              [to |-> r3, type |-> "SnapshotChunk", slot |-> 7, from |-> r2, offset |-> 0, data |-> <<v1, v2, v2, v1>>, done |-> FALSE]}
+       /\ cast = {[bal |-> 1, slot |-> 1, val |-> v1, acc |-> r1],
+              [bal |-> 1, slot |-> 1, val |-> v1, acc |-> r2],
+              [bal |-> 1, slot |-> 1, val |-> v1, acc |-> r3],
+              [bal |-> 1, slot |-> 2, val |-> v2, acc |-> r1],
+              [bal |-> 1, slot |-> 2, val |-> v2, acc |-> r2],
+              [bal |-> 1, slot |-> 2, val |-> v2, acc |-> r3],
+              [bal |-> 1, slot |-> 3, val |-> v2, acc |-> r1],
+              [bal |-> 1, slot |-> 3, val |-> v2, acc |-> r2],
+              [bal |-> 1, slot |-> 3, val |-> v2, acc |-> r3],
+              [bal |-> 1, slot |-> 4, val |-> v1, acc |-> r1],
+              [bal |-> 1, slot |-> 4, val |-> v1, acc |-> r2],
+              [bal |-> 1, slot |-> 4, val |-> v1, acc |-> r3],
+              [bal |-> 1, slot |-> 5, val |-> v2, acc |-> r1],
+              [bal |-> 1, slot |-> 5, val |-> v2, acc |-> r2],
+              [bal |-> 1, slot |-> 5, val |-> v2, acc |-> r3],
+              [bal |-> 1, slot |-> 6, val |-> v1, acc |-> r1],
+              [bal |-> 1, slot |-> 6, val |-> v1, acc |-> r2],
+              [bal |-> 1, slot |-> 6, val |-> v1, acc |-> r3],
+              [bal |-> 1, slot |-> 7, val |-> v2, acc |-> r1],
+              [bal |-> 1, slot |-> 7, val |-> v2, acc |-> r2],
+              [bal |-> 3, slot |-> 7, val |-> v2, acc |-> r3]}
+       /\ committed = <<v1, v2, v2, v1, v2, v1, v2>>
+       /\ asked = <<>>
+       /\ snapshot = (r1 :> [slot |-> 0, machine |-> <<>>] @@
+              r2 :> [slot |-> 7, machine |-> <<v1, v2, v2, v1, v2, v1, v2>>] @@
+              r3 :> [slot |-> 0, machine |-> <<>>])
+       /\ copies = {}
+       /\ current = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ heard = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ asking = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ waiting = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ relayed = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ incoming = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ retained = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
     \/ /\ Start = "stale"
        /\ maxBal = (r1 :> 1 @@ r2 :> 2 @@ r3 :> 2)
        /\ votes = (r1 :> <<>> @@ r2 :> <<[bal |-> 2, val |-> v1]>> @@ r3 :> <<[bal |-> 2, val |-> v1]>>)
@@ -301,4 +350,38 @@ DeepInit ==
        /\ relayed = (r1 :> {} @@ r2 :> {})
        /\ incoming = (r1 :> {} @@ r2 :> {})
        /\ retained = (r1 :> <<v2, v1>> @@ r2 :> <<>>)
+    \/ /\ Start = "removed"
+       /\ maxBal = (r1 :> 3 @@ r2 :> 3 @@ r3 :> 3)
+       /\ votes = (r1 :> <<[bal |-> 1, val |-> c1], [bal |-> 1, val |-> c2]>> @@
+              r2 :> <<[bal |-> 1, val |-> c1], [bal |-> 1, val |-> c2]>> @@
+              r3 :> <<[bal |-> 1, val |-> c1], [bal |-> 1, val |-> c2]>>)
+       /\ commit = (r1 :> 2 @@ r2 :> 2 @@ r3 :> 2)
+       /\ phase = (r1 :> "lead" @@ r2 :> "idle" @@ r3 :> "idle")
+       /\ promised = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ best = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
+       /\ acks = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
+       /\ reading = (r1 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}] @@
+              r2 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}] @@
+              r3 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}])
+       /\ msgs = {[to |-> r2, commit |-> 2, round |-> 0, bal |-> 3, type |-> "Heartbeat"],
+              [to |-> r3, commit |-> 2, round |-> 0, bal |-> 3, type |-> "Heartbeat"]}
+       /\ cast = {[bal |-> 1, slot |-> 1, val |-> c1, acc |-> r1],
+              [bal |-> 1, slot |-> 1, val |-> c1, acc |-> r2],
+              [bal |-> 1, slot |-> 1, val |-> c1, acc |-> r3],
+              [bal |-> 1, slot |-> 2, val |-> c2, acc |-> r1],
+              [bal |-> 1, slot |-> 2, val |-> c2, acc |-> r2],
+              [bal |-> 1, slot |-> 2, val |-> c2, acc |-> r3]}
+       /\ committed = <<c1, c2>>
+       /\ asked = <<>>
+       /\ snapshot = (r1 :> [slot |-> 0, machine |-> <<>>] @@
+              r2 :> [slot |-> 0, machine |-> <<>>] @@
+              r3 :> [slot |-> 0, machine |-> <<>>])
+       /\ copies = {}
+       /\ current = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ heard = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ asking = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ waiting = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ relayed = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ incoming = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ retained = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
 ====

@@ -69,6 +69,16 @@ const runs: Readonly<Record<string, Run>> = {
   ],
   // r3 has started a ballot, and both of the others must answer with a snapshot.
   candidate: [...behind, { type: 'Phase1a', i: 'r3' }],
+  // r3 leads with the promise of r1. The first chunk of the snapshot with which r2 answered is still on its way.
+  overtaken: [
+    ...sixSlots,
+    ...propose('r1', 'v2'),
+    ...replicate('r1', 'r2'),
+    { type: 'TakeSnapshot', i: 'r2' },
+    ...elect('r3', 'r1'),
+    { type: 'SendSnapshot', i: 'r2' },
+    at('Lose', ['r1', 'r2']),
+  ],
   // r2 has taken over and committed a command. r1 still believes that it leads, and r3 has accepted the command but not learned it.
   stale: [
     ...elect('r1', 'r3'),
@@ -115,12 +125,28 @@ export const extendedRuns: Readonly<Record<string, Run>> = mapValues(runs, (run)
 export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'follower', config: 'models/MCMultiPaxosExtendedDeep_follower.cfg' },
   { name: 'candidate', config: 'models/MCMultiPaxosExtendedDeep_candidate.cfg' },
+  { name: 'overtaken', config: 'models/MCMultiPaxosExtendedDeep_overtaken.cfg' },
   { name: 'stale', config: 'models/MCMultiPaxosExtendedDeep_stale.cfg' },
   { name: 'undo', config: 'models/MCMultiPaxosExtendedDeep_undo.cfg' },
   { name: 'five', config: 'models/MCMultiPaxosExtendedDeep_five.cfg' },
 ];
 
+/** Running replicas receive all messages except the replies to heartbeats. */
+const deliveries: readonly ActionPattern[] = ['2a', '2b', 'Heartbeat', '1a', '1b'].map((type) => ({ type: 'Receive', m: { type } }));
+
 export const stepRuns: Readonly<Record<string, Run>> = {
+  // r1 has added r3 as a learner, and has removed itself. It leads until it hears that the voter r2 is caught up.
+  removed: [
+    { type: 'ElectionTimeout', i: 'r1' },
+    deliveries,
+    { type: 'AddLearner', i: 'r1', j: 'r3' },
+    deliveries,
+    [{ type: 'Lose' }],
+    { type: 'RemoveServer', i: 'r1', j: 'r1' },
+    deliveries,
+    [{ type: 'Lose' }],
+    { type: 'HeartbeatTimeout', i: 'r1' },
+  ],
   // One acceptance chooses a value, so r1 commits by itself. All its proposals to r2 are lost.
   alone: [
     { type: 'ElectionTimeout', i: 'r1' },
@@ -133,4 +159,7 @@ export const stepRuns: Readonly<Record<string, Run>> = {
   ],
 };
 
-export const stepDeepModels: readonly DeepModel[] = [{ name: 'catch_up', config: 'models/MCMultiPaxosExtendedDeep_step_catch_up.cfg' }];
+export const stepDeepModels: readonly DeepModel[] = [
+  { name: 'catch_up', config: 'models/MCMultiPaxosExtendedDeep_step_catch_up.cfg' },
+  { name: 'removed', config: 'models/MCMultiPaxosExtendedDeep_step_removed.cfg' },
+];

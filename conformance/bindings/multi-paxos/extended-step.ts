@@ -90,6 +90,7 @@ const rare = ['ElectionTimeout', 'Restart', 'QuorumTimeout', 'TakeSnapshot'];
 
 const models: readonly BoundModel[] = [
   { name: 'reads', config: 'models/MCMultiPaxosExtended_step_reads.cfg', size: 'default' },
+  { name: 'members', config: 'models/MCMultiPaxosExtended_step_members.cfg', size: 'default' },
   {
     name: 'server',
     config: 'models/MCMultiPaxosExtended_step_server.cfg',

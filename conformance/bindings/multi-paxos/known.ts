@@ -1,5 +1,5 @@
 /** The generated mutants of src/multi-paxos, and the deleted guards of its specifications, that no model catches. */
-import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
+import { alike, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
@@ -17,24 +17,22 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'Put-one-added-l6dc1', reason: 'No votes exist beyond the end of the log.' },
       ...alike('Two votes with the same ballot and slot have the same value.', ['Higher-compare-4f38k', 'Highest-compare-sg1w5']),
       { id: 'See-compare-wd6az', reason: "Only the ballot's owner has proposer state, and it sends no request to itself." },
-      ...alike('Every ballot in a model has an owner. The compiler needs the guard.', [
+      ...alike('The caller has checked that the owner of the ballot is a known replica. The compiler needs the guard.', [
         'Phase1b-no-guard-tdogh',
         'Phase2b-no-guard-c7st0',
         'HandleHeartbeat-no-guard-1xuaf',
       ]),
-      ...alike('The guard rejects malformed promises, which no replica in a model sends.', [
-        'ReceivePromise-no-guard-pezxt',
-        'ReceivePromise-no-operand-yu9qr',
-        'ReceivePromise-no-operand-gl7vb',
-        'ReceivePromise-one-more-tcucn',
+      ...alike('A slot in the snapshot has no value to send or execute.', [
+        'requests-without-one-qvdd9',
+        'requests-no-bound-64qoo',
+        'MachineAt-without-one-r82ga',
       ]),
-      ...alike(BOUNDS, ['Propose-no-operand-q4jdp', 'Propose-no-operand-yumql']),
-      {
-        id: 'HandleHeartbeatReply-one-added-zowir',
-        reason: 'The leader has already sent its proposal for the next slot to every replica.',
-      },
-      ...alike('A slot in the snapshot has no value to send or execute.', ['requests-without-one-qvdd9', 'MachineAt-without-one-r82ga']),
-      ...alike('An absent field is equivalent to an undefined one.', ['sharedDurable-no-operand-3xbs6', 'TakeSnapshot-no-operand-s6ia2']),
+      ...alike('An absent field is equivalent to an undefined one.', [
+        'sharedDurable-no-operand-3xbs6',
+        'TakeSnapshot-no-operand-s6ia2',
+        'ClientRead-no-operand-8kuim',
+        'ReceiveChunk-no-operand-h5nls',
+      ]),
       { id: 'Forget-compare-nqfjx', reason: 'No votes exist after the last slot.' },
       ...alike('The earlier guard implies that a snapshot exists, and every ballot has an owner. The compiler needs the guard.', [
         'SendSnapshot-no-guard-up475',
@@ -65,22 +63,58 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'LastAgain-without-one-plfw1',
         reason: 'The committed slot needs no proposal, and the last slot of the window always has the newest voters.',
       },
+      ...alike('The early return only saves time. The rest of the function computes an equal result.', [
+        'ChangeSlots-no-guard-2q75y',
+        'Electorates-no-guard-e0jgx',
+        'Put-no-guard-78u0j',
+        'Highest-no-guard-kfb5x',
+      ]),
+      ...alike('A slot beyond the end of the log has no vote and no change.', [
+        'Phase1b-off-by-one-cxf6g',
+        'requests-no-bound-et2xr',
+        'requests-off-by-one-r8yvv',
+        'whyNotNow-off-by-one-7h2ln',
+      ]),
+      { id: 'VotersAt-no-bound-snxjk', reason: "For every slot up to the snapshot's, `Newest` returns the members of the snapshot." },
+      { id: 'step-old-value-zwrwd', reason: 'The two values are the same object there.' },
+      ...alike('At most one of the two swapped stages takes an action.', [
+        'handle-swap-stages-q2xo0',
+        'handle-swap-stages-5ftls',
+        'read-swap-stages-gjnwc',
+        'actionsForEvent-swap-stages-d01wy',
+      ]),
+      ...alike('The swapped stages commute. Only the order of the messages changes, and the network may reorder them anyway.', [
+        'handle-swap-stages-hx360',
+        'receive-swap-stages-v2fpt',
+        'actionsForEvent-swap-stages-z74ti',
+        'actionsForEvent-swap-stages-0t230',
+        'actionsForEvent-swap-stages-wae1s',
+      ]),
     ],
     surviving: [
+      {
+        id: 'receive-no-operand-ma2em',
+        reason:
+          'Exposing it needs a handover to a new voter that has not learned of its promotion yet. The mutant then starts a ballot, which is safe.',
+      },
+      {
+        id: 'isFromRemovedReplica-one-more-9g7za',
+        reason:
+          'Exposing it needs a candidate that has committed exactly one slot more than the receiver, and that the receiver does not know as a member.',
+      },
+      {
+        id: 'RequestReadIndexes-no-operand-mjack',
+        reason: 'Exposing it needs a follower whose `replicas` lack the owner of its highest ballot. In a model, all replicas are known.',
+      },
+      ...alike('Exposing it needs a decoded snapshot or chunk that has members. Models do not decode messages, but the unit tests do.', [
+        'decode-keep-field-5yvm4',
+        'decode-keep-field-fyhb3',
+      ]),
       {
         id: 'delivered-no-operand-4z7c0',
         reason: 'The mutant also offers `Phase1a` for a HandOver message, and a replica may start a ballot at any time.',
       },
       { id: 'multiPaxosSnapshotsStep-keep-field-4vlth', reason: OFFERED_EVENTS },
-      ...alike('The mutant only starts more ballots, and the specification allows a ballot to start at any time.', [
-        'receive-no-operand-ma2em',
-        'receive-no-operand-brcgv',
-      ]),
-      {
-        id: 'Highest-without-one-bona9',
-        reason: 'The proposer forgets its own last vote. Exposing that needs three replicas, three ballots and two slots.',
-      },
-      { id: 'Resend-one-more-8rduw', reason: 'The network of the specification never drops a message, so resending adds nothing.' },
       {
         id: 'BecomeLeader-no-guard-5ixll',
         reason: 'Exposing it needs an `acceptSize` above the number of voters. members.test.ts covers it.',
@@ -88,18 +122,9 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'Phase2b-compare-k0moj', reason: 'Exposing it needs a request that is exactly a million slots ahead.' },
       { id: 'isBetweenReplicas-no-operand-tjmp6', reason: NOBODY },
       { id: 'durable-keep-field-159uz', reason: SHORT_LOGS },
-      { id: 'decode-keep-field-5yvm4', reason: 'Only running servers decode messages, and their tests cover it.' },
-      ...alike('Exposing it needs a third replica that does not know yet that the candidate is a voter.', [
-        'isFromRemovedReplica-no-operand-1q9ws',
-        'isFromRemovedReplica-one-more-9g7za',
-      ]),
       {
         id: 'receive-no-operand-l5iam',
         reason: 'Exposing it needs a third replica, and a leader that first learns of a higher ballot from a new leader without a vote.',
-      },
-      {
-        id: 'receive-no-operand-t2jur',
-        reason: 'Exposing it needs six ballots, so that a leader is outbid and re-elected while its old handover is in flight.',
       },
     ],
     implied: [
@@ -119,7 +144,11 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'BecomeLeaderOfVoters-w1kjk',
         reason: 'Only a replica in this phase holds promises, and the next guard needs at least one in every model.',
       },
-      { id: 'GoOnProposing-f4ld6', reason: 'The next guard implies it, except in MultiPaxosMembers_LearnedWasChosen_bug.cfg.' },
+      {
+        id: 'GoOnProposing-f4ld6',
+        reason:
+          'The next guard implies it in these models. It decides in MultiPaxosMembers_LearnedWasChosen_bug.cfg and MCMultiPaxosExtendedDeep_undo.cfg.',
+      },
       { id: 'GoOnProposing-00lko', reason: 'If no slot can be proposed yet, the step changes nothing.' },
     ],
     unnoticed: [

@@ -9,7 +9,7 @@ import { rememberingObserver } from '../../system/remember.ts';
 import { once, strangersOf } from '../common/systems.ts';
 import type { Module } from './binding.ts';
 import { type MembersVariable, membersConfig, membersSpecStep, membersVariables } from './members.ts';
-import { commandsFor, membershipProperties } from './running.ts';
+import { commandsFor, eventProperties, membershipProperties } from './running.ts';
 import { coreEvents, plannedSteps } from './step.ts';
 
 /** The binding of running replicas with membership changes. */
@@ -64,7 +64,7 @@ export function membersStepBinding(own: Module = code): Binding<ObservedMultiPax
           const changes = commandsFor(config, event, at(from.processes, i)).map((v) => specStep({ type: 'Propose', i, v }));
           return [...followUps, ...changes.map((step) => ({ ...step, unless: changes }))];
         },
-        properties: membershipProperties(config, own),
+        properties: { ...membershipProperties(config, own), ...eventProperties(config, own) },
         strangers: strangersOf(config.replicas, (to, from, { maxBal }): MultiPaxosMessage => ({ type: 'HandOver', to, from, bal: maxBal })),
       };
     },

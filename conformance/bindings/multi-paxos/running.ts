@@ -149,12 +149,18 @@ function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): b
   );
 }
 
-/** Whether prepare quorums and accept quorums intersect for every `acceptSize`. */
+/** Whether prepare quorums and accept quorums intersect for every `acceptSize`. With fixed members, `prepareSize` applies as it is. */
 function haveQuorums(own: Module, c: MultiPaxosModelConfig): boolean {
   const voters = ['a', 'b', 'c', 'd'];
   const sizes = between(0, voters.length);
+  const { alpha: _, ...fixed } = c;
+  const elects = (config: MultiPaxosModelConfig, n: number): boolean => own.IsPrepareQuorum(config, voters.slice(0, n), voters);
   return sizes.every((acceptSize) =>
-    sizes.every((n) => own.IsPrepareQuorum({ ...c, acceptSize }, voters.slice(0, n), voters) === n + acceptSize > voters.length),
+    sizes.every(
+      (n) =>
+        elects({ ...c, acceptSize }, n) === n + acceptSize > voters.length &&
+        elects({ ...fixed, acceptSize, prepareSize: 3 }, n) === n >= 3,
+    ),
   );
 }
 
@@ -247,8 +253,17 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properti
       const isCutOff = Electorates(c, before).some((voters) => voters.filter(isHeard).length < acceptSize(c, voters));
       return state.phase === (isCutOff && c.checkQuorum === true ? 'idle' : 'lead');
     }),
-    /** A leader hands over when it retires, and otherwise only at an operator's request. */
-    HandsOver: of((a, result) => a.type === 'TransferLeadership' || count(result, 'HandOver') === count(result, 'Retire')),
+    /** A leader hands over when it retires, unless the model forbids that successor. Otherwise it does so only at an operator's request. */
+    HandsOver: of((a, result) => {
+      const missing = count(result, 'Retire') - count(result, 'HandOver');
+      return a.type === 'TransferLeadership' || missing === 0 || (missing === 1 && compare(c.bounds.successors, c.replicas) !== 0);
+    }),
+    /** A server has no bounds, so it proposes every command that a model does. */
+    ProposesWithoutBounds: of((a, result, before) => {
+      if (a.type !== 'ClientRequest' || count(result, 'Propose') === 0) return true;
+      const { bounds: _, ...unbounded } = c;
+      return count(own.step(unbounded, a.i, before, a), 'Propose') === 1;
+    }),
     /** A snapshot contains the state machine that the server passes. */
     StoresTheMachine: of((a, { state }, before) => {
       if (a.type !== 'TakeSnapshot' || state.snapshot === before.snapshot) return true;
