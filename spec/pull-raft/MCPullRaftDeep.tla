@@ -155,6 +155,62 @@ DeepInit ==
               <<>>>>
        /\ committed = <<>>
        /\ asked = <<>>
+    \/ /\ Start = "outdated"
+       /\ currentTerm = (s1 :> 2 @@ s2 :> 2 @@ s3 :> 3)
+       /\ votedFor = (s1 :> Nil @@ s2 :> s2 @@ s3 :> s3)
+       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>> @@
+              s2 :> <<[term |-> 2, value |-> Nil]>> @@
+              s3 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>)
+       /\ rollbackId = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0)
+       /\ state = (s1 :> "Secondary" @@ s2 :> "Primary" @@ s3 :> "Candidate")
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {s3})
+       /\ syncSource = (s1 :> Nil @@ s2 :> Nil @@ s3 :> s2)
+       /\ cursor = (s1 :> -1 @@ s2 :> -1 @@ s3 :> -1)
+       /\ commitPoint = (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0])
+       /\ lastPosition = (s1 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0]) @@
+              s2 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0]) @@
+              s3 :> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 2, index |-> 1] @@ s3 :> [term |-> 0, index |-> 0]))
+       /\ reading = (s1 :> [batch |-> {}, round |-> 0, queue |-> {}, acks |-> {}] @@
+              s2 :> [batch |-> {}, round |-> 0, queue |-> {}, acks |-> {}] @@
+              s3 :> [batch |-> {}, round |-> 0, queue |-> {}, acks |-> {}])
+       /\ msgs = {[type |-> "UpdatePositionRequest", to |-> s1, from |-> s3, term |-> 2, positions |-> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 1, index |-> 2])],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, to |-> s1, from |-> s2, term |-> 0, dryRun |-> TRUE],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, to |-> s1, from |-> s2, term |-> 1, dryRun |-> FALSE],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, to |-> s2, from |-> s3, term |-> 1, dryRun |-> TRUE],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, to |-> s2, from |-> s3, term |-> 2, dryRun |-> FALSE],
+              [type |-> "RequestVoteResponse", voteGranted |-> TRUE, to |-> s3, from |-> s1, term |-> 2, dryRun |-> TRUE],
+              [type |-> "PullEntriesRequest", to |-> s1, from |-> s3, term |-> 0, index |-> 0, exclusive |-> FALSE],
+              [type |-> "PullEntriesRequest", to |-> s1, from |-> s3, term |-> 0, index |-> 2, exclusive |-> TRUE],
+              [type |-> "PullEntriesRequest", to |-> s2, from |-> s3, term |-> 0, index |-> 2, exclusive |-> FALSE],
+              [type |-> "RequestVoteRequest", to |-> s1, from |-> s2, term |-> 1, dryRun |-> TRUE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s1, from |-> s2, term |-> 2, dryRun |-> FALSE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s1, from |-> s3, term |-> 2, dryRun |-> TRUE, position |-> [term |-> 1, index |-> 2]],
+              [type |-> "RequestVoteRequest", to |-> s1, from |-> s3, term |-> 3, dryRun |-> FALSE, position |-> [term |-> 1, index |-> 2]],
+              [type |-> "RequestVoteRequest", to |-> s2, from |-> s1, term |-> 0, dryRun |-> TRUE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s2, from |-> s1, term |-> 1, dryRun |-> FALSE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s2, from |-> s3, term |-> 2, dryRun |-> TRUE, position |-> [term |-> 1, index |-> 2]],
+              [type |-> "RequestVoteRequest", to |-> s2, from |-> s3, term |-> 3, dryRun |-> FALSE, position |-> [term |-> 1, index |-> 2]],
+              [type |-> "RequestVoteRequest", to |-> s3, from |-> s1, term |-> 0, dryRun |-> TRUE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s3, from |-> s1, term |-> 1, dryRun |-> FALSE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s3, from |-> s2, term |-> 1, dryRun |-> TRUE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "RequestVoteRequest", to |-> s3, from |-> s2, term |-> 2, dryRun |-> FALSE, position |-> [term |-> 0, index |-> 0]],
+              [type |-> "HeartbeatRequest", to |-> s1, from |-> s2, term |-> 2, round |-> 0, commitPoint |-> [term |-> 0, index |-> 0], position |-> [term |-> 2, index |-> 1]],
+              [type |-> "HeartbeatRequest", to |-> s2, from |-> s1, term |-> 1, round |-> 0, commitPoint |-> [term |-> 0, index |-> 0], position |-> [term |-> 1, index |-> 1]],
+              [type |-> "HeartbeatRequest", to |-> s3, from |-> s1, term |-> 1, round |-> 0, commitPoint |-> [term |-> 0, index |-> 0], position |-> [term |-> 1, index |-> 1]],
+              [type |-> "HeartbeatRequest", to |-> s3, from |-> s2, term |-> 2, round |-> 0, commitPoint |-> [term |-> 0, index |-> 0], position |-> [term |-> 2, index |-> 1]],
+              [type |-> "HeartbeatResponse", to |-> s1, from |-> s3, term |-> 1, round |-> 0, commitPoint |-> [term |-> 0, index |-> 0], position |-> [term |-> 0, index |-> 0]],
+              [type |-> "HeartbeatResponse", to |-> s2, from |-> s3, term |-> 2, round |-> 0, commitPoint |-> [term |-> 0, index |-> 0], position |-> [term |-> 1, index |-> 2]],
+              [type |-> "PullEntriesResponse", rollbackId |-> 0, to |-> s3, from |-> s1, term |-> 1, index |-> 0, syncSource |-> Nil, commitPoint |-> [term |-> 0, index |-> 0], entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>, position |-> [term |-> 1, index |-> 2], exclusive |-> FALSE, primary |-> TRUE],
+              [type |-> "PullEntriesResponse", rollbackId |-> 0, to |-> s3, from |-> s2, term |-> 2, index |-> 2, syncSource |-> Nil, commitPoint |-> [term |-> 0, index |-> 0], entries |-> <<>>, position |-> [term |-> 2, index |-> 1], exclusive |-> FALSE, primary |-> TRUE]}
+       /\ elections = {[term |-> 1, primary |-> s1], [term |-> 2, primary |-> s2]}
+       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1]>>,
+              <<[term |-> 2, value |-> Nil]>>,
+              <<>>,
+              <<>>,
+              <<>>,
+              <<>>>>
+       /\ committed = <<>>
+       /\ asked = <<>>
     \/ /\ Start = "forked"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1 @@ s3 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)

@@ -276,6 +276,75 @@ DeepInit ==
               s4 :> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 0, learners |-> {}] @@
               s5 :> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 0, learners |-> {}])
        /\ heldBy = (s1 :> {s1, s2} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {} @@ s5 :> {})
+    \/ /\ Start = "unaware"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 2 @@ s3 :> 2 @@ s4 :> 0)
+       /\ votedFor = (s1 :> s1 @@ s2 :> s2 @@ s3 :> s2 @@ s4 :> Nil)
+       /\ log = (s1 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>> @@
+              s2 :> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 2, value |-> Nil]>> @@
+              s3 :> <<>> @@
+              s4 :> <<>>)
+       /\ rollbackId = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0)
+       /\ state = (s1 :> "Primary" @@ s2 :> "Primary" @@ s3 :> "Secondary" @@ s4 :> "Secondary")
+       /\ votesGranted = (s1 :> {} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {})
+       /\ syncSource = (s1 :> Nil @@ s2 :> Nil @@ s3 :> Nil @@ s4 :> Nil)
+       /\ cursor = (s1 :> -1 @@ s2 :> -1 @@ s3 :> -1 @@ s4 :> -1)
+       /\ commitPoint = (s1 :> [term |-> 1, index |-> 10] @@
+              s2 :> [term |-> 0, index |-> 0] @@
+              s3 :> [term |-> 0, index |-> 0] @@
+              s4 :> [term |-> 0, index |-> 0])
+       /\ lastPosition = (s1 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 1, index |-> 10] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0]) @@
+              s2 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0]) @@
+              s3 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0]) @@
+              s4 :> (s1 :> [term |-> 0, index |-> 0] @@ s2 :> [term |-> 0, index |-> 0] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0]))
+       /\ reading = (s1 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
+              s2 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
+              s3 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}] @@
+              s4 :> [acks |-> {}, batch |-> {}, round |-> 0, queue |-> {}])
+       /\ msgs = {[config |-> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 1, learners |-> {}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s2],
+              [config |-> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 1, learners |-> {}], type |-> "ConfigRequest", from |-> s1, term |-> 1, to |-> s3],
+              [type |-> "UpdatePositionRequest", from |-> s2, term |-> 1, to |-> s1, positions |-> (s1 :> [term |-> 1, index |-> 1] @@ s2 :> [term |-> 1, index |-> 10] @@ s3 :> [term |-> 0, index |-> 0] @@ s4 :> [term |-> 0, index |-> 0])],
+              [type |-> "RequestVoteResponse", from |-> s2, term |-> 0, to |-> s1, voteGranted |-> TRUE, dryRun |-> TRUE],
+              [type |-> "RequestVoteResponse", from |-> s2, term |-> 1, to |-> s1, voteGranted |-> TRUE, dryRun |-> FALSE],
+              [type |-> "RequestVoteResponse", from |-> s3, term |-> 1, to |-> s2, voteGranted |-> TRUE, dryRun |-> TRUE],
+              [type |-> "RequestVoteResponse", from |-> s3, term |-> 2, to |-> s2, voteGranted |-> TRUE, dryRun |-> FALSE],
+              [type |-> "RequestVoteRequest", from |-> s1, term |-> 0, to |-> s2, position |-> [term |-> 0, index |-> 0], dryRun |-> TRUE],
+              [type |-> "RequestVoteRequest", from |-> s1, term |-> 0, to |-> s3, position |-> [term |-> 0, index |-> 0], dryRun |-> TRUE],
+              [type |-> "RequestVoteRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 0, index |-> 0], dryRun |-> FALSE],
+              [type |-> "RequestVoteRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 0, index |-> 0], dryRun |-> FALSE],
+              [type |-> "RequestVoteRequest", from |-> s2, term |-> 1, to |-> s1, position |-> [term |-> 1, index |-> 10], dryRun |-> TRUE],
+              [type |-> "RequestVoteRequest", from |-> s2, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 10], dryRun |-> TRUE],
+              [type |-> "RequestVoteRequest", from |-> s2, term |-> 2, to |-> s1, position |-> [term |-> 1, index |-> 10], dryRun |-> FALSE],
+              [type |-> "RequestVoteRequest", from |-> s2, term |-> 2, to |-> s3, position |-> [term |-> 1, index |-> 10], dryRun |-> FALSE],
+              [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 0, exclusive |-> FALSE],
+              [type |-> "PullEntriesRequest", from |-> s2, term |-> 0, to |-> s1, index |-> 10, exclusive |-> TRUE],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 1], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 10], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 1], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s1, term |-> 1, to |-> s3, position |-> [term |-> 1, index |-> 10], commitPoint |-> [term |-> 1, index |-> 10], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s2, term |-> 2, to |-> s1, position |-> [term |-> 2, index |-> 11], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
+              [type |-> "HeartbeatRequest", from |-> s2, term |-> 2, to |-> s3, position |-> [term |-> 2, index |-> 11], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
+              [type |-> "HeartbeatResponse", from |-> s2, term |-> 1, to |-> s1, position |-> [term |-> 0, index |-> 0], commitPoint |-> [term |-> 0, index |-> 0], round |-> 0],
+              [type |-> "PullEntriesResponse", from |-> s1, term |-> 1, to |-> s2, position |-> [term |-> 1, index |-> 10], index |-> 0, commitPoint |-> [term |-> 0, index |-> 0], exclusive |-> FALSE, entries |-> <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>, syncSource |-> Nil, rollbackId |-> 0, primary |-> TRUE]}
+       /\ elections = {[term |-> 1, primary |-> s1], [term |-> 2, primary |-> s2]}
+       /\ written = <<<<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3]>>,
+              <<[term |-> 1, value |-> Nil], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v2], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v1], [term |-> 1, value |-> v3], [term |-> 2, value |-> Nil]>>>>
+       /\ committed = <<[term |-> 1, entry |-> [term |-> 1, value |-> Nil]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [term |-> 1, value |-> v3]]>>
+       /\ asked = <<>>
+       /\ base = (s1 :> 0 @@ s2 :> 0 @@ s3 :> 0 @@ s4 :> 0)
+       /\ config = (s1 :> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 1, learners |-> {}] @@
+              s2 :> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 0, learners |-> {}] @@
+              s3 :> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 0, learners |-> {}] @@
+              s4 :> [version |-> 1, voters |-> {s1, s2, s3}, term |-> 0, learners |-> {}])
+       /\ heldBy = (s1 :> {s1} @@ s2 :> {} @@ s3 :> {} @@ s4 :> {})
     \/ /\ Start = "lagging"
        /\ currentTerm = (s1 :> 1 @@ s2 :> 1)
        /\ votedFor = (s1 :> s1 @@ s2 :> Nil)

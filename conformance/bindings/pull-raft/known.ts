@@ -1,5 +1,5 @@
 /** The generated mutants of src/pull-raft, and the deleted guards of its specifications, that no model catches. */
-import { alike, BOUNDS, type KnownMutants } from '../common/known.ts';
+import { alike, BOUNDS, type KnownMutants, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
@@ -19,7 +19,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
       { id: 'Holds-no-operand-schua', reason: 'The actions only ask for an index that the second log has, but callers of IsHeld may not.' },
       { id: 'StepDown-no-operand-gzguu', reason: 'A member has no position for itself, unless it receives a heartbeat in its own name.' },
-      { id: 'HandleUpdatePositionRequest-one-added-c0ibu', reason: 'The call only preserves the identity of an unchanged object.' },
       {
         id: 'Committable-no-operand-1nwd8',
         reason: 'The highest index that a majority has reported in a term belongs to an entry of that term.',
@@ -33,6 +32,72 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       { id: 'InitialSync-no-guard-ub1r7', reason: 'The guard narrows the type. The action is only tried for a response with a snapshot.' },
       { id: 'Restart-keep-field-uw1fq', reason: 'A missing heldBy is read as the empty set.' },
       { id: 'started-keep-field-nrhey', reason: 'A missing field is read as undefined, which is the intended value.' },
+      { id: 'Timeout-old-value-vqqbk', reason: 'A dry run changes no field that a vote request carries.' },
+      { id: 'Committable-off-by-one-7opff', reason: 'There is no entry after the last index, so the loop skips it.' },
+      {
+        id: 'Overlap-no-bound-4s6su',
+        reason: 'If one majority needs no common member, the other cannot need more than all of them, so the result is false either way.',
+      },
+      ...alike('The end of a slice is cut to the length of the log anyway.', [
+        'pullEntriesResponse-no-bound-gjshf',
+        'pullEntriesResponse-off-by-one-a2b9x',
+        'pullEntriesResponse-off-by-one-3aurn',
+      ]),
+      { id: 'Reconfigure-same-field-qfhus', reason: 'ConfigIsHeld requires that the configuration already has the current term.' },
+      ...alike('One of the two logs has an entry at that index, and Holds is then symmetric.', [
+        'Pull-swap-arguments-fnmqf',
+        'Rollback-swap-arguments-1xuwa',
+        'holders-swap-arguments-t7kyz',
+      ]),
+      ...alike('The two stages commute. Only the order of the sent messages differs, and the network may reorder them anyway.', [
+        'settle-swap-stages-co8zj',
+        'receiveEntries-swap-stages-n7mmt',
+        'installSnapshot-swap-stages-suyy1',
+        'onHeartbeatTimeout-swap-stages-oiyuc',
+      ]),
+      {
+        id: 'advanceChange-old-value-otynq',
+        reason: 'The next configuration contains all wanted members, and its other members are in the current one.',
+      },
+      { id: 'isCore-quantifier-9xusg', reason: 'The system of PullRaft.tla never sends the messages of snapshots or membership changes.' },
+    ],
+    surviving: [
+      { id: 'EntryAt-no-guard-xb1q5', reason: 'It matters if a caller asks for a compacted entry. No action does.' },
+      {
+        id: 'isBetweenMembers-no-operand-ozxf9',
+        reason:
+          'It matters for a message to an unknown server. No member sends one, and a running member also compares the receiver with its own name.',
+      },
+      {
+        id: 'LogIsHeld-old-value-jkduk',
+        reason:
+          'It matters if the caller passes the first voters after a change, as the server does to explain a refusal. The actions pass the current voters.',
+      },
+      {
+        id: 'settle-swap-stages-4ayhd',
+        reason:
+          'It matters if one response both confirms a read and commits an entry. The read then gets the previous commit point, which is also linearizable.',
+      },
+      {
+        id: 'receiveReport-old-value-amsq6',
+        reason: 'It matters only to trace logs, which would omit the handling of a report that contains nothing new.',
+      },
+      {
+        id: 'advanceChange-swap-stages-ik6nm',
+        reason:
+          'It matters if a change of voters lets the primary commit. Its heartbeats then carry the newer commit point, which is also allowed.',
+      },
+      {
+        id: 'receiveConfig-swap-stages-o64od',
+        reason:
+          'It matters if a primary with the first configuration receives a newer one. Its response then names the stamped configuration, which is also allowed.',
+      },
+      {
+        id: 'step-swap-stages-tnzho',
+        reason:
+          'It matters if one event both resends and changes the configuration, or ends the term of office. The specification allows either order.',
+      },
+      { id: 'durable-keep-field-ornr7', reason: SHORT_LOGS },
     ],
     implied: [
       {

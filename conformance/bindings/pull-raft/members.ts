@@ -114,6 +114,7 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
   };
   return withDeepModels(binding, membersStepRuns, [
+    { name: 'unaware', config: 'models/MCPullRaftReconfigDeep_step_unaware.cfg' },
     { name: 'lagging', config: 'models/MCPullRaftReconfigDeep_step_lagging.cfg' },
     { name: 'grown', config: 'models/MCPullRaftReconfigDeep_step_grown.cfg', walks: { count: 5, depth: 45 } },
   ]);

@@ -45,6 +45,20 @@ export const coreStepRuns: Readonly<Record<string, Run>> = {
     receive('s3', 's1', 'PullEntriesResponse', { index: 10 }),
     { type: 'ElectionTimeout', i: 's2' },
   ],
+  // s3 has pulled entries of term 1 after it voted for s2. The response that shows the fork is in flight, and s3 has moved on to term 3.
+  outdated: [
+    ...elect('s1', 's2'),
+    ...write('s1', '1'),
+    receive('s3', 's1', 'HeartbeatRequest'),
+    receive('s1', 's3', 'PullEntriesRequest'),
+    ...elect('s2', 's3'),
+    receive('s3', 's1', 'PullEntriesResponse'),
+    receive('s3', 's2', 'HeartbeatRequest'),
+    receive('s2', 's3', 'PullEntriesRequest'),
+    { type: 'ElectionTimeout', i: 's3' },
+    receive('s1', 's3', 'RequestVoteRequest'),
+    receive('s3', 's1', 'RequestVoteResponse'),
+  ],
 };
 
 /** The runs of PullRaftInitialSync.tla. */
@@ -66,6 +80,8 @@ export const membersStepRuns: Readonly<Record<string, Run>> = {
     ...follow('s1', 's4'),
     ...follow('s1', 's5'),
   ],
+  // s1 has begun to add a learner, and s2 has been elected before it heard of that.
+  unaware: [...led, { type: 'AddLearner', i: 's1', j: 's4' }, ...elect('s2', 's3')],
   // The only voter has committed 65 entries, and its learner has one. With one more entry, the learner is too far behind to get a vote.
   lagging: [
     { type: 'ElectionTimeout', i: 's1' },

@@ -50,6 +50,7 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
   };
   return withDeepModels(binding, syncNames.runs(syncRuns), [
     { name: 'retained', config: 'models/MCPullRaftInitialSyncDeep_retained.cfg' },
+    { name: 'retained_two', config: 'models/MCPullRaftInitialSyncDeep_retained_two.cfg' },
     { name: 'behind', config: 'models/MCPullRaftInitialSyncDeep_behind.cfg' },
     { name: 'walks', config: 'models/MCPullRaftInitialSyncDeep_walks.cfg', walks: { count: 3, depth: 120 } },
   ]);

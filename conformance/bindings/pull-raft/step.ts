@@ -28,7 +28,7 @@ import { coreStepRuns } from './runs-step.ts';
 
 /** One event sends several messages, so these models have higher bounds on messages. They still have fewer states. */
 const models: readonly BoundModel[] = [
-  { name: 'pulling', config: 'models/MCPullRaft_step.cfg', size: 'small' },
+  { name: 'pulling', config: 'models/MCPullRaft_step.cfg', size: 'default' },
   { name: 'reads', config: 'models/MCPullRaft_step_reads.cfg', size: 'default' },
   { name: 'rollback', config: 'models/MCPullRaft_step_rollback.cfg', size: 'default' },
   { name: 'waiting', config: 'models/MCPullRaft_step_waiting.cfg', size: 'default' },
@@ -98,6 +98,7 @@ export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEven
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
   };
   return withDeepModels(binding, coreStepRuns, [
+    { name: 'outdated', config: 'models/MCPullRaftDeep_step_outdated.cfg' },
     { name: 'forked', config: 'models/MCPullRaftDeep_step_forked.cfg', walks: { count: 4, depth: 45 } },
   ]);
 }
