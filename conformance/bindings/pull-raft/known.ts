@@ -106,6 +106,10 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
     ],
     unnoticed: [
+      ...alike('Stepping down is safe at any time. The guard only keeps a primary from doing so without need.', [
+        'LoseQuorum-t5mp8',
+        'LoseQuorum-wfaxm',
+      ]),
       { id: 'ChooseSyncSource-mdxvw', reason: 'A member that chooses the same source again only repeats the comparison of the logs.' },
       { id: 'LeaveSyncSource-4zcpw', reason: 'A member may leave its source at any time, as it does when it chooses another.' },
     ],
@@ -125,6 +129,14 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
   },
   'pull-raft/members': {
     unnoticed: [
+      ...alike('Stepping down is safe at any time. The guard only keeps a primary from doing so without need.', [
+        'ConfigLoseQuorum-j5bqf',
+        'ConfigLoseQuorum-22dp3',
+      ]),
+      {
+        id: 'ConfigLoseQuorum-lkywj',
+        reason: 'It matters with CheckQuorum, which only the deep models and the walks of this module turn on.',
+      },
       { id: 'BringConfig-dy7lt', reason: 'A primary that repeats the step only has to collect the confirmations again.' },
       {
         id: 'ConfigAdvanceCommitPoint-5xjom',
