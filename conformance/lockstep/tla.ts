@@ -12,7 +12,7 @@ export interface Tla {
   readonly int: (n: number) => TlaValue;
   readonly str: (s: string) => TlaValue;
   readonly bool: (b: boolean) => TlaValue;
-  /** A model value, such as a server's name. */
+  /** A model value, such as a server's name. No model value has an empty name, so `''` gives the empty string. */
   readonly model: (name: string) => TlaValue;
   readonly set: (elements: readonly TlaValue[]) => TlaValue;
   readonly seq: (elements: readonly TlaValue[]) => TlaValue;
@@ -78,7 +78,7 @@ function modelValues(heap: Heap): Tla['model'] {
   return (name) => {
     let v = known.get(name);
     if (v === undefined) {
-      v = tlaValue(heap.model(name));
+      v = tlaValue(name === '' ? heap.str(name) : heap.model(name));
       known.set(name, v);
     }
     return v;

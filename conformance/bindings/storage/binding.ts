@@ -241,6 +241,7 @@ export function raftOnDiskBinding(
       { name: 'two-records', config: 'models/MCRaftOnDisk_records.cfg', size: 'default' },
       { name: 'rivals-small', config: 'models/MCRaftOnDisk_rivals_small.cfg', size: 'default' },
       { name: 'walks', config: 'models/MCRaftOnDisk_walks.cfg', size: 'walks', walks: { count: 30, depth: 150 } },
+      { name: 'weighted', config: 'models/MCRaftOnDisk_weighted.cfg', size: 'walks', walks: { count: 8, depth: 100 } },
       { name: 'rivals', config: 'models/MCRaftOnDisk_rivals.cfg', size: 'large' },
       { name: 'terms', config: 'models/MCRaftOnDisk_terms.cfg', size: 'large' },
     ],
