@@ -28,3 +28,8 @@ export function exportsOf<M>(module: object): M {
 export function stateOf<S>(codeState: unknown): S {
   return codeState as S;
 }
+
+/** True for a plain object with its own `toJSON`, such as a long `List`. It has methods, so its JSON stands for it as data. */
+export function hasJson(x: object): x is { toJSON(): unknown } {
+  return Object.hasOwn(x, 'toJSON') && typeof Reflect.get(x, 'toJSON') === 'function';
+}

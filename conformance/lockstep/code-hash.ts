@@ -4,6 +4,7 @@
  */
 import { asRecord } from '../../src/core/assert.ts';
 import { TlaError } from '../checker/common/errors.ts';
+import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 
 /** A position inside a value (the root, a field or an array index), with two hashes that identify the position. */
@@ -167,6 +168,7 @@ export class CodeHash {
       for (let i = 0; i < x.length; i++) this.item(path.item(i), x[i], sign);
     } else if (x instanceof Map) this.entries(path, KIND.map, [...x], sign);
     else if (x instanceof Set) this.entries(path, KIND.set, [...x], sign);
+    else if (hasJson(x)) this.add(path, x.toJSON(), sign);
     else if (isRecord(x)) {
       const fields = asRecord(x);
       let n = 0;

@@ -7,6 +7,7 @@ import { asRecord } from '../../src/core/assert.ts';
 import { TlaError } from '../checker/common/errors.ts';
 import type { Heap } from '../checker/index.ts';
 import { pushed, sequenceOf } from '../itf/values.ts';
+import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 
 /** Describes objects that have the same fields in the same order. */
@@ -89,6 +90,7 @@ export class Encoder {
   }
 
   private record(x: object): number {
+    if (hasJson(x)) return this.encode(x.toJSON());
     const proto: unknown = Object.getPrototypeOf(x);
     if (proto !== Object.prototype && proto !== null)
       throw new TlaError('usage', 'A state of the code contains a class instance, which is not data');

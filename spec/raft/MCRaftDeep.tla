@@ -299,6 +299,67 @@ DeepInit ==
               [term |-> 1, entry |-> [type |-> "config", term |-> 1, config |-> [voters |-> {s1, s2}, learners |-> {}]]],
               [term |-> 2, entry |-> [type |-> "noop", term |-> 2]]>>
        /\ asked = <<>>
+    \/ /\ Start = "chunked"
+       /\ currentTerm = (s1 :> 1 @@ s2 :> 0)
+       /\ votedFor = (s1 :> s1 @@ s2 :> Nil)
+       /\ log = (s1 :> <<[type |-> "noop", term |-> 1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "config", term |-> 1, config |-> [voters |-> {s1}, learners |-> {s2}]], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v1], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v2], [type |-> "value", term |-> 1, value |-> v1]>> @@
+              s2 :> <<>>)
+       /\ snapshot = (s1 :> [machine |-> <<>>, config |-> [voters |-> {s1}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0] @@
+              s2 :> [machine |-> <<>>, config |-> [voters |-> {s1}, learners |-> {}], lastIncludedIndex |-> 0, lastIncludedTerm |-> 0])
+       /\ state = (s1 :> "Leader" @@ s2 :> "Follower")
+       /\ leaderId = (s1 :> s1 @@ s2 :> Nil)
+       /\ votesGranted = (s1 :> {} @@ s2 :> {})
+       /\ commitIndex = (s1 :> 39 @@ s2 :> 0)
+       /\ lastApplied = (s1 :> 39 @@ s2 :> 0)
+       /\ machine = (s1 :> <<v1, v1, v2, v2, v2, v1, v1, v1, v2, v2, v2, v1, v1, v1, v2, v2, v2, v1, v1, v1, v2, v2, v2, v1, v1, v1, v2, v2, v2, v1, v1, v1, v2, v2, v2, v1, v1, v1>> @@
+              s2 :> <<>>)
+       /\ nextIndex = (s1 :> (s1 :> 1 @@ s2 :> 1) @@ s2 :> (s1 :> 1 @@ s2 :> 1))
+       /\ matchIndex = (s1 :> (s1 :> 0 @@ s2 :> 0) @@ s2 :> (s1 :> 0 @@ s2 :> 0))
+       /\ transferee = (s1 :> Nil @@ s2 :> Nil)
+       /\ reading = (s1 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}] @@
+              s2 :> [queue |-> {}, batch |-> {}, round |-> 0, acks |-> {}])
+       /\ msgs = {}
+       /\ elections = {[term |-> 1, leader |-> s1]}
+       /\ committed = <<[term |-> 1, entry |-> [type |-> "noop", term |-> 1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v2]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]],
+              [term |-> 1, entry |-> [type |-> "value", term |-> 1, value |-> v1]]>>
+       /\ asked = <<>>
     \/ /\ Start = "late"
        /\ currentTerm = (s1 :> 9 @@ s2 :> 9 @@ s3 :> 0)
        /\ votedFor = (s1 :> s1 @@ s2 :> s1 @@ s3 :> Nil)

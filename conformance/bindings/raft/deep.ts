@@ -135,6 +135,15 @@ export const runs: Readonly<Record<string, Run>> = {
     ...commit('s2', 's1'),
     { type: 'RemoveServer', i: 's2', j: 's2' },
   ],
+  // s1 has 64 entries, with a change of members at index 40. With one more, the code stores the log in chunks.
+  chunked: [
+    ...elect('s1', 1),
+    ...request('s1', ...commands(38)),
+    ...commit('s1'),
+    { type: 'AddLearner', i: 's1', j: 's2' },
+    ...request('s1', ...commands(24)),
+    [{ type: 'Apply', i: 's1' }],
+  ],
   // s1 leads in term 9 and has 9 entries, so that the next term and the next index have two digits.
   late: [...Array.from({ length: 8 }, () => ({ type: 'Timeout', i: 's1' })), ...elect('s1', 9, 's2'), ...request('s1', ...commands(8))],
 };
@@ -147,6 +156,7 @@ export const deepModels: readonly DeepModel[] = [
   { name: 'competing', config: 'models/MCRaftDeep_competing.cfg' },
   { name: 'second', config: 'models/MCRaftDeep_second.cfg' },
   { name: 'leaving', config: 'models/MCRaftDeep_leaving.cfg' },
+  { name: 'chunked', config: 'models/MCRaftDeep_chunked.cfg', walks: raftWalks(5, 40, ['TakeSnapshot', 'Apply', 'Timeout', 'Restart']) },
   { name: 'late_walks', config: 'models/MCRaftDeep_late_walks.cfg', walks: raftWalks(12, 200) },
   { name: 'five_walks', config: 'models/MCRaftDeep_five_walks.cfg', walks: raftWalks(8, 200) },
 ];
