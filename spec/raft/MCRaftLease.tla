@@ -94,6 +94,12 @@ ReplyIsPromise(i, j) ==
     /\ HandleAppendEntriesResponse(i, j)
     /\ UNCHANGED leaseVars
 
+\* A server that is a learner in its own log makes no promise: in place of TimedHandleAppendEntriesRequest.
+LearnerPromisesNothing(i, j) ==
+    /\ HandleAppendEntriesRequest(i, j)
+    /\ promise' = [promise EXCEPT ![i] = IF leaderId'[i] = j /\ i \in Electors(Config(i)') THEN ElectionTimeout ELSE @]
+    /\ UNCHANGED <<lease, permitted>>
+
 \* A server gives its vote, although it has heard from a leader a moment ago: in place of TimedHandleRequestVoteRequest.
 VoteInSpiteOfPromise(i, j) ==
     /\ HandleRequestVoteRequest(i, j)

@@ -224,4 +224,9 @@ LeaseIsAlone == \A i \in Server : lease[i].left > 0 => \A e \in elections : e.te
 
 \* Only a leader has a lease.
 OnlyLeadersHaveLeases == \A i \in Server : state[i] # "Leader" => lease[i] = NoLease
+
+\* Every successful reply to a leader is a fresh promise. That holds for learners too, because the leader may already count one as a voter.
+RepliesArePromises ==
+    [][\A m \in msgs' \ msgs :
+        m.type = "AppendEntriesResponse" /\ m.success /\ m.from \in Promising => promise'[m.from] = ElectionTimeout]_msgs
 =============================================================================

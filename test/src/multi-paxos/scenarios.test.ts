@@ -146,6 +146,12 @@ describe('what no replica of the specification sends', () => {
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m: { ...m, slot: 3 } })?.state.votes).toHaveLength(3);
   });
 
+  it('does not include the slot after a late snapshot, which leaves no gap', () => {
+    const late = { ...s, commit: 2 * MAX_GAP, snapshot: { slot: 2 * MAX_GAP, machine: [] } };
+    const m = { type: '2a', to: 'r1', bal: 2, slot: 2 * MAX_GAP + 1, val: { type: 'noop' } } as const;
+    expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);
+  });
+
   it('is refused: a promise about other slots than were asked about', () => {
     const prepares = protocol.step(cluster, 'r1', s, { type: 'Phase1a' })?.state ?? s;
     const m = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 2, votes: [] } as const;
