@@ -53,6 +53,12 @@ export function pullRaftArbitersBinding(
         size: 'walks',
         walks: { count: 8, depth: 100, rare: ['Elect', 'StepDown'] },
       },
+      {
+        name: 'five_walks',
+        config: 'models/MCPullLogArbiters_five_walks.cfg',
+        size: 'walks',
+        walks: { count: 4, depth: 40, rare: ['Elect', 'StepDown'] },
+      },
     ],
     code: (constant) => renamed(own.replicaSet(arbitersConfig(constant)), named),
     refinement: (t, constant) => {
