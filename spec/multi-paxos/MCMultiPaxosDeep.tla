@@ -3,7 +3,7 @@
 EXTENDS MCMultiPaxos, TLC
 
 \* Start is the name of a run.
-CONSTANTS Start
+CONSTANTS Start, r4, r5
 
 \* The state at the end of that run.
 DeepInit ==
@@ -34,5 +34,70 @@ DeepInit ==
               [bal |-> 1, val |-> v1, slot |-> 2, acc |-> r3],
               [bal |-> 1, val |-> v2, slot |-> 1, acc |-> r1]}
        /\ committed = <<>>
+       /\ asked = <<>>
+    \/ /\ Start = "returned"
+       /\ maxBal = (r1 :> 3 @@ r2 :> 3 @@ r3 :> 1 @@ r4 :> 3 @@ r5 :> 3)
+       /\ votes = (r1 :> <<[bal |-> 3, val |-> v2]>> @@
+              r2 :> <<[bal |-> 3, val |-> v2]>> @@
+              r3 :> <<[bal |-> 1, val |-> v1]>> @@
+              r4 :> <<[bal |-> 3, val |-> v2]>> @@
+              r5 :> <<[bal |-> 3, val |-> v2]>>)
+       /\ commit = (r1 :> 1 @@ r2 :> 0 @@ r3 :> 0 @@ r4 :> 0 @@ r5 :> 0)
+       /\ phase = (r1 :> "lead" @@ r2 :> "idle" @@ r3 :> "idle" @@ r4 :> "idle" @@ r5 :> "idle")
+       /\ promised = (r1 :> {} @@ r2 :> {} @@ r3 :> {} @@ r4 :> {} @@ r5 :> {})
+       /\ best = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>> @@ r4 :> <<>> @@ r5 :> <<>>)
+       /\ acks = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>> @@ r4 :> <<>> @@ r5 :> <<>>)
+       /\ reading = (r1 :> [round |-> 0, acks |-> {}, queue |-> {}, batch |-> {}] @@
+              r2 :> [round |-> 0, acks |-> {}, queue |-> {}, batch |-> {}] @@
+              r3 :> [round |-> 0, acks |-> {}, queue |-> {}, batch |-> {}] @@
+              r4 :> [round |-> 0, acks |-> {}, queue |-> {}, batch |-> {}] @@
+              r5 :> [round |-> 0, acks |-> {}, queue |-> {}, batch |-> {}])
+       /\ msgs = {[type |-> "1a", bal |-> 1, to |-> r2, first |-> 1],
+              [type |-> "1a", bal |-> 1, to |-> r3, first |-> 1],
+              [type |-> "1a", bal |-> 1, to |-> r4, first |-> 1],
+              [type |-> "1a", bal |-> 1, to |-> r5, first |-> 1],
+              [type |-> "1a", bal |-> 2, to |-> r1, first |-> 1],
+              [type |-> "1a", bal |-> 2, to |-> r3, first |-> 1],
+              [type |-> "1a", bal |-> 2, to |-> r4, first |-> 1],
+              [type |-> "1a", bal |-> 2, to |-> r5, first |-> 1],
+              [type |-> "1a", bal |-> 3, to |-> r2, first |-> 1],
+              [type |-> "1a", bal |-> 3, to |-> r3, first |-> 1],
+              [type |-> "1a", bal |-> 3, to |-> r4, first |-> 1],
+              [type |-> "1a", bal |-> 3, to |-> r5, first |-> 1],
+              [type |-> "2b", from |-> r2, bal |-> 3, to |-> r1, slot |-> 1],
+              [type |-> "2b", from |-> r3, bal |-> 1, to |-> r1, slot |-> 1],
+              [type |-> "2b", from |-> r4, bal |-> 2, to |-> r2, slot |-> 1],
+              [type |-> "2b", from |-> r4, bal |-> 3, to |-> r1, slot |-> 1],
+              [type |-> "2b", from |-> r5, bal |-> 3, to |-> r1, slot |-> 1],
+              [type |-> "2a", bal |-> 1, to |-> r2, val |-> v1, slot |-> 1],
+              [type |-> "2a", bal |-> 1, to |-> r3, val |-> v1, slot |-> 1],
+              [type |-> "2a", bal |-> 1, to |-> r4, val |-> v1, slot |-> 1],
+              [type |-> "2a", bal |-> 1, to |-> r5, val |-> v1, slot |-> 1],
+              [type |-> "2a", bal |-> 2, to |-> r1, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 2, to |-> r3, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 2, to |-> r4, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 2, to |-> r5, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 3, to |-> r2, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 3, to |-> r3, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 3, to |-> r4, val |-> v2, slot |-> 1],
+              [type |-> "2a", bal |-> 3, to |-> r5, val |-> v2, slot |-> 1],
+              [type |-> "1b", from |-> r1, bal |-> 2, to |-> r2, first |-> 1, votes |-> <<[bal |-> 1, val |-> v1]>>],
+              [type |-> "1b", from |-> r2, bal |-> 1, to |-> r1, first |-> 1, votes |-> <<>>],
+              [type |-> "1b", from |-> r3, bal |-> 1, to |-> r1, first |-> 1, votes |-> <<>>],
+              [type |-> "1b", from |-> r4, bal |-> 1, to |-> r1, first |-> 1, votes |-> <<>>],
+              [type |-> "1b", from |-> r4, bal |-> 2, to |-> r2, first |-> 1, votes |-> <<>>],
+              [type |-> "1b", from |-> r4, bal |-> 3, to |-> r1, first |-> 1, votes |-> <<[bal |-> 2, val |-> v2]>>],
+              [type |-> "1b", from |-> r5, bal |-> 1, to |-> r1, first |-> 1, votes |-> <<>>],
+              [type |-> "1b", from |-> r5, bal |-> 2, to |-> r2, first |-> 1, votes |-> <<>>],
+              [type |-> "1b", from |-> r5, bal |-> 3, to |-> r1, first |-> 1, votes |-> <<>>]}
+       /\ cast = {[bal |-> 1, val |-> v1, slot |-> 1, acc |-> r1],
+              [bal |-> 1, val |-> v1, slot |-> 1, acc |-> r3],
+              [bal |-> 2, val |-> v2, slot |-> 1, acc |-> r2],
+              [bal |-> 2, val |-> v2, slot |-> 1, acc |-> r4],
+              [bal |-> 3, val |-> v2, slot |-> 1, acc |-> r1],
+              [bal |-> 3, val |-> v2, slot |-> 1, acc |-> r2],
+              [bal |-> 3, val |-> v2, slot |-> 1, acc |-> r4],
+              [bal |-> 3, val |-> v2, slot |-> 1, acc |-> r5]}
+       /\ committed = <<v2>>
        /\ asked = <<>>
 ====

@@ -32,9 +32,25 @@ function replicate(i: string, ...followers: readonly string[]): Run {
 export const coreRuns: Readonly<Record<string, Run>> = {
   // r1 has proposed two commands. r3 has accepted the second one, and r2 is starting a ballot.
   duel: [...elect('r1', 'r3'), ...propose('r1', 'v2', 'v1'), { type: 'Phase2b', i: 'r3', m: { slot: 2 } }, { type: 'Phase1a', i: 'r2' }],
+  // r1 leads again, and has committed the command of r2. r3 still has the vote that it gave r1 for another command.
+  returned: [
+    ...elect('r1', 'r3', 'r4'),
+    ...propose('r1', 'v1'),
+    { type: 'Phase2b', i: 'r3' },
+    { type: 'Phase1b', i: 'r2' },
+    ...elect('r2', 'r4', 'r5'),
+    ...propose('r2', 'v2'),
+    { type: 'Phase2b', i: 'r4', m: { bal: 2 } },
+    { type: 'Phase1b', i: 'r1' },
+    ...elect('r1', 'r4', 'r5'),
+    [...at('Phase2b', ['r2', 'r4', 'r5']), { type: 'ReceiveAccepted', i: 'r1' }, { type: 'Commit', i: 'r1' }],
+  ],
 };
 
-export const coreDeepModels: readonly DeepModel[] = [{ name: 'duel', config: 'models/MCMultiPaxosDeep_duel.cfg' }];
+export const coreDeepModels: readonly DeepModel[] = [
+  { name: 'duel', config: 'models/MCMultiPaxosDeep_duel.cfg' },
+  { name: 'returned', config: 'models/MCMultiPaxosDeep_returned.cfg' },
+];
 
 /** r1 leads, and three replicas have committed six slots. */
 const sixSlots: Run = [
