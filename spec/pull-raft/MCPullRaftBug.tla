@@ -78,6 +78,22 @@ RollbackToOlder(i, j) ==
     /\ cursor' = [cursor EXCEPT ![i] = -1]
     /\ UNCHANGED <<currentTerm, votedFor, positionVars, reading, msgs, historyVars>>
 
+\* A member rolls back without changing its rollbackId: in place of Rollback.
+RollbackUncounted(i, j) ==
+    /\ \E m \in msgs :
+        /\ Current(i, j, m)
+        /\ Allowed(m)
+        /\ ~ m.exclusive
+        /\ ~ Agrees(i, m)
+        /\ Newer(m.position, LastPosition(i))
+        /\ state[i] # "Primary"
+        /\ log' = [log EXCEPT ![i] = SubSeq(@, 1, LastIndex(i) - 1)]
+    /\ state' = [state EXCEPT ![i] = "Secondary"]
+    /\ votesGranted' = [votesGranted EXCEPT ![i] = {}]
+    /\ syncSource' = [syncSource EXCEPT ![i] = Nil]
+    /\ cursor' = [cursor EXCEPT ![i] = -1]
+    /\ UNCHANGED <<currentTerm, votedFor, rollbackId, positionVars, reading, msgs, historyVars>>
+
 \* P14. A member learns the commit point of the source to which it rolls back (SERVER-54374): in place of Rollback.
 RollbackLearns(i, j) ==
     /\ \E m \in msgs :

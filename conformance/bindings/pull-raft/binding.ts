@@ -338,6 +338,7 @@ export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, Cor
   return withDeepModels(binding, coreRuns, [
     { name: 'long', config: 'models/MCPullRaftDeep_long.cfg' },
     { name: 'split', config: 'models/MCPullRaftDeep_split.cfg' },
+    { name: 'twice', config: 'models/MCPullRaftDeep_twice.cfg' },
     { name: 'stale', config: 'models/MCPullRaftDeep_stale.cfg' },
     { name: 'figure8', config: 'models/MCPullRaftDeep_figure8.cfg' },
   ]);
