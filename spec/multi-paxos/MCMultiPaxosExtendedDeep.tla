@@ -233,6 +233,39 @@ DeepInit ==
        /\ relayed = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
        /\ incoming = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
        /\ retained = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
+    \/ /\ Start = "detour"
+       /\ maxBal = (r1 :> 2 @@ r2 :> 1 @@ r3 :> 1)
+       /\ votes = (r1 :> <<[bal |-> 1, val |-> c3], [bal |-> 1, val |-> c1]>> @@
+              r2 :> <<[bal |-> 1, val |-> c3], [bal |-> 1, val |-> c1]>> @@
+              r3 :> <<[bal |-> 1, val |-> c3], [bal |-> 1, val |-> c1]>>)
+       /\ commit = (r1 :> 2 @@ r2 :> 2 @@ r3 :> 2)
+       /\ phase = (r1 :> "prepare" @@ r2 :> "idle" @@ r3 :> "idle")
+       /\ promised = (r1 :> {r1} @@ r2 :> {} @@ r3 :> {})
+       /\ best = (r1 :> <<[bal |-> 1, val |-> c3], [bal |-> 1, val |-> c1]>> @@ r2 :> <<>> @@ r3 :> <<>>)
+       /\ acks = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
+       /\ reading = (r1 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}] @@
+              r2 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}] @@
+              r3 :> [round |-> 0, batch |-> {}, queue |-> {}, acks |-> {}])
+       /\ msgs = {[to |-> r2, bal |-> 2, type |-> "1a", first |-> 3], [to |-> r3, bal |-> 2, type |-> "1a", first |-> 3]}
+       /\ cast = {[bal |-> 1, slot |-> 1, val |-> c3, acc |-> r1],
+              [bal |-> 1, slot |-> 1, val |-> c3, acc |-> r2],
+              [bal |-> 1, slot |-> 1, val |-> c3, acc |-> r3],
+              [bal |-> 1, slot |-> 2, val |-> c1, acc |-> r1],
+              [bal |-> 1, slot |-> 2, val |-> c1, acc |-> r2],
+              [bal |-> 1, slot |-> 2, val |-> c1, acc |-> r3]}
+       /\ committed = <<c3, c1>>
+       /\ asked = (q1 :> -1)
+       /\ snapshot = (r1 :> [slot |-> 0, machine |-> <<>>] @@
+              r2 :> [slot |-> 0, machine |-> <<>>] @@
+              r3 :> [slot |-> 0, machine |-> <<>>])
+       /\ copies = {}
+       /\ current = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ heard = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ asking = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ waiting = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ relayed = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ incoming = (r1 :> {} @@ r2 :> {} @@ r3 :> {})
+       /\ retained = (r1 :> <<>> @@ r2 :> <<>> @@ r3 :> <<>>)
     \/ /\ Start = "five"
        /\ maxBal = (r1 :> 4 @@ r2 :> 4 @@ r3 :> 4 @@ r4 :> 4 @@ r5 :> 4)
        /\ votes = (r1 :> <<[bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 0, val |-> None], [bal |-> 1, val |-> c3], [bal |-> 4, val |-> NoOp], [bal |-> 4, val |-> NoOp], [bal |-> 4, val |-> v1]>> @@

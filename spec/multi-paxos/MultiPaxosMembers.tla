@@ -280,6 +280,10 @@ LeadersHaveTheirOwn ==
         /\ phase[i] # "lead" => acks[i] = <<>> /\ reading[i] = NoReading /\ current[i] = {}
         /\ heard[i] \subseteq current[i]
 
+\* A candidate becomes leader only with the promises of a quorum for every slot in its window.
+PromisesCoverWindow ==
+    [][\A i \in Replica : phase[i] = "prepare" /\ phase'[i] = "lead" => \A s \in Window(i) : Promise(promised[i], VotersAt(i, s))]_phase
+
 \* A new voter is either the leader or has reported that it is caught up.
 VotersHaveLearned ==
     LET said(j, ballots) == \E m \in msgs : m.type = "HeartbeatReply" /\ m.from = j /\ m.bal \in ballots /\ m.missing = 0

@@ -115,6 +115,14 @@ const runs: Readonly<Record<string, Run>> = {
     [{ type: 'Phase2b' }, { type: 'ReceiveAccepted' }],
     [{ type: 'Lose' }],
   ],
+  // Two changes are pending, so the middle slot of the window has other voters than the first and the last. r1 is starting a ballot.
+  detour: [
+    ...elect('r1', 'r2'),
+    ...replicate('r1', 'r2', 'r3'),
+    ...propose('r1', 'c3', 'c1'),
+    ...replicate('r1', 'r2', 'r3'),
+    { type: 'Phase1a', i: 'r1' },
+  ],
   // Slot 10 has made r4 and r5 voters, from slot 13 on. r1 has a new ballot, and has proposed no-ops and a command up to that slot.
   five: [
     ...elect('r1', 'r2'),
@@ -144,6 +152,7 @@ export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'overtaken', config: 'models/MCMultiPaxosExtendedDeep_overtaken.cfg' },
   { name: 'stale', config: 'models/MCMultiPaxosExtendedDeep_stale.cfg' },
   { name: 'undo', config: 'models/MCMultiPaxosExtendedDeep_undo.cfg' },
+  { name: 'detour', config: 'models/MCMultiPaxosExtendedDeep_detour.cfg' },
   { name: 'five', config: 'models/MCMultiPaxosExtendedDeep_five.cfg' },
 ];
 
