@@ -30,6 +30,8 @@ export {
   membersBinding,
   membersStepBinding,
   multiPaxosBinding,
+  multiPaxosExtendedBinding,
+  multiPaxosExtendedStepBinding,
   multiPaxosStepBinding,
   pageStoreBinding,
   paxosBinding,

@@ -22,7 +22,7 @@ const STEPS = 25;
 const ENOUGH = 4000;
 
 /** What the history of a model refuses, as the world outside does not ask for it twice, is refused by no guard of the code. */
-const REFUSED_OUTSIDE: readonly string[] = ['ClientRead', 'LeaseRead'];
+const REFUSED_OUTSIDE: readonly string[] = ['ClientRead', 'ConfigClientRead', 'LeaseRead'];
 
 /** Walks through a model. @returns how often an action was asked, and where its guards said something else than it did */
 function walked<S, A extends Tagged>(
