@@ -69,6 +69,10 @@ export const extendedDeepModels: readonly DeepModel[] = [
 
 export const extendedModels: readonly BoundModel[] = [
   { name: 'small', config: 'models/MCRaftExtended_small.cfg', size: 'small' },
+  { name: 'rounds', config: 'models/MCRaftExtended_rounds.cfg', size: 'default' },
+  { name: 'joint', config: 'models/MCRaftExtended_joint.cfg', size: 'default' },
+  { name: 'handover', config: 'models/MCRaftExtended_handover.cfg', size: 'default' },
+  { name: 'leaves', config: 'models/MCRaftExtended_leaves.cfg', size: 'default' },
   { name: 'joint_reads', config: 'models/MCRaftExtended_joint_reads.cfg', size: 'default' },
   { name: 'terms', config: 'models/MCRaftExtended_terms.cfg', size: 'default' },
   { name: 'members', config: 'models/MCRaftExtended_members.cfg', size: 'default' },
