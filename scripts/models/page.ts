@@ -184,5 +184,5 @@ export function defaultModelsTable(): string {
     const sizes = [(n: number) => n < 3, (n: number) => n === 3, (n: number) => n > 3].map((test) => count(servers.filter(test).length));
     return [`[${title}](spec/${folder}/README.md)`, `[${configs.length}](spec/${folder}/MODELS.md)`, ...sizes];
   });
-  return table(['protocol', 'default models', 'with 1 or 2 servers', 'with 3', 'with 4 or more'], rows);
+  return table(['protocol', 'exhaustive default models', 'with 1 or 2 servers', 'with 3', 'with 4 or more'], rows);
 }

@@ -121,7 +121,9 @@ function bindingTable({ models, task }: ConformReport, colors: Colors): string {
     const word = WORDS[own[0]?.relation ?? 'identical'];
     const seconds = own.reduce((sum, m) => sum + m.result.seconds, 0);
     const counts = [total(own, (r) => r.states), total(own, (r) => r.transitions)];
-    return { cells: [binding, word, grouped(own.length), ...counts, duration(seconds)], verdict: 'identical', note: '' } as const;
+    const walked = own.filter((m) => m.walked !== undefined).length;
+    const note = walked === 0 ? '' : `  ${walked} by random walks`;
+    return { cells: [binding, word, grouped(own.length), ...counts, duration(seconds)], verdict: 'identical', note } as const;
   });
   return table(['protocol', 'verdict', 'models', 'states', stepsOf(task), 'time'], rows, colors);
 }
