@@ -182,7 +182,8 @@ describe('lockstep mutate --generated', () => {
 
   it('stops as soon as the chosen mutants are killed', async () => {
     const { id } = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
-    const { out } = await folder.run(['mutate', 'paxos', '--generated', '--json', '--only', id]);
+    // With more workers, another model may kill the mutant first.
+    const { out } = await folder.run(['mutate', 'paxos', '--generated', '--json', '--workers', '1', '--only', id]);
     const [report] = JSON.parse(out).mutants;
     expect(report).toMatchObject({ verdict: 'killed', models: ['small'] });
     expect(report.states).toBeLessThan(100);
