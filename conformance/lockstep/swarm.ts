@@ -1,6 +1,6 @@
 /**
  * Chooses the steps of one random walk. With equal odds for all actions, crashes and timeouts undo progress as fast as it is made, and no
- * walk gets deep. So the model names those actions as rare, and each walk draws its own odds, as in swarm testing (Groce and others, ISSTA 2012).
+ * walk gets deep. So the model names those actions as rare, and each walk draws its own odds, as in swarm testing.
  */
 import type { Random } from '../checker/internal.ts';
 

@@ -132,8 +132,8 @@ export const coreRuns: Readonly<Record<string, Run>> = {
   ],
 };
 
-/** s1 has 11 entries and its second snapshot, at index 9. s2 has a snapshot at index 2 and 7 more entries. s3 has only the first entry. */
-const behind: Run = [
+/** s1 has a snapshot at index 2, which it committed with s2. s3 has only the first entry. */
+const compacted: Run = [
   ...led,
   ...adopt('s3', 1),
   ...choose('s3', 's1'),
@@ -142,6 +142,11 @@ const behind: Run = [
   ...pull('s2', 's1', 1),
   ...commit('s1', 's2'),
   ...snapshot('s1'),
+];
+
+/** s1 has 11 entries and its second snapshot, at index 9. s2 has a snapshot at index 2 and 7 more entries. s3 has only the first entry. */
+const behind: Run = [
+  ...compacted,
   ...write('s1', '2212111'),
   ...pull('s2', 's1', 2),
   ...snapshot('s2'),
@@ -156,14 +161,7 @@ export const syncRuns: Readonly<Record<string, Run>> = {
   behind_walks: behind,
   // s1 has a snapshot at index 2, and has since been elected again and has committed up to index 4 with s2. s3 has one entry.
   retained: [
-    ...led,
-    ...adopt('s3', 1),
-    ...choose('s3', 's1'),
-    ...pull('s3', 's1', 0),
-    ...write('s1', '1'),
-    ...pull('s2', 's1', 1),
-    ...commit('s1', 's2'),
-    ...snapshot('s1'),
+    ...compacted,
     { type: 'LoseQuorum', i: 's1' },
     ...elect('s1', 's2', 2),
     ...write('s1', '2'),
