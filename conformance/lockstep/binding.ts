@@ -3,6 +3,7 @@
  * from a state of the code, and a table that maps the code's actions to the specification's steps. The rest of the runner is generic.
  */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
+import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 
 export type { Plain } from './tla.ts';
@@ -70,7 +71,7 @@ export interface Refinement<S, A extends Tagged, V extends string> {
    *
    * If a function does not declare the parameter `from`, its result is cached per action object.
    */
-  readonly actions: { readonly [K in A['type']]: (a: Extract<A, { readonly type: K }>, from: S) => readonly SpecStep[] };
+  readonly actions: { readonly [K in A['type']]: (a: ActionOf<A, K>, from: S) => readonly SpecStep[] };
   /**
    * Returns the steps that the code must not skip when it handles an action. If the code refuses the action, `to` equals `from`. This
    * applies only to the relation `refines`, which otherwise allows the code to skip any step.
@@ -154,7 +155,7 @@ export interface AnyBinding {
 }
 
 /** Erases the type parameters of a binding. */
-export function anyBinding<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): AnyBinding {
+export function anyBinding<S, A extends Tagged, V extends string = string>(binding: Binding<S, A, V>): AnyBinding {
   const { protocol, part, relation, spec, models } = binding;
   return { protocol, part, relation, spec, models, madeAt: new Error('here').stack, open: (use) => use(binding) };
 }

@@ -10,9 +10,12 @@ export function tlaValue(id: number): TlaValue {
   return id as TlaValue;
 }
 
+/** The members of the union `A` whose type can be `K`. `Extract` would drop a member that has several types. */
+export type ActionOf<A extends Tagged, K> = A extends unknown ? (K extends A['type'] ? A : never) : never;
+
 /** Looks up the entry for an action's type. The table's type guarantees that the entry accepts actions of that type. */
 export function entryOf<S, A extends Tagged, R>(
-  table: { readonly [K in A['type']]: (a: Extract<A, { readonly type: K }>, from: S) => R },
+  table: { readonly [K in A['type']]: (a: ActionOf<A, K>, from: S) => R },
   action: A,
 ): ((a: A, from: S) => R) | undefined {
   const entries = table as unknown as Readonly<Record<string, (a: A, from: S) => R>>;

@@ -77,6 +77,8 @@ export class CodeHash {
   private readonly texts: Map<string, readonly [number, number]> = new Map();
   /** The cached fingerprints of nested objects. */
   private readonly contents: Recent<CodeKey> = new Recent(CACHE_SIZE);
+  /** False while a state is checked for changes in place, which the cache would hide. */
+  private caches = true;
   private a = 0;
   private b = 0;
 
@@ -98,10 +100,45 @@ export class CodeHash {
     return { keyA: this.a, keyB: this.b };
   }
 
+  /**
+   * Finds a change in place. Returns the path of the changed field, such as `queues.a`, an empty string if the field is unknown, or
+   * undefined if the state still has the fingerprint `key`.
+   * @param fields an earlier shallow copy of the state
+   */
+  changedIn(state: unknown, key: CodeKey, fields: object): string | undefined {
+    if (!isObject(state) || this.stillHas(state, key)) return undefined;
+    const [before, after] = [asRecord(fields), asRecord(state)];
+    return (
+      Object.keys({ ...before, ...after }).find((name) => !Object.is(before[name], after[name])) ?? this.stalePath(state).replace(/^\./, '')
+    );
+  }
+
+  private stillHas(x: object, key: CodeKey): boolean {
+    this.caches = false;
+    try {
+      const { keyA, keyB } = this.of(x);
+      return keyA === key.keyA && keyB === key.keyB;
+    } finally {
+      this.caches = true;
+    }
+  }
+
+  /** The path to the innermost object below `x` that no longer has its cached fingerprint. */
+  private stalePath(x: object): string {
+    for (const [name, child] of Object.entries(x)) {
+      if (!isObject(child)) continue;
+      const key = this.contents.get(child);
+      if (key !== undefined && this.stillHas(child, key)) continue;
+      const below = this.stalePath(child);
+      if (key !== undefined || below !== '') return `${Array.isArray(x) ? `[${name}]` : `.${name}`}${below}`;
+    }
+    return '';
+  }
+
   /** Adds a field's or item's hash to the sums, or subtracts it if `sign` is -1. */
   private item(path: Path, x: unknown, sign: 1 | -1): void {
     if (!isObject(x)) return this.add(path, x, sign);
-    let key = this.contents.get(x);
+    let key = this.caches ? this.contents.get(x) : this.nestedKey(x);
     if (key === undefined) {
       key = this.nestedKey(x);
       this.contents.set(x, key);

@@ -105,6 +105,8 @@ class Exhaustive<S, A extends Tagged> {
       this.expanding = first + i;
       this.from = pair.state;
       if (!comparison.compare(pair)) {
+        // A corrupted state has no path.
+        this.sides.purity.verify(pair);
         const path = this.pathTo(this.expanding);
         return this.result('divergent', false, divergenceOf(this.sides, pair, path, comparison.mismatches, comparison.successors));
       }

@@ -10,6 +10,7 @@ import { entryOf, type TlaValue } from './cast.ts';
 import { CodeHash, type CodeKey } from './code-hash.ts';
 import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, variableMisfits } from './fit.ts';
 import { BindingError, type Misfit } from './misfit.ts';
+import { Purity } from './purity.ts';
 import { Recent } from './recent.ts';
 import { createTla, type Plain, toPlain } from './tla.ts';
 
@@ -138,6 +139,7 @@ export class Sides<S, A extends Tagged> {
   readonly relation: Relation;
   /** The types of the actions that have called `notWritten`. */
   readonly unwritten: Set<string> = new Set();
+  readonly purity: Purity<S, A>;
   private readonly newCode: () => CodeModel<S, A>;
   private readonly instancesOfLabel: readonly (readonly number[])[];
   readonly refinement: Refinement<S, A, string>;
@@ -170,6 +172,7 @@ export class Sides<S, A extends Tagged> {
     this.variables = model.module.variables.map((v) => v.name);
     const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
     if (missing.length > 0) throw new BindingError(this.title, missing);
+    this.purity = new Purity(this.title, this.code, this.hash);
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
     this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
     this.abstractions = new Abstractions(program, this.refinement.variables);
@@ -231,6 +234,7 @@ export class Sides<S, A extends Tagged> {
   /** Throws if the mismatches are caused by the binding, so that they are not blamed on the code. @throws BindingError */
   refuseClaims(from: Pair<S>, mismatches: readonly Mismatch<S, A>[], successors: readonly CodeSuccessor<S, A>[]): void {
     const { bound, program } = this;
+    this.purity.verify(from);
     const actions = [
       ...successors.map((c) => c.action),
       ...mismatches.flatMap((m) => ('successor' in m ? [m.successor.action] : 'action' in m ? [m.action] : [])),
@@ -417,12 +421,13 @@ export class Sides<S, A extends Tagged> {
 
   /** Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May overwrite the program's next state. */
   codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[]): void {
-    const { code } = this;
+    const { code, purity } = this;
+    purity.before(from);
     for (const action of code.actions(from.state)) {
       let state: S | undefined;
       let { parts } = from;
       try {
-        state = code.next(from.state, action);
+        state = purity.next(from, action);
         // If the step returned the same object, the parts of the previous state can be reused.
         if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
       } catch (error) {
@@ -447,6 +452,7 @@ export class Sides<S, A extends Tagged> {
         mismatches.push({ kind: 'no-such-step', action, text: claim.text });
       else out.push(new CodeSuccessor<S, A>(this.abstractions, action, claim, state, parts, this.hash.moved(from.state, from, state)));
     }
+    purity.after(from);
   }
 }
 
