@@ -1,5 +1,5 @@
-/** Recognizes the forms of ts-pattern and immer in a syntax tree. */
-import type { Compiler, Expression, Node } from './sources-node.ts';
+/** Recognizes the forms of ts-pattern, immer and classes in a syntax tree. */
+import type { ClassElement, Compiler, Expression, Node } from './sources-node.ts';
 
 /** One `.with(PATTERN, ..., HANDLER)` of a `match`. */
 export interface Arm {
@@ -24,4 +24,9 @@ export function isInRecipe(ts: Compiler, node: Node): boolean {
     ((ts.isCallExpression(above.parent) && above.parent.expression.getText() === 'produce') ||
       above.parameters.some(({ type }) => type?.getText().startsWith('Draft<')));
   return ts.findAncestor(node, isRecipe) !== undefined;
+}
+
+/** Returns the name of a member of a class. A static block is called `static`. */
+export function memberName(member: ClassElement): string {
+  return member.name?.getText() ?? (/^static\s*\{/.test(member.getText()) ? 'static' : 'constructor');
 }

@@ -1,7 +1,9 @@
 /** Generates mutants by making every possible small change to the syntax trees of a protocol. */
 import type { Bug, Catalogue } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
-import type { Change, Context } from './operator.ts';
+import { memberName } from './forms.ts';
+import type { Change, Context, Operator } from './operator.ts';
+import { inPlaceOperator } from './operator-in-place.ts';
 import { indexOperator } from './operator-indexes.ts';
 import { oldValueOperator } from './operator-old-values.ts';
 import { orderOperator } from './operator-order.ts';
@@ -11,7 +13,7 @@ import { type Compiler, type Node, type SourceFile, type Sources, typedProgram }
 
 /** A generated mutant and its place in the source. */
 export interface GeneratedMutant extends Bug, TextEdit {
-  /** The name of the top-level declaration that contains the change. */
+  /** The name of the top-level declaration that contains the change, or of the member of a class, as in `Lock.acquire`. */
   readonly within: string;
   readonly line: number;
   readonly lastLine: number;
@@ -26,36 +28,46 @@ export interface GeneratedMutant extends Bug, TextEdit {
 /** This file is not mutated, because only properties use history variables and no server has them. */
 const HISTORY = 'history.ts';
 
-const OPERATORS = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
+type Operators = readonly ((context: Context) => Operator)[];
+
+/** The operators for pure functions. */
+const OPERATORS: Operators = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
 
 /** Generates the mutants of all files of a protocol, in source order. */
 export function generate(ts: Compiler, sources: Sources, catalogue: Catalogue): readonly GeneratedMutant[] {
   const folder = catalogue.entry.slice(0, catalogue.entry.lastIndexOf('/') + 1);
   const paths = [...sources.texts.keys()].filter((path) => path.startsWith(folder) && path !== `${folder}${HISTORY}`);
-  return mutantsOfFiles(ts, sources, paths);
+  return mutantsOfFiles(ts, sources, paths, OPERATORS);
 }
 
-/** Generates the mutants of a file that imports nothing. */
-export function mutantsOf(ts: Compiler, path: string, text: string): readonly GeneratedMutant[] {
-  return mutantsOfFiles(ts, { root: '/', texts: new Map([[path, text]]) }, [path]);
+/** Generates the mutants of a file that imports nothing. @param isPure false adds the mutants for code that changes objects in place */
+export function mutantsOf(ts: Compiler, path: string, text: string, isPure: boolean = true): readonly GeneratedMutant[] {
+  const operators = isPure ? OPERATORS : [...OPERATORS, inPlaceOperator];
+  return mutantsOfFiles(ts, { root: '/', texts: new Map([[path, text]]) }, [path], operators);
 }
 
-function mutantsOfFiles(ts: Compiler, sources: Pick<Sources, 'root' | 'texts'>, paths: readonly string[]): readonly GeneratedMutant[] {
+function mutantsOfFiles(
+  ts: Compiler,
+  sources: Pick<Sources, 'root' | 'texts'>,
+  paths: readonly string[],
+  operators: Operators,
+): readonly GeneratedMutant[] {
   const { checker, fileAt } = typedProgram(ts, sources);
-  return paths.flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path)));
+  return paths.flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path), operators));
 }
 
-function mutantsOfFile(context: Context, path: string, file: SourceFile): readonly GeneratedMutant[] {
+function mutantsOfFile(context: Context, path: string, file: SourceFile, creators: Operators): readonly GeneratedMutant[] {
   const { ts } = context;
-  const operators = OPERATORS.map((create) => create(context));
+  const operators = creators.map((create) => create(context));
   const mutants: GeneratedMutant[] = [];
   const seen = new Map<string, number>();
   const visit = (node: Node, within: string): void => {
     for (const change of operators.flatMap((operator) => operator(node))) mutants.push(mutantOf(path, file, within, change, seen));
-    ts.forEachChild(node, (child) => visit(child, within));
+    ts.forEachChild(node, (child) => visit(child, ts.isClassElement(child) ? `${within}.${memberName(child)}` : within));
   };
   for (const statement of file.statements) {
-    if (ts.isFunctionDeclaration(statement)) visit(statement, statement.name?.text ?? 'default');
+    if (ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement)) visit(statement, statement.name?.text ?? 'default');
+    if (ts.isExportAssignment(statement)) visit(statement, 'default');
     if (ts.isVariableStatement(statement))
       for (const declared of statement.declarationList.declarations) visit(declared, declared.name.getText(file));
   }

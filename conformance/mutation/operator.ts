@@ -32,8 +32,13 @@ export function replaced(kind: string, before: Node, replace: string, site: Expr
 export function replacedValue(ts: Compiler, kind: string, before: Expression, replace: string): Change {
   let site = before;
   while (ts.isPropertyAccessExpression(site.parent) || ts.isElementAccessExpression(site.parent)) site = site.parent;
+  // A site cannot be the target of an assignment, so it includes the whole of `a[i]++` and `[a[i], b] = ...`.
+  const isPattern = (node: Node): boolean =>
+    ts.isArrayLiteralExpression(node) && ts.isBinaryExpression(node.parent) && node.parent.left === node;
+  if (isPattern(site.parent) && ts.isExpression(site.parent)) site = site.parent;
   const { parent } = site;
-  const isUser = ts.isCallExpression(parent) || ts.isBinaryExpression(parent) || ts.isDeleteExpression(parent);
+  const isCounter = ts.isPostfixUnaryExpression(parent) || (ts.isPrefixUnaryExpression(parent) && /^(\+\+|--)/.test(textOf(parent)));
+  const isUser = ts.isCallExpression(parent) || ts.isBinaryExpression(parent) || ts.isDeleteExpression(parent) || isCounter;
   return replaced(kind, before, replace, isUser ? parent : site);
 }
 

@@ -25,8 +25,16 @@ interface Site extends Span {
   readonly variants: { readonly mutant: number; readonly text: string }[];
 }
 
-/** Builds the schemata. A mutant's number is its index in `mutants`. */
-export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutants: readonly GeneratedMutant[]): Schemata {
+/**
+ * Builds the schemata. A mutant's number is its index in `mutants`.
+ * @param isPure whether every `WeakMap` is a cache. Other code may keep its state in one.
+ */
+export function schemataOf(
+  ts: Compiler,
+  sources: Pick<Sources, 'texts'>,
+  mutants: readonly GeneratedMutant[],
+  isPure: boolean = true,
+): Schemata {
   const found = new Map<string, { readonly file: string; readonly site: Site }>();
   const sites = mutants.map((mutant, n) => {
     const { start, end } = mutant.site;
@@ -37,7 +45,7 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
     return known.site.number;
   });
   // Caches are also disabled in files without mutants, because they may store results of the mutated code.
-  const withCaches = [...sources.texts].filter(([, text]) => text.includes('new WeakMap')).map(([file]) => file);
+  const withCaches = [...sources.texts].filter(([, text]) => isPure && text.includes('new WeakMap')).map(([file]) => file);
   const files = [...new Set([...mutants.map((m) => m.file), ...withCaches])];
   const [first, ...also] = files.map((file): TextEdit => {
     const find = sources.texts.get(file) ?? '';
@@ -46,7 +54,7 @@ export function schemataOf(ts: Compiler, sources: Pick<Sources, 'texts'>, mutant
       file,
       find,
       at: 0,
-      replace: `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n${withSwitches(ts, file, find, here)}`,
+      replace: `const ${SWITCH} = globalThis.${SWITCH};\n${isPure ? DISABLE_CACHES : ''}\n${withSwitches(ts, file, find, here)}`,
     };
   });
   if (mutants.length === 0 || first === undefined) throw new Error('without mutants there are no schemata');
@@ -79,7 +87,9 @@ function variantOf(text: string, { at, find, replace, site }: GeneratedMutant): 
 /** Returns the text of a file with a switch at each site. Two sites are either nested or disjoint. */
 function withSwitches(ts: Compiler, file: string, text: string, unsorted: readonly Site[]): string {
   const sites = [...unsorted].sort((a, b) => a.start - b.start || b.end - a.end);
-  const turns = turnsOf(ts, file, text);
+  const nodes = descendants(ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true));
+  const turns = turnsOf(ts, nodes);
+  const statements = new Set(nodes.filter(ts.isExpressionStatement).map((statement) => statement.getStart()));
   let next = 0;
   let turn = 0;
   const plain = (from: number, to: number): string => {
@@ -96,6 +106,8 @@ function withSwitches(ts: Compiler, file: string, text: string, unsorted: readon
     for (let site = sites[next]; site !== undefined && site.start < to; site = sites[next]) {
       next += 1;
       out += plain(at, site.start);
+      // In code without semicolons, a statement that starts with a parenthesis would continue the previous line.
+      if (statements.has(site.start) && !site.isBlock) out += '0, ';
       out += switchAt(site, write(site.start, site.end));
       at = site.end;
     }
@@ -117,23 +129,17 @@ interface Turn {
   readonly then: ',' | ';';
 }
 
-/** Finds the loop conditions and the bodies of recursive functions. A counter is inserted there, because a mutant may not terminate. */
-function turnsOf(ts: Compiler, file: string, text: string): readonly Turn[] {
-  const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true);
-  const found: Turn[] = [];
-  const visit = (node: Node): void => {
-    const condition = ts.isForStatement(node)
-      ? node.condition
-      : ts.isWhileStatement(node) || ts.isDoStatement(node)
-        ? node.expression
-        : undefined;
-    if (condition !== undefined) found.push({ at: condition.getStart(source), then: ',' });
-    if (ts.isFunctionDeclaration(node) && node.body !== undefined && node.name !== undefined) {
-      const callsItself = new RegExp(`\\b${node.name.text}\\(`).test(node.body.getText(source));
-      if (callsItself) found.push({ at: node.body.getStart(source) + 1, then: ';' });
-    }
-    ts.forEachChild(node, visit);
-  };
-  visit(source);
-  return found.sort((a, b) => a.at - b.at);
+/** Finds the loops and the bodies of recursive functions. A counter is inserted there, because a mutant may not terminate. */
+function turnsOf(ts: Compiler, nodes: readonly Node[]): readonly Turn[] {
+  const inside = (body: Node): readonly Turn[] => (ts.isBlock(body) ? [{ at: body.getStart() + 1, then: ';' }] : []);
+  const found = nodes.flatMap((node): readonly Turn[] => {
+    if (ts.isWhileStatement(node) || ts.isDoStatement(node)) return [{ at: node.expression.getStart(), then: ',' }];
+    if (ts.isForStatement(node))
+      return node.condition === undefined ? inside(node.statement) : [{ at: node.condition.getStart(), then: ',' }];
+    if (!(ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node)) || node.body === undefined || node.name === undefined) return [];
+    const call = ts.isMethodDeclaration(node) ? `this.${node.name.getText()}` : node.name.getText();
+    const callsItself = descendants(node.body).some((below) => ts.isCallExpression(below) && below.expression.getText() === call);
+    return callsItself ? inside(node.body) : [];
+  });
+  return found.toSorted((a, b) => a.at - b.at);
 }

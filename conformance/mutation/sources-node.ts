@@ -16,6 +16,7 @@ export type {
   BindingName,
   Block,
   CallExpression,
+  ClassElement,
   ExportDeclaration,
   Expression,
   Identifier,

@@ -1,6 +1,6 @@
 /** Finds the declarations of one version and their dependencies, so that a change can be traced to the bindings that it affects. */
 import { posix } from 'node:path';
-import { armOf } from '../mutation/forms.ts';
+import { armOf, memberName } from '../mutation/forms.ts';
 import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../mutation/sources-node.ts';
 
 /** A top-level function, class or variable. */
@@ -16,6 +16,8 @@ export interface Declaration {
   readonly arms: ReadonlyMap<string, string>;
   /** The comment above the declaration. */
   readonly comment: string;
+  /** For a class, its methods and fields, named as in `Lock.acquire`. The first entry is the class without its members. */
+  readonly members?: readonly Declaration[];
 }
 
 export interface Module {
@@ -104,6 +106,13 @@ export function changedArms(before: Declaration, after: Declaration): readonly s
   return changed.includes('') ? [] : changed;
 }
 
+/** Joins declarations into one, which has the name and the place of the first. */
+function merged(parts: readonly Declaration[]): Declaration {
+  const [first] = parts;
+  if (first === undefined) throw new Error('internal: there is no declaration to merge');
+  return { ...first, meaning: parts.map(({ meaning }) => meaning).join('\n') };
+}
+
 /** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
   const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
@@ -132,6 +141,7 @@ class Reader {
     for (const statement of file.statements) {
       if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) this.addImportOrExport(statement);
       else if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement)) continue;
+      else if (ts.isExportAssignment(statement)) this.declare('default', statement, statement);
       else if (ts.isVariableStatement(statement)) {
         for (const declared of statement.declarationList.declarations) {
           for (const name of this.namesIn(declared.name)) this.declare(name, declared, statement);
@@ -139,24 +149,40 @@ class Reader {
           if (initializer !== undefined && ts.isArrayLiteralExpression(initializer))
             initializer.elements.forEach((element, i) => this.nodes.set(`${declared.name.getText(file)}[${i}]`, [element]));
         }
-      } else if (
-        (ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement) || ts.isEnumDeclaration(statement)) &&
-        statement.name
-      )
-        this.declare(statement.name.text, statement, statement);
-      else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
+      } else if (ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement) || ts.isEnumDeclaration(statement)) {
+        const name = statement.name?.text ?? 'default';
+        this.declare(name, statement, statement);
+        if (ts.getCombinedModifierFlags(statement) & ts.ModifierFlags.Default) this.reexports.set('default', { file: this.path, name });
+      } else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
     }
+    const loading = (this.nodes.get('') ?? []).map((statement) => this.described(this.path, statement, statement));
+    if (loading.length > 0) this.declarations.set('', merged(loading));
+    // `export { name }` may export an import.
+    for (const [name, own] of this.reexports) if (own.file === this.path) this.reexports.set(name, this.imported.get(own.name) ?? own);
     const needs = new Map([...this.nodes].map(([name, nodes]) => [name, nodes.flatMap((node) => this.referencesIn(node))]));
     return { declarations: this.declarations, needs, reexports: this.reexports, whole: this.whole };
   }
 
   private declare(name: string, node: Node, statement: Node): void {
+    const { ts } = this;
+    const declaration = this.described(name, node, statement);
+    const value = (ts.isVariableDeclaration(node) ? node.initializer : undefined) ?? node;
+    this.nodes.set(name, [node]);
+    if (!ts.isClassLike(value)) return void this.declarations.set(name, declaration);
+    const head = { ...declaration, meaning: (value.heritageClauses ?? []).map((clause) => this.wordsOf(clause)).join(' ') };
+    // A getter and its setter share a name, and so do the overloads of a method.
+    const parts = value.members.filter((member) => !ts.isSemicolonClassElement(member));
+    const all = parts.map((member) => this.described(`${name}.${memberName(member)}`, member, member));
+    const members = [...new Set(all.map((one) => one.name))].map((own) => merged(all.filter((one) => one.name === own)));
+    this.declarations.set(name, { ...declaration, members: [head, ...members] });
+  }
+
+  private described(name: string, node: Node, statement: Node): Declaration {
     const { file } = this;
     const lineOf = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
     const [line, endLine] = [lineOf(statement.getStart(file)), lineOf(statement.end)];
     const comment = file.text.slice(statement.pos, statement.getStart(file)).trim();
-    this.declarations.set(name, { file: this.path, name, line, endLine, ...this.meaningOf(node), comment });
-    this.nodes.set(name, [node]);
+    return { file: this.path, name, line, endLine, ...this.meaningOf(node), comment };
   }
 
   /** Returns the names that a variable or a destructuring pattern binds. */
@@ -263,7 +289,9 @@ class Reader {
       if (children.length > 0) return children.forEach(visit);
       const text = at.getText(file);
       const isOfTypes = (text === '<' || text === '>') && !ts.isBinaryExpression(at.parent);
-      if (!isOfTypes && !IGNORED_TOKENS.has(text)) words.push(text);
+      // A modifier turns a constructor's parameter into a field.
+      if (ts.isModifier(at) && ts.isParameter(at.parent)) words.push('field');
+      else if (!isOfTypes && !IGNORED_TOKENS.has(text)) words.push(text);
     };
     visit(node);
     return words.join(' ');

@@ -8,6 +8,7 @@ import { KeptProgram, withoutProperties } from '../checker/internal.ts';
 import { type Workplace, workInThreads } from '../engines/threads.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { lockstep } from '../lockstep/exhaustive.ts';
+import { errorText } from '../lockstep/misfit.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import { type GeneratedMutant, mutantsOf } from '../mutation/generate.ts';
 import { differenceText } from '../mutation/judge.ts';
@@ -15,6 +16,7 @@ import { SWITCH, schemataOf } from '../mutation/schemata.ts';
 import { Shadows } from '../mutation/shadows.ts';
 import { type Changed, loadCompiler } from '../mutation/sources-node.ts';
 import { loadSpec } from '../project/spec-files.ts';
+import type { Declaration } from './declarations-node.ts';
 import { bindingOf, type LoadedVersion } from './model-node.ts';
 import { type Version, writeModules } from './versions-node.ts';
 
@@ -32,6 +34,8 @@ export interface Slip {
   readonly isMet: boolean;
   /** Whether the time ran out before all models were tried. */
   readonly isOpen: boolean;
+  /** The reason why a mutant that no model killed could not be tried in full. */
+  readonly untried: string | undefined;
 }
 
 interface SlipJob {
@@ -47,7 +51,7 @@ interface SlipJob {
 }
 
 /** A thread's result for one mutant. */
-interface Shown extends Pick<Slip, 'model' | 'by' | 'isMet' | 'isOpen'> {
+interface Shown extends Pick<Slip, 'model' | 'by' | 'isMet' | 'isOpen' | 'untried'> {
   readonly mutant: number;
 }
 
@@ -62,10 +66,16 @@ export async function work(
   const end = performance.now() + seconds * 1000;
   const shadows = new Shadows({ ...together, alive: together.mutants });
   Reflect.set(globalThis, SWITCH, shadows.switch);
-  const binding = await bindingOf(version, title);
+  const binding = await bindingOf(version, title).catch(errorText);
   if (binding === undefined) throw new Error(`internal: there is no binding ${title}`);
+  if (typeof binding === 'string') {
+    const untried = `the copy of the code that contains the mutants does not load: ${binding}`;
+    return together.mutants.map((mutant) => ({ mutant, model: undefined, by: undefined, isMet: false, isOpen: false, untried }));
+  }
   const left = new Set(together.mutants);
   const met = new Set<number>();
+  const untried = new Map(shadows.met().map((mutant) => [mutant, 'the code runs when its module loads']));
+  for (const mutant of together.ofMemory) untried.set(mutant, 'the code uses a cache');
   const found: Shown[] = [];
   for (const name of models) {
     const config = binding.models.find((model) => model.name === name)?.config ?? '';
@@ -82,14 +92,18 @@ export async function work(
         }),
       );
     try {
-      // A run of the original code records which mutants this model reaches.
-      run(-1);
+      // A run with a number that no mutant has records which mutants this model reaches. If it fails, every mutant would seem killed.
+      const failure = attempt(() => run(together.sites.length));
+      if (failure !== undefined) {
+        for (const mutant of left) untried.set(mutant, `${title}/${name} fails even with all mutants switched off: ${failure}`);
+        continue;
+      }
       for (const mutant of shadows.met()) met.add(mutant);
       for (const mutant of [...left].filter((one) => met.has(one))) {
         mention(`${title}/${name}`);
         const by = attempt(() => run(mutant));
         if (by === undefined) continue;
-        found.push({ mutant, model: `${title}/${name}`, by, isMet: true, isOpen: false });
+        found.push({ mutant, model: `${title}/${name}`, by, isMet: true, isOpen: false, untried: undefined });
         left.delete(mutant);
       }
     } catch (error) {
@@ -98,7 +112,8 @@ export async function work(
     }
   }
   const isOpen = performance.now() > end || isStopped();
-  return [...found, ...[...left].map((mutant) => ({ mutant, model: undefined, by: undefined, isMet: met.has(mutant), isOpen }))];
+  const alive = { model: undefined, by: undefined, isOpen };
+  return [...found, ...[...left].map((mutant) => ({ ...alive, mutant, isMet: met.has(mutant), untried: untried.get(mutant) }))];
 }
 
 /** Wraps a binding so that each step starts with a fresh budget of loop iterations. */
@@ -122,7 +137,7 @@ function attempt(run: () => string | undefined): string | undefined {
     return run();
   } catch (error) {
     if (error instanceof TimeUp) throw error;
-    return error instanceof Error ? error.message : String(error);
+    return errorText(error);
   }
 }
 
@@ -135,6 +150,8 @@ export interface SlipOptions {
   readonly packages: string;
   readonly folder: string;
   readonly isChanged: Changed;
+  /** The declarations that are new or have changed. */
+  readonly changed: readonly Declaration[];
   /** The bindings that run the changed lines, each with its models, smallest first. */
   readonly bindings: ReadonlyMap<string, readonly string[]>;
   /** Whether a file belongs to the implementation, as opposed to the binding. */
@@ -148,18 +165,31 @@ export interface SlipOptions {
   onProgress(text: string): void;
 }
 
-/** Generates mutants in the changed lines, and tries them. @returns their results, and the number of mutants beyond the maximum */
-export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: readonly Slip[]; readonly others: number }> {
+export interface Slips {
+  readonly slips: readonly Slip[];
+  /** The number of mutants beyond the maximum. */
+  readonly others: number;
+  /** Notes about the changed code that has no mutants. */
+  readonly notes: readonly string[];
+}
+
+export const NO_SLIPS: Slips = { slips: [], others: 0, notes: [] };
+
+/** Generates mutants in the changed lines, and tries them. */
+export async function slipsOf(options: SlipOptions): Promise<Slips> {
   const { version, isChanged, isCode, bindings, workers, folder } = options;
   const compiler = await loadCompiler().catch(() => undefined);
-  if (compiler === undefined) return { slips: [], others: 0 };
+  if (compiler === undefined || bindings.size === 0) return NO_SLIPS;
+  // Only Lockstep's own protocols are known to be pure.
+  const isPure = version.home === '';
   const all = [...version.texts]
     .filter(([path]) => isCode(path))
-    .flatMap(([path, text]) => mutantsOf(compiler, path, text))
+    .flatMap(([path, text]) => mutantsOf(compiler, path, text, isPure))
     .filter(({ file, line, lastLine }) => isChanged(file, line, lastLine));
   const mutants = spreadOut(all, MAX_SLIPS);
-  if (mutants.length === 0 || bindings.size === 0) return { slips: [], others: 0 };
-  const { copy, sites, ofMemory } = schemataOf(compiler, version, mutants);
+  const notes = withoutMutants(options, all);
+  if (mutants.length === 0) return { ...NO_SLIPS, notes };
+  const { copy, sites, ofMemory } = schemataOf(compiler, version, mutants, isPure);
   const texts = new Map([...version.texts, ...[copy, ...copy.also].map(({ file, replace }) => [file, replace] as const)]);
   const url = await writeModules({ ...version, texts }, options.packages, join(folder, 'slips'));
   const parts = Array.from({ length: Math.min(workers, mutants.length) }, (_, part) =>
@@ -179,10 +209,26 @@ export async function slipsOf(options: SlipOptions): Promise<{ readonly slips: r
       interrupted: () => options.interrupted(),
       hear: (text) => options.onProgress(text),
     });
-    for (const shown of answers.flatMap((answer) => answer ?? []))
-      found.set(shown.mutant, { ...shown, isOpen: shown.isOpen || found.get(shown.mutant)?.isOpen === true });
+    for (const shown of answers.flatMap((answer) => answer ?? [])) {
+      const { isOpen, isMet, untried } = found.get(shown.mutant) ?? shown;
+      found.set(shown.mutant, { ...shown, isOpen: shown.isOpen || isOpen, isMet: shown.isMet || isMet, untried: shown.untried ?? untried });
+    }
   }
-  return { slips: mutants.map((mutant, n) => slipOf(mutant, found.get(n), options.known)), others: all.length - mutants.length };
+  return { slips: mutants.map((mutant, n) => slipOf(mutant, found.get(n), options.known)), others: all.length - mutants.length, notes };
+}
+
+/** Names the changed declarations for which there is no mutant. */
+function withoutMutants({ changed, isCode }: SlipOptions, mutants: readonly GeneratedMutant[]): readonly string[] {
+  const hasMutant = ({ file, line, endLine }: Declaration): boolean =>
+    mutants.some((mutant) => mutant.file === file && line <= mutant.line && mutant.line <= endLine);
+  const names = changed.filter((one) => isCode(one.file) && !hasMutant(one)).map(({ name }) => name);
+  const files = changed.map(({ file }) => file).filter((file) => !isCode(file));
+  const note = (before: string, all: readonly string[], after: string): readonly string[] =>
+    all.length === 0 ? [] : [`${before} ${[...new Set(all)].join(', ')}${after}`];
+  return [
+    ...note('No kind of mutant applies to the changed lines of', names, '.'),
+    ...note('No mutants were made in', files, ', because bindings are not mutated.'),
+  ];
 }
 
 /** Picks at most `most` items, evenly spaced. */
@@ -193,5 +239,7 @@ function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
 function slipOf({ id, title, file, line }: GeneratedMutant, shown: Shown | undefined, reasons: SlipOptions['known']): Slip {
   const known = shown?.model === undefined ? reasons.get(id) : undefined;
   const { model, by = known, isMet = false, isOpen = true } = shown ?? {};
-  return { id, title, file, line, model, by, isMet, isOpen: isOpen && known === undefined && model === undefined };
+  const isAlive = known === undefined && model === undefined;
+  const untried = isAlive ? shown?.untried : undefined;
+  return { id, title, file, line, model, by, isMet, isOpen: isOpen && isAlive && untried === undefined, untried };
 }

@@ -135,14 +135,27 @@ function pieceOf({ loc, body }: OpSym, folder: string): Piece {
   return { file: posix.join(folder, path), line: loc.line, endLine, meaning, comment: comment.join(' '), text };
 }
 
-/** The declarations of a version, by name. Declarations with the same name in several modules are merged. */
-export function piecesOf(declarations: Iterable<Declaration>): Pieces {
+/**
+ * The declarations of a version, by name. Declarations with the same name in several modules are merged. A class is split into its members.
+ * @param defined the names of the specification's definitions. The method `Lock.acquire` gets the name `Acquire` if that is one of them.
+ */
+export function piecesOf(declarations: readonly Declaration[], defined: readonly string[]): Pieces {
+  const all = declarations.flatMap((one) => one.members ?? one);
+  const members = declarations.flatMap((one) => one.members?.slice(1) ?? []);
+  const shortName = ({ name }: Declaration): string => name.slice(name.indexOf('.') + 1).toLowerCase();
+  const paired = new Map(
+    defined.flatMap((name) => {
+      const [only, ...others] = members.filter((member) => shortName(member) === name.toLowerCase());
+      return only !== undefined && others.length === 0 ? [[only.name, name] as const] : [];
+    }),
+  );
   const found = new Map<string, Piece>();
-  for (const { comment, ...declaration } of declarations) {
-    const known = found.get(declaration.name);
+  for (const { comment, ...declaration } of all) {
+    const name = paired.get(declaration.name) ?? declaration.name;
+    const known = found.get(name);
     const meaning = [declaration.meaning, ...(known === undefined ? [] : [known.meaning])].sort().join('\n');
     const text = comment.replace(/^\/\*\*?|\*\/$/g, '').replace(/\n\s*\* ?/g, ' ');
-    found.set(declaration.name, { comment: text, text: [], ...declaration, ...known, meaning });
+    found.set(name, { comment: text, text: [], ...declaration, ...known, meaning });
   }
   return found;
 }

@@ -34,6 +34,8 @@ export interface Plan {
   /** The changed files that no binding runs. */
   readonly besides: readonly string[];
   readonly isChanged: Changed;
+  /** The declarations and members of classes that are new or have changed. */
+  readonly changed: readonly Declaration[];
 }
 
 export interface PlanOptions {
@@ -84,6 +86,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     counterparts: distinct(found.flatMap((one) => one.counterparts)),
     besides: repository.changed(range).filter((path) => /\.(tla|[cm]?[jt]s)$/.test(path) && !isRun(path)),
     isChanged,
+    changed: found.flatMap((one) => one.changed),
   };
 }
 
@@ -127,6 +130,7 @@ function placeIn(exported: Readonly<Record<string, unknown>>, binding: AnyBindin
 interface BindingChange {
   readonly compares: ModelJob['compares'];
   readonly counterparts: readonly Counterpart[];
+  readonly changed: Plan['changed'];
   readonly constants: Definitions['constants'];
   /** The files of the binding's specification. */
   readonly files: ReadonlySet<string>;
@@ -166,15 +170,17 @@ class Changes {
       (key) => code[0].get(key)?.meaning !== code[1].get(key)?.meaning,
     );
     const isBound = ({ file }: Declaration): boolean => isCode(this.versions[1], file);
+    const defined = [...old.pieces.keys(), ...now.pieces.keys()];
     return {
       compares: { code: isCodeChanged, spec: isSpecChanged },
       counterparts: counterparts(
-        [piecesOf([...code[0].values()].filter(isBound)), piecesOf([...code[1].values()].filter(isBound))],
+        [piecesOf([...code[0].values()].filter(isBound), defined), piecesOf([...code[1].values()].filter(isBound), defined)],
         [old.pieces, now.pieces],
         (changed) => this.usersOf(changed, code, now),
         this.isChanged,
         this.root,
       ),
+      changed: changedIn(code),
       constants: now.constants,
       files: new Set([...old.files, ...now.files]),
     };
@@ -196,6 +202,14 @@ class Changes {
   private sides<T>(read: (version: Ready, declarations: Declarations) => T): readonly [before: T, after: T] {
     return [read(this.versions[0], this.declarations[0]), read(this.versions[1], this.declarations[1])];
   }
+}
+
+function changedIn([before, after]: readonly [Needed, Needed]): readonly Declaration[] {
+  return [...after].flatMap(([key, now]) => {
+    const old = before.get(key);
+    const known = old?.members ?? [old];
+    return (now.members ?? [now]).filter(({ name, meaning }) => !known.some((one) => one?.name === name && one.meaning === meaning));
+  });
 }
 
 /** Whether a file belongs to the implementation. Binding files are excluded, because they have no counterparts and their mutants say nothing about the code. */

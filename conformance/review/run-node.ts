@@ -8,7 +8,7 @@ import { workInThreads } from '../engines/threads.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import { BINDING_FILES } from '../project/folder.ts';
 import { emptyReview, type ModelChange, type ModelJob, type ModelReview } from './model-node.ts';
-import { type Slip, type SlipOptions, slipsOf } from './mutants-node.ts';
+import { NO_SLIPS, type Slip, type SlipOptions, type Slips, slipsOf } from './mutants-node.ts';
 import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
 import { isCode, type Plan, type PlanOptions, planned } from './plan-node.ts';
 import { Repository } from './versions-node.ts';
@@ -124,7 +124,7 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
     });
     const models = answers.flatMap((answer) => answer ?? []);
     const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
-    const { slips, others } = await trySlips(request, watcher, plan, models, { packages: repository.root, folder });
+    const { slips, others, notes } = await trySlips(request, watcher, plan, models, { packages: repository.root, folder });
     return {
       names: range.names,
       models: [...models, ...uncompared(plan, model)],
@@ -133,7 +133,7 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
       moreSlips: others,
       apart: apartIn(plan, models),
-      notes: plan.notes,
+      notes: [...plan.notes, ...notes],
     };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -144,14 +144,16 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
 async function trySlips(
   { slipSeconds: seconds, workers, known }: ReviewRequest,
   { interrupted, onSlipProgress: onProgress }: ReviewWatcher,
-  { after: version, isChanged }: Plan,
+  { after: version, isChanged, changed }: Plan,
   models: readonly ModelReview[],
   folders: Pick<SlipOptions, 'packages' | 'folder'>,
-): ReturnType<typeof slipsOf> {
-  if (seconds === 0 || models.some((model) => model.refuted > 0)) return { slips: [], others: 0 };
+): Promise<Slips> {
+  if (seconds === 0) return NO_SLIPS;
+  if (models.some((model) => model.refuted > 0))
+    return { ...NO_SLIPS, notes: changed.length === 0 ? [] : ['No mutants were tried, because code and specification already differ.'] };
   const bindings = new Map<string, string[]>();
   for (const { binding, name } of models) bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
-  const code = { version, isChanged, isCode: (file: string) => isCode(version, file) };
+  const code = { version, isChanged, changed, isCode: (file: string) => isCode(version, file) };
   return slipsOf({ ...folders, ...code, bindings, known, workers, seconds, interrupted, onProgress });
 }
 

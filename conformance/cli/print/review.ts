@@ -160,7 +160,8 @@ function slipLines({ slips, moreSlips }: Review): readonly string[] {
   const shown = slips.filter((slip) => slip.model !== undefined);
   const known = slips.filter((slip) => slip.model === undefined && slip.by !== undefined);
   const open = slips.filter((slip) => slip.isOpen);
-  const silent = slips.filter((slip) => slip.model === undefined && slip.by === undefined && !slip.isOpen);
+  const silent = slips.filter((slip) => slip.model === undefined && slip.by === undefined && !slip.isOpen && slip.untried === undefined);
+  const untried = slips.filter((slip) => slip.untried !== undefined);
   const models = [...new Set(shown.flatMap((slip) => slip.model ?? []))].map(
     (name) => `${name} ${shown.filter((slip) => slip.model === name).length}`,
   );
@@ -170,6 +171,9 @@ function slipLines({ slips, moreSlips }: Review): readonly string[] {
       .slice(0, LISTED)
       .map(({ title, file, line, isMet }) => `no model ${isMet ? 'kills' : 'reaches'} this mutant: ${title} (${file}:${line})`),
     ...more(silent.length - LISTED),
+    ...[...new Set(untried.map((slip) => slip.untried))].map(
+      (why) => `${untried.filter((slip) => slip.untried === why).length} could not be tried, because ${why}`,
+    ),
     ...(known.length === 0 ? [] : [`${known.length} listed as equivalent or as known survivors`]),
     ...(open.length === 0 ? [] : [`${open.length} undecided at the time limit (--mutant-seconds)`]),
     ...(moreSlips === 0 ? [] : [`${moreSlips} more were not tried`]),

@@ -98,6 +98,11 @@ test('what changes in code and specification alike, and breaks a property, is to
   expect(models).toMatchObject([{ name: 'counter/default', refuted: 0, unread: null }]);
 });
 
+test('a step that only the new specification allows is attributed to the specification', async () => {
+  const { out } = await reviewed('spec/Counter.tla', 'count + k <= Limit', 'count + k <= Limit + 1');
+  expect(out).toMatch(/Code and specification disagree on Add\(\d\): only the specification takes it/);
+});
+
 test('the comment under a pull request, and the documents for tools', async () => {
   const files = ['--markdown', 'review.md', '--reporter', 'sarif=review.sarif', '--report', 'report'];
   await reviewed('src/counter.ts', '> limit', '>= limit', ...files);

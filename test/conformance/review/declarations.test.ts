@@ -82,3 +82,25 @@ test.each([
   expect(changedArms(old, now)).toEqual(types);
   expect(old.meaning).not.toBe(now.meaning);
 });
+
+test.each([
+  ['a default class', "import Lock from './lock.ts';", 'export default class Lock { held = 1; }'],
+  ['a default value', "import Lock from './lock.ts';", 'export default { held: 1 };'],
+  ['an import that is exported again', "import { Lock } from './index.ts';", 'export class Lock { held = 1; }'],
+  ['a statement that runs at load time', "import { Lock } from './lock.ts';", 'export class Lock {}\nLock.prototype.held = 1;'],
+])('a change to %s is seen', (_, imported, code) => {
+  const meanings = (text: string): readonly string[] => {
+    const index = "import { Lock } from './lock.ts';\nexport { Lock };";
+    const declarations = declarationsOf({ 'binding.ts': `${imported}\nexport const b = [Lock];`, 'index.ts': index, 'lock.ts': text });
+    return [...declarations.neededBy([{ file: 'binding.ts', name: 'b' }]).values()].map(({ meaning }) => meaning);
+  };
+  expect(meanings(code.replace('1', '2'))).not.toEqual(meanings(code));
+});
+
+test('a class has its members, and a parameter property differs from a parameter', () => {
+  const membersOf = (parameter: string) =>
+    protocolOf(`class Lock {\n constructor(${parameter}) {}\n get a() {}\n set a(x) {}\n #b = () => 1;\n}`, 'Lock').get('code.ts Lock')
+      ?.members ?? [];
+  expect(membersOf('n').map(({ name, line }) => `${name} ${line}`)).toEqual(['Lock 1', 'Lock.constructor 2', 'Lock.a 3', 'Lock.#b 5']);
+  expect(membersOf('private n')[1]?.meaning).not.toBe(membersOf('n')[1]?.meaning);
+});

@@ -1,0 +1,53 @@
+/** Mutations for code that changes objects in place: a dropped assignment or call, and a branch that is always or never taken. */
+import { isInRecipe } from './forms.ts';
+import { type Change, type Context, type Operator, replaced, textOf } from './operator.ts';
+import { syntaxOperator } from './operator-syntax.ts';
+import type { Expression, Node } from './sources-node.ts';
+
+/** Matches calls that only log or assert. No model could notice that they are missing. */
+const LOGGING = /^(await )?(this\.)?[#_]?(console|logger|debug|assert)\b/;
+const LOOSE: Readonly<Record<string, string>> = { '==': '!=', '!=': '==' };
+
+export function inPlaceOperator(context: Context): Operator {
+  const { ts } = context;
+  const syntax = syntaxOperator(context);
+
+  const isAssignment = (node: Node): boolean =>
+    ts.isBinaryExpression(node) &&
+    node.operatorToken.kind >= ts.SyntaxKind.FirstAssignment &&
+    node.operatorToken.kind <= ts.SyntaxKind.LastAssignment;
+
+  /** Returns the operand of `++` or `--`. */
+  const counterOf = (node: Node): Expression | undefined =>
+    (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) &&
+    [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator)
+      ? node.operand
+      : undefined;
+
+  const statement = (node: Expression): readonly Change[] => {
+    // A directive does nothing, and a constructor cannot omit `super`.
+    if (ts.isStringLiteral(node) || /^super\(/.test(textOf(node)) || LOGGING.test(textOf(node))) return [];
+    return [replaced('no-write', node, 'undefined', node)];
+  };
+
+  /** Removes the effect from an expression whose value is used, as in `return this.next++`. */
+  const effect = (node: Expression): readonly Change[] => {
+    if (ts.isExpressionStatement(node.parent) || ts.isForStatement(node.parent)) return [];
+    const value = ts.isBinaryExpression(node) && isAssignment(node) ? node.right : counterOf(node);
+    return value === undefined ? [] : [replaced('no-effect', node, `(${textOf(value)})`, node)];
+  };
+
+  return (node) => {
+    if (ts.isExpressionStatement(node)) return isInRecipe(ts, node) ? [] : statement(node.expression);
+    if (ts.isIfStatement(node)) {
+      const { expression } = node;
+      // The guards that `syntaxOperator` knows already have their mutants.
+      return syntax(node).length > 0 ? [] : ['false', 'true'].map((value) => replaced('branch', expression, value, expression));
+    }
+    if (ts.isBinaryExpression(node)) {
+      const opposite = LOOSE[textOf(node.operatorToken)];
+      if (opposite !== undefined) return [replaced('compare', node.operatorToken, opposite, node)];
+    }
+    return ts.isExpression(node) ? effect(node) : [];
+  };
+}
