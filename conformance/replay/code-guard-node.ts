@@ -4,7 +4,7 @@
  */
 
 import { type Debugger, type Runtime, Session } from 'node:inspector';
-import { functionStart } from '../report/text.ts';
+import { functionStart } from '../report/code-place.ts';
 import type { Guard } from './guards.ts';
 
 /** The search for the function ends after this many statements. */

@@ -242,22 +242,3 @@ function itfState(index: number, action: ActionLabel | undefined, values: readon
     values,
   };
 }
-
-/** Reads a source file by the path given in a binding. Returns undefined if the file does not exist. */
-export type SourceReader = (file: string) => string | undefined;
-
-/** Returns a function's location, such as `src/paxos/actions.ts:42`, or only the file name if the function is not found. */
-export function codePlace(source: { readonly file: string; readonly name: string }, read: SourceReader): string {
-  const text = read(source.file);
-  if (text === undefined) return source.file;
-  const start = functionStart(text, source.name);
-  return start === undefined ? source.file : `${source.file}:${text.slice(0, start).split('\n').length}`;
-}
-
-/** Returns the offset of the line that defines a function or method. An exported definition is preferred. */
-export function functionStart(text: string, name: string): number | undefined {
-  const word = `${name.replace(/[^\w]/g, '\\$&')}(?![\\w$])`;
-  const declared = `(async )?(function\\*?|class|const|let|var) ${word}`;
-  const patterns = [`^export ${declared}`, `^[ \\t]*${declared}`, `^[ \\t]*((public|private|static) )*${word}(\\(.*\\{\\s*$|: \\(.*=>)`];
-  return patterns.map((pattern) => new RegExp(pattern, 'm').exec(text)?.index).find((at) => at !== undefined);
-}

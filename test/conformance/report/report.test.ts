@@ -6,7 +6,7 @@ import { readItfTrace, writeItfTrace } from '../../../conformance/itf/index.ts';
 import type { Divergence } from '../../../conformance/lockstep/index.ts';
 import { type ReplayResult, replay } from '../../../conformance/replay/index.ts';
 import { failureText } from '../../../conformance/replay/text.ts';
-import { codePlace, differences, differenceText, divergenceText, divergenceTrace } from '../../../conformance/report/index.ts';
+import { differences, differenceText, divergenceText, divergenceTrace } from '../../../conformance/report/index.ts';
 import { fnOf, recOf, seqOf, setOf } from '../checker/values/support.ts';
 import { divergenceIn, next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../lockstep/toy.ts';
 
@@ -55,23 +55,6 @@ describe('differences', () => {
   ])('%s', (_, left, right, expected) => {
     expect(lines(h, left, right)).toEqual(expected);
     expect(differences(h, 'x', right, left)).toHaveLength(expected.length);
-  });
-});
-
-describe('the place of the code', () => {
-  const files: Readonly<Record<string, string>> = {
-    'src/toy.ts':
-      "import x from 'y';\n\n/** Why. */\nexport function ResetAll() {}\nexport function Reset(s) {}\nexport const Lose = () => 1;\n",
-  };
-  const read = (file: string): string | undefined => files[file];
-  test.each([
-    ['Reset', 'src/toy.ts', 'src/toy.ts:5'],
-    ['ResetAll', 'src/toy.ts', 'src/toy.ts:4'],
-    ['Lose', 'src/toy.ts', 'src/toy.ts:6'],
-    ['Gone', 'src/toy.ts', 'src/toy.ts'],
-    ['Reset', 'src/other.ts', 'src/other.ts'],
-  ])('%s in %s', (name, file, expected) => {
-    expect(codePlace({ file, name }, read)).toBe(expected);
   });
 });
 
