@@ -1,15 +1,14 @@
 /** Loads the bindings that a command names: Lockstep's own, or the exports of a user's file. */
 import { existsSync } from 'node:fs';
-import { register } from 'node:module';
-import { dirname, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { dirname, resolve, sep } from 'node:path';
 import { bindings } from '../bindings/index.ts';
 import { usageError } from '../checker/common/errors.ts';
-import { moduleAddress } from '../engines/threads.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import { requireParts } from '../lockstep/fit.ts';
+import { errorText } from '../lockstep/misfit.ts';
 import { bindingsIn, type Catalogue, modelsOf } from '../project/catalogue.ts';
 import { packageRoot } from '../project/folder.ts';
+import { importFile } from './import-file.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {
@@ -30,28 +29,12 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
   );
 }
 
-/** Whether this thread can import TypeScript. */
-let loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
-
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
-  if (!loadsTypes && /\.m?ts$/.test(file)) {
-    const hook = moduleAddress(new URL('./typescript-hook.ts', import.meta.url));
-    // When Lockstep runs from its sources, a loader for TypeScript is already in place.
-    if (!hook.endsWith('.ts')) register(hook);
-    loadsTypes = true;
-  }
-  let exported: Readonly<Record<string, unknown>>;
-  try {
-    exported = await import(pathToFileURL(file).href);
-  } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    const old = /Unknown file extension "\.[cm]?ts"/.test(message)
-      ? '. Before Node 22.18, TypeScript needs its compiler: npm install --save-dev typescript@6'
-      : '';
-    throw usageError(`The binding ${path} cannot be loaded: ${message}${old}`);
-  }
+  const exported = await importFile(file).catch((error: unknown) => {
+    throw usageError(`The binding ${path} cannot be loaded: ${errorText(error).replaceAll(`${cwd}${sep}`, '')}`);
+  });
   const found = bindingsIn(exported);
   for (const binding of found) binding.open(requireParts);
   if (found.length === 0) throw usageError(`${path} exports no binding; ${whatToExport(exported)}`);

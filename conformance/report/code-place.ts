@@ -41,7 +41,7 @@ export function functionStart(text: string, name: string): number | undefined {
 
 /** Looks for the exact name, and then for other spellings: `TryAcquire` also finds `tryAcquire`, `#tryAcquire` and `try_acquire`. */
 export function findDefinition(text: string, { file, name = '' }: Source, action?: string): Definition | undefined {
-  const [own = '', owner] = partsOf(name).reverse();
+  const [own = '', owner] = partsOf(name).toReversed();
   const all = definitionsIn(text, file).filter((found) => owner === undefined || found.owner === owner);
   const exact = all.filter((found) => found.name === own).sort(byPreference);
   const similar = all.filter((found) => found.isFunction && letters(found.name) === letters(own)).sort(byPreference);
