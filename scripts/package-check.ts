@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { LANGUAGES } from '../conformance/init/language.ts';
 
 /** A user of the package: an empty folder outside of this repository, a cache of npm that is not the developer's, and no more than npm to work with. */
 
@@ -80,6 +81,7 @@ export async function useCommand({ folder, run }: User): Promise<void> {
     readFileSync(join(folder, 'report/index.html'), 'utf8').startsWith('<!doctype html>'),
     true,
   );
+  for (const language of LANGUAGES) run('npx', 'lockstep', 'init', '--language', language, 'adapters');
   await explore(folder);
 }
 

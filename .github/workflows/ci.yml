@@ -29,6 +29,15 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: "**/go.mod"
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      # The runner's image includes Rust.
+      - run: pip install pytest
       - run: sudo .ci/redis
       - run: .ci/run
 

@@ -2,12 +2,14 @@
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { projectFrom } from '../../init/from-spec.ts';
+import { LANGUAGES, type Language, libraryFor } from '../../init/language.ts';
 import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from '../../init/project.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 
 interface InitFlags {
   readonly example: Example;
   readonly from?: string;
+  readonly language?: Language;
 }
 
 export function registerInit(program: Command, host: Host): void {
@@ -19,19 +21,29 @@ export function registerInit(program: Command, host: Host): void {
         'Creates a small working project: a specification, its code, a binding between them, and a vitest test.',
         'The replicated-list example is different: it is an application built on the library.',
         'With --from, the project is a skeleton for your own specification, and you write the code.',
+        'With --language, it only copies the adapter library for Go, Rust or Python into your project.',
       ].join(' '),
     )
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
     .addOption(new Option('--example <name>', 'the example to create').choices(Object.keys(EXAMPLES)).default('counter'))
     .addOption(new Option('--from <spec>', 'start from your own SPEC.tla and the configurations beside it').conflicts('example'))
+    .addOption(
+      new Option('--language <name>', 'copy the adapter library for this language').choices(LANGUAGES).conflicts(['example', 'from']),
+    )
     .addHelpText('after', ['', 'Examples:', ...examples].join('\n'))
     .action(async (dir: string, flags: InitFlags) => host.exit(await init(host, dir, flags)));
 }
 
-async function init({ io }: Host, dir: string, { example, from }: InitFlags): Promise<number> {
+async function init({ io }: Host, dir: string, { example, from, language }: InitFlags): Promise<number> {
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
   const enter = folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
+  if (language !== undefined) {
+    const { title, files, steps } = libraryFor(language, folder);
+    writeProject(folder, shown, files);
+    io.out(written(title, files, ['The manual has a complete example: docs/other-languages.md'], [...enter, ...steps]));
+    return EXIT.ok;
+  }
   if (from === undefined) {
     const files = filesOf(example, folder);
     writeProject(folder, shown, files);

@@ -54,6 +54,15 @@ export function realChromium(ctx: TestContext): string {
   return usual.find((path) => existsSync(path)) ?? lacks(ctx, 'no Chromium');
 }
 
+/** The program that builds and tests each language. `.ci/languages` fails without them, so CI never skips these tests. */
+const TOOLCHAINS = { go: ['go', 'version'], rust: ['cargo', '--version'], python: ['pytest', '--version'] } as const;
+
+/** The toolchain of a language is in PATH. */
+export function realToolchain(ctx: TestContext, language: keyof typeof TOOLCHAINS): void {
+  const [program, argument] = TOOLCHAINS[language];
+  if (spawnSync(program, [argument]).status !== 0) lacks(ctx, `no ${program}`);
+}
+
 function lacks(ctx: TestContext, why: string): never {
   ctx.task.meta.skipped = why;
   return ctx.skip(`skipped: ${why}`);
