@@ -3,17 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { loadModule, type Model, type Source, TlaError } from '../checker/index.ts';
-import {
-  constantValue,
-  forEachChild,
-  initialStatesOf,
-  levelOf,
-  type OpSym,
-  type ResolvedModule,
-  withoutProperties,
-  withProgram,
-  type X,
-} from '../checker/internal.ts';
+import { initUpTo, levelOf, type ResolvedModule, withoutProperties, withProgram } from '../checker/internal.ts';
 import { configsIn } from '../engines/config-files.ts';
 import { makeModel } from '../engines/embedded/load.ts';
 import { readText } from '../engines/read.ts';
@@ -21,7 +11,11 @@ import { findModule } from '../project/spec-files.ts';
 import { shellLine } from '../text/escape.ts';
 import { emit } from '../tla-to-ts/emit.ts';
 import { type Learned, learn } from '../tla-to-ts/learn.ts';
-import { bindingText, codeText, type SkeletonInput, testText } from '../tla-to-ts/skeleton.ts';
+import { liveSkeleton } from '../tla-to-ts/live-skeleton.ts';
+import { pureSkeleton } from '../tla-to-ts/skeleton.ts';
+import type { SkeletonInput } from '../tla-to-ts/stubs.ts';
+import { constantSetsOf, smallestWith } from './constant-sets.ts';
+import { choicesOf, unnamedSteps } from './hints.ts';
 import { commonFiles, npmSettings, ownOrigin, type ProjectFile } from './project.ts';
 
 interface FromProject {
@@ -34,34 +28,38 @@ interface FromProject {
   readonly install: string;
 }
 
+const USE_LIVE = 'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
+
 /** The skeleton lists the initial states only if there are at most this many. */
 const MAX_INITIAL = 4;
 
-/** Larger sets are not considered as the domain of a parameter. */
-const MAX_SET_SIZE = 1000;
-
-/** @param folder the folder of the project @throws TlaError */
-export async function projectFrom(cwd: string, path: string, folder: string): Promise<FromProject> {
-  const brought = await loadUserSpec(cwd, path);
+/**
+ * @param folder the folder of the project
+ * @param live whether the code is a class with a live binding, instead of pure functions
+ * @throws TlaError
+ */
+export async function projectFrom(cwd: string, path: string, folder: string, live = false): Promise<FromProject> {
+  const brought = await loadUserSpec(cwd, path, live);
   const { specFolder, files: specFiles } = placed(cwd, brought, folder);
   const spec = `${specFolder === '' ? '' : `${specFolder}/`}${brought.name}.tla`;
-  const input = skeletonOf(brought, spec);
+  const { input, hints } = skeletonOf(brought, spec, live);
+  const { code, binding, test } = live ? liveSkeleton(input) : pureSkeleton(input);
   const [first] = brought.configs;
   const config = first === undefined || first.file === `${brought.name}.cfg` ? [] : ['--config', spec.replace(/[^/]*$/, first.file)];
-  const command = shellLine(['codegen', spec, ...config, '--out', 'types.ts']);
+  const command = shellLine(['codegen', spec, ...config, ...(live ? ['--live'] : []), '--out', 'types.ts']);
   const common = commonFiles(folder);
   const kept = common.filter((f) => existsSync(join(folder, f.path)));
   return {
     files: [
       ...common.filter((f) => !kept.includes(f)),
       ...specFiles,
-      { path: 'types.ts', text: emit(brought.learned, [command]) },
-      { path: `src/${input.name}.ts`, text: codeText(input) },
-      { path: 'binding.ts', text: bindingText(input) },
-      { path: `test/${input.name}.test.ts`, text: testText(input) },
+      { path: 'types.ts', text: emit(brought.learned, [command], live ? 'json' : 'collections') },
+      { path: `src/${input.name}.ts`, text: code },
+      { path: 'binding.ts', text: binding },
+      { path: `test/${input.name}.test.ts`, text: test },
     ],
     kept: kept.map((f) => f.path),
-    notes: brought.notes,
+    notes: [...brought.notes, ...hints, ...(live ? [] : [USE_LIVE])],
     install: installing(kept, folder),
     title: `a project for ${brought.name}, with stubs for the code`,
   };
@@ -95,10 +93,16 @@ function placed(
   return { specFolder, files: isHere ? all.filter((f) => !existsSync(join(folder, f.path))) : all };
 }
 
-function skeletonOf({ name, configs, learned }: Specification, spec: string): SkeletonInput {
+function skeletonOf(
+  { name, configs, learned }: Specification,
+  spec: string,
+  live: boolean,
+): { readonly input: SkeletonInput; readonly hints: readonly string[] } {
   const model = configs[0]?.model;
   if (model === undefined) throw new Error('internal: there is no configuration');
-  return {
+  const sets = constantSetsOf(model);
+  const hints = unnamedSteps(model, learned, sets);
+  const input: SkeletonInput = {
     learned,
     heap: model.heap,
     name: name
@@ -107,10 +111,15 @@ function skeletonOf({ name, configs, learned }: Specification, spec: string): Sk
       .toLowerCase(),
     spec,
     models: configs.map(({ file }, i) => ({ name: modelName(file, name, i), config: file, size: i === 0 ? 'default' : 'large' })),
-    initial: initialOf(model),
-    constantOf: constantsOf(model),
-    about: (action) => aboutAction(model, action, spec),
+    modelValues: new Set(configs.flatMap((config) => [...config.model.modelValues])),
+    ...initialOf(model),
+    constantOf: (values) => {
+      const set = smallestWith(sets, values);
+      return set?.members.size === values.size ? set.name : undefined;
+    },
+    about: (action) => aboutAction(model, action, spec, hints, live),
   };
+  return { input, hints };
 }
 
 function modelName(file: string, module: string, i: number): string {
@@ -118,56 +127,26 @@ function modelName(file: string, module: string, i: number): string {
   return i === 0 ? 'default' : own.replace(new RegExp(`^${module}_`), '');
 }
 
-/** The initial states, or an empty list if there are too many. */
-function initialOf(model: Model): readonly (readonly number[])[] {
-  const found = withProgram(withoutProperties(model), initialStatesOf);
-  const distinct = [...new Map(found.map((values) => [values.join(), values])).values()];
-  return distinct.length > MAX_INITIAL ? [] : distinct;
-}
-
-/** Finds the constant, or else the constant definition, whose elements are the values of a parameter. */
-function constantsOf(model: Model): SkeletonInput['constantOf'] {
-  const { module, heap } = model;
-  const names = [
-    ...module.constants,
-    ...module.definitions.filter((d) => d.params.length === 0 && d.body !== undefined && levelOf(d.body) === 0),
-  ];
-  const sets = names.flatMap(({ name }) => {
-    try {
-      const value = constantValue(model, name);
-      if (!heap.isSet(value) || heap.sizeBound(value) > MAX_SET_SIZE) return [];
-      const set = heap.norm(value);
-      return [{ name, members: new Set(Array.from({ length: heap.size(set) }, (_, i) => heap.elem(set, i))) }];
-    } catch (error) {
-      if (error instanceof TlaError) return [];
-      throw error;
-    }
+function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'isAllInitial'> {
+  return withProgram(withoutProperties(model), (program) => {
+    const found = new Map<string, readonly number[]>();
+    const take = (): void => void found.set(program.readT().join(), program.readT());
+    const hasMore = initUpTo(program, MAX_INITIAL, { action: -1, steps: false, offer: () => true, take });
+    return { initial: [...found.values()], isAllInitial: !hasMore };
   });
-  return (values) => sets.find(({ members }) => members.size === values.size && [...values].every((v) => members.has(v)))?.name;
 }
 
-/** The comment for an action in the skeleton: its location, and hints for implementing it. */
-function aboutAction(model: Model, action: string, spec: string): string {
+/** The comment for an action in the skeleton: its location, and hints for implementing it. @param unnamed the hints for the next-state relation */
+function aboutAction(model: Model, action: string, spec: string, unnamed: readonly string[], live: boolean): readonly string[] {
   const defined = model.module.lookup(action);
-  if (defined?.k !== 'op') return `${spec}.`;
-  const place = `${spec.replace(/[^/]*$/, '')}${basename(defined.loc.source.path)}:${defined.loc.line}.`;
-  const next = model.next?.x;
-  if (next?.k === 'call' && next.op === defined)
-    return `${place}\n * These steps have no name. Give each an operator in the specification, so that they can be told apart.\n`;
-  const chosen = choices(defined);
-  if (chosen.length === 0) return place;
-  return `${place}\n * The action chooses ${chosen.join(', ')} itself. If several values are possible, add a field to the code's action, and list each value in binding.ts.\n`;
-}
-
-/** The variables that an action binds with an existential quantifier around a primed expression. */
-function choices(op: OpSym): readonly string[] {
-  const names: string[] = [];
-  const visit = (x: X): void => {
-    if (x.k === 'quant' && x.q === 'E' && levelOf(x.body) >= 2) names.push(...x.bounds.flatMap((b) => b.syms.map((s) => s.name)));
-    forEachChild(x, visit);
-  };
-  if (op.body !== undefined) visit(op.body);
-  return [...new Set(names)];
+  const place = defined?.k === 'op' ? `${spec.replace(/[^/]*$/, '')}${basename(defined.loc.source.path)}:${defined.loc.line}.` : `${spec}.`;
+  if (action === model.next?.name && unnamed.length > 0) return [place, ...unnamed];
+  const chosen = defined?.k === 'op' ? choicesOf(defined) : [];
+  if (chosen.length === 0) return [place];
+  const advice = live
+    ? 'The method may take any one of the possible values.'
+    : "If several values are possible, add a field to the code's action, and list each value in binding.ts.";
+  return [place, `The action chooses ${chosen.join(', ')} itself. ${advice}`];
 }
 
 /** A configuration that fits the specification. */
@@ -208,7 +187,7 @@ const MAX_GUESSES = 200;
 const GUESSED = '\\* The values of the constants are a guess. Choose your own, small enough to explore all states.';
 
 /** Loads the user's specification and its configurations. @throws TlaError if the specification has an error, or if no configuration can be found or guessed */
-async function loadUserSpec(cwd: string, path: string): Promise<Specification> {
+async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<Specification> {
   const { spec, read } = findModule(cwd, path, {});
   const name = /^\s*-{4,}\s*MODULE\s+(\w+)/m.exec(spec.text)?.[1] ?? basename(spec.path, '.tla');
   const modules = new Map([[name, spec]]);
@@ -224,10 +203,14 @@ async function loadUserSpec(cwd: string, path: string): Promise<Specification> {
   };
   const notes: string[] = [];
   const configs = await configsOf(cwd, spec, name, load, notes);
-  if (configs.length === 0) configs.push(await guessed(loadModule(root, read), load, notes));
+  if (configs.length === 0) {
+    // The guess needs another name than an unusable configuration, which stays in place if the project is in the same folder.
+    const isTaken = existsSync(resolve(cwd, dirname(spec.path), `${name}.cfg`));
+    configs.push(await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
+  }
   const [first] = configs;
   if (first === undefined) throw new Error('internal: there is no configuration');
-  return { name, modules, configs, learned: learn(first.model, { maxStates: MAX_STATES, partial: true }), notes };
+  return { name, modules, configs, learned: learn(first.model, { maxStates: MAX_STATES, partial: true, constants: live }), notes };
 }
 
 type Load = (config: Source) => Promise<Model>;
@@ -261,8 +244,7 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
 }
 
 /** Guesses a configuration by trying values for the constants until the specification can take a step. */
-async function guessed(module: ResolvedModule, load: Load, notes: string[]): Promise<UserConfig> {
-  const file = `${module.name}.cfg`;
+async function guessed(module: ResolvedModule, file: string, load: Load, notes: string[]): Promise<UserConfig> {
   const behaviour = behaviourOf(module);
   const constants = module.constants.map((c) => c.name);
   const guesses = constants.map(guessesFor);
@@ -278,16 +260,15 @@ async function guessed(module: ResolvedModule, load: Load, notes: string[]): Pro
     const model = await runs(load, { path: file, text });
     if (model === undefined) continue;
     const open = constants.length === 0 ? '' : `. The values of ${constants.join(', ')} in it are a guess: check them first`;
-    notes.push(`The specification had no configuration, so init wrote spec/${file}${open}`);
+    notes.push(`The specification had no usable configuration, so init wrote ${file}${open}`);
     return { file, text, model };
   }
   const needed = [
     ...(constants.length === 0 ? [] : [`a value for ${constants.join(', ')}`]),
     behaviour === undefined ? 'SPECIFICATION, or INIT and NEXT' : behaviour.replace('\n', ' and '),
   ];
-  throw usageError(
-    `${module.name} has no configuration, and init could not guess one. Write ${file} beside it, with ${needed.join(', and ')}. Nothing was written`,
-  );
+  const advice = `Write ${module.name}.cfg beside it, with ${needed.join(', and ')}. Nothing was written`;
+  throw usageError([`${module.name} has no usable configuration, and init could not guess one. ${advice}`, ...notes].join('\n'));
 }
 
 /** The INIT and NEXT lines, or the SPECIFICATION line, guessed from the definitions. Undefined if none fits. */

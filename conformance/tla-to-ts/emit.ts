@@ -3,6 +3,7 @@
 import type { Model } from '../checker/index.ts';
 import type { ResolvedModule } from '../checker/internal.ts';
 import {
+  type FunctionShape,
   type Learned,
   type LearnedAction,
   type LearnOptions,
@@ -19,14 +20,17 @@ const LINE = 140;
 const MAX_LITERALS = 8;
 /** Names that the generated file uses for itself, or that mean something else in TypeScript. */
 const RESERVED: ReadonlySet<string> = new Set(
-  'Variable State Message Action VARIABLES ACTIONS Array Map Set Record Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
+  'Variable State Message Action VARIABLES ACTIONS Array Map Set Record Extract Partial Readonly ReadonlyMap ReadonlySet String Number Boolean Object Function Symbol Promise Date Error'.split(
     ' ',
   ),
 );
 
+/** How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and objects, as a live binding does. */
+export type Form = 'collections' | 'json';
+
 /** Returns the text of the file. @param origin header lines that say how the file was generated */
-export function emit(learned: Learned, origin: readonly string[]): string {
-  const emitter = new Emitter(learned);
+export function emit(learned: Learned, origin: readonly string[], form: Form = 'collections'): string {
+  const emitter = new Emitter(learned, form);
   return `${[header(learned, origin), ...emitter.sections()].join('\n\n')}\n`;
 }
 
@@ -43,14 +47,16 @@ function header(learned: Learned, origin: readonly string[]): string {
 
 /** Converts shapes to TypeScript types. */
 export class Emitter {
+  readonly form: Form;
   private readonly learned: Learned;
   /** The TypeScript type name for each constant that is a set of names. */
   private readonly typeNames: ReadonlyMap<string, string>;
   private readonly messageNames: ReadonlyMap<Variant, string>;
 
-  constructor(learned: Learned) {
+  constructor(learned: Learned, form: Form = 'collections') {
+    this.form = form;
     this.learned = learned;
-    const used = new Set(RESERVED);
+    const used = new Set([...RESERVED, ...(learned.constants === undefined ? [] : ['Constants'])]);
     this.typeNames = new Map(learned.nameSets.map((set) => [set.name, unused(set.name, used)]));
     this.messageNames = new Map(learned.messages.map((m) => [m, unused(`Message${pascal(m.tag?.value ?? '')}`, used)]));
   }
@@ -60,6 +66,7 @@ export class Emitter {
     const names = variables.map((v) => v.name);
     return [
       ...this.nameSections(),
+      ...this.constantSections(),
       `/** The variables, in the order of the specification. */\n${constArray('VARIABLES', names)}`,
       'export type Variable = (typeof VARIABLES)[number];',
       `/** A state of the specification. */\n${interfaceText(
@@ -73,6 +80,13 @@ export class Emitter {
 
   private nameSections(): readonly string[] {
     return this.learned.nameSets.map(({ name, about }) => `/** ${about} */\nexport type ${this.typeNames.get(name) ?? name} = string;`);
+  }
+
+  private constantSections(): readonly string[] {
+    const fields = this.learned.constants?.map(({ name, shape }): Field => [name, this.type(shape)]);
+    if (fields === undefined) return [];
+    const text = fields.length === 0 ? 'export type Constants = Readonly<Record<string, never>>;' : interfaceText('Constants', fields);
+    return [`/** The constants of a model. */\n${text}`];
   }
 
   private messageSections(): readonly string[] {
@@ -120,6 +134,30 @@ export class Emitter {
     return this.typeNames.get(set) ?? set;
   }
 
+  /** Returns the names of the types that the generated file exports. */
+  exported(): readonly string[] {
+    return ['Constants', 'Variable', 'State', 'Action', 'Message', ...this.typeNames.values(), ...this.messageNames.values()];
+  }
+
+  /** Returns the exported types that these types or literals refer to. */
+  namesIn(types: readonly string[]): readonly string[] {
+    const withoutLiteralsAndFields = types.join(' ').replace(/'(\\.|[^'])*'|\w+\??:/g, '');
+    const words = new Set(withoutLiteralsAndFields.match(/\w+/g));
+    return this.exported().filter((name) => words.has(name));
+  }
+
+  /** True for sequences of a fixed length whose positions have different types. */
+  isTuple({ lengths, items }: SequenceShape): boolean {
+    return lengths.size === 1 && new Set(items.map((item) => this.type(item))).size > 1;
+  }
+
+  /** True if a function with these keys is an object. */
+  isObjectKey({ bool, int, set, sequence, fn, records }: Shape): boolean {
+    return (
+      (this.form === 'json' || (!bool && !int)) && set === undefined && sequence === undefined && fn === undefined && records.size === 0
+    );
+  }
+
   /** Returns the TypeScript type of a shape. */
   type(shape: Shape): string {
     const parts = this.union(shape);
@@ -131,11 +169,12 @@ export class Emitter {
     if (shape.bool) parts.push('boolean');
     if (shape.int) parts.push('number');
     parts.push(...this.names(shape));
-    if (shape.set !== undefined) parts.push(`ReadonlySet<${this.type(shape.set)}>`);
+    if (shape.set !== undefined) parts.push(this.form === 'json' ? this.array(shape.set) : `ReadonlySet<${this.type(shape.set)}>`);
     if (shape.sequence !== undefined) parts.push(this.sequence(shape.sequence));
-    if (shape.fn !== undefined) parts.push(this.fn(shape.fn.key, shape.fn.value));
+    if (shape.fn !== undefined) parts.push(this.fn(shape.fn));
     parts.push(...this.records(shape));
-    return parts;
+    // In JSON, a set and a sequence can have the same type.
+    return [...new Set(parts)];
   }
 
   /** Returns the types of a shape's strings and model values: first the constants that contain them, then literals for the rest. */
@@ -152,18 +191,24 @@ export class Emitter {
   }
 
   private sequence(shape: SequenceShape): string {
-    const items = shape.items.map((item) => this.type(item));
-    // Sequences of a fixed length whose positions have different types become a tuple type.
-    if (shape.lengths.size === 1 && new Set(items).size > 1) return `readonly [${items.join(', ')}]`;
-    const union = this.union(shape.item);
+    if (this.isTuple(shape)) return `readonly [${shape.items.map((item) => this.type(item)).join(', ')}]`;
+    return this.array(shape.item);
+  }
+
+  private array(element: Shape): string {
+    const union = this.union(element);
     const [item = 'never'] = union;
     return union.length > 1 || item.startsWith('readonly ') ? `readonly (${union.join(' | ')})[]` : `readonly ${item}[]`;
   }
 
-  private fn(key: Shape, value: Shape): string {
-    return isOnlyNames(key)
-      ? `Readonly<Record<${this.type(key)}, ${this.type(value)}>>`
-      : `ReadonlyMap<${this.type(key)}, ${this.type(value)}>`;
+  private fn({ key, value, domains }: FunctionShape): string {
+    const [keys, values] = [this.type(key), this.type(value)];
+    if (!this.isObjectKey(key))
+      return this.form === 'json' ? `readonly (readonly [${keys}, ${values}])[]` : `ReadonlyMap<${keys}, ${values}>`;
+    if (key.bool) return `Readonly<Record<string, ${values}>>`;
+    // A Record over string literals requires every key.
+    const mayLackKeys = domains.size > 1 && this.union(key).every((part) => part.startsWith("'") || part === 'number') && keys !== 'number';
+    return mayLackKeys ? `Readonly<Partial<Record<${keys}, ${values}>>>` : `Readonly<Record<${keys}, ${values}>>`;
   }
 
   private records(shape: Shape): string[] {
@@ -185,11 +230,6 @@ export class Emitter {
       )
     );
   }
-}
-
-/** Returns true if a shape contains nothing but strings and model values, so that its values can be the keys of an object. */
-export function isOnlyNames({ bool, int, set, sequence, fn, records }: Shape): boolean {
-  return !bool && !int && set === undefined && sequence === undefined && fn === undefined && records.size === 0;
 }
 
 /** Returns a parameter's field in an action object. `type` becomes `type_`, because the field `type` contains the action's name. */
@@ -231,6 +271,11 @@ export function propertyName(name: string): string {
   return /^[A-Za-z_$][\w$]*$/.test(name) ? name : quoted(name);
 }
 
+/** Returns the expression that reads a property of `x`. */
+export function member(x: string, name: string): string {
+  return propertyName(name) === name ? `${x}.${name}` : `${x}[${quoted(name)}]`;
+}
+
 /** Converts "request-vote" to "RequestVote". "1a" is unchanged. */
 function pascal(text: string): string {
   return text
@@ -249,8 +294,8 @@ function unused(wanted: string, used: Set<string>): string {
 }
 
 /** Generates a module with the types of a specification's variables, messages and actions. @throws TlaError */
-export function generateTypes(model: Model, origin: readonly string[], options: LearnOptions): string {
-  return emit(learn(model, options), origin);
+export function generateTypes(model: Model, origin: readonly string[], options: LearnOptions, form?: Form): string {
+  return emit(learn(model, { ...options, constants: form === 'json' }), origin, form);
 }
 
 /**

@@ -3,10 +3,12 @@
  * of a model or from Apalache's type checker.
  */
 
+import { orUndefined } from '../checker/common/errors.ts';
 import { type Heap, type Model, type Progress, TlaError } from '../checker/index.ts';
 import {
   bodyOf,
   compileProgram,
+  constantValue,
   K_BOOL,
   K_FN,
   K_INT,
@@ -46,6 +48,8 @@ export interface Learned {
   /** Header lines that say where the names and shapes come from. */
   readonly about: readonly string[];
   readonly variables: readonly { readonly name: string; readonly shape: Shape }[];
+  /** The constants that a live binding receives, if they were asked for. */
+  readonly constants?: readonly { readonly name: string; readonly shape: Shape }[] | undefined;
   readonly messages: readonly Variant[];
   readonly actions: readonly LearnedAction[];
   readonly nameSets: readonly NameSet[];
@@ -55,6 +59,8 @@ export interface LearnOptions {
   readonly maxStates: number;
   /** If the model exceeds `maxStates`, use the states found so far instead of failing. The header then says so. */
   readonly partial?: boolean;
+  /** Also finds the shapes of the constants. */
+  readonly constants?: boolean;
   readonly onProgress?: (p: Progress) => void;
 }
 
@@ -99,6 +105,9 @@ export function learn(model: Model, options: LearnOptions): Learned {
       `The types would be incomplete: ${search.stop?.message ?? 'the search was not complete'}; use a smaller model or a higher --max-states`,
     );
   if (search.visited.count === 0) throw new TlaError('usage', 'The types would be empty: the model has no initial state');
+  // Both can add kinds of message.
+  const actions = learnedActions(program.instances, shapes);
+  const constants = options.constants === true ? learnedConstants(model, shapes) : undefined;
   return {
     module: model.module.name,
     states: search.visited.count,
@@ -107,10 +116,22 @@ export function learn(model: Model, options: LearnOptions): Learned {
       `${search.visited.count} reachable states of that model${search.complete ? '.' : ': it has more, in which there may be others.'}`,
     ],
     variables,
+    constants,
     messages: [...shapes.messages.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, variant]) => variant),
-    actions: learnedActions(program.instances, shapes),
+    actions,
     nameSets: nameSets(model),
   };
+}
+
+/** Leaves out operators and infinite sets, because a live binding does not receive them. */
+function learnedConstants(model: Model, shapes: Shapes): Learned['constants'] {
+  const learned = (name: string): NonNullable<Learned['constants']> => {
+    const shape = emptyShape();
+    shapes.add(shape, constantValue(model, name));
+    // Another model may give the constant another string.
+    return [{ name, shape: shape.strings.size === 0 ? shape : { ...shape, text: true } }];
+  };
+  return model.module.constants.flatMap(({ name, arity }) => (arity > 0 ? [] : (orUndefined(() => learned(name)) ?? [])));
 }
 
 type Instances = ReturnType<typeof compileProgram>['instances'];
@@ -164,11 +185,18 @@ export interface Shape {
   readonly nameSets: Set<string>;
   set: Shape | undefined;
   sequence: SequenceShape | undefined;
-  fn: { readonly key: Shape; readonly value: Shape } | undefined;
+  fn: FunctionShape | undefined;
   /** The kinds of record, keyed by their tag and field names. */
   readonly records: Map<string, Variant>;
   /** The heap ids of the values that were already added. */
   readonly known: Set<number>;
+}
+
+export interface FunctionShape {
+  readonly key: Shape;
+  readonly value: Shape;
+  /** The heap ids of the domains. Empty if no model was explored. */
+  readonly domains: Set<number>;
 }
 
 export interface SequenceShape {
@@ -222,7 +250,7 @@ class Shapes {
     this.heap = heap;
   }
 
-  /** Widens a shape to include a value. @throws TlaError for a set that is not enumerated */
+  /** Widens a shape to include a value. @throws TlaError for a set that cannot be enumerated */
   add(shape: Shape, id: number): void {
     if (shape.known.has(id)) return;
     shape.known.add(id);
@@ -254,6 +282,10 @@ class Shapes {
         this.addRecord(shape, id);
         return;
       default:
+        if (heap.isSet(id) && heap.isEnumerable(id)) {
+          this.add(shape, heap.norm(id));
+          return;
+        }
         throw new TlaError(
           'unsupported',
           `A set that is not enumerated cannot be described by a type: ${heap.toText(id)}`,
@@ -279,8 +311,9 @@ class Shapes {
 
   private addFunction(shape: Shape, id: number): void {
     const { heap } = this;
-    shape.fn ??= { key: emptyShape(), value: emptyShape() };
+    shape.fn ??= { key: emptyShape(), value: emptyShape(), domains: new Set() };
     const domain = heap.domain(id);
+    shape.fn.domains.add(domain);
     for (let i = 0; i < heap.size(domain); i++) {
       this.add(shape.fn.key, heap.elem(domain, i));
       this.add(shape.fn.value, heap.fnValue(id, i));
@@ -420,7 +453,7 @@ class Sorts {
         return { ...shape, sequence: { lengths: new Set([items.length]), items, item: items[0] ?? emptyShape() } };
       }
       case 'fn':
-        return { ...shape, fn: { key: this.shape(type.key, what), value: this.shape(type.value, what) } };
+        return { ...shape, fn: { key: this.shape(type.key, what), value: this.shape(type.value, what), domains: new Set() } };
       case 'record':
         return this.record(type, what);
       case 'variant':

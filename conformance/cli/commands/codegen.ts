@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/common/errors.ts';
+import type { Progress } from '../../checker/index.ts';
 import { EngineFailure } from '../../engines/engine.ts';
 import { checkOutput, writeWhole } from '../../engines/files.ts';
 import { readTextFile } from '../../engines/read.ts';
@@ -21,6 +22,7 @@ interface CodegenFlags extends SpecOptions {
   readonly engine: 'embedded' | 'apalache';
   readonly out?: string;
   readonly check?: boolean;
+  readonly live?: boolean;
   readonly maxStates?: number;
   readonly next?: string;
   readonly features?: readonly string[];
@@ -41,6 +43,7 @@ export function registerCodegen(program: Command, host: Host): void {
     .argument('<spec>', 'the specification, SPEC.tla')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
     .option('--out <file>', 'the file to write (default: stdout)')
+    .option('--live', 'write the types for a live binding: values as plain JSON, and a type for the constants')
     .option('--check', 'write nothing; fail if the --out file is out of date')
     .option(
       '--max-states <n>',
@@ -83,9 +86,10 @@ async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<n
 }
 
 /** Rejects the options of the other engine. @throws TlaError `usage` */
-function refuseOptions({ engine, config, maxStates, next, features }: CodegenFlags): void {
+function refuseOptions({ engine, config, live, maxStates, next, features }: CodegenFlags): void {
   const options: readonly (readonly [option: string, given: boolean, engine: CodegenFlags['engine']])[] = [
     ['--config', config !== undefined, 'embedded'],
+    ['--live', live === true, 'embedded'],
     ['--max-states', maxStates !== undefined, 'embedded'],
     ['--next', next !== undefined, 'apalache'],
     ['--features', features !== undefined, 'apalache'],
@@ -100,13 +104,11 @@ async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: s
   const { model } = await loadSpec(io.cwd, spec, flags);
   const line = progressLine(io, true);
   try {
-    return generateTypes(model, [command], {
-      maxStates,
-      onProgress(p) {
-        line.update(p);
-        if (io.interrupted()) throw new Interrupted();
-      },
-    });
+    const onProgress = (p: Progress): void => {
+      line.update(p);
+      if (io.interrupted()) throw new Interrupted();
+    };
+    return generateTypes(model, [command], { maxStates, onProgress }, flags.live === true ? 'json' : 'collections');
   } finally {
     line.clear();
   }
@@ -124,6 +126,7 @@ function commandFor(spec: string, flags: CodegenFlags): string {
     ...(config === undefined ? [] : ['--config', config]),
     ...(library ?? []).flatMap((folder) => ['--library', folder]),
     ...(maxStates === DEFAULT_LIMIT ? [] : ['--max-states', String(maxStates)]),
+    ...(flags.live === true ? ['--live'] : []),
     ...(out === undefined ? [] : ['--out', out]),
   ]);
 }

@@ -126,6 +126,91 @@ Behaviour == Begin /\\ [][Step]_vars /\\ WF_vars(Receive)
   expect(folder.read('p/src/odd.ts')).toContain('The action chooses m itself.');
 });
 
+/** Specifications that are hard to translate, each with the step that the first report must name. All have the constant Proc = {p1, p2}. */
+const HARD: Readonly<Record<string, { readonly text: string; readonly config?: string; readonly first: string }>> = {
+  MixedKeys: {
+    text: `VARIABLE pc
+Init == pc = [p \\in Proc \\cup {"main"} |-> "run"]
+Stop(p) == pc[p] = "run" /\\ pc' = [pc EXCEPT ![p] = "done"]
+Next == \\E p \\in {"main"} \\cup Proc : Stop(p)`,
+    first: 'Stop',
+  },
+  OperatorConstant: {
+    text: `CONSTANT Send(_, _)
+VARIABLE mem
+MCSend(p, new) == new = {p}
+Init == mem = {}
+Put(p) == mem = {} /\\ Send(p, mem')
+Next == \\E p \\in Proc : Put(p)`,
+    config: 'CONSTANT Send <- MCSend',
+    first: 'Put',
+  },
+  Parameters: {
+    text: `VARIABLE x
+Init == x = 0
+Take(S, f, g, 1st) == x = 0 /\\ x' = 1
+Next == \\E S \\in SUBSET Proc, f \\in [{0, 2} -> {{}}], g \\in [{<<1, "a">>} -> BOOLEAN], r \\in [a : {1}] \\cup [b : {"b"}] : Take(S, f, g, r)`,
+    first: 'Take',
+  },
+  // The comparison of the initial states shows whether each kind of value is converted correctly.
+  Kinds: {
+    text: `CONSTANTS A, B
+VARIABLES x, some, m
+Init == \\/ x = <<>> /\\ some = (A :> 1) /\\ m = [type |-> "a", v |-> 1]
+        \\/ x = [p \\in Proc |-> {p}] /\\ some = (B :> 1) /\\ m = [type |-> "a", w |-> "w"]
+        \\/ x = [p \\in {0} \\cup Proc |-> "zero"] /\\ some = (B :> 2) /\\ m = [type |-> "in", of |-> [type |-> "in", of |-> 0]]
+        \\/ x = [f |-> {<<A, "s">>}] /\\ some = (B :> 2) /\\ m = [kind |-> "k"]
+Reset == x' = <<>> /\\ some' = (A :> 2) /\\ UNCHANGED m
+Next == Reset`,
+    config: 'CONSTANTS A = A B = B',
+    first: 'Reset',
+  },
+  Test: {
+    text: `VARIABLES state, constructor, then
+Init == state = {} /\\ constructor = 0 /\\ then = 0
+Set(p) == p \\notin state /\\ state' = state \\cup {p} /\\ UNCHANGED <<constructor, then>>
+State == state = Proc /\\ state' = {} /\\ UNCHANGED <<constructor, then>>
+Action(constant) == FALSE /\\ UNCHANGED <<state, constructor, then>>
+Next == (\\E p \\in Proc : Set(p) \\/ Action(p)) \\/ State \\/ Action(state)`,
+    first: 'Set',
+  },
+};
+
+test('projects for specifications that are hard to translate compile, and run up to the first stub', async () => {
+  const projects = Object.entries(HARD).flatMap(([name, spec]) => [{ ...spec, name, project: `out/${name}`, flags: [] }]);
+  for (const { name, text, config = '', project, flags } of projects) {
+    folder.write({
+      [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, TLC\nCONSTANT Proc\n${text}\n====\n`,
+      [`${name}.cfg`]: `CONSTANT Proc = {p1, p2}\n${config}\nINIT Init\nNEXT Next\n`,
+    });
+    expect(await folder.run(['init', project, '--from', `${name}.tla`, ...flags]), project).toMatchObject({ code: 0, err: '' });
+  }
+  const { files, complaints } = compiled(join(folder.path, 'out'));
+  expect([files.length, complaints]).toEqual([4 * projects.length, []]);
+  for (const { project, first } of projects) expect(await compare(project), project).toContain(`: ${first} is not written yet: `);
+});
+
+test.each([
+  ['\\E t \\in tx : Close(t)', 'Close is chosen from tx, which changes: choose from TxId, and keep t \\in tx as a guard.'],
+  ['\\E t \\in tx \\cap TxId : Close(t)', 'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.'],
+  ["tx' = {}", 'Some steps of Next have no name.'],
+])('the alternative %s of Next is explained', async (alternative, hint) => {
+  const text = `---- MODULE Tx ----
+CONSTANTS Other, TxId
+VARIABLE tx
+Init == tx = {}
+Open(t) == tx' = tx \\cup {t}
+Close(t) == tx' = tx \\ {t}
+Next == (\\E t \\in TxId : Open(t)) \\/ (${alternative})
+====
+`;
+  folder.write({ 'Tx.tla': text, 'Tx.cfg': 'CONSTANTS Other = {o} TxId = {t1, t2}\nINIT Init\nNEXT Next\n' });
+  const { out } = await folder.run(['init', 'p', '--from', 'Tx.tla']);
+  expect(out).toContain(hint);
+  expect(folder.read('p/src/tx.ts')).toContain(hint);
+  expect(out.includes('have no name')).toBe(hint.includes('have no name'));
+});
+
 describe('nothing is overwritten', () => {
   test('in a folder with a project, its package.json and tsconfig.json stay; the specification is used where it is', async () => {
     const mine = { 'package.json': '{ "type": "module" }', 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG };
@@ -134,6 +219,13 @@ describe('nothing is overwritten', () => {
     expect([code, out]).toEqual([0, expect.stringContaining('Left unchanged: package.json')]);
     for (const [file, text] of Object.entries(mine)) expect(folder.read(file)).toBe(text);
     expect(folder.read('binding.ts')).toContain("spec: 'FairLock.tla'");
+  });
+
+  test('a configuration that does not fit; the project uses a guessed one beside it', async () => {
+    folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': 'INIT Init\nNEXT Next\n' });
+    const { out } = await folder.run(['init', '--from', 'FairLock.tla']);
+    expect(out).toContain('so init wrote FairLock_guess.cfg');
+    expect(await compare('.')).toMatch(FIRST);
   });
 
   test('a binding that is there', async () => {
