@@ -77,6 +77,8 @@ export class CodeHash {
   private readonly texts: Map<string, readonly [number, number]> = new Map();
   /** The cached fingerprints of nested objects. */
   private readonly contents: Recent<CodeKey> = new Recent(CACHE_SIZE);
+  /** The number of objects that `changedIn` has hashed, which measures its cost. */
+  rehashed = 0;
   /** False while a state is checked for changes in place, which the cache would hide. */
   private caches = true;
   private a = 0;
@@ -116,11 +118,16 @@ export class CodeHash {
   private stillHas(x: object, key: CodeKey): boolean {
     this.caches = false;
     try {
-      const { keyA, keyB } = this.of(x);
+      const { keyA, keyB } = this.rehash(x);
       return keyA === key.keyA && keyB === key.keyB;
     } finally {
       this.caches = true;
     }
+  }
+
+  private rehash(x: object): CodeKey {
+    this.rehashed += 1;
+    return this.nestedKey(x);
   }
 
   /** The path to the innermost object below `x` that no longer has its cached fingerprint. */
@@ -138,7 +145,7 @@ export class CodeHash {
   /** Adds a field's or item's hash to the sums, or subtracts it if `sign` is -1. */
   private item(path: Path, x: unknown, sign: 1 | -1): void {
     if (!isObject(x)) return this.add(path, x, sign);
-    let key = this.caches ? this.contents.get(x) : this.nestedKey(x);
+    let key = this.caches ? this.contents.get(x) : this.rehash(x);
     if (key === undefined) {
       key = this.nestedKey(x);
       this.contents.set(x, key);

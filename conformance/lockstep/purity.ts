@@ -11,10 +11,10 @@ interface Stored<S> extends CodeKey {
   readonly state: S;
 }
 
-/** The first states are all checked after their steps. */
-const FIRST_STATES = 256;
+/** Every state is checked after its steps, until the checks have hashed this many objects. That takes a few milliseconds. */
+const FIRST_OBJECTS = 8000;
 /** Later, one in this many states is checked. */
-const SAMPLE = 64;
+const SAMPLE = 128;
 /** Each type of action is checked the first times that the code takes it, however late that is. */
 const FIRST_STEPS = 16;
 
@@ -26,6 +26,8 @@ export class Purity<S, A extends Tagged> {
   private readonly hash: CodeHash;
   private readonly taken: Map<string, number> = new Map();
   private states = 0;
+  /** After a divergence, every step is checked, including the steps that rebuild its path. */
+  private isStrict = false;
   /** A shallow copy of the state that is being expanded. Nested objects need none, because their fingerprints are cached. */
   private fields: object | undefined;
 
@@ -43,6 +45,7 @@ export class Purity<S, A extends Tagged> {
   /** Takes one step of the code. @throws BindingError */
   next(from: Stored<S>, action: A): S | undefined {
     const state = this.code.next(from.state, action);
+    if (this.isStrict) this.check(from);
     if (typeof state !== 'object') return state;
     if (state instanceof Promise) {
       // An unhandled rejection would end the process before the message is printed.
@@ -52,7 +55,7 @@ export class Purity<S, A extends Tagged> {
     const count = this.taken.get(action.type) ?? 0;
     if (count < FIRST_STEPS) {
       this.taken.set(action.type, count + 1);
-      this.verify(from);
+      this.check(from);
     }
     return state;
   }
@@ -60,11 +63,26 @@ export class Purity<S, A extends Tagged> {
   /** Call this after the steps from a state. @throws BindingError */
   after(from: Stored<S>): void {
     this.states += 1;
-    if (this.states <= FIRST_STATES || this.states % SAMPLE === 0) this.verify(from);
+    if (this.hash.rehashed < FIRST_OBJECTS || this.states % SAMPLE === 0) this.check(from);
   }
 
   /** Checks the state that was expanded last. Call this before blaming the code. @throws BindingError */
   verify(from: Stored<S>): void {
+    this.check(from);
+    if (this.isStrict || this.fields === undefined) return;
+    this.isStrict = true;
+    // One action may have undone the change of another, so each is repeated and checked.
+    for (const action of this.code.actions(from.state)) {
+      try {
+        this.code.next(from.state, action);
+      } catch {
+        // The divergence reports the exception.
+      }
+      this.check(from);
+    }
+  }
+
+  private check(from: Stored<S>): void {
     if (this.fields === undefined) return;
     const changed = this.hash.changedIn(from.state, from, this.fields);
     if (changed === undefined) return;
