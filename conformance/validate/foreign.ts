@@ -5,6 +5,7 @@
  * - `TraceNames(x)`: the processes that line x mentions.
  * - `TraceLines(x)`: line x as a sequence of lines in our format. The result may depend on the state.
  * - `TraceEventName(x)` (optional): the event's name, for the error message if the module does not understand the line.
+ * - `TraceTimes` (optional): the names of the fields that contain times, which are then counted from the start of the log.
  */
 
 import { orUndefined, TlaError } from '../checker/common/errors.ts';
@@ -15,6 +16,7 @@ import type { Specification, State } from './specification.ts';
 
 const NAMES = 'TraceNames';
 const LINES = 'TraceLines';
+const TIMES = 'TraceTimes';
 const EVENT = 'TraceEventName';
 
 /** A line of a log in another format. */
@@ -50,6 +52,13 @@ export function processesIn(spec: Specification, lines: Iterable<ForeignLine>): 
   for (const { data } of lines)
     for (const process of listOf(orUndefined(() => spec.told(NAMES, data, spec.initial)) ?? [])) found.add(String(process));
   return [...found].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+}
+
+/** Returns the fields that the module lists as times. @throws TlaError `usage` if they are not a set of strings */
+export function timeFields(spec: Specification): readonly string[] {
+  const names = spec.has(TIMES) ? spec.constant(TIMES) : [];
+  if (Array.isArray(names) && names.every((name) => typeof name === 'string')) return names;
+  throw new TlaError('usage', `${TIMES} in ${spec.path} must be a set of field names, such as {"ts"}`);
 }
 
 /** Returns the name of a line's event, if the module defines `TraceEventName`. */

@@ -32,7 +32,7 @@ const SEEN = 'TraceSeen';
 const DISK = 'TraceDisk';
 const PROPERTIES = 'TraceProperties';
 /** The definitions that translate logs of other formats (foreign.ts). */
-const FOREIGN = ['TraceNames', 'TraceLines', 'TraceEventName'];
+const FOREIGN = ['TraceNames', 'TraceLines', 'TraceEventName', 'TraceTimes'];
 
 /** A state: the values of all variables. */
 export type State = readonly number[];
@@ -251,6 +251,12 @@ export class Specification {
     const { heap, program } = this;
     this.load(state);
     return toJson(heap, program.value(definition, fromJson(heap, data)));
+  }
+
+  /** Evaluates a definition without arguments. */
+  constant(definition: string): Json {
+    this.load(this.initial);
+    return toJson(this.heap, this.program.value(definition));
   }
 
   /** Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant. @param event any explained event */

@@ -8,9 +8,10 @@ import { TlaError } from '../checker/common/errors.ts';
 import { unpackValues, ValuePacker } from '../checker/internal.ts';
 import { oneLine } from '../text/escape.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
-import { eventName, type ForeignLine, foreignTurn } from './foreign.ts';
+import { eventName, type ForeignLine, foreignTurn, timeFields } from './foreign.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network, type Told } from './network.ts';
+import { numberProblem, RelativeTimes } from './numbers.ts';
 import type { Difference, Unexplained, UnknownEvent, ValidationResult } from './result.ts';
 import type { Specification, State, Step } from './specification.ts';
 
@@ -134,6 +135,7 @@ export class Validator {
   /** Unused values are discarded when the heap exceeds this size. */
   private renewAt: number;
   private readonly actions: Map<string, number> = new Map();
+  private readonly times: RelativeTimes;
   private state: State;
   private events = 0;
   private readonly known: Set<string> = new Set();
@@ -148,6 +150,7 @@ export class Validator {
     this.options = { ...OPTIONS, ...options };
     this.onExplained = this.options.onExplained;
     this.renewAt = spec.heap.count + this.options.garbage;
+    this.times = new RelativeTimes(timeFields(spec));
     this.network = new Network(spec.heap);
     this.explainer = new Explainer(spec, this.network);
     this.processes = logs.map((log) => {
@@ -214,10 +217,10 @@ export class Validator {
 
   private meaningOf(line: ForeignLine): ReturnType<typeof foreignTurn> {
     try {
-      return foreignTurn(this.spec, this.state, line);
+      return foreignTurn(this.spec, this.state, { ...line, data: this.times.of(line.data) });
     } catch (error) {
       if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-      throw this.notUnderstood(line, error.message);
+      throw this.notUnderstood(line, numberProblem(error.message) ?? error.message);
     }
   }
 
@@ -356,6 +359,9 @@ export class Validator {
     const [differences] = all;
     if (differences === undefined) {
       this.checkKnown(process, event);
+      const problem = error && numberProblem(error.message);
+      if (problem !== undefined)
+        throw new Unknown({ file: process.log.name, line: event.line, event: event.action }, `cannot be checked: ${problem}`);
       const message = error === undefined ? '' : `: ${error.message}`;
       const guards = this.explainer.falseGuards(process.id, state, event);
       const text = `the specification does not allow this action here${message}`;
