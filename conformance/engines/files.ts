@@ -1,6 +1,18 @@
 /** Helpers for files and folders that the user names, with atomic writes and readable errors. */
 
-import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { TlaError } from '../checker/common/errors.ts';
 import { messageOf } from '../text/message.ts';
@@ -71,6 +83,21 @@ export function makeFolder(cwd: string, path: string): void {
     mkdirSync(resolve(cwd, path), { recursive: true });
   } catch (error) {
     throw new TlaError('usage', `The folder ${path} cannot be made: ${reason(error)}`);
+  }
+}
+
+/** Checks that files can be written in a folder, without creating the folder. @throws TlaError `usage` */
+export function checkWritable(cwd: string, path: string): void {
+  const folder = resolve(cwd, path);
+  let existing = folder;
+  while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing);
+  const refusal = (why: string): TlaError =>
+    new TlaError('usage', `The folder ${path} cannot be ${existing === folder ? 'written' : 'made'}: ${why}`);
+  if (!isFolder(cwd, existing)) throw refusal('a part of the path is not a folder');
+  try {
+    accessSync(existing, constants.W_OK | constants.X_OK);
+  } catch (error) {
+    throw refusal(reason(error));
   }
 }
 

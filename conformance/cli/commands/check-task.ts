@@ -9,6 +9,7 @@ import { allowEffects } from '../../engines/embedded/effects.ts';
 import { embeddedEngine } from '../../engines/embedded/engine.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import type { ByName, Engine, EngineName, Question } from '../../engines/engine.ts';
+import { checkWritable } from '../../engines/files.ts';
 import { DEPTH } from '../../engines/random.ts';
 import { recordedStates } from '../../project/manifest.ts';
 import { type Parts, refuseMisspelledOverrides } from '../../project/overrides.ts';
@@ -123,6 +124,7 @@ export async function embeddedTask(host: Host, spec: string, flags: CheckFlags):
   const { simulate, depth = DEPTH, rare, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
   const { runs: share, seed } = randomShare(simulate ?? 0, flags.seed, shard);
   const runs = simulate === undefined ? undefined : share;
+  if (flags.checkpoint !== undefined) checkWritable(io.cwd, flags.checkpoint);
   const files = findModel(host.io.cwd, host.argv, spec, flags);
   const read = await makeModel(io.cwd, files.spec, files.config, files.read, flags.polynomial, flags.skipJava);
   const { model } = read;

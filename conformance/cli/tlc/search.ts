@@ -1,4 +1,5 @@
 /** Runs the breadth-first search of `lockstep tlc`, and prints its status lines. Simulation and `-dfid` share the helpers in this file. */
+
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
@@ -14,6 +15,7 @@ import {
 import { branchesOf, emptyResult, inTlcOrder, parseConfig, postconditionsAfter } from '../../checker/internal.ts';
 import { checkInParallel, type ParallelOptions, whyAlone } from '../../engines/embedded/check.ts';
 import type { ReadModel } from '../../engines/engine.ts';
+import { checkWritable } from '../../engines/files.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../../engines/threads.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { type Telling, tellFormula, tellVerdict, tellViolation } from './answer.ts';
@@ -329,6 +331,7 @@ function savingOf(cwd: string, { spec, checkpoint, recover, folder }: TlcCommand
   if (!isSaved && recover === undefined) return undefined;
   const name = moment().slice(2).replaceAll(/[ :]/g, '-');
   const fresh = resolve(cwd, folder ?? join(dirname(spec), 'states'), name);
+  checkWritable(cwd, recover ?? folder ?? join(dirname(spec), 'states'));
   if (recover === undefined) mkdirSync(dirname(fresh), { recursive: true });
   return {
     checkpoint: recover === undefined ? fresh : resolve(cwd, recover),
