@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../checker/internal.ts';
 import { colorsFor } from '../report/colors.ts';
-import { coverageTable } from '../report/coverage.ts';
+import { protocolTable } from '../report/coverage.ts';
 import type { DivergenceDocument } from '../report/documents.ts';
 import {
   coverageFinding,
@@ -115,10 +115,9 @@ function actionFindings({ models, never, outside = [], task }: ConformReport, bi
 }
 
 function coverageFindings({ coverage = [], models }: ConformReport, required: CoverageDemand): readonly Finding[] {
-  return coverage.map(({ protocol, full, actions }): Finding => {
+  return coverage.map((covered): Finding => {
+    const { protocol, full, actions } = covered;
     const places = specOf(models.find((m) => m.binding === protocol || m.binding.split('/')[0] === protocol));
-    return coverageFinding(protocol, meetsDemand(actions, required), full, places, () =>
-      coverageTable(actions, protocol, colorsFor(false)),
-    );
+    return coverageFinding(protocol, meetsDemand(actions, required), full, places, () => protocolTable(covered, colorsFor(false)));
   });
 }

@@ -79,6 +79,16 @@ export interface ProtocolCoverage {
   /** Whether every action fired, and every guard was both true and false. */
   readonly full: boolean;
   readonly actions: readonly ActionCoverage[];
+  /** Explains missing coverage that larger models would not supply. */
+  readonly note?: string;
+}
+
+const REFINES_NOTE =
+  'With the relation refines, only the steps that the code takes or owes are evaluated, so a guard may never be false, however large the model is. Require guard coverage of the specification alone, with lockstep check --require-coverage.';
+
+/** The table of a protocol's coverage, followed by its note. */
+export function protocolTable({ actions, protocol, note }: ProtocolCoverage, colors: Colors): string {
+  return `${coverageTable(actions, protocol, colors)}${note === undefined ? '' : `\n${note}`}`;
 }
 
 /** The fields of a model's report that coverage needs. */
@@ -86,6 +96,7 @@ interface CoveredModel {
   /** For example, `raft` or `raft/step`. */
   readonly binding: string;
   readonly spec: string;
+  readonly relation?: string;
   readonly result: { readonly coverage?: readonly ActionCoverage[] };
 }
 
@@ -103,13 +114,15 @@ export function protocolCoverage(models: readonly CoveredModel[]): readonly Prot
   };
   const found = [...new Set(models.map(nameOf))].map((protocol) => {
     const own = models.filter((m) => nameOf(m) === protocol);
-    return { protocol, actions: mergeCoverage(own.map((m) => m.result.coverage ?? [])) };
+    const refines = own.every((m) => m.relation === 'refines');
+    return { protocol, refines, actions: mergeCoverage(own.map((m) => m.result.coverage ?? [])) };
   });
-  return found.map(({ protocol, actions: own }) => {
+  return found.map(({ protocol, refines, actions: own }) => {
     const others = found.filter((c) => c.protocol !== protocol && protocolOf(c.protocol) === protocolOf(protocol));
     const seenElsewhere = others.flatMap((c) => c.actions);
     const actions = others.length === 0 ? own : withCalled(own, seenElsewhere);
-    return { protocol, full: summarizeCoverage(actions).full, actions };
+    const isUnreached = refines && actions.some(({ guards }) => guards.some((g) => g.false === 0));
+    return { protocol, full: summarizeCoverage(actions).full, actions, ...(isUnreached ? { note: REFINES_NOTE } : {}) };
   });
 }
 

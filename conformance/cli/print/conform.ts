@@ -3,7 +3,7 @@
 import { claim, MAX_LISTED_MODELS, total, WORDS } from '../../conform/claim.ts';
 import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task, type TraceReport } from '../../conform/result.ts';
 import type { Colors } from '../../report/colors.ts';
-import { coverageLine, coverageTable } from '../../report/coverage.ts';
+import { coverageLine, protocolTable } from '../../report/coverage.ts';
 import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds } from '../../text/format.ts';
 import { paragraph } from './layout.ts';
 
@@ -94,7 +94,7 @@ function outsideText({ outside = [], verdict }: ConformReport): string {
 function coverageText({ coverage = [] }: ConformReport, colors: Colors, tables: boolean): string {
   const [seen, missed] = [coverage.filter((c) => c.full && !tables), coverage.filter((c) => !c.full || tables)];
   const lines = seen.map((c) => coverageLine(c.actions, c.protocol, colors)).join('\n');
-  return [...missed.map((c) => coverageTable(c.actions, c.protocol, colors)), lines].filter((part) => part !== '').join('\n\n');
+  return [...missed.map((c) => protocolTable(c, colors)), lines].filter((part) => part !== '').join('\n\n');
 }
 
 function paint(verdict: ConformVerdict, colors: Colors): (text: string) => string {

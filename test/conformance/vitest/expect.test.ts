@@ -90,6 +90,11 @@ describe('what was not compared does not pass', () => {
     }
   });
 
+  test('guard coverage that the relation refines cannot reach', async () => {
+    const refines = binding({ relation: 'refines' });
+    expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
+  });
+
   test('no model', async () => {
     expect(await fails({ model: 'huge' })).toContain('There is no model huge; there are: counter/default');
     expect(await fails({}, binding({ models: [] }))).toContain('There is no default model');
