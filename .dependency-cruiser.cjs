@@ -226,7 +226,7 @@ module.exports = {
         path: '^(src|conformance)/',
         pathNot: ['^conformance/mutation/sources-node\\.ts$', '^conformance/explorer/page/', '^conformance/init/templates/'],
       },
-      to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], pathNot: '/(commander|picocolors)/' },
+      to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], pathNot: '/(commander|get-tsconfig|picocolors)/' },
     },
   ],
   options: {

@@ -1,4 +1,5 @@
 /** A checkpoint that cannot be saved is refused before the search, not when the user interrupts it. */
+import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -27,10 +28,18 @@ test('the tlc command refuses it too', async () => {
   expect(out + err).toContain('The folder Ring.cfg/saved cannot be made');
 });
 
-// Root may write anywhere, and Windows ignores the mode.
-test.skipIf((process.getuid?.() ?? 0) === 0)('a read-only folder is refused', async () => {
-  mkdirSync(join(folder.path, 'locked'));
-  chmodSync(join(folder.path, 'locked'), 0o555);
-  expect(await check('locked/saved')).toMatchObject({ code: 1, err: expect.stringContaining('cannot be made: permission denied') });
-  expect(await check('locked')).toMatchObject({ code: 1, err: expect.stringContaining('cannot be written: permission denied') });
+test('a read-only folder is refused', () => {
+  mkdirSync(join(folder.path, 'locked'), { mode: 0o555 });
+  chmodSync(folder.path, 0o755);
+  // Root may write anywhere, so a child process gives up that right.
+  const script = `import { checkWritable } from '${new URL('../../../conformance/engines/files.ts', import.meta.url)}';
+    if (process.getuid() === 0) process.setuid(65534);
+    for (const path of ['locked/saved', 'locked'])
+      try { checkWritable(process.argv[1], path); } catch (error) { console.log(error.message); }`;
+  const { stdout } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script, folder.path], {
+    encoding: 'utf8',
+  });
+  expect(stdout).toBe(
+    'The folder locked/saved cannot be made: permission denied\nThe folder locked cannot be written: permission denied\n',
+  );
 });

@@ -1,9 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { importCompiled } from '../../../conformance/conform/typescript.ts';
-import { packageRoot } from '../../../conformance/project/folder.ts';
+import { nodeArgs } from '../../../conformance/engines/threads.ts';
 import { Folder, spec } from '../cli/support.ts';
 
 let folder: Folder;
@@ -26,7 +25,10 @@ const COUNTER = {
       constructor(private readonly state: State) {}
       add(): State { return { x: (this.state.x + Step.One) % Limits.top }; }
     }`,
-  'binding.ts': `import { anyBinding, AnyBinding } from 'lockstep-consensus/conformance';
+  // The real package may not be built.
+  'node_modules/bind/package.json': '{ "type": "module", "exports": "./index.js" }',
+  'node_modules/bind/index.js': 'export const anyBinding = (binding) => ({ ...binding, open: (use) => use(binding) });',
+  'binding.ts': `import { anyBinding, AnyBinding } from 'bind';
     import { Counter } from './src/counter';
     export const counter: AnyBinding = anyBinding({
       protocol: 'counter',
@@ -38,15 +40,13 @@ const COUNTER = {
     });`,
 };
 
-// When the command runs from its sources, tsx compiles the binding.
-test.runIf(process.env.LOCKSTEP_BUILT === '1').each([
+test.each([
   ['{ "type": "module" }', '1'],
   ['{}', '2'],
 ])('the command loads a binding with the package.json %s and %s workers', (manifest, workers) => {
   folder.write({ ...COUNTER, 'package.json': manifest });
-  mkdirSync(join(folder.path, 'node_modules'));
-  symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'), 'junction');
-  const command = [join(packageRoot(), 'bin/lockstep.mjs'), 'conform', './binding.ts', '--workers', workers];
+  const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
+  const command = [...program, 'conform', './binding.ts', '--workers', workers];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder.path, encoding: 'utf8' });
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   expect(stdout).toContain('Proved');
