@@ -32,9 +32,9 @@ interface Block {
 const COMMENT = String.raw`//.*|/\*[\s\S]*?\*/`;
 const QUOTED = String.raw`'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"`;
 
-/** Replaces the matches with spaces, so that words and brackets in comments and strings do not count. */
+/** Replaces comments with spaces and strings with quotes, so that words and brackets in them do not count. */
 function blanked(text: string, ...patterns: readonly string[]): string {
-  return text.replace(new RegExp(patterns.join('|'), 'g'), (found) => found.replace(/[^\n]/g, ' '));
+  return text.replace(new RegExp(patterns.join('|'), 'g'), (found) => found.replace(/[^\n]/g, /^[/#]/.test(found) ? ' ' : '"'));
 }
 
 /** The offset after the bracket that closes the one at `open`. */
@@ -112,8 +112,9 @@ function typesIn(code: string, pattern: RegExp): readonly Definition[] {
 }
 
 /** Type parameters or arguments, nested up to three deep. */
-const GENERICS = '<(?:=>|[^<>;]|<(?:=>|[^<>;]|<[^<>;]*>)*>)*>';
-const REGEXP = String.raw`(?<=[(,=:] ?)/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+/`;
+const GENERICS = '<(?:=>|[^<>]|<(?:=>|[^<>]|<[^<>]*>)*>)*>';
+const TEMPLATE = String.raw`\x60(?:\\[\s\S]|[^\x60\\])*\x60`;
+const REGEXP = String.raw`(?<=(?:[(,=:!?&|[]|=>|return) ?)/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\\n[])+/`;
 const MODIFIERS = String.raw`(?:(?:@[\w$.]+(?:\(.*?\))?|public|private|protected|static|override|readonly|async|get|set)[ \t]+)*`;
 const DECLARED = /(?<![\w$.])(export\s+(?:default\s+)?)?(?:abstract\s+|async\s+)?(function\b\s*\*?|(?:class|const|let|var)\b)\s*([\w$]+)/g;
 const MEMBER = new RegExp(String.raw`(?:^|[{};,])[ \t]*${MODIFIERS}(?:\*[ \t]*)?(?:this\.)?(#?[\w$]+)(?=\??\s*[<(:=])`, 'gm');
@@ -123,10 +124,10 @@ const OWNER = new RegExp(
 );
 const TYPE_BODY = new RegExp(String.raw`\b(?:interface\s+([\w$]+)(?:${GENERICS}|[^{<])*|type\s+[\w$]+(?:${GENERICS})?\s*=\s*)\{`, 'g');
 const PARAMETERS = new RegExp(String.raw`^\s*(?:${GENERICS})?\s*\(`);
-const STATEMENTS: readonly string[] = ['if', 'for', 'while', 'switch', 'catch', 'with', 'function', 'return'];
+const STATEMENTS: readonly string[] = ['if', 'for', 'while', 'switch', 'catch', 'function'];
 
 function inScript(text: string): readonly Definition[] {
-  const code = blanked(text, COMMENT, QUOTED, String.raw`\x60(?:\\[\s\S]|[^\x60\\])*\x60`, REGEXP);
+  const code = blanked(text, COMMENT, QUOTED, TEMPLATE, REGEXP);
   const blocks = blocksIn(code, OWNER);
   const types = blocksIn(code, TYPE_BODY);
   const declared = [...code.matchAll(DECLARED)].flatMap(({ 0: found, 1: exported, 2: keyword = '', 3: name = '', index }) => {

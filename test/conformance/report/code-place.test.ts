@@ -36,6 +36,7 @@ export class Lock<T extends { id: string }> extends Emitter<{ a: [T] }> { // <- 
   private steal: (c: string) => void = (c) => {}; // <- Steal
   @logged() override release(): { ok: boolean } { // <- Release
   }
+  return<T extends { a: 1; b: 2 }>(c: T): 'ok' | 'no' {} // <- Return
   *waiters() {} // <- waiters
   write() {} // <- write, Lock.write
 }
