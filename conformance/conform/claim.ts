@@ -2,10 +2,16 @@
 import type { Relation } from '../lockstep/binding.ts';
 import type { Colors } from '../report/colors.ts';
 import { counted, grouped, sumOf } from '../text/format.ts';
+import { liveClaims } from './live-claim.ts';
 import type { ConformReport, ModelReport, Task } from './result.ts';
 
 /** The word for a successful check of each relation. */
-export const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
+const WORDS: Readonly<Record<Relation, string>> = { identical: 'identical', refines: 'refines' };
+
+/** The word for a model that has passed. A live system that leaves out choices of the specification only refines it. */
+export function wordOf({ relation, result }: ModelReport): string {
+  return result.live?.unproved !== undefined ? 'tested' : WORDS[result.choices === undefined ? relation : 'refines'];
+}
 
 export function claim(report: ConformReport, colors: Colors): string {
   const { verdict, models, message } = report;
@@ -19,20 +25,21 @@ export function claim(report: ConformReport, colors: Colors): string {
   }
   if (verdict === 'incomplete')
     return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}; ${states} states and ${transitions} transitions compared without a difference. ${bounds}`;
-  const searched = models.filter((m) => m.walked === undefined);
+  const all = models.filter((m) => m.walked === undefined);
+  const searched = all.filter((m) => wordOf(m) !== 'tested');
   const groups = [
-    searched.filter((m) => m.relation === 'identical'),
+    searched.filter((m) => wordOf(m) === 'identical'),
+    searched.filter((m) => m.relation === 'identical' && wordOf(m) === 'refines'),
     searched.filter((m) => m.relation === 'refines' && m.result.oneWay === undefined),
     searched.filter((m) => m.relation === 'refines' && m.result.oneWay === true),
+    all.filter((m) => wordOf(m) === 'tested'),
   ];
   const shown = groups.flatMap((own) => {
     const [first] = own;
-    return first === undefined
-      ? []
-      : [`${colors.green(colors.bold(WORDS[first.relation].toUpperCase()))} ${shownText(first, own, report.task)}`];
+    return first === undefined ? [] : [`${colors.green(colors.bold(wordOf(first).toUpperCase()))} ${shownText(first, own, report.task)}`];
   });
   const walked = models.filter((m) => m.walked !== undefined);
-  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), bounds].join(' ');
+  return [...shown, ...(walked.length === 0 ? [] : [walkedText(walked)]), ...liveClaims(models), bounds].join(' ');
 }
 
 /** The claim for the models that are too large to search. */
@@ -68,7 +75,7 @@ export function total(models: readonly ModelReport[], f: (r: ModelReport['result
 }
 
 /** The claim for a group of models that are all compared in the same way. */
-function shownText({ relation, result: { oneWay } }: ModelReport, models: readonly ModelReport[], task: Task): string {
+function shownText({ relation, result: { oneWay, live, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
   const names = namesOf(models);
   const [states, steps] = [total(models, (r) => r.states), total(models, (r) => r.transitions)];
   const composite = relation === 'refines';
@@ -76,6 +83,10 @@ function shownText({ relation, result: { oneWay } }: ModelReport, models: readon
   const limit = oneWay === true ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.' : '';
   switch (task.mode) {
     case 'exhaustive':
+      if (live?.unproved !== undefined)
+        return `Tested, not proved, for ${names}: no difference in ${states} states and ${steps} transitions, but ${live.unproved}.${limit}`;
+      if (choices !== undefined && !composite)
+        return `Proved for ${names}: the code takes exactly the enabled actions, each with a result that the specification allows, in all ${states} reachable states, ${steps} transitions.`;
       return composite
         ? `Proved for ${names}: every step of the code is a sequence of steps of the specification${owed}, in all ${states} reachable states, ${steps} steps of the code.${limit}`
         : `Proved for ${names}: specification and code take the same steps in all ${states} reachable states, ${steps} transitions.`;

@@ -1,9 +1,11 @@
 /** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
 
+import { isLive } from '../adapters/binding.ts';
+import type { LiveResult } from '../adapters/check.ts';
 import type { Counted } from '../checker/internal.ts';
 import type { BoundModel } from '../lockstep/binding.ts';
 import { unreadParts } from '../lockstep/fit.ts';
-import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
+import type { LockstepProgress } from '../lockstep/result.ts';
 import { DEFAULT_SEED } from '../lockstep/search.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, shownPath } from '../project/catalogue.ts';
@@ -12,7 +14,18 @@ import { loadSpec } from '../project/spec-files.ts';
 import { catalogueFor } from './load.ts';
 import { replayFiles } from './replay-job.ts';
 import type { ModelReport, Search, Task, Walking } from './result.ts';
-import { emptyReport, explain, INTERRUPTED, OUT_OF_MEMORY, reportOf, runModel, stopped, type TraceDraft, type Watcher } from './run.ts';
+import {
+  emptyReport,
+  explain,
+  INTERRUPTED,
+  OUT_OF_MEMORY,
+  reportOf,
+  runLive,
+  runModel,
+  stopped,
+  type TraceDraft,
+  type Watcher,
+} from './run.ts';
 
 /** One of the selected models, or some of the traces. */
 export interface Job {
@@ -28,6 +41,8 @@ export interface Job {
   readonly coverage: Counted;
   readonly cwd: string;
   readonly colors: boolean;
+  /** Whether to return the paths for `--export`. */
+  readonly exports?: boolean;
 }
 
 /** The result of a job. */
@@ -35,6 +50,8 @@ export interface Outcome {
   /** One report for a search. A replay has one for each model that its traces fit. */
   readonly reports: readonly ModelReport[];
   readonly trace: TraceDraft | undefined;
+  /** The lines for `--export`. */
+  readonly paths?: readonly string[] | undefined;
   /** Whether the user interrupted the job. */
   readonly cut: boolean;
 }
@@ -62,7 +79,14 @@ function defaultWalks({ walks }: BoundModel): Walking | undefined {
 export async function compare(
   catalogue: Catalogue,
   selected: Selected,
-  { argument, cwd, colors, coverage, task: asked }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage'> & { readonly task: Search },
+  {
+    argument,
+    cwd,
+    colors,
+    coverage,
+    exports,
+    task: asked,
+  }: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & { readonly task: Search },
   watcher: Watcher,
 ): Promise<Outcome> {
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
@@ -78,18 +102,22 @@ export async function compare(
   watcher.progress(undefined, soFar(undefined));
   const listener = { progress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), warn: (text: string) => watcher.warn(text) };
   const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
-  let result: LockstepResult;
+  const { binding, name } = selected;
+  const options = { coverage, states, rare: selected.model.walks?.rare };
+  let found: LiveResult;
   try {
-    result = selected.binding.open((binding) =>
-      runModel(model, binding, task, listener, { coverage, states, rare: selected.model.walks?.rare }),
-    );
+    found = isLive(binding)
+      ? await runLive(model, binding, task, listener, { ...options, root: catalogue.root, exportAs: exports === true ? name : undefined })
+      : { result: binding.open((typed) => runModel(model, typed, task, listener, options)), paths: undefined };
   } catch (error) {
-    throw withPlaces(error, selected.binding, cwd);
+    throw withPlaces(error, binding, cwd);
   }
+  const { result } = found;
   const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, result);
   return {
     reports: [{ ...reportOf(selected, spec, model, result), ...explanation, ...(walked && { walked }) }],
     trace,
+    paths: found.paths,
     cut: result.message === INTERRUPTED,
   };
 }

@@ -2,10 +2,12 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathsFile } from '../adapters/export.ts';
 import { writeWhole } from '../engines/files.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import { type Catalogue, expectedStates, selectModels } from '../project/catalogue.ts';
 import { shellLine } from '../text/escape.ts';
+import { counted } from '../text/format.ts';
 import type { Job, Outcome } from './job.ts';
 import { runJobs } from './pool.ts';
 import { byModel, type ModelReport, type Replaying } from './result.ts';
@@ -19,6 +21,7 @@ export interface Observer {
   /** Receives, about once a second, the reports to print if the run were killed now. */
   soFar(reports: readonly ModelReport[]): void;
   warn(text: string): void;
+  note?(text: string): void;
   outOfMemory(): void;
   interrupted(): boolean;
 }
@@ -30,6 +33,8 @@ interface CompareOptions {
   readonly workers: number;
   /** The file for the trace of the first divergence. */
   readonly traceOut: string | undefined;
+  /** The file for `--export`. */
+  readonly exportTo?: string | undefined;
 }
 
 /** Compares specification and code in each job's model. @returns the reports in the order of the jobs @throws TlaError of the first job that fails */
@@ -64,10 +69,24 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       outOfMemory: observer.outOfMemory,
       interrupted: observer.interrupted,
     });
+    if (options.exportTo !== undefined) writePaths(jobs[0]?.cwd ?? '', options.exportTo, outcomes, observer);
     return withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
   } finally {
     // Warnings from threads are held back, so that they appear in the order of the models.
     for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
+  }
+}
+
+/** Writes the counterexamples if there are any, and otherwise the paths that cover all models. */
+function writePaths(cwd: string, file: string, outcomes: readonly (Outcome | undefined)[], observer: Observer): void {
+  const divergent = outcomes.filter((outcome) => outcome?.reports[0]?.divergence !== undefined);
+  const chosen = divergent.length > 0 ? divergent : outcomes;
+  const paths = chosen.flatMap((outcome) => outcome?.paths ?? []);
+  if (chosen.some((outcome) => outcome?.paths === undefined)) observer.warn(`${file} was not written, because the check is incomplete`);
+  else if (paths.length === 0) observer.warn(`${file} was not written, because no action of the code shows the difference`);
+  else {
+    writeWhole(cwd, file, pathsFile(paths));
+    observer.note?.(`Wrote ${counted(paths.length, divergent.length > 0 ? 'counterexample' : 'path')} to ${file}.`);
   }
 }
 

@@ -1,9 +1,12 @@
 /** Loads the bindings that a command names: Lockstep's own, or the exports of a user's file. */
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
+import { liveBinding } from '../adapters/binding.ts';
 import { bindings } from '../bindings/index.ts';
 import { usageError } from '../checker/common/errors.ts';
-import { titleOf } from '../lockstep/binding.ts';
+import { readText } from '../engines/read.ts';
+import { parseJson } from '../itf/json.ts';
+import { type AnyBinding, titleOf } from '../lockstep/binding.ts';
 import { requireParts } from '../lockstep/fit.ts';
 import { errorText } from '../lockstep/misfit.ts';
 import { bindingsIn, type Catalogue, modelsOf } from '../project/catalogue.ts';
@@ -19,7 +22,7 @@ export function isOwnModel(name: string | undefined): boolean {
 export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
   const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
   if (part.length > 0) return { bindings: part, root: packageRoot() };
-  if (/[/\\]|\.[cm]?[jt]s$/.test(argument)) return fileCatalogue(argument, cwd);
+  if (/[/\\]|\.([cm]?[jt]s|json)$/.test(argument)) return fileCatalogue(argument, cwd);
   const own: Catalogue = { bindings, root: packageRoot() };
   if (argument === 'all') return own;
   const chosen = bindings.filter((b) => b.protocol === argument);
@@ -32,6 +35,7 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
   if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
+  if (file.endsWith('.json')) return { bindings: [jsonBinding(cwd, path)], root: dirname(file) };
   const exported = await importFile(file).catch((error: unknown) => {
     throw usageError(`The binding ${path} cannot be loaded: ${errorText(error).replaceAll(`${cwd}${sep}`, '')}`);
   });
@@ -41,8 +45,16 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   return { bindings: found, root: dirname(file) };
 }
 
+/** @throws TlaError */
+function jsonBinding(cwd: string, path: string): AnyBinding {
+  const text = readText(cwd, path, 'binding');
+  // This parser names the line of a syntax error.
+  if (parseJson(text, path).kind !== 'object') throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
+  return liveBinding(JSON.parse(text));
+}
+
 function whatToExport(exported: Readonly<Record<string, unknown>>): string {
   const bare = Object.entries(exported).find(([, x]) => typeof x === 'object' && x !== null && 'refinement' in x);
   if (bare !== undefined) return `${bare[0]} must be wrapped in anyBinding(...) from lockstep-consensus/conformance`;
-  return 'export the result of anyBinding(...) from lockstep-consensus/conformance';
+  return 'export the result of anyBinding(...) from lockstep-consensus/conformance, or of liveBinding(...) from lockstep-consensus/live';
 }

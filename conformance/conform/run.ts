@@ -1,19 +1,23 @@
 /** Runs the search or the walks on one model, and explains a divergence. An interrupted run returns a partial result. */
 import type { Tagged } from '../../src/core/index.ts';
+import type { LiveBinding } from '../adapters/binding.ts';
+import { checkLive, type LiveCheck, type LiveResult } from '../adapters/check.ts';
 import { type Model, TlaError } from '../checker/index.ts';
 import { type Counted, compileProgram, KeptProgram, type Program, plainLayout, withoutProperties } from '../checker/internal.ts';
 import { Interrupted, outOfMemory, stackOverflow } from '../engines/threads.ts';
 import { endOf, linkInFiles, linkInProtocol, linkText, machineFor, wordsFor } from '../explorer/open/links-node.ts';
 import { writeItfTrace } from '../itf/index.ts';
 import { type Binding, titleOf } from '../lockstep/binding.ts';
-import { lockstep } from '../lockstep/exhaustive.ts';
+import { lockstepWaiting } from '../lockstep/exhaustive.ts';
 import type { Divergence, LockstepProgress, LockstepResult, PathStep } from '../lockstep/result.ts';
-import { type WalkOptions, walks } from '../lockstep/walk.ts';
+import { atOnce, type Waiting } from '../lockstep/waiting.ts';
+import { type WalkOptions, walksWaiting } from '../lockstep/walk.ts';
 import { type Catalogue, pathsOf, type Selected, shownPath, sourceReader, unambiguous } from '../project/catalogue.ts';
 import { packageRoot } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { boundsText } from '../project/subject.ts';
 import { falseGuards, guardText } from '../replay/guards.ts';
+import { sourceProblem } from '../report/code-place.ts';
 import { colorsFor } from '../report/colors.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
 import { seeText } from '../report/finding.ts';
@@ -54,34 +58,96 @@ interface Listener {
  */
 const MANY_STATES = 30_000;
 
-/** Runs one model. The result is incomplete if memory runs out. @param states an estimate of the model's size @throws TlaError */
+/** How to run a model. */
+interface RunOptions extends Pick<WalkOptions, 'rare'> {
+  readonly coverage: Counted;
+  /** An estimate of the model's size. */
+  readonly states: number;
+}
+
+/** The search or the walks that a task asks for. It remembers its progress, so that it can end with a partial result. */
+class Run {
+  private readonly task: Search;
+  private readonly listener: Listener;
+  private readonly rare: WalkOptions['rare'];
+  private last: LockstepProgress | undefined;
+  private program: Program | undefined;
+
+  constructor(task: Search, listener: Listener, rare: WalkOptions['rare']) {
+    this.task = task;
+    this.listener = listener;
+    this.rare = rare;
+  }
+
+  search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
+    const { task, listener, rare } = this;
+    this.program = program;
+    const onProgress = (p: LockstepProgress): void => {
+      this.last = p;
+      listener.progress(p);
+    };
+    const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
+    if (task.mode === 'simulate')
+      return walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks });
+    return lockstepWaiting(program, binding, { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
+  }
+
+  repeatProgress(): void {
+    if (this.last !== undefined) this.listener.progress(this.last);
+  }
+
+  stopped(why: string): LockstepResult {
+    return stopped(why, this.last);
+  }
+
+  withCoverage(result: LockstepResult): LockstepResult {
+    const coverage = this.program?.coverage();
+    return coverage === undefined ? result : { ...result, coverage };
+  }
+}
+
+/** Runs one model. The result is incomplete if memory runs out. @throws TlaError */
 export function runModel<S, A extends Tagged, V extends string>(
   model: Model,
   binding: Binding<S, A, V>,
   task: Search,
   listener: Listener,
-  { coverage, states, rare }: { readonly coverage: Counted; readonly states: number } & Pick<WalkOptions, 'rare'>,
+  { coverage, states, rare }: RunOptions,
 ): LockstepResult {
-  let last: LockstepProgress | undefined;
-  let run: Program | undefined;
+  const run = new Run(task, listener, rare);
   const checked = withoutProperties(model);
-  const onProgress = (p: LockstepProgress): void => {
-    last = p;
-    listener.progress(p);
-  };
-  const callbacks = { onProgress, onWarning: (text: string) => listener.warn(text) };
-  const work = (program: Program): LockstepResult => {
-    run = program;
-    if (task.mode === 'simulate')
-      return walks(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, ...callbacks });
-    return lockstep(program, binding, { ...callbacks, ...(task.maxStates === undefined ? {} : { maxStates: task.maxStates }) });
-  };
-  const result = withinLimits(
-    () => (states > MANY_STATES ? new KeptProgram(checked, { coverage }) : KeptProgram.ofValues(checked, { coverage })).run(work),
-    (why) => stopped(why, last),
+  const kept = (): KeptProgram =>
+    states > MANY_STATES ? new KeptProgram(checked, { coverage }) : KeptProgram.ofValues(checked, { coverage });
+  return run.withCoverage(
+    withinLimits(
+      () => kept().run((program) => atOnce(run.search(program, binding))),
+      (why) => run.stopped(why),
+    ),
   );
-  const found = run?.coverage();
-  return found === undefined ? result : { ...result, coverage: found };
+}
+
+/** Like `runModel`, for a live system. */
+export async function runLive(
+  model: Model,
+  binding: LiveBinding,
+  task: Search,
+  listener: Listener,
+  { coverage, rare, root, exportAs }: RunOptions & Pick<LiveCheck, 'root' | 'exportAs'>,
+): Promise<LiveResult> {
+  const run = new Run(task, listener, rare);
+  const { result, paths } = await KeptProgram.ofValues(withoutProperties(model), { coverage })
+    .run((program) =>
+      checkLive(program, binding, {
+        root,
+        exportAs,
+        detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
+        search: (started) => run.search(program, started),
+        stopped: (why) => run.stopped(why),
+        onProgress: () => run.repeatProgress(),
+      }),
+    )
+    .catch((error: unknown) => ({ result: run.stopped(limitOf(error)), paths: undefined }));
+  return { result: run.withCoverage(result), paths };
 }
 
 /** Calls `run`. After an interruption or when memory runs out, it returns `ended(message)` instead. @throws TlaError */
@@ -89,12 +155,17 @@ export function withinLimits<R>(run: () => R, ended: (why: string) => R): R {
   try {
     return run();
   } catch (error) {
-    if (error instanceof Interrupted) return ended(INTERRUPTED);
-    if (outOfMemory(error)) return ended(OUT_OF_MEMORY);
-    if (stackOverflow(error))
-      throw new TlaError('evaluation', 'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply');
-    throw error;
+    return ended(limitOf(error));
   }
+}
+
+/** Names the limit that has caused an error. Any other error is thrown again. */
+function limitOf(error: unknown): string {
+  if (error instanceof Interrupted) return INTERRUPTED;
+  if (outOfMemory(error)) return OUT_OF_MEMORY;
+  if (stackOverflow(error))
+    throw new TlaError('evaluation', 'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply');
+  throw error;
 }
 
 /** The partial result of a check that was stopped. */
@@ -157,17 +228,24 @@ interface Explanation {
 }
 
 /** Explains the divergence of a result. The explanation is empty if there is no divergence. */
-export function explain(context: Context, { divergence }: LockstepResult, codeGuard?: string): Explanation {
+export function explain(context: Context, { divergence, live }: LockstepResult, codeGuard?: string): Explanation {
   const { task } = context;
   if (divergence === undefined) return { details: '', divergence: undefined, trace: undefined };
   const code = codeOf(context, divergence);
   const explorer = explorerOf(context, divergence.path);
   const guards = refusingGuards(context.model, divergence);
-  const places = { code, notes: seeText(explorer), guards, codeGuard, shortest: task.mode === 'exhaustive' };
+  const places = {
+    code,
+    notes: [...sourceNotes(context, divergence), ...seeText(explorer)],
+    guards,
+    codeGuard,
+    shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,
+  };
   return {
     details: divergenceText(reportModel(context.model), divergence, places, styleFor(context.colors)),
     divergence: {
       ...divergenceDocument(context.model, divergence, code),
+      ...(divergence.output === undefined ? {} : { output: divergence.output }),
       ...(guards.length === 0 ? {} : { guards }),
       ...(codeGuard === undefined ? {} : { codeGuard }),
       ...(explorer === undefined ? {} : { explorer }),
@@ -178,7 +256,9 @@ export function explain(context: Context, { divergence }: LockstepResult, codeGu
 }
 
 /** The false guards of the specification, for a step that only the code takes. */
-function refusingGuards(model: Model, { kind, path, step, spec }: Divergence): readonly string[] {
+function refusingGuards(model: Model, { kind, path, step, spec, sequence }: Divergence): readonly string[] {
+  const [reached] = sequence?.reached ?? [];
+  if (reached !== undefined && sequence?.refused !== undefined) return falseGuards(model, reached, sequence.refused).map(guardText);
   const last = path.at(-1);
   if ((kind !== 'code-only' && kind !== 'code-failed') || spec.length > 0 || last === undefined || step?.action === undefined) return [];
   return falseGuards(model, last.values, step.action).map(guardText);
@@ -223,8 +303,15 @@ function codeOf(context: Context, divergence: Divergence): string | undefined {
   const { cwd, catalogue, selected } = context;
   const action = divergence.source?.action;
   if (action === undefined) return undefined;
-  const place = selected.binding.open((binding) => codePlace(binding.source(action), sourceReader(catalogue)));
-  return shownPath(catalogue, place, cwd);
+  const place = selected.binding.open((binding) => codePlace(binding.source(action), sourceReader(catalogue), action));
+  return place === '' ? undefined : shownPath(catalogue, place, cwd);
+}
+
+/** Says why the report has no line for the code. */
+function sourceNotes({ catalogue, selected }: Context, { source }: Divergence): readonly string[] {
+  const action = source?.action;
+  const problem = action && selected.binding.open((binding) => sourceProblem(binding.source(action), sourceReader(catalogue), action));
+  return problem ? [`note: ${problem}`] : [];
 }
 
 function draftOf(context: Context, divergence: Divergence): TraceDraft {

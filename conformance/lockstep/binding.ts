@@ -3,8 +3,10 @@
  * from a state of the code, and a table that maps the code's actions to the specification's steps. The rest of the runner is generic.
  */
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
+import type { Program } from '../checker/internal.ts';
 import type { ActionOf } from './cast.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
+import type { Waiting } from './waiting.ts';
 
 export type { Plain } from './tla.ts';
 
@@ -124,6 +126,22 @@ export function isDefault({ size, walks }: BoundModel): boolean {
   return size === 'default' || walks !== undefined;
 }
 
+/** A live system that has been started for one model. */
+export interface Running<S, A extends Tagged> {
+  /** Its functions answer from what `prepare` has recorded. They run synchronous code on demand, and throw if they would have to wait. */
+  readonly code: CodeModel<S, A>;
+  readonly refinement: Refinement<S, A, string>;
+  /** Creates the system, and runs every action in each of these states. It may stop early, but never before the first state is done. */
+  prepare(states: readonly S[]): Waiting<void>;
+  isPrepared(state: S): boolean;
+  /** True while a call of the code has not returned. The specification's variables stay as they were before it. */
+  isBusy(state: S): boolean;
+  /** Formats an action for reports. */
+  text(action: A): string;
+  /** Ends the child process, if there is one. */
+  close(): void;
+}
+
 /** A protocol's specification, its code, and the mapping between them. */
 export interface Binding<S, A extends Tagged, V extends string = string> {
   readonly protocol: string;
@@ -137,6 +155,8 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
   /** Builds the system from the code. `constant` reads the model's constants, so that bounds are written only in the configuration. */
   code(constant: (name: string) => Plain): CodeModel<S, A>;
   refinement(tla: Tla, constant: (name: string) => Plain): Refinement<S, A, V>;
+  /** Set by `liveBinding`. The runner then uses the result instead of `code` and `refinement`. @param root the binding's folder */
+  start?(program: Program, root?: string): Running<S, A>;
   /** Returns the file and function that implement an action, for reports. */
   source(action: A['type']): { readonly file: string; readonly name: string };
 }

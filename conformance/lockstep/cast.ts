@@ -36,3 +36,8 @@ export function stateOf<S>(codeState: unknown): S {
 export function hasJson(x: object): x is { toJSON(): unknown } {
   return Object.hasOwn(x, 'toJSON') && typeof Reflect.get(x, 'toJSON') === 'function';
 }
+
+/** Gives a live system's data the type that its binding declares: its actions, its constants, and the objects that it wraps. */
+export function typedAs<T>(data: unknown): T {
+  return data as T;
+}

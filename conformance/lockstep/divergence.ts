@@ -18,8 +18,11 @@ import { explicit } from './tla.ts';
 export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | CodeSuccessor<S, A>): PathStep {
   const { values } = c;
   if (!('action' in c)) return { action: undefined, label: undefined, values };
-  if (sides.relation === 'refines') return { action: sides.action(c.label), label: claimText(c), values };
-  if (c.label === STUTTER) return { action: undefined, label: c.action.type, values };
+  if (c.label === STUTTER && sides.running?.isBusy(c.state) === true)
+    return { action: undefined, label: claimText(sides, c), values, isBusy: true };
+  if (sides.relation === 'refines') return { action: sides.action(c.label), label: claimText(sides, c), values };
+  if (c.label === STUTTER)
+    return { action: undefined, label: sides.running === undefined ? c.action.type : sides.actionText(c.action), values };
   return { action: sides.action(c.label), label: sides.labelText(c.label), values };
 }
 
@@ -48,7 +51,7 @@ function reportOf<S, A extends Tagged>(
 ): Divergence {
   if (m.kind === 'no-sequence') return noSequence(sides, pair, path, m);
   if (m.kind === 'left-out') return leftOut(sides, pair, path, m);
-  if (m.kind === 'broken') return brokenRule(pair, path, m);
+  if (m.kind === 'broken') return brokenRule(sides, pair, path, m);
   const label = labelOf(sides, pair, m);
   const found = label < 0 ? [] : successorsOf(sides.program, pair.values);
   const spec =
@@ -56,12 +59,17 @@ function reportOf<S, A extends Tagged>(
   const code = successors
     .filter((c) => (m.kind === 'not-a-stutter' ? c === m.successor : label >= 0 && c.label === label))
     .map((c) => c.values);
-  const step = label >= 0 ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : actionTypeOf(m);
+  const isOwn = sides.running !== undefined && sides.relation === 'refines';
+  const step = label >= 0 && !isOwn ? sides.labelText(label) : m.kind === 'no-such-step' ? m.text : ownText(sides, m);
   const action = actionTypeOf(m) ?? boundTo(sides, pair, label);
   const isUnwritten = code.length === 0 && action !== undefined && sides.unwritten.has(action);
+  const text = `${isUnwritten ? `${action} is not written yet: ` : ''}${messageOf(m, step, spec.length, code.length)}`;
+  // The error of a child process goes on with its output.
+  const [message = '', output] = sides.running === undefined ? [text] : text.split(/\n(.*)/s);
   return {
     kind: m.kind,
-    message: `${isUnwritten ? `${action} is not written yet: ` : ''}${messageOf(m, step, spec.length, code.length)}`,
+    message,
+    ...(output === undefined ? {} : { output }),
     path,
     step: step === undefined ? undefined : { label: step, action: label < 0 ? undefined : sides.action(label) },
     spec,
@@ -102,6 +110,12 @@ function actionTypeOf(m: StepMismatch<unknown, Tagged>): string | undefined {
   }
 }
 
+/** Names an action of the code that is not bound to a single step. */
+function ownText<S, A extends Tagged>(sides: Sides<S, A>, m: StepMismatch<S, A>): string | undefined {
+  if (sides.running === undefined || m.kind === 'spec-only') return actionTypeOf(m);
+  return sides.actionText('action' in m ? m.action : m.successor.action);
+}
+
 /** Returns the type of the code's action that is bound to a step of the specification. */
 function boundTo<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, label: number): string | undefined {
   for (const action of sides.code.actions(pair.state)) if (sides.labelFor(action, pair.state).label === label) return action.type;
@@ -120,7 +134,7 @@ function messageOf(m: StepMismatch<unknown, Tagged>, step: string | undefined, s
     .with(
       { m: { kind: 'not-a-stutter' } },
       ({ m: { successor } }) =>
-        `the code's action ${successor.action.type} is bound to no step of the specification, but changes its variables`,
+        `the code's action ${step ?? successor.action.type} is bound to no step of the specification, but changes its variables`,
     )
     .with({ code: 0 }, () => `the specification takes ${step} here, the code does not`)
     .with({ spec: 0 }, () => `the code takes ${step} here, the specification does not`)
@@ -150,12 +164,12 @@ function noSequence<S, A extends Tagged>(
   const all = at === steps.length;
   return {
     kind: m.kind,
-    message: sequenceMessage(successor, at),
+    message: sequenceMessage(sides, successor, at),
     path,
-    step: { label: actionText(successor.action), action: undefined },
+    step: { label: sides.actionText(successor.action), action: undefined },
     spec: all ? reached : [],
     code: [successor.values],
-    sequence: { steps: steps.map((s) => s.text), at, reached },
+    sequence: { steps: steps.map((s) => s.text), at, reached, refused: sides.action(steps[at]?.label ?? STUTTER) },
     codeState: pair.state,
     source: { spec: placeOf(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER), action: successor.action.type },
   };
@@ -164,7 +178,7 @@ function noSequence<S, A extends Tagged>(
 /** Reports a required step that the code skipped. */
 function leftOut<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, path: readonly PathStep[], m: LeftOut<S, A>): Divergence {
   const { action, step, taken, reached, judged, leads } = m;
-  const label = actionText(action);
+  const label = sides.actionText(action);
   return {
     kind: 'no-sequence',
     message: `the code owes ${step.text} after ${label}, but skips it: the specification can still take it`,
@@ -180,11 +194,12 @@ function leftOut<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, path: r
 
 /** Reports an action that violates one of the binding's `properties` or reacts to one of its `strangers`. */
 function brokenRule<S, A extends Tagged>(
+  sides: Sides<S, A>,
   pair: Pair<S>,
   path: readonly PathStep[],
   { action, rule, text, to }: Extract<Mismatch<S, A>, { readonly kind: 'broken' }>,
 ): Divergence {
-  const label = actionText(action);
+  const label = sides.actionText(action);
   return {
     kind: 'not-a-stutter',
     message: `${text} after ${label}`,
@@ -199,9 +214,10 @@ function brokenRule<S, A extends Tagged>(
 }
 
 /** Says at which step the specification fails to follow the sequence that an action is bound to. */
-function sequenceMessage(c: CodeSuccessor<unknown, Tagged>, at: number): string {
+function sequenceMessage<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>, at: number): string {
   const { steps, text } = c.claim;
-  const claim = `the code's ${actionText(c.action)} is bound to ${text}`;
+  const action = sides.actionText(c.action);
+  const claim = sides.running === undefined ? `the code's ${action} is bound to ${text}` : `the code takes ${text}`;
   const step = steps[at];
   if (step === undefined)
     return `${claim}: the specification can take ${steps.length === 1 ? 'it' : 'them all'}, but reaches another state`;
@@ -211,23 +227,9 @@ function sequenceMessage(c: CodeSuccessor<unknown, Tagged>, at: number): string 
 }
 
 /** Formats a step of the code with the steps that it is bound to: `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`. */
-function claimText(c: CodeSuccessor<unknown, Tagged>): string {
-  return c.label === STUTTER ? actionText(c.action) : `${actionText(c.action)} = ${c.claim.text}`;
-}
-
-/** An action's fields are truncated to this many characters. */
-const FIELD_LENGTH = 60;
-
-/** Formats an action of the code with its fields: `Vote(n1, 2)`. */
-function actionText(action: Tagged): string {
-  const fields = Object.entries(action).filter(([name]) => name !== 'type');
-  return callText(
-    action.type,
-    fields.map(([, value]) => {
-      const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
-      return text.length > FIELD_LENGTH ? `${text.slice(0, FIELD_LENGTH - 3)}...` : text;
-    }),
-  );
+function claimText<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): string {
+  const action = sides.actionText(c.action);
+  return c.label === STUTTER || (sides.running !== undefined && action === c.claim.text) ? action : `${action} = ${c.claim.text}`;
 }
 
 /** A state in which to compare helpers, with the actions that may have called them. */

@@ -8,6 +8,7 @@ import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, type PathStep, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
+import { atOnce, type Waiting } from './waiting.ts';
 
 export interface LockstepOptions {
   /** The check stops as incomplete after finding more pairs than this. Without a limit, it stops if it detects unbounded growth. */
@@ -30,14 +31,26 @@ export function lockstep<S, A extends Tagged>(
   options: LockstepOptions = {},
   onPair?: OnPair<S, A>,
 ): LockstepResult {
+  return atOnce(lockstepWaiting(program, binding, options, onPair));
+}
+
+/** Like `lockstep`, for code that may have to be awaited. */
+export function* lockstepWaiting<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: LockstepOptions,
+  onPair?: OnPair<S, A>,
+): Waiting<LockstepResult> {
   const search = new Exhaustive(program, binding, options, onPair);
-  const result = search.run();
+  const result = yield* search.run();
   if (options.onWarning !== undefined) for (const { text } of search.sides.doubts()) options.onWarning(text);
   return result;
 }
 
 /** Progress is reported after this many pairs. */
 const PROGRESS_EVERY = 512;
+/** A live system runs the actions of this many states at once, which saves round trips to a child process. */
+const BATCH = 64;
 
 class Exhaustive<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
@@ -73,7 +86,8 @@ class Exhaustive<S, A extends Tagged> {
     if (this.visited.add(pairA(pair), pairB(pair), this.expanding) >= 0) this.nextLevel.push(pair);
   }
 
-  run(): LockstepResult {
+  *run(): Waiting<LockstepResult> {
+    if (this.sides.running !== undefined) yield* this.sides.running.prepare([]);
     const limit = this.options.maxStates ?? Infinity;
     const initial = initialPairsUpTo(this.sides, limit);
     if (initial === undefined)
@@ -85,7 +99,7 @@ class Exhaustive<S, A extends Tagged> {
     while (this.current.length > 0) {
       this.depth += 1;
       this.levels.push(this.current.length);
-      const stop = this.level(first);
+      const stop = yield* this.level(first);
       if (stop !== undefined) return stop;
       first += this.current.length;
       this.swap();
@@ -97,13 +111,18 @@ class Exhaustive<S, A extends Tagged> {
   }
 
   /** Expands one level of the search, and returns a result if the check ends there. `first` is the index of the level's first pair. */
-  private level(first: number): LockstepResult | undefined {
+  private *level(first: number): Waiting<LockstepResult | undefined> {
     const { comparison, options, visited } = this;
+    const { running } = this.sides;
     const limit = options.maxStates ?? Infinity;
     let i = 0;
     for (const pair of this.current) {
       this.expanding = first + i;
       this.from = pair.state;
+      if (running?.isPrepared(pair.state) === false) {
+        yield* running.prepare(this.current.slice(i, i + BATCH).map(({ state }) => state));
+        this.report(i);
+      }
       if (!comparison.compare(pair)) {
         // A corrupted state has no path.
         this.sides.purity.verify(pair);
@@ -114,8 +133,8 @@ class Exhaustive<S, A extends Tagged> {
       this.count(comparison.successors);
       this.onPair?.(pair, () => this.pairsTo(this.expanding));
       if (visited.count > limit) return this.result('incomplete', false, undefined, `the limit of ${limit} states was reached`);
-      // An explicit limit already guarantees that the search ends.
-      if (options.maxStates === undefined && this.growth.isDue(visited.count)) {
+      // An explicit limit already guarantees that the search ends. A live system has limits of its own.
+      if (options.maxStates === undefined && running === undefined && this.growth.isDue(visited.count)) {
         const endless = this.growth.probe(visited.count, (n) => this.pairsTo(n));
         if (endless !== undefined) return this.result('incomplete', false, undefined, endless);
       }

@@ -1,6 +1,7 @@
 /** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { TlaError } from '../checker/common/errors.ts';
 import { initUpTo, type Program, type Sink } from '../checker/internal.ts';
 import { isNotWritten } from './binding.ts';
 import { errorText } from './misfit.ts';
@@ -31,6 +32,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): I
   try {
     states = sides.code.init();
   } catch (error) {
+    if (sides.running !== undefined && error instanceof TlaError) throw error;
     const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${errorText(error)}`;
     return { divergence: { ...NOTHING, message, spec: [...spec.found.values()] } };
   }
@@ -49,7 +51,9 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: InitialStates): I
     if (program.constraints.every((c) => c.holds())) pairs.push(pair);
   }
   for (const [key, values] of spec.found) {
-    if (seen.has(key) || sides.relation === 'refines') continue;
+    if (seen.has(key)) continue;
+    if (first !== undefined) sides.choices?.record('Init', 'Init', values, sides.abstract(first));
+    if (sides.relation === 'refines' || sides.running !== undefined) continue;
     const message = 'the specification has an initial state that the code lacks';
     return { divergence: { ...NOTHING, message, spec: [values], code: states.map((s) => sides.abstract(s)) } };
   }

@@ -99,8 +99,20 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
         if (c.fpA !== pair.fpA || c.fpB !== pair.fpB) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
       } else if (!c.matched) this.mismatches.push({ kind: 'code-only', successor: c });
     }
+    if (sides.running !== undefined) this.mismatches = this.mismatches.filter((m) => !this.isChoice(pair, m));
     this.mismatches.push(...brokenRules(sides, pair, this.successors, refused));
     return this.mismatches.length === 0;
+  }
+
+  /** A live system may take another result of the same step. It may also skip a step that changes nothing, which looks like a refusal. */
+  private isChoice(from: Pair<S>, m: Mismatch<S, A>): boolean {
+    if (m.kind !== 'spec-only') return false;
+    const { sides } = this;
+    const label = sides.labelOfInstance[m.instance] ?? STUTTER;
+    const taken = this.successors.find((c) => c.matched && c.label === label);
+    if (taken === undefined) return from.values.every((value, i) => value === m.values[i]);
+    sides.choices?.record(sides.action(label)?.name ?? '', sides.labelText(label), m.values, taken.values);
+    return true;
   }
 }
 

@@ -1,6 +1,7 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../src/core/index.ts';
 import type { ActionCoverage, ActionLabel } from '../checker/index.ts';
+import type { UntakenChoice } from './choices.ts';
 import { type CodeSuccessor, type Label, type Mismatch, type Sides, STUTTER } from './sides.ts';
 
 /** One state of a path. The values are ids in the model's heap. */
@@ -9,6 +10,8 @@ export interface PathStep {
   readonly action: ActionLabel | undefined;
   /** The step as text. For a stuttering step, this is the type of the code's action. */
   readonly label: string | undefined;
+  /** Set if a call of the code is still in progress, so that the variables were not compared. */
+  readonly isBusy?: true;
   readonly values: readonly number[];
 }
 
@@ -19,6 +22,8 @@ export interface ClaimedSequence {
   readonly at: number;
   /** The states that the specification reaches with the steps before `at`. */
   readonly reached: readonly (readonly number[])[];
+  /** The step at `at`, if the specification has it. */
+  readonly refused?: ActionLabel | undefined;
 }
 
 /** A required step that the code skipped. */
@@ -35,6 +40,8 @@ export interface Divergence {
   /** A skipped step is reported as `no-sequence` with `omitted` set. A violated rule is reported as `not-a-stutter` with `rule` set. */
   readonly kind: 'initial' | Exclude<Mismatch<unknown, unknown>['kind'], 'left-out' | 'broken'>;
   readonly message: string;
+  /** What a live system printed before it failed. */
+  readonly output?: string;
   /** The path from an initial state to the state where the sides differ. */
   readonly path: readonly PathStep[];
   /** The step on which the two sides differ. */
@@ -62,6 +69,22 @@ export interface Sequence {
   readonly count: number;
 }
 
+/** How much the check of a live system has shown. */
+export interface LiveSummary {
+  /** The variables that were compared with the code. */
+  readonly compared: readonly string[];
+  /** The variables that only the specification has. */
+  readonly notCompared: readonly string[];
+  /** The reason why the code may have states that the search did not tell apart. */
+  readonly unproved?: string;
+  /** Set if a test of the key has led to the divergence, so that a shorter path may exist. */
+  readonly isPathLonger?: true;
+  /** The specification's actions that the code never took. */
+  readonly neverTaken: readonly string[];
+  /** How often the code took each of the binding's `deviations`. */
+  readonly deviations: Readonly<Record<string, number>>;
+}
+
 export interface LockstepResult {
   /** `identical` means that no difference was found. It proves that none exists only if `complete` is true. */
   readonly verdict: 'identical' | 'divergent' | 'incomplete';
@@ -85,6 +108,8 @@ export interface LockstepResult {
   readonly coverage?: readonly ActionCoverage[];
   /** The number of states at each depth, starting with the initial states. Absent for random walks. */
   readonly levels?: readonly number[];
+  readonly live?: LiveSummary;
+  readonly choices?: readonly UntakenChoice[];
 }
 
 /** The progress of a running check. */
@@ -132,7 +157,14 @@ export class Tally<S, A extends Tagged> {
 
   /** Adds the counts and the elapsed time to a result. */
   result(ending: Ending): LockstepResult {
-    return { ...ending, transitions: this.transitions, ...this.counts(), seconds: this.seconds() };
+    const choices = this.sides.choices?.list() ?? [];
+    return {
+      ...ending,
+      transitions: this.transitions,
+      ...this.counts(),
+      ...(choices.length === 0 ? {} : { choices }),
+      seconds: this.seconds(),
+    };
   }
 
   /** Counts steps by the specification's action names. With the relation `refines`, counts by the code's names and adds the sequences. */

@@ -5,8 +5,9 @@ import { type ActionLabel, TlaError } from '../checker/index.ts';
 import { Analysis, constantValue, decisiveVariables, type Predicate, type Program, successorsOf } from '../checker/internal.ts';
 import { oneLine } from '../text/escape.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
-import { type Binding, isNotWritten, type Refinement, type Relation, type SpecStep, titleOf } from './binding.ts';
+import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';
+import { Choices } from './choices.ts';
 import { CodeHash, type CodeKey } from './code-hash.ts';
 import { Claims, codeMisfits, helperMisfits, miscalled, refinementMisfits, variableMisfits } from './fit.ts';
 import { BindingError, type Misfit } from './misfit.ts';
@@ -16,6 +17,9 @@ import { createTla, type Plain, toPlain } from './tla.ts';
 
 /** The number of step lists and parameter lists whose labels are cached. */
 const CACHE_SIZE = 1 << 14;
+
+/** An action's fields are truncated to this many characters. */
+const FIELD_LENGTH = 60;
 
 /** The label of a stuttering step: a step of the code that is bound to no step of the specification. */
 export const STUTTER = -1;
@@ -134,8 +138,9 @@ export class Sides<S, A extends Tagged> {
   readonly labelOfInstance: readonly number[];
   /** The first instance with each label. */
   readonly instanceOfLabel: readonly number[];
-  /** The types of the code's actions. */
-  readonly actionTypes: readonly string[];
+  /** Set if the code is a live system. */
+  readonly running: Running<S, A> | undefined;
+  readonly choices: Choices | undefined;
   readonly relation: Relation;
   /** The types of the actions that have called `notWritten`. */
   readonly unwritten: Set<string> = new Set();
@@ -166,9 +171,11 @@ export class Sides<S, A extends Tagged> {
     this.title = titleOf(binding);
     this.constraints = [...program.constraints, ...program.actionConstraints];
     const constant = (name: string): Plain => toPlain(model.heap, constantValue(model, name));
-    this.code = binding.code(constant);
-    this.newCode = () => binding.code(constant);
-    this.refinement = binding.refinement(createTla(model.heap), constant);
+    this.running = binding.start?.(program);
+    this.choices = this.running && new Choices(program);
+    this.newCode = () => this.running?.code ?? binding.code(constant);
+    this.code = this.newCode();
+    this.refinement = this.running?.refinement ?? binding.refinement(createTla(model.heap), constant);
     this.variables = model.module.variables.map((v) => v.name);
     const missing = [...codeMisfits(this.code), ...refinementMisfits(this.refinement)];
     if (missing.length > 0) throw new BindingError(this.title, missing);
@@ -176,7 +183,6 @@ export class Sides<S, A extends Tagged> {
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
     this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
     this.abstractions = new Abstractions(program, this.refinement.variables);
-    this.actionTypes = Object.keys(this.refinement.actions);
     this.relation = binding.relation ?? 'identical';
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
     const instancesOfLabel: number[][] = [];
@@ -194,6 +200,11 @@ export class Sides<S, A extends Tagged> {
     this.instancesOfLabel = instancesOfLabel;
   }
 
+  /** The types of the code's actions. A live system may add more during the search. */
+  get actionTypes(): readonly string[] {
+    return Object.keys(this.refinement.actions);
+  }
+
   /** Throws if there are misfits. The error also lists the binding's other likely mistakes. @throws BindingError */
   private throwIfAny(misfits: readonly Misfit[]): void {
     if (misfits.length > 0) throw new BindingError(this.title, [...misfits, ...this.doubts()]);
@@ -201,6 +212,7 @@ export class Sides<S, A extends Tagged> {
 
   /** Returns likely mistakes in the binding's actions and helpers. They are harmless until one side takes the action. */
   doubts(): readonly Misfit[] {
+    if (this.running !== undefined) return [];
     try {
       const [state] = this.code.init();
       const actions = state === undefined ? [] : [...this.code.actions(state)];
@@ -234,6 +246,8 @@ export class Sides<S, A extends Tagged> {
   /** Throws if the mismatches are caused by the binding, so that they are not blamed on the code. @throws BindingError */
   refuseClaims(from: Pair<S>, mismatches: readonly Mismatch<S, A>[], successors: readonly CodeSuccessor<S, A>[]): void {
     const { bound, program } = this;
+    // A live system has no table of its own that could be wrong.
+    if (this.running !== undefined) return;
     this.purity.verify(from);
     const actions = [
       ...successors.map((c) => c.action),
@@ -375,6 +389,19 @@ export class Sides<S, A extends Tagged> {
     return callText(
       step.name,
       step.parameters.map((p) => this.program.model.heap.toText(p)),
+    );
+  }
+
+  /** Formats an action of the code with its fields: `Vote(n1, 2)`. */
+  actionText(action: A): string {
+    if (this.running !== undefined) return oneLine(this.running.text(action));
+    const fields = Object.entries(action).filter(([name]) => name !== 'type');
+    return callText(
+      action.type,
+      fields.map(([, value]) => {
+        const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
+        return text.length > FIELD_LENGTH ? `${text.slice(0, FIELD_LENGTH - 3)}...` : text;
+      }),
     );
   }
 

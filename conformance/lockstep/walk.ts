@@ -9,6 +9,7 @@ import { type PairCheck, pairCheck } from './pair.ts';
 import { type Divergence, type LockstepProgress, type LockstepResult, Tally } from './result.ts';
 import { type CodeSuccessor, type Pair, pairA, pairB, Sides, STUTTER } from './sides.ts';
 import { Swarm } from './swarm.ts';
+import { atOnce, type Waiting } from './waiting.ts';
 
 export interface WalkOptions {
   readonly walks: number;
@@ -30,8 +31,22 @@ export function walks<S, A extends Tagged>(
   options: WalkOptions,
   onPair?: OnPair<S, A>,
 ): LockstepResult {
+  return atOnce(walksWaiting(program, binding, options, onPair));
+}
+
+/** Like `walks`, for code that may have to be awaited. */
+export function* walksWaiting<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: WalkOptions,
+  onPair?: OnPair<S, A>,
+): Waiting<LockstepResult> {
   const search = new Walks(program, binding, options, onPair);
-  const result = search.run();
+  const result = yield* search.run();
+  const known = [...search.sides.actionTypes, ...program.instances.map(({ name }) => name)];
+  const unknown = options.rare?.find((name) => !known.includes(name));
+  if (unknown !== undefined && result.verdict !== 'divergent')
+    options.onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
   if (options.onWarning !== undefined) for (const { text } of search.sides.doubts()) options.onWarning(text);
   return result;
 }
@@ -56,20 +71,18 @@ class Walks<S, A extends Tagged> {
     this.sides = new Sides(program, binding);
     this.options = options;
     this.tally = new Tally(this.sides);
-    const known = [...this.sides.actionTypes, ...program.instances.map(({ name }) => name)];
-    const unknown = options.rare?.find((name) => !known.includes(name));
-    if (unknown !== undefined) options.onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
     this.comparison = pairCheck(this.sides, (c) => this.within.push(c));
   }
 
-  run(): LockstepResult {
+  *run(): Waiting<LockstepResult> {
     const { options } = this;
+    if (this.sides.running !== undefined) yield* this.sides.running.prepare([]);
     const initial = initialPairs(this.sides);
     if ('divergence' in initial) return this.result('divergent', initial.divergence);
     for (let n = 0; n < options.walks; n++) {
       const random = Random.forRun(options.seed, n);
       const start = random.pick(initial.pairs);
-      const divergence = start === undefined ? undefined : this.walk(start, new Swarm(random));
+      const divergence = start === undefined ? undefined : yield* this.walk(start, new Swarm(random));
       if (divergence !== undefined) return this.result('divergent', divergence);
     }
     if (this.tally.steps === 0) return this.result('incomplete', undefined, 'no step was compared');
@@ -77,13 +90,14 @@ class Walks<S, A extends Tagged> {
   }
 
   /** Runs one walk, and returns the divergence that ends it, if any. */
-  private walk(start: Pair<S>, swarm: Swarm): Divergence | undefined {
+  private *walk(start: Pair<S>, swarm: Swarm): Waiting<Divergence | undefined> {
     const { comparison, options, sides } = this;
     const path: (Pair<S> | CodeSuccessor<S, A>)[] = [start];
     let at = start;
     for (;;) {
       this.depth = Math.max(this.depth, path.length);
       this.within = [];
+      if (sides.running?.isPrepared(at.state) === false) yield* sides.running.prepare([at.state]);
       if (!comparison.compare(at)) {
         const trace = path.map((p) => pathStep(sides, p));
         return divergenceOf(sides, at, trace, comparison.mismatches, comparison.successors);

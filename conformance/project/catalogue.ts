@@ -1,8 +1,8 @@
 /** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
 
-import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
+import { isRegularFile } from '../engines/files.ts';
 import { readTextFile } from '../engines/read.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../lockstep/binding.ts';
 import { typedPath } from './folder.ts';
@@ -71,7 +71,7 @@ export function shownPath(catalogue: Catalogue, file: string, cwd: string): stri
 export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
   return (file) => {
     const path = join(catalogue.root, file);
-    return existsSync(path) ? readTextFile(path) : undefined;
+    return isRegularFile(path) ? readTextFile(path) : undefined;
   };
 }
 

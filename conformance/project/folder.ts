@@ -7,7 +7,7 @@ import { isFolder } from '../engines/files.ts';
 import { readTextFile } from '../engines/read.ts';
 
 /** The default names of a project's binding file, in order of preference. */
-export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs'].map((suffix) => `binding.${suffix}`);
+export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `binding.${suffix}`);
 
 export function bindingFileIn(folder: string): string | undefined {
   return BINDING_FILES.find((name) => existsSync(join(folder, name)));

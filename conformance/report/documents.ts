@@ -13,6 +13,8 @@ export type Changes = readonly { readonly path: string; readonly before: string 
 export interface DivergenceDocument {
   readonly kind: string;
   readonly message: string;
+  /** What a live system printed before it failed. */
+  readonly output?: string;
   /** The labels of the steps from an initial state to the state where the sides differ. */
   readonly path: readonly (string | null)[];
   /** For each step of the path, the location of its action in the specification. */

@@ -39,6 +39,7 @@ export interface ReportPlaces {
 export function divergenceText(model: ReportModel, divergence: Divergence, places: ReportPlaces, style: ReportStyle = PLAIN): string {
   const parts = [
     style.heading(sentence(divergence.message)),
+    divergence.output?.replace(/^/gm, '  ') ?? '',
     pathText(model, divergence.path, places.shortest, style),
     stateText(model, divergence.path.at(-1), style),
     ...(divergence.omitted === undefined
@@ -63,7 +64,7 @@ function pathText(model: ReportModel, path: readonly PathStep[], shortest: boole
   const title = `${shortest ? 'A shortest path there' : 'The path there'}, ${steps.length} step${steps.length === 1 ? '' : 's'}:`;
   const width = String(steps.length).length;
   const lines = steps.flatMap((step, i) => {
-    const changes = changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
+    const changes = step.isBusy === true ? [] : changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
     const name = `${String(i + 1).padStart(width + 2)}  ${step.label ?? 'an internal step of the code'}`;
     return [name, ...changes.map((l) => style.minor(`${' '.repeat(width + 2)}${l}`))];
   });

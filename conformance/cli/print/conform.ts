@@ -1,6 +1,6 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
-import { claim, MAX_LISTED_MODELS, total, WORDS } from '../../conform/claim.ts';
+import { claim, MAX_LISTED_MODELS, total, wordOf } from '../../conform/claim.ts';
 import { type ConformReport, type ConformVerdict, detailsOf, type ModelReport, type Task, type TraceReport } from '../../conform/result.ts';
 import type { Colors } from '../../report/colors.ts';
 import { coverageLine, protocolTable } from '../../report/coverage.ts';
@@ -24,6 +24,8 @@ export function conformDocument(report: ConformReport): unknown {
       actions: Object.fromEntries(result.actions),
       sequences: result.sequences,
       ...(result.oneWay === undefined ? {} : { oneWay: true }),
+      live: result.live,
+      choices: result.choices,
       seconds: roundSeconds(result.seconds),
       message: result.message,
       divergence,
@@ -102,9 +104,10 @@ function paint(verdict: ConformVerdict, colors: Colors): (text: string) => strin
 }
 
 function modelTable({ models, task }: ConformReport, colors: Colors): string {
-  const rows = models.map(({ name, relation, result, walked }) => {
+  const rows = models.map((model) => {
+    const { name, result, walked } = model;
     const { verdict, states, transitions, depth, seconds, message } = result;
-    const word = verdict === 'identical' ? WORDS[relation] : verdict;
+    const word = verdict === 'identical' ? wordOf(model) : verdict;
     const cells = [name, word, grouped(states), grouped(transitions), String(depth), duration(seconds)];
     return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : walked === undefined ? '' : '  random walks' };
   });
@@ -118,7 +121,7 @@ const MAX_MODEL_ROWS = 12;
 function bindingTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = [...new Set(models.map((m) => m.binding))].map((binding) => {
     const own = models.filter((m) => m.binding === binding);
-    const word = WORDS[own[0]?.relation ?? 'identical'];
+    const word = [...new Set(own.map(wordOf))].join(', ');
     const seconds = own.reduce((sum, m) => sum + m.result.seconds, 0);
     const counts = [total(own, (r) => r.states), total(own, (r) => r.transitions)];
     const walked = own.filter((m) => m.walked !== undefined).length;

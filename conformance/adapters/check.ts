@@ -1,0 +1,103 @@
+/** Checks one model of a live system: it starts the system, runs the search, tests the key, and says how much the result shows. */
+import { TlaError, usageError } from '../checker/common/errors.ts';
+import type { Program } from '../checker/internal.ts';
+import type { Binding } from '../lockstep/binding.ts';
+import { suggestion } from '../lockstep/misfit.ts';
+import type { LiveSummary, LockstepResult } from '../lockstep/result.ts';
+import { finished, type Waiting } from '../lockstep/waiting.ts';
+import { audit } from './audit.ts';
+import type { LiveBinding } from './binding.ts';
+import { Export } from './export.ts';
+import { type Edge, type Route, Unfinished } from './graph.ts';
+import { LiveModel, type ModelOptions } from './model.ts';
+
+export interface LiveCheck extends Omit<ModelOptions, 'apart'> {
+  /** Runs the exhaustive search or the walks. */
+  search(binding: Binding<number, Edge>): Waiting<LockstepResult>;
+  /** The result of a search that had to stop. */
+  stopped(why: string): LockstepResult;
+  /** Called between parts of the work that follows the search. It may throw to interrupt it. */
+  readonly onProgress: () => void;
+  /** The name of the model, if its paths are to be exported. */
+  readonly exportAs: string | undefined;
+}
+
+export interface LiveResult {
+  readonly result: LockstepResult;
+  /** The lines for `--export`: the counterexample, or paths that cover every transition. */
+  readonly paths: readonly string[] | undefined;
+}
+
+/** @throws TlaError */
+export function checkLive(program: Program, binding: LiveBinding, options: LiveCheck): Promise<LiveResult> {
+  if (options.exportAs !== undefined && binding.live.hasRaces)
+    throw usageError('--export cannot be combined with `concurrency`, because only Lockstep can replay the order of the awaits');
+  return finished(checked(program, binding, options, undefined));
+}
+
+/** @param apart a path on which an earlier search of this model had merged states that differ */
+function* checked(program: Program, binding: LiveBinding, options: LiveCheck, apart: Route | undefined): Waiting<LiveResult> {
+  const live = new LiveModel(program, binding.live, { ...options, apart });
+  let surprise: Route | undefined;
+  try {
+    requireDeviations(live);
+    const { protocol, spec, relation, models } = binding;
+    const { code, refinement } = live;
+    const parts = { code: () => code, refinement: () => refinement, source: () => ({ file: '', name: '' }) };
+    const result = yield* options.search({ protocol, spec, relation, models, ...parts, start: () => live });
+    if (result.verdict === 'identical' && apart === undefined) surprise = yield* audit(live.graph, options.onProgress);
+    if (surprise === undefined) return { result: summarized(live, result, apart), paths: pathsOf(live, result, options.exportAs) };
+  } catch (error) {
+    if (!(error instanceof Unfinished)) throw error;
+    return { result: options.stopped(yield* reasonOf(live, error)), paths: undefined };
+  } finally {
+    live.close();
+  }
+  return yield* checked(program, binding, options, surprise);
+}
+
+function requireDeviations({ description, steps }: LiveModel): void {
+  const unknown = description.deviations.find((name) => !steps.has(name));
+  if (unknown !== undefined)
+    throw new TlaError('config', `The deviation ${unknown} is not an action of Next${suggestion(unknown, steps.names)}`);
+}
+
+function* reasonOf({ graph }: LiveModel, { message, advice, between }: Unfinished): Waiting<string> {
+  const { driver, nodes } = graph.options;
+  let field: string | undefined;
+  try {
+    if (between !== undefined && driver.difference !== undefined)
+      field = yield* driver.difference(nodes[between[0].node], between[0].path, between[1].path);
+  } catch {
+    // A system that is not deterministic may fail on this replay too. The message is useful without the field.
+  }
+  return `${message}${field === undefined ? '' : `. They differ in ${field}`}. ${advice}`;
+}
+
+function pathsOf(live: LiveModel, { verdict, divergence }: LockstepResult, name: string | undefined): readonly string[] | undefined {
+  if (name === undefined || verdict === 'incomplete') return undefined;
+  const paths = new Export(live, name);
+  return divergence === undefined ? paths.covering() : paths.counterexample(divergence);
+}
+
+const KEY_IS_WRONG = 'two states with the same key behaved differently, so the key does not identify the whole state';
+
+function summarized(live: LiveModel, result: LockstepResult, apart: Route | undefined): LockstepResult {
+  const { variables, steps, description, reported } = live;
+  const taken = new Map(steps.names.map((name) => [name, description.relation === 'identical' ? (result.actions.get(name) ?? 0) : 0]));
+  for (const { steps: names, count } of result.sequences ?? []) for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
+  const compared = variables.compared();
+  const unproved = apart === undefined ? live.gap : KEY_IS_WRONG;
+  const summary: LiveSummary = {
+    compared,
+    notCompared: variables.names.filter((name) => !compared.includes(name)),
+    ...(unproved === undefined ? {} : { unproved }),
+    ...(apart === undefined ? {} : { isPathLonger: true }),
+    neverTaken: steps.names.filter((name) => taken.get(name) === 0),
+    deviations: Object.fromEntries(description.deviations.map((name) => [name, taken.get(name) ?? 0])),
+  };
+  // An action that only ever changed hidden state has not taken its step.
+  const actions = new Map([...result.actions].map(([name, count]) => [name, reported.steps ? count : (taken.get(name) ?? count)]));
+  const isOneWay = description.relation === 'refines' && reported.steps && !reported.owed;
+  return { ...result, actions, complete: result.complete && unproved === undefined, live: summary, ...(isOneWay ? { oneWay: true } : {}) };
+}

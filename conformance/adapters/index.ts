@@ -1,0 +1,6 @@
+/** Bindings for live systems: objects with state, async code, and programs in other languages. */
+export { type Command, type LiveBinding, type LiveOptions, liveBinding } from './binding.ts';
+export type { Action, Json } from './contract.ts';
+export type { Adapter } from './in-process.ts';
+export type { Network } from './variables.ts';
+export type { Awaitable, ReportedStep, World } from './world.ts';

@@ -1,0 +1,135 @@
+/**
+ * The default key of a JavaScript system: a hash of everything that is reachable from it. Each object is numbered when it is first
+ * met, so two fields that share one object differ from two fields with equal objects.
+ */
+import { hash } from 'node:crypto';
+import { types } from 'node:util';
+import { hasPrivateFields, privateFields } from './private-fields.ts';
+
+export interface Key {
+  readonly key: string;
+  /** Names a part of the system that the key cannot see. */
+  readonly gap: string | undefined;
+}
+
+/** Returns what an object stands for, if it belongs to the runner. */
+export type Unwrap = (x: object) => unknown;
+
+export function structuralKey(system: unknown, unwrap: Unwrap): Key {
+  const fast = new Outline(unwrap, false).of(system);
+  return { key: digest(fast.parts.join()), gap: fast.gap };
+}
+
+export function digest(text: string): string {
+  return hash('sha1', text, 'base64');
+}
+
+/** Names the first field in which two systems differ. */
+export function firstDifference(a: unknown, b: unknown, unwrap: Unwrap): string | undefined {
+  const [left, right] = [new Outline(unwrap, true).of(a), new Outline(unwrap, true).of(b)];
+  const at = left.parts.findIndex((part, i) => part !== right.parts[i]);
+  return at < 0 ? undefined : left.paths[at];
+}
+
+/** The built-in objects whose contents can be listed, besides typed arrays. */
+const READABLE: ReadonlySet<string> = new Set(['Object', 'Array', 'Map', 'Set', 'Date', 'RegExp', 'Error', 'ArrayBuffer']);
+
+/** A value to describe, and the way to it. */
+interface Place {
+  readonly value: unknown;
+  readonly parent: Place | undefined;
+  readonly name: string | number;
+}
+
+class Outline {
+  readonly parts: string[] = [];
+  /** The path of each part, if `withPaths` is set. */
+  readonly paths: string[] = [];
+  gap: string | undefined;
+  private readonly unwrap: Unwrap;
+  private readonly withPaths: boolean;
+  private readonly numbers: Map<object, number> = new Map();
+  /** A queue instead of recursion, because a linked list may be long. */
+  private readonly queue: Place[] = [];
+
+  constructor(unwrap: Unwrap, withPaths: boolean) {
+    this.unwrap = unwrap;
+    this.withPaths = withPaths;
+  }
+
+  of(system: unknown): this {
+    this.queue.push({ value: system, parent: undefined, name: '' });
+    for (const place of this.queue) {
+      this.parts.push(this.describe(place.value, place));
+      if (this.withPaths) this.paths.push(pathOf(place));
+    }
+    return this;
+  }
+
+  private describe(x: unknown, place: Place): string {
+    if (typeof x === 'string') return JSON.stringify(x);
+    if (typeof x === 'bigint') return `${x}n`;
+    if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
+    const own = this.unwrap(x);
+    if (own !== x) return this.describe(own, place);
+    const known = this.numbers.get(x);
+    if (known !== undefined) return `@${known}`;
+    this.numbers.set(x, this.numbers.size);
+    if (typeof x === 'function') return this.unseen(place, `a function, which may hold state of its own`, `function ${x.name}`);
+    if (types.isProxy(x)) return this.unseen(place, 'a proxy', 'Proxy');
+    const kind = Object.prototype.toString.call(x).slice(8, -1);
+    if (isOpaque(x, kind)) return this.unseen(place, `a ${kind}`, kind);
+    return `${this.contents(x, place)}{${this.fields(x, place)}}`;
+  }
+
+  /** Describes what a built-in object contains besides its properties. The order of a set or map counts, because code can see it. */
+  private contents(x: object, parent: Place): string {
+    if (Array.isArray(x)) return `[${x.length}]`;
+    const name: unknown = Object.getPrototypeOf(x)?.constructor?.name;
+    if (types.isMap(x) || types.isSet(x)) {
+      for (const [key, value] of x.entries()) {
+        this.queue.push({ value: key, parent, name: '' });
+        if (types.isMap(x)) this.queue.push({ value, parent, name: typeof key === 'object' ? '' : String(key) });
+      }
+      return `${name} ${x.size}`;
+    }
+    if (types.isDate(x)) return `Date ${x.getTime()}`;
+    if (types.isRegExp(x)) return String(x);
+    if (types.isAnyArrayBuffer(x)) return `${name} ${Buffer.from(x).toString('hex')}`;
+    if (ArrayBuffer.isView(x)) this.queue.push({ value: x.buffer.byteLength === x.byteLength ? x.buffer : x.byteLength, parent, name: '' });
+    return String(name);
+  }
+
+  private fields(x: object, parent: Place): string {
+    // The stack of an error depends on the runner's own calls.
+    const names = Reflect.ownKeys(x).filter((name) => name !== 'stack' || !(x instanceof Error));
+    for (const name of names) {
+      const { value, get } = Reflect.getOwnPropertyDescriptor(x, name) ?? {};
+      this.queue.push({ value: get ?? value, parent, name: String(name) });
+    }
+    if (hasPrivateFields(x)) {
+      const found = privateFields(x);
+      if (found === undefined) this.unseen(parent, 'an object whose private fields cannot be read', '');
+      for (const [name, value] of found ?? []) this.queue.push({ value, parent, name });
+    }
+    return JSON.stringify(names.map(String));
+  }
+
+  private unseen(place: Place, what: string, text: string): string {
+    this.gap ??= `${pathOf(place)} is ${what}`;
+    return text;
+  }
+}
+
+/** True for promises, weak maps, iterators and other built-in objects that hide their state. */
+function isOpaque(x: object, kind: string): boolean {
+  if (READABLE.has(kind) || types.isTypedArray(x)) return false;
+  const maker: unknown = Object.getPrototypeOf(x)?.constructor;
+  return types.isPromise(x) || typeof maker !== 'function' || Function.prototype.toString.call(maker).endsWith('{ [native code] }');
+}
+
+function pathOf(place: Place): string {
+  const names: (string | number)[] = [];
+  for (let at: Place | undefined = place; at !== undefined; at = at.parent) if (at.name !== '') names.push(at.name);
+  return names.length === 0 ? 'the system' : `the field ${names.reverse().join('.')}`;
+}

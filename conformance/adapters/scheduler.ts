@@ -1,0 +1,235 @@
+/**
+ * Lets the runner choose the order in which awaited calls complete. A wrapped call runs at one moment and returns at the same or a
+ * later one, as with a remote database. Calls of `act` that overlap form a group, which is compared when all of them have returned.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { setImmediate } from 'node:timers/promises';
+import { inspect } from 'node:util';
+import { typedAs } from '../lockstep/cast.ts';
+import { truncate } from '../text/format.ts';
+import type { Action, Call } from './contract.ts';
+import { actionText } from './graph.ts';
+import { digest } from './key.ts';
+import type { Awaitable } from './world.ts';
+
+/** One call of `act`. */
+interface Task extends Call {
+  /** Its name in reports. */
+  readonly text: string;
+  isRunning: boolean;
+  /** What it has awaited so far. This stands for its local variables, which no key can see. */
+  readonly trail: Set<string>;
+  /** How often it has repeated an entry of its trail, as in a loop that retries. */
+  repeats: number;
+}
+
+/** A wrapped call or a timer that has not completed. */
+interface Pending {
+  readonly id: number;
+  readonly text: string;
+  readonly task: Task | undefined;
+  /** For a timer, the time at which it fires. */
+  readonly due: number | undefined;
+  /** The system's key when the call was made. */
+  madeIn: string | undefined;
+  run(): Promise<Result>;
+  result: Result | undefined;
+}
+
+interface Result {
+  readonly text: string;
+  deliver(): void;
+}
+
+/** The field that marks an action as the completion of a pending call. Its value is the call's position. */
+const PENDING = '#pending';
+const PHASE = '#phase';
+
+/** The type of a completion that no call of `act` waits for. */
+const BACKGROUND = 'Complete';
+
+/** Further repetitions count as a loop that changes nothing. Without this limit, code that polls would have infinitely many states. */
+const MAX_REPEATS = 3;
+
+/** Finds the call of `act` that makes a wrapped call. */
+const currentTask: AsyncLocalStorage<Task> = new AsyncLocalStorage();
+
+/** Stops tracking promises, which slows down every promise of the thread. */
+export function stopTracking(): void {
+  currentTask.disable();
+}
+
+export class Scheduler {
+  /** The target of each wrapper. */
+  readonly targets: Map<object, object> = new Map();
+  private readonly concurrency: number;
+  private tasks: Task[] = [];
+  private readonly pending: Pending[] = [];
+  private made = 0;
+  private time = 0;
+  private isTimeRead = false;
+  /** Outside of actions, as in `create` and `read`, wrapped calls run at once. */
+  private isInAction = false;
+  /** Set once the current group has reported its own steps. */
+  private isReported = false;
+  private failure: { readonly error: unknown } | undefined;
+
+  constructor(concurrency: number) {
+    this.concurrency = concurrency;
+  }
+
+  get isBusy(): boolean {
+    return this.tasks.some((task) => task.isRunning);
+  }
+
+  wrap<T extends object>(name: string, target: T): Awaitable<T> {
+    const later = (text: string, f: unknown, self: unknown): unknown =>
+      typeof f === 'function' ? (...args: readonly unknown[]) => this.call(text, args, () => Reflect.apply(f, self, args)) : f;
+    const get = (_: T, field: string | symbol): unknown => later(`${name}.${String(field)}`, Reflect.get(target, field), target);
+    const wrapper = typeof target === 'function' ? Object(later(name, target, undefined)) : new Proxy(target, { get });
+    this.targets.set(wrapper, target);
+    return typedAs(wrapper);
+  }
+
+  private async call(name: string, args: readonly unknown[], perform: () => unknown): Promise<unknown> {
+    if (!this.isInAction) return perform();
+    return new Promise((resolve, reject) => {
+      this.add(`${name}(${args.map(valueText).join(', ')})`, undefined, async () => {
+        // Calls that the target makes belong to this one.
+        this.isInAction = false;
+        try {
+          const value = await perform();
+          return { text: value === undefined ? 'returns' : `returns ${valueText(value)}`, deliver: () => resolve(value) };
+        } catch (error) {
+          return { text: `throws ${String(error)}`, deliver: () => reject(error) };
+        } finally {
+          this.isInAction = true;
+        }
+      });
+    });
+  }
+
+  setTimeout(callback: () => void, milliseconds: number): number {
+    const result = { text: 'fires', deliver: callback };
+    return this.add(`a timer of ${milliseconds} ms`, this.time + Math.max(0, milliseconds || 0), async () => result);
+  }
+
+  clearTimeout(timer: number | undefined): void {
+    const at = this.pending.findIndex(({ id, due }) => id === timer && due !== undefined);
+    if (at >= 0) this.pending.splice(at, 1);
+  }
+
+  now(): number {
+    this.isTimeRead = true;
+    return this.time;
+  }
+
+  private add(text: string, due: number | undefined, run: Pending['run']): number {
+    this.made += 1;
+    this.pending.push({ id: this.made, text, task: currentTask.getStore(), due, madeIn: undefined, run, result: undefined });
+    return this.made;
+  }
+
+  /** The actions that are possible now: the completions, and `own` if another call may start. */
+  actions(own: readonly Action[]): readonly Action[] {
+    const soonest = Math.min(...this.pending.map(({ due }) => due ?? Infinity));
+    const firstTimer = this.pending.find(({ due }) => due === soonest);
+    const completions = this.pending.flatMap((one, i) => {
+      const type = one.task?.isRunning === true ? one.task.action.type : BACKGROUND;
+      const phases =
+        one.due !== undefined ? (one === firstTimer ? ['return'] : []) : one.result === undefined ? ['return', 'run'] : ['return'];
+      return phases.map((phase) => ({ type, [PENDING]: i, [PHASE]: phase }));
+    });
+    if (this.tasks.length >= this.concurrency) return completions;
+    // A race between different calls is easier to read, so it should be found first.
+    const isStarted = (action: Action): number => Number(this.tasks.some((task) => actionText(task.action) === actionText(action)));
+    return [...own.toSorted((a, b) => isStarted(a) - isStarted(b)), ...completions];
+  }
+
+  /** Starts a call or completes a pending one, and waits until nothing more can happen. @returns the text for reports @throws the code's error */
+  async step(action: Action, act: () => unknown): Promise<string> {
+    const at = action[PENDING];
+    this.isInAction = true;
+    try {
+      const taken = typeof at === 'number' ? await this.complete(at, action[PHASE] === 'return') : this.start(action, act);
+      await setImmediate();
+      const text = typeof taken === 'string' ? taken : `${taken.text}${taken.isRunning ? ' starts' : ''}`;
+      if (this.failure !== undefined) throw this.failure.error;
+      const stuck = this.pending.length === 0 ? this.tasks.find((task) => task.isRunning) : undefined;
+      if (stuck === undefined) return text;
+      throw new Error(
+        `${stuck.text} never returns. It is deadlocked, or it awaits something that the binding does not wrap. If it should wait for a later action, do not return its promise from \`act\``,
+      );
+    } finally {
+      this.isInAction = false;
+    }
+  }
+
+  private start(action: Action, act: () => unknown): Task {
+    const task = this.join(action, true);
+    const fail = (error: unknown): void => {
+      this.failure ??= { error };
+    };
+    const end = (): void => {
+      task.isRunning = false;
+    };
+    void currentTask.run(task, async () => act()).then(end, fail);
+    return task;
+  }
+
+  private join(action: Action, isRunning: boolean): Task {
+    const after = this.tasks.flatMap((task, i) => (task.isRunning || task.action.type === BACKGROUND ? [] : [i]));
+    const twins = this.tasks.filter((task) => actionText(task.action) === actionText(action)).length;
+    const text = `${actionText(action)}${twins === 0 ? '' : ` #${twins + 1}`}`;
+    const task = { action, text, after: isRunning ? after : [], isRunning, trail: new Set<string>(), repeats: 0 };
+    this.tasks.push(task);
+    return task;
+  }
+
+  private async complete(at: number, returns: boolean): Promise<string> {
+    const one = this.pending[at];
+    if (one === undefined) throw new Error('a call that was pending in an earlier run is missing');
+    const task = one.task?.isRunning === true ? one.task : undefined;
+    if (task === undefined && !this.tasks.some(({ action }) => action.type === BACKGROUND)) this.join({ type: BACKGROUND }, false);
+    const text = `${task === undefined ? '' : `${task.text}: `}${truncate(one.text, 100)}`;
+    const hasRun = one.result !== undefined;
+    one.result ??= await one.run();
+    if (!returns) return `${text} runs`;
+    this.pending.splice(this.pending.indexOf(one), 1);
+    this.time = one.due ?? this.time;
+    const entry = `${one.madeIn} ${one.text} ${one.result.text}`;
+    if (task?.trail.has(entry) === true) task.repeats = Math.min(task.repeats + 1, MAX_REPEATS);
+    task?.trail.add(entry);
+    const { deliver } = one.result;
+    if (task === undefined) deliver();
+    else currentTask.run(task, deliver);
+    return `${text} ${hasRun || one.due !== undefined ? '' : 'runs and '}${truncate(one.result.text, 100)}`;
+  }
+
+  /** Ends a step. @param isReported true if the step reported its own steps @returns the group of calls, if its last call has returned */
+  settle(key: () => string, isReported: boolean): readonly Call[] | undefined {
+    const fresh = this.pending.filter((one) => one.madeIn === undefined);
+    const now = fresh.length === 0 ? '' : key();
+    for (const one of fresh) one.madeIn = now;
+    this.isReported ||= isReported;
+    if (this.isBusy) return undefined;
+    const calls = this.isReported ? [] : this.tasks.map(({ action, after }) => ({ action, after }));
+    this.tasks = [];
+    this.isReported = false;
+    return calls;
+  }
+
+  /** Identifies the calls in progress. */
+  key(): string {
+    const pending = this.pending.map(({ text, task, due, madeIn, result }) => {
+      const owner = task?.isRunning === true ? this.tasks.indexOf(task) : -1;
+      return JSON.stringify([owner, text, due === undefined ? result?.text : due - this.time, owner < 0 ? '' : madeIn]);
+    });
+    const tasks = this.tasks.map(({ action, after, isRunning, trail, repeats }) => [action, after, isRunning && [repeats, ...trail]]);
+    return digest(JSON.stringify([pending, tasks, this.isReported, this.isTimeRead && this.time]));
+  }
+}
+
+function valueText(value: unknown): string {
+  return inspect(value, { breakLength: Infinity, compact: true, depth: 6 });
+}
