@@ -1,6 +1,7 @@
 /** `lockstep init` writes a small example project, or a skeleton for the user's own specification. */
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
 import { projectFrom } from '../../init/from-spec.ts';
 import { LANGUAGES, type Language, libraryFor } from '../../init/language.ts';
 import { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from '../../init/project.ts';
@@ -9,6 +10,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 interface InitFlags {
   readonly example: Example;
   readonly from?: string;
+  readonly live?: boolean;
   readonly language?: Language;
 }
 
@@ -27,6 +29,7 @@ export function registerInit(program: Command, host: Host): void {
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
     .addOption(new Option('--example <name>', 'the example to create').choices(Object.keys(EXAMPLES)).default('counter'))
     .addOption(new Option('--from <spec>', 'start from your own SPEC.tla and the configurations beside it').conflicts('example'))
+    .addOption(new Option('--live', 'with --from: write a class and a live binding, for code that is an object with state'))
     .addOption(
       new Option('--language <name>', 'copy the adapter library for this language').choices(LANGUAGES).conflicts(['example', 'from']),
     )
@@ -34,7 +37,8 @@ export function registerInit(program: Command, host: Host): void {
     .action(async (dir: string, flags: InitFlags) => host.exit(await init(host, dir, flags)));
 }
 
-async function init({ io }: Host, dir: string, { example, from, language }: InitFlags): Promise<number> {
+async function init({ io }: Host, dir: string, { example, from, live, language }: InitFlags): Promise<number> {
+  if (live === true && from === undefined) throw usageError('--live needs --from SPEC');
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
   const enter = folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
@@ -51,7 +55,7 @@ async function init({ io }: Host, dir: string, { example, from, language }: Init
     io.out(written(EXAMPLES[example], files, [], [...enter, 'npm install', 'npm test', ...start]));
     return EXIT.ok;
   }
-  const { title, files, kept, notes, install } = await projectFrom(io.cwd, from, folder);
+  const { title, files, kept, notes, install } = await projectFrom(io.cwd, from, folder, live);
   writeProject(folder, shown, files);
   const left = kept.length === 0 ? [] : [`Left unchanged: ${kept.join(', ')}`];
   io.out(written(title, files, [...left, ...notes], [...enter, install, 'npx vitest run   # fails, and names the code to write first']));
