@@ -20,10 +20,13 @@ export interface ActionInstance {
   /** The constant values of parameters and bound variables, outermost first. */
   readonly bindings: readonly { readonly sym: ParamSym; readonly value: number }[];
   readonly loc: Loc;
+  /** Set if TLC does not look into the call that names this action. TLC then prints this place, and no parameters. */
+  readonly opaqueCall?: Loc | undefined;
 }
 
 /** The location that TLC reports for an action. It excludes the definitions of a leading LET. */
-export function placeOfAction({ x, loc }: Pick<ActionInstance, 'x' | 'loc'>): Loc {
+export function placeOfAction({ x, loc, opaqueCall }: Pick<ActionInstance, 'x' | 'loc' | 'opaqueCall'>): Loc {
+  if (opaqueCall !== undefined) return opaqueCall;
   return x.k === 'let' ? placeOfAction({ x: x.body, loc: x.body.loc }) : loc;
 }
 
@@ -37,8 +40,9 @@ function envOf(bindings: ActionInstance['bindings']): Env | undefined {
 export function splitActions(g: Gen, next: { name: string; x: X }, evaluate: EvaluateIn): readonly ActionInstance[] {
   const out: ActionInstance[] = [];
   const known = new Map<X, readonly Disjunct[]>();
-  type At = { name: string; parameters: ActionInstance['parameters']; bindings: ActionInstance['bindings'] };
-  const leaf = (x: X, at: At): void => void out.push({ ...at, x, root: x, loc: x.loc });
+  type At = { name: string; parameters: ActionInstance['parameters']; bindings: ActionInstance['bindings']; calledAt?: Loc };
+  const leaf = (x: X, { name, parameters, bindings }: At, opaqueCall?: Loc): void =>
+    void out.push({ name, parameters, bindings, x, root: x, loc: x.loc, ...(opaqueCall && { opaqueCall }) });
 
   const visit = (x: X, at: At): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
@@ -53,10 +57,14 @@ export function splitActions(g: Gen, next: { name: string; x: X }, evaluate: Eva
   const call = (x: X & { k: 'call' }, op: OpSym, at: At): void => {
     const env = envOf(at.bindings);
     const values = x.args.map((a) => (a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env)));
-    if (values.some((v) => v === undefined)) return leaf(x, { ...at, name: op.name, parameters: [] });
+    if (values.some((v) => v === undefined)) {
+      // As in TLC, the replacement of a constant operator does not take the name away from the action that calls it.
+      const keepsName = x.op.k === 'const' && at.name !== next.name;
+      return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [] });
+    }
     const bindings = op.params.map((sym, i) => ({ sym, value: values[i] as number }));
     const parameters = bindings.slice(op.instanceParams).map((b) => ({ name: b.sym.name, value: b.value }));
-    visit(bodyOf(op), { name: op.name, parameters, bindings: [...at.bindings, ...bindings] });
+    visit(bodyOf(op), { name: op.name, parameters, bindings: [...at.bindings, ...bindings], calledAt: x.loc });
   };
 
   const exists = (x: X & { k: 'quant' }, at: At): void => {
@@ -88,7 +96,7 @@ export function splitActions(g: Gen, next: { name: string; x: X }, evaluate: Eva
   };
 
   /** As in TLC a quantifier over an empty set is an action that never happens; it has the names of those that would. */
-  const nothing = (x: X, at: At): void => {
+  const nothing = (x: X, { calledAt: _, ...at }: At): void => {
     const parts = known.get(x) ?? disjuncts(x);
     known.set(x, parts);
     for (const { x: part, call } of parts) {

@@ -145,6 +145,7 @@ export function constantValue(model: Model, name: string): number {
   const sym = model.module.lookup(name);
   if (sym === undefined || sym.k === 'var')
     throw new TlaError('usage', `Module ${model.module.name} has no constant or definition ${name}`);
+  if ((sym.k === 'op' ? sym.params.length : sym.arity) > 0) throw new TlaError('usage', `${name} is an operator, so it has no value`);
   const { loc } = sym;
   const value =
     model.values.get(sym) ?? evaluated(model, sym.k === 'const' ? { k: 'ref', sym, loc } : { k: 'call', op: sym, args: [], loc });

@@ -94,7 +94,7 @@ export class Behaviours {
   signature(action: ActionInstance): string {
     const { heap, next } = this.model;
     const isUnnamed = next !== undefined && next.x.k !== 'call' && action.name === next.name;
-    const { parameters } = action;
+    const parameters = shownParameters(action);
     const args = parameters.length === 0 ? '' : `(${parameters.map(({ value }) => heap.toText(value)).join(',')})`;
     return `${isUnnamed ? UNNAMED_ACTION : action.name}${args}`;
   }
@@ -123,6 +123,11 @@ export class Behaviours {
     const op = x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined ? x.op : undefined;
     return `<${op?.name ?? 'Initial predicate'} ${placeOf((op?.body ?? x).loc)}>`;
   }
+}
+
+/** The parameters that TLC prints for an action. */
+export function shownParameters({ parameters, opaqueCall }: ActionInstance): ActionInstance['parameters'] {
+  return opaqueCall === undefined ? parameters : [];
 }
 
 type State = Trace['states'][number];

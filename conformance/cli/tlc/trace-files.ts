@@ -13,7 +13,7 @@ import {
   toJavaBytes,
 } from '../../checker/internal.ts';
 import { makeFolder, writeWhole } from '../../engines/files.ts';
-import type { Behaviours } from './behaviour.ts';
+import { type Behaviours, shownParameters } from './behaviour.ts';
 import type { Messages } from './messages.ts';
 import type { TlcCommand, TraceFormat } from './options.ts';
 
@@ -88,7 +88,8 @@ class Writer {
     const state = ({ n, values }: Numbered): string =>
       `[${n},{${this.named(values, (name, value) => `${JSON.stringify(name)}:${json(heap, value)}`).join(',')}}]`;
     const actions = steps.map(({ from, action, to }) => {
-      const { name, parameters } = action;
+      const { name } = action;
+      const parameters = shownParameters(action);
       const loc = placeOfAction(action);
       const context = parameters.map((one) => `${JSON.stringify(one.name)}:${json(heap, one.value)}`).join(',');
       const names = JSON.stringify(parameters.map((one) => one.name));
@@ -103,7 +104,8 @@ class Writer {
     const { heap } = this.model;
     const state = ({ n, values }: Numbered): string => `<<${n}, ${this.record(values)}>>`;
     const actions = steps.map(({ from, action, to }) => {
-      const { name, parameters } = action;
+      const { name } = action;
+      const parameters = shownParameters(action);
       const loc = placeOfAction(action);
       const { module, ...lines } = place(loc);
       const where = Object.entries(lines).map(([key, n]) => `${key} |-> ${n}`);

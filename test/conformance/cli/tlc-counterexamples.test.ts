@@ -53,6 +53,24 @@ it.each([
   expect({ code, said: said.join(' ') }).toEqual({ code: specification === 'Plain' ? 12 : 13, said: steps });
 });
 
+it('names a step that calls a constant operator after its action, which TLC prints without parameters', async () => {
+  folder.write({
+    'Memory.tla': `---- MODULE Memory ----
+CONSTANTS Proc, Send(_, _)
+VARIABLE mem
+MCSend(p, new) == new = {p}
+Init == mem = {}
+Put(p) == Send(p, mem')
+Next == \\E p \\in Proc : Put(p)
+Empty == mem = {}
+====
+`,
+    'Memory.cfg': 'CONSTANTS Send <- MCSend Proc = {p1}\nINIT Init\nNEXT Next\nINVARIANT Empty\n',
+  });
+  expect((await folder.run(['tlc', 'Memory'])).out).toContain('State 2: <Put line 7, col 25 to line 7, col 30 of module Memory>');
+  expect((await folder.run(['check', 'Memory.tla', '--workers', '1'])).out).toContain('State 2  Put(p1)');
+});
+
 /** TLC does not look into `Always`, which is called within an instance: so it checks the property when a state has been expanded. */
 it('judges a property with parameters of an instance as TLC does', async () => {
   folder.write({
