@@ -17,7 +17,7 @@ export function constantSetsOf(model: Model): readonly ConstantSet[] {
   // Definitions that the behaviour does not use may be far too expensive to evaluate.
   const used = calledFrom([model.init, model.next].flatMap((formula) => formula?.x ?? []));
   const names = [
-    ...module.constants.filter((c) => c.arity === 0),
+    ...module.constants,
     ...module.definitions.filter((d) => used.has(d) && d.params.length === 0 && levelOfOperator(d) === 0),
   ];
   const setNamed = (name: string): readonly ConstantSet[] => {

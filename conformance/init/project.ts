@@ -12,7 +12,7 @@ import { packageRoot } from '../project/folder.ts';
 export const EXAMPLES = {
   counter: 'a counter with a limit: the smallest example',
   'two-phase-commit': 'two-phase commit: several processes and a network',
-  'bounded-queue': 'a bounded queue whose code is structured differently from its specification',
+  'bounded-queue': 'a ring buffer with a live binding: a class that changes its own state',
   replay: "an election whose tests replay TLC's traces and a counterexample",
   'replicated-list': 'a replicated to-do list built on the library, tested on an in-memory cluster',
 } as const;

@@ -131,7 +131,7 @@ function learnedConstants(model: Model, shapes: Shapes): Learned['constants'] {
     // Another model may give the constant another string.
     return [{ name, shape: shape.strings.size === 0 ? shape : { ...shape, text: true } }];
   };
-  return model.module.constants.flatMap(({ name, arity }) => (arity > 0 ? [] : (orUndefined(() => learned(name)) ?? [])));
+  return model.module.constants.flatMap(({ name }) => orUndefined(() => learned(name)) ?? []);
 }
 
 type Instances = ReturnType<typeof compileProgram>['instances'];

@@ -20,6 +20,7 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
         'lockstep-consensus': [own('src/node/library/index.ts')],
         'lockstep-consensus/replica': [own('src/replica/index.ts')],
         'lockstep-consensus/conformance': [own('conformance/index.ts')],
+        'lockstep-consensus/live': [own('conformance/adapters/index.ts')],
         'lockstep-consensus/vitest': [own('conformance/vitest/index.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],
       },

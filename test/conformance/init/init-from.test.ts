@@ -61,6 +61,42 @@ test('the project compiles, and says what is to be written first, then next', as
   expect(await compare('r')).toContain('specification and code take the same steps in all 16 reachable states');
 });
 
+describe('with --live', () => {
+  const acquire = `if (this.holder.includes(c) || this.waiting.includes(c)) return;
+    if (this.holder.length === 0) this.holder = [c];
+    else this.waiting = [...this.waiting, c];`;
+  const release = `if (!this.holder.includes(c)) return;
+    [this.holder, this.waiting] = [this.waiting.slice(0, 1), this.waiting.slice(1)];`;
+
+  test.each([
+    ['no method', [], FIRST],
+    ['one method', [acquire], /Release is not written yet.*code: \S*src\/fair-lock\.ts:\d+/s],
+    ['both methods', [acquire, release], /take the same steps in all 16 reachable states/],
+    ['a missing guard', [acquire.replace('this.holder.includes(c) || ', ''), release], /FairLock\.tla:7: c \\notin holder/],
+  ])('the class with %s', async (_, bodies, report) => {
+    folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
+    expect(await folder.run(['init', 'p', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
+    const code = bodies.reduce((text, body) => text.replace(/notWritten\('\w+', c\);/, body), folder.read('p/src/fair-lock.ts'));
+    folder.write({ 'p/src/fair-lock.ts': code });
+    expect(await compare('p')).toMatch(report);
+  });
+
+  test('the types are plain JSON, and the command in their header writes them again', async () => {
+    const text = SPEC.replace('\nCONSTANT Client', ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1');
+    const config = `${CONFIG}CONSTANTS Groups = {{c1}, {c2}} Mode = "fair" Any <- Nat Rank <- One\n`;
+    folder.write({ 'FairLock.tla': text, 'FairLock.cfg': config });
+    expect(await folder.run(['init', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
+    const types = folder.read('types.ts');
+    expect(types).toContain(`export interface Constants {
+  readonly Client: readonly Client[];
+  readonly Groups: readonly (readonly Client[])[];
+  readonly Mode: string;
+}`);
+    const [, command = ''] = /lockstep (codegen .*)/.exec(types) ?? [];
+    expect(await folder.run([...command.split(' '), '--check'])).toMatchObject({ code: 0, out: 'types.ts is up to date\n' });
+  });
+});
+
 describe('files as people save them', () => {
   test.each<[string, Readonly<Record<string, string>>, string]>([
     [
@@ -140,7 +176,7 @@ Next == \\E p \\in {"main"} \\cup Proc : Stop(p)`,
 VARIABLE mem
 MCSend(p, new) == new = {p}
 Init == mem = {}
-Put(p) == mem = {} /\\ Send(p, mem')
+Put(p) == Send(p, mem')
 Next == \\E p \\in Proc : Put(p)`,
     config: 'CONSTANT Send <- MCSend',
     first: 'Put',
@@ -177,7 +213,10 @@ Next == (\\E p \\in Proc : Set(p) \\/ Action(p)) \\/ State \\/ Action(state)`,
 };
 
 test('projects for specifications that are hard to translate compile, and run up to the first stub', async () => {
-  const projects = Object.entries(HARD).flatMap(([name, spec]) => [{ ...spec, name, project: `out/${name}`, flags: [] }]);
+  const projects = Object.entries(HARD).flatMap(([name, spec]) => [
+    { ...spec, name, project: `out/pure/${name}`, flags: [] },
+    { ...spec, name, project: `out/live/${name}`, flags: ['--live'] },
+  ]);
   for (const { name, text, config = '', project, flags } of projects) {
     folder.write({
       [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, TLC\nCONSTANT Proc\n${text}\n====\n`,

@@ -30,8 +30,8 @@ const BROKEN = {
   },
   'bounded-queue': {
     file: 'src/ring.ts',
-    right: '(first + size) % cells.length',
-    wrong: '(first + size - 1) % cells.length',
+    right: '(this.first + this.size) % this.cells.length',
+    wrong: '(this.first + this.size - 1) % this.cells.length',
     says: /Put\(p\d\)/,
   },
 } as const;

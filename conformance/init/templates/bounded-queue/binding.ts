@@ -1,64 +1,49 @@
-/** Joins src/ring.ts and spec/BoundedQueue.tla: the specification's sequence is the content of the ring, in order. */
-import { anyBinding, asNames, asNumber } from 'lockstep-consensus/conformance';
-import { emptyRing, itemsOf, put, type Ring, take } from './src/ring.ts';
+/** Connects src/ring.ts to spec/BoundedQueue.tla. The specification's sequence is the content of the ring, in order. */
+import { liveBinding } from 'lockstep-consensus/live';
+import { Ring } from './src/ring.ts';
 
-interface Item {
-  readonly from: string;
-  readonly number: number;
-}
-
-/** The queue and its users. The check is about the ring; everything else only uses it. */
-interface System {
-  readonly ring: Ring<Item>;
-  readonly sent: Readonly<Record<string, number>>;
-  readonly received: Readonly<Record<string, number>>;
+interface Constants {
+  readonly Producer: readonly string[];
+  readonly Capacity: number;
+  readonly Count: number;
 }
 
 type Action = { readonly type: 'Put'; readonly p: string } | { readonly type: 'Take' };
 
-function next(count: number, s: System, a: Action): System | undefined {
-  if (a.type === 'Take') {
-    const taken = take(s.ring);
-    if (taken === undefined) return undefined;
-    const { item, rest } = taken;
-    return { ...s, ring: rest, received: { ...s.received, [item.from]: item.number } };
-  }
-  const number = (s.sent[a.p] ?? 0) + 1;
-  if (number > count) return undefined;
-  const ring = put(s.ring, { from: a.p, number });
-  return ring === undefined ? undefined : { ...s, ring, sent: { ...s.sent, [a.p]: number } };
+/** The ring, and the producers and the consumer that use it. */
+interface System {
+  readonly ring: Ring<{ readonly from: string; readonly number: number }>;
+  /** The number of items that each producer has. */
+  readonly count: number;
+  readonly sent: Map<string, number>;
+  readonly received: Map<string, number>;
 }
 
-export const boundedQueue = anyBinding<System, Action, 'queue' | 'sent' | 'received'>({
+function produce({ ring, count, sent }: System, from: string): void {
+  const number = (sent.get(from) ?? 0) + 1;
+  if (number <= count && ring.put({ from, number })) sent.set(from, number);
+}
+
+function consume({ ring, received }: System): void {
+  const item = ring.take();
+  if (item !== undefined) received.set(item.from, item.number);
+}
+
+export const boundedQueue = liveBinding<System, Action, Constants>({
   protocol: 'bounded-queue',
   spec: 'spec/BoundedQueue.tla',
   models: [
     { name: 'small', config: 'BoundedQueue_small.cfg', size: 'small' },
     { name: 'default', config: 'BoundedQueue.cfg', size: 'default' },
   ],
-  code: (constant) => {
-    const producers = asNames(constant('Producer'));
-    const count = asNumber(constant('Count'));
-    const zero = Object.fromEntries(producers.map((p) => [p, 0]));
-    return {
-      init: () => [{ ring: emptyRing(asNumber(constant('Capacity'))), sent: zero, received: zero }],
-      actions: () => [...producers.map((p) => ({ type: 'Put', p }) as const), { type: 'Take' }],
-      next: (s, a) => next(count, s, a),
-    };
-  },
-  refinement: (t, constant) => {
-    const producers = asNames(constant('Producer'));
-    return {
-      variables: {
-        queue: (s) => t.seq(itemsOf(s.ring).map((i) => t.record({ from: t.model(i.from), number: t.int(i.number) }))),
-        sent: (s) => t.fn(producers, (p) => t.int(s.sent[p] ?? 0)),
-        received: (s) => t.fn(producers, (p) => t.int(s.received[p] ?? 0)),
-      },
-      actions: {
-        Put: (a) => [{ name: 'Put', parameters: [t.model(a.p)] }],
-        Take: () => [{ name: 'Take', parameters: [] }],
-      },
-    };
-  },
-  source: (name) => ({ file: 'src/ring.ts', name: name.toLowerCase() }),
+  create: ({ Producer, Capacity, Count }) => ({
+    ring: new Ring(Capacity),
+    count: Count,
+    sent: new Map(Producer.map((p) => [p, 0])),
+    received: new Map(Producer.map((p) => [p, 0])),
+  }),
+  // An action that is not enabled must change nothing.
+  act: (system, a) => (a.type === 'Put' ? produce(system, a.p) : consume(system)),
+  read: ({ ring, sent, received }) => ({ queue: ring.items(), sent, received }),
+  source: 'src/ring.ts',
 });
