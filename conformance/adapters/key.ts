@@ -69,6 +69,7 @@ class Outline {
   private describe(x: unknown, place: Place): string {
     if (typeof x === 'string') return JSON.stringify(x);
     if (typeof x === 'bigint') return `${x}n`;
+    if (Object.is(x, -0)) return '-0';
     if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
     const own = this.unwrap(x);
     if (own !== x) return this.describe(own, place);
@@ -78,7 +79,10 @@ class Outline {
     if (typeof x === 'function') return this.unseen(place, `a function, which may hold state of its own`, `function ${x.name}`);
     if (types.isProxy(x)) return this.unseen(place, 'a proxy', 'Proxy');
     const kind = Object.prototype.toString.call(x).slice(8, -1);
-    if (isOpaque(x, kind)) return this.unseen(place, `a ${kind}`, kind);
+    if (isOpaque(x, kind)) return this.unseen(place, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`, kind);
+    const prototype: object | null = Object.getPrototypeOf(x);
+    if (prototype !== null && !Object.hasOwn(prototype, 'constructor'))
+      this.unseen(place, 'an object that inherits from another object', '');
     return `${this.contents(x, place)}{${this.fields(x, place)}}`;
   }
 
@@ -96,7 +100,6 @@ class Outline {
     if (types.isDate(x)) return `Date ${x.getTime()}`;
     if (types.isRegExp(x)) return String(x);
     if (types.isAnyArrayBuffer(x)) return `${name} ${Buffer.from(x).toString('hex')}`;
-    if (ArrayBuffer.isView(x)) this.queue.push({ value: x.buffer.byteLength === x.byteLength ? x.buffer : x.byteLength, parent, name: '' });
     return String(name);
   }
 

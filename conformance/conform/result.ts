@@ -189,6 +189,7 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
     seconds: results.reduce((sum, r) => sum + r.seconds, 0),
     actions,
     ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
+    ...(first.result.live === undefined ? {} : { live: first.result.live }),
     ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
   };
   return { ...worst, result, traces: reports.flatMap((r) => r.traces) };

@@ -3,6 +3,7 @@
 import { formatLoc, type Model } from '../checker/index.ts';
 import type { Divergence } from '../lockstep/result.ts';
 import { stateDifferences } from './index.ts';
+import { closestOutcomes } from './text.ts';
 
 /** The variables of a state, with values in TLA+ notation. */
 type StateDocument = Readonly<Record<string, string>>;
@@ -68,9 +69,7 @@ function stateOf({ heap, module }: Model, values: Values): StateDocument | null 
 export function divergenceDocument(model: Model, divergence: Divergence, codeSource: string | undefined): DivergenceDocument {
   const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
   const here = path.at(-1)?.values;
-  const [spec] = divergence.spec;
-  const distance = (values: Values): number => changesOf(model, spec, values).length;
-  const [code] = [...divergence.code].sort((a, b) => distance(a) - distance(b));
+  const [spec, code] = closestOutcomes({ heap: model.heap, variables: model.module.variables.map((v) => v.name) }, divergence);
   const reached = sequence && { outcomes: sequence.reached.length, changes: changesOf(model, here, sequence.reached[0]) };
   return {
     kind: omitted !== undefined ? 'left-out' : rule !== undefined ? 'broken' : kind,

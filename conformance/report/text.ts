@@ -115,8 +115,7 @@ function omittedText(
 /** Compares the states that the step leads to in the specification and in the code. */
 function outcomeText(model: ReportModel, divergence: Divergence, style: ReportStyle): string {
   const { spec, code, kind, path } = divergence;
-  const [a] = spec;
-  const b = nearestTo(model, a, code);
+  const [a, b] = closestOutcomes(model, divergence);
   const step = divergence.step?.label ?? 'The initial state';
   if (a !== undefined && b !== undefined) {
     const found = stateDifferences(model.heap, model.variables, a, b);
@@ -139,14 +138,16 @@ function outcomeText(model: ReportModel, divergence: Divergence, style: ReportSt
   return [style.label(`${step}, only in the ${side}:`), ...changeLines(model, last.values, only)].join('\n');
 }
 
-function nearestTo(
-  model: ReportModel,
-  to: readonly number[] | undefined,
-  states: readonly (readonly number[])[],
-): readonly number[] | undefined {
-  if (to === undefined) return states[0];
-  const distance = (s: readonly number[]): number => stateDifferences(model.heap, model.variables, to, s).length;
-  return [...states].sort((a, b) => distance(a) - distance(b))[0];
+/** The closest pair of next states that differ. If a step has several results, the sides may agree on some of them. */
+export function closestOutcomes(model: ReportModel, { spec, code }: Divergence): readonly (readonly number[] | undefined)[] {
+  const a = spec.find((state) => !includesState(code, state)) ?? spec[0];
+  const own = code.filter((state) => !includesState(spec, state));
+  const distance = (s: readonly number[]): number => (a === undefined ? 0 : stateDifferences(model.heap, model.variables, a, s).length);
+  return [a, (own.length > 0 ? own : code).toSorted((x, y) => distance(x) - distance(y))[0]];
+}
+
+function includesState(states: Divergence['spec'], state: readonly number[]): boolean {
+  return states.some((other) => other.every((x, i) => x === state[i]));
 }
 
 /** Names the helper definition whose result differs between specification and code. */
@@ -227,8 +228,7 @@ export function divergenceTrace(variables: readonly string[], divergence: Diverg
 
 /** Returns an initial state that only one side has. */
 function initialState(spec: Divergence['spec'], code: Divergence['code']): readonly number[] | undefined {
-  const has = (states: Divergence['spec'], s: readonly number[]): boolean => states.some((other) => other.every((x, i) => x === s[i]));
-  return code.find((s) => !has(spec, s)) ?? spec.find((s) => !has(code, s)) ?? spec[0];
+  return code.find((s) => !includesState(spec, s)) ?? spec.find((s) => !includesState(code, s)) ?? spec[0];
 }
 
 /** Converts a path to a trace. */

@@ -129,6 +129,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/four-checks.md'],
     ['docs/cli.md', 'Command reference'],
     ['docs/bindings.md'],
+    ['docs/pure-bindings.md'],
     ['docs/replay.md'],
     ['docs/explorer.md'],
     ['docs/ci.md'],

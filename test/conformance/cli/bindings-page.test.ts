@@ -1,78 +1,46 @@
-/** Follows docs/bindings.md: writes its files into a folder, and checks that they fail and pass as the page describes. */
+/** Follows the two pages about bindings: writes their files into a folder, and checks that they fail and pass as described. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../conformance/lockstep/index.ts';
 import { expectLockstep } from '../../../conformance/vitest/index.ts';
 import { compiled } from './compile.ts';
 import { Folder } from './support.ts';
 
-const page = readFileSync(new URL('../../../docs/bindings.md', import.meta.url), 'utf8');
-const blocks = [...page.matchAll(/^```(\w*)\n(.*?)^```$/gms)].map(([, language = '', text = '']) => ({ language, text }));
-
-/** The text of the block that begins with this line. */
-function block(first: string): string {
-  const found = blocks.filter(({ text }) => text.startsWith(`${first}\n`));
-  if (found.length !== 1) throw new Error(`${found.length} blocks begin with ${first}`);
-  return found[0]?.text ?? '';
-}
-
-const before = new Folder();
-const after = new Folder();
-const variants: Folder[] = [];
-
-beforeAll(() => {
-  const files = {
-    'FairLock.tla': block('---- MODULE FairLock ----'),
-    'FairLock.cfg': block('\\* FairLock.cfg'),
-    'lock.ts': block('// lock.ts'),
-    'binding.ts': block('// binding.ts'),
-    'lock.test.ts': block('// lock.test.ts'),
-    'package.json': '{ "type": "module" }',
+/** The code blocks of a page. `block` returns the one that begins with a line. */
+function pageOf(name: string) {
+  const text = readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
+  const blocks = [...text.matchAll(/^```\w*\n(.*?)^```$/gms)].map(([, one = '']) => one);
+  const block = (first: string): string => {
+    const found = blocks.filter((one) => one.startsWith(`${first}\n`));
+    if (found.length !== 1) throw new Error(`${found.length} blocks begin with ${first}`);
+    return found[0] ?? '';
   };
-  before.write(files);
-  const line = block('// lock.ts, in acquire').replace(/^.*\n/, '');
-  after.write({ ...files, 'lock.ts': files['lock.ts'].replace(/(acquire\(.*\n)/, `$1${line}`) });
-});
-afterAll(() => {
-  for (const folder of [before, after, ...variants]) folder.remove();
-});
-
-async function compare({ path: root }: Folder): ReturnType<typeof expectLockstep> {
-  const { lock }: { readonly lock: AnyBinding } = await import(join(root, 'binding.ts'));
-  return expectLockstep(lock, { root, coverage: 'guards' });
+  return { text, block };
 }
 
-test('the specification holds, with as many states as the page says', async () => {
-  const { code, out } = await before.run(['check', 'FairLock.tla', '--json']);
-  expect([code, JSON.parse(out).distinct]).toEqual([0, 16]);
-  expect(page).toContain('# the invariant holds in all 16 states');
-});
-
-test('what stands there compiles, before and after', () => {
-  for (const { path } of [before, after])
-    expect(compiled(path)).toEqual({ files: ['binding.ts', 'lock.test.ts', 'lock.ts'], complaints: [] });
-});
-
-test('the code fails with the text of the page', async () => {
-  const text = block('lock/default: The code takes Acquire(c1) here, the specification does not.');
-  const error = await compare(before).catch((e: unknown) => e);
-  expect(error).toBeInstanceOf(Error);
-  const message = error instanceof Error ? error.message.replaceAll(/\S*\/(?=FairLock|lock)/g, '') : '';
-  expect(`${message}\n`).toBe(text);
-});
-
-test('with one line more it passes', async () => {
-  await expect(compare(after)).resolves.toMatchObject({ states: 16 });
-});
+const live = pageOf('bindings.md');
+const pure = pageOf('pure-bindings.md');
 
 type Edit = readonly [file: string, from: string | RegExp, to: string];
 
-/** Copies the corrected project, and applies the edits. */
-function variant(...edits: readonly Edit[]): Folder {
+const folders: Folder[] = [];
+afterAll(() => {
+  for (const folder of folders) folder.remove();
+});
+
+/** Writes the lock's project as a page has it, and applies the edits. */
+function project({ block }: typeof live, ...edits: readonly Edit[]): Folder {
   const folder = new Folder();
-  variants.push(folder);
-  for (const name of ['FairLock.tla', 'FairLock.cfg', 'lock.ts', 'binding.ts', 'package.json']) folder.write({ [name]: after.read(name) });
+  folders.push(folder);
+  folder.write({
+    'FairLock.tla': live.block('---- MODULE FairLock ----'),
+    'FairLock.cfg': live.block('\\* FairLock.cfg'),
+    'lock.ts': block('// lock.ts'),
+    'binding.ts': block('// binding.ts'),
+    'lock.test.ts': live.block('// lock.test.ts'),
+    'package.json': '{ "type": "module" }',
+  });
   for (const [file, from, to] of edits) {
     expect(folder.read(file)).toMatch(from);
     folder.write({ [file]: folder.read(file).replace(from, to) });
@@ -80,26 +48,82 @@ function variant(...edits: readonly Edit[]): Folder {
   return folder;
 }
 
-test('mistakes in the binding are reported with the text of the page', async () => {
-  const shown = blocks.find(({ text }) => text.startsWith('The binding of '))?.text ?? '';
-  const folder = variant(['binding.ts', 'waiting: (s)', 'waitng: (s)'], ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"]);
-  const error = await compare(folder).catch((e: unknown) => e);
-  const plain = (text: string): string => text.replaceAll(/[^\s(]*\/(?=FairLock|binding)/g, '').trim();
-  expect(plain(error instanceof Error ? error.message : '')).toBe(plain(shown));
+async function compare({ path: root }: Folder, coverage: 'guards' | 'none' = 'guards', file = 'binding.ts') {
+  const [binding]: readonly AnyBinding[] = Object.values(await import(join(root, file)));
+  if (binding === undefined) throw new Error(`${file} exports nothing`);
+  return expectLockstep(binding, { root, coverage });
+}
+
+/** The report of a check that must fail, without the folder's path. */
+async function failure(check: Promise<unknown>): Promise<string> {
+  const error = await check.catch((e: unknown) => e);
+  expect(error).toBeInstanceOf(Error);
+  return `${String(Object(error).message).replaceAll(/[^\s(]*\/(?=FairLock\.|lock\.|binding\.)/g, '')}\n`;
+}
+
+const FIX: Edit = ['lock.ts', /(acquire\(.*\n)/, `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`];
+
+test('the specification holds, with as many states as the page says', async () => {
+  const { code, out } = await project(live).run(['check', 'FairLock.tla', '--json']);
+  expect([code, JSON.parse(out).distinct]).toEqual([0, 16]);
+  expect(live.text).toContain('# the invariant holds in all 16 states');
 });
 
-test('the example of several steps passes, and its owed step rejects a lock that ignores requests', async () => {
-  const requeues: readonly Edit[] = [
-    ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, block('// binding.ts, in refinement')],
-    ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],
-    ['lock.ts', 'this.holder = this.waiting.shift();', '{ this.holder = this.waiting.shift(); this.acquire(client); }'],
+test('the code of both pages compiles', () => {
+  for (const { path } of [project(live, FIX), project(pure)])
+    expect(compiled(path)).toEqual({ files: ['binding.ts', 'lock.test.ts', 'lock.ts'], complaints: [] });
+});
+
+test('the class fails with the text of the page, and is proved with one more line', async () => {
+  const text = live.block('FairLock/default: The code takes Acquire(c1) here, the specification does not.');
+  expect(await failure(compare(project(live)))).toBe(text);
+  await expect(compare(project(live, FIX))).resolves.toMatchObject({ states: 16, claim: expect.stringContaining('IDENTICAL Proved') });
+});
+
+test('a live binding can report several steps', async () => {
+  const reports: Edit = ['binding.ts', /^ {2}act: .*\n/m, live.block('// binding.ts, with several steps')];
+  const requeues: Edit = [
+    'lock.ts',
+    'this.holder = this.waiting.shift();',
+    '{ this.holder = this.waiting.shift(); this.acquire(client); }',
   ];
-  const run = async ({ path: root }: Folder): ReturnType<typeof expectLockstep> => {
-    const { lock }: { readonly lock: AnyBinding } = await import(join(root, 'binding.ts'));
-    return expectLockstep(lock, { root, coverage: 'none' });
-  };
-  const ignores: Edit = ['lock.ts', 'else this.waiting.push(client);', ''];
-  await expect(run(variant(...requeues))).resolves.toMatchObject({ states: 16 });
-  await expect(run(variant(...requeues, ignores))).rejects.toThrow('Acquire(c2)');
-  await expect(run(variant(...requeues, ignores, ['binding.ts', /^owed: .*$/m, '']))).resolves.toMatchObject({ states: 4 });
+  await expect(compare(project(live, FIX, reports, requeues), 'none')).resolves.toMatchObject({ states: 16 });
+  await expect(compare(project(live, FIX, reports), 'none')).rejects.toThrow('Release(c1); Acquire(c1)');
+  await expect(compare(project(live, FIX, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'none')).rejects.toThrow(
+    'Acquire(c2)',
+  );
+});
+
+test('the lost update is reported with the text of the page', async () => {
+  const folder = project(live);
+  folder.write({
+    'Bank.tla': live.block('---- MODULE Bank ----'),
+    'Bank.cfg': live.block('\\* Bank.cfg'),
+    'bank.ts': live.block('// bank.ts'),
+  });
+  const report = await failure(compare(folder, 'none', 'bank.ts'));
+  for (const first of ['A shortest path there, 5 steps:', 'Deposit(b): db.set(1) runs and returns:'])
+    expect(report).toContain(live.block(first));
+});
+
+test('the pure functions are proved', async () => {
+  await expect(compare(project(pure))).resolves.toMatchObject({ states: 16 });
+});
+
+test('mistakes in a pure binding are reported with the text of the page', async () => {
+  const folder = project(pure, ['binding.ts', 'waiting: (s)', 'waitng: (s)'], ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"]);
+  expect((await failure(compare(folder))).trim()).toBe(pure.block('The binding of lock does not fit its specification:').trim());
+});
+
+test('the pure example of several steps passes, and its owed step rejects a lock that ignores requests', async () => {
+  const requeues: readonly Edit[] = [
+    ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
+    ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],
+    ['lock.ts', /return (\{ holder: s.waiting.*\});/, 'return Acquire($1, c);'],
+  ];
+  const ignores: Edit = ['lock.ts', '{ ...s, waiting: [...s.waiting, c] }', 'undefined'];
+  await expect(compare(project(pure, ...requeues), 'none')).resolves.toMatchObject({ states: 16 });
+  await expect(compare(project(pure, ...requeues, ignores), 'none')).rejects.toThrow('Acquire(c2)');
+  const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*$/m, '']);
+  await expect(compare(oneWay, 'none')).resolves.toMatchObject({ states: 4 });
 });
