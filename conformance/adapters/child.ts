@@ -2,7 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { TlaError } from '../checker/common/errors.ts';
 import { awaited, type Waiting } from '../lockstep/waiting.ts';
-import { oneLine, shellLine } from '../text/escape.ts';
+import { oneLine } from '../text/escape.ts';
 import { truncate } from '../text/format.ts';
 import {
   type Driver,
@@ -37,6 +37,10 @@ export class ChildDriver implements Driver {
   constructor(command: readonly string[], setting: Setting) {
     this.command = command;
     this.setting = setting;
+  }
+
+  private get name(): string {
+    return oneLine(this.command.join(' '));
   }
 
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
@@ -86,17 +90,14 @@ export class ChildDriver implements Driver {
     const { lockstep, error } = failure === undefined ? this.parse(lines[0] ?? '') : { lockstep: VERSION, ...failure };
     if (lockstep === VERSION && (error ?? null) === null) return child;
     const why = error ?? `it speaks version ${JSON.stringify(lockstep)} of the protocol, and this Lockstep speaks version ${VERSION}`;
-    throw new TlaError('config', `The adapter ${shellLine(this.command)} does not start: ${String(why)}`);
+    throw new TlaError('config', `The adapter \`${this.name}\` does not start: ${String(why)}`);
   }
 
   private parse(line: string): Fields {
     try {
       return JSON.parse(line);
     } catch {
-      throw new TlaError(
-        'config',
-        `The adapter ${shellLine(this.command)} wrote a reply that is not JSON: ${oneLine(truncate(line, 200))}`,
-      );
+      throw new TlaError('config', `The adapter \`${this.name}\` wrote a reply that is not JSON: ${oneLine(truncate(line, 200))}`);
     }
   }
 }

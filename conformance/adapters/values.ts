@@ -25,9 +25,9 @@ export class Values {
 
   /** The model's constants, except operators and infinite sets. */
   constants(): Fields {
-    const found = this.model.module.constants.flatMap(({ name }) => {
+    const found = this.model.module.constants.flatMap(({ name, arity }) => {
       try {
-        return [[name, this.constant(name)] as const];
+        return arity > 0 ? [] : [[name, this.constant(name)] as const];
       } catch (error) {
         if (error instanceof TlaError) return [];
         throw error;

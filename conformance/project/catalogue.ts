@@ -1,6 +1,6 @@
 /** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
 
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { isRegularFile } from '../engines/files.ts';
 import { readTextFile } from '../engines/read.ts';
@@ -64,13 +64,13 @@ export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): 
 
 /** The path of a binding's file, as the user would type it. */
 export function shownPath(catalogue: Catalogue, file: string, cwd: string): string {
-  return typedPath(cwd, join(catalogue.root, file));
+  return typedPath(cwd, resolve(catalogue.root, file));
 }
 
 /** Returns a function that reads a binding's files. The function returns undefined for a missing file. */
 export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
   return (file) => {
-    const path = join(catalogue.root, file);
+    const path = resolve(catalogue.root, file);
     return isRegularFile(path) ? readTextFile(path) : undefined;
   };
 }
