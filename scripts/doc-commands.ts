@@ -87,7 +87,9 @@ async function main(chosen: readonly string[]): Promise<number> {
     for (const path of chosen.length > 0 ? chosen : markdownFiles(root)) {
       const page = pageCommands(readFileSync(join(root, path), 'utf8'));
       for (const text of page.wrong) complain(`${path}:${text}`);
-      for (const [name, text] of Object.entries(page.files)) writeFileSync(join(place, name), text);
+      // All pages share one folder, so a binding.json for a test's commands would disturb the commands of later pages.
+      const files = page.commands.some(({ why }) => why === undefined) ? page.files : {};
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(place, name), text);
       for (const { line, exit, why, at } of page.commands) {
         if (why !== undefined) skipped.set(why, (skipped.get(why) ?? 0) + 1);
         if (why !== undefined || page.wrong.some((text) => text.startsWith(`${at}:`))) continue;

@@ -24,7 +24,7 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
     name: 'Go',
     paths: ['lockstep/lockstep.go', 'lockstep/key.go'],
     command: ['go', 'run', './adapter'],
-    source: 'code.go',
+    source: 'system.go',
     steps: (project) => {
       const module = /^module\s+"?([^\s"]+)/m.exec(textOf(project, 'go.mod'))?.[1];
       return [
@@ -48,7 +48,7 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
     name: 'Python',
     paths: ['lockstep.py'],
     command: ['python3', 'adapter.py'],
-    source: 'code.py',
+    source: 'system.py',
     steps: () => ['Write adapter.py: import lockstep, create a lockstep.Adapter, and call its serve method.'],
   },
 };

@@ -130,6 +130,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/cli.md', 'Command reference'],
     ['docs/bindings.md'],
     ['docs/pure-bindings.md'],
+    ['docs/other-languages.md', 'Go, Rust and Python'],
     ['docs/replay.md'],
     ['docs/explorer.md'],
     ['docs/ci.md'],
