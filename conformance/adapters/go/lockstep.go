@@ -18,7 +18,10 @@ import (
 	"strings"
 )
 
-const version = 1
+const (
+	version          = 1
+	maxCachedActions = 10_000
+)
 
 // Adapter describes a system of type S. The constants C and the actions A are decoded with encoding/json.
 type Adapter[C, S, A any] struct {
@@ -93,12 +96,25 @@ func (w *World) Send(to string, message, payload any) {
 type session[C, S, A any] struct {
 	Adapter[C, S, A]
 	constants func() C
+	actions   map[string]func() A // decoders by JSON text, because the same actions recur in most requests
 	world     World
 }
 
 func (s *session[C, S, A]) create() S {
 	s.world = World{Node: s.world.Node}
 	return s.Create(s.constants(), &s.world)
+}
+
+func (s *session[C, S, A]) action(text json.RawMessage) func() A {
+	action, known := s.actions[string(text)]
+	if !known {
+		if s.actions == nil || len(s.actions) >= maxCachedActions {
+			s.actions = map[string]func() A{}
+		}
+		action = decoder[A]("the action", text)
+		s.actions[string(text)] = action
+	}
+	return action
 }
 
 func (s *session[C, S, A]) record(system S, action A) report {
@@ -171,7 +187,7 @@ func (s *session[C, S, A]) answer(r request) (*seen, []seen) {
 	s.world.Node = r.Node
 	path := make([]func() A, len(r.Path))
 	for i, action := range r.Path {
-		path[i] = decoder[A]("the action", action)
+		path[i] = s.action(action)
 	}
 	reach := func() S {
 		system := s.create()
@@ -195,7 +211,7 @@ func (s *session[C, S, A]) answer(r request) (*seen, []seen) {
 	for i, action := range r.Next {
 		next[i] = s.observe(func() (S, report) {
 			system := reach()
-			return system, s.record(system, decode[A]("the action", action))
+			return system, s.record(system, s.action(action)())
 		})
 	}
 	return &state, next

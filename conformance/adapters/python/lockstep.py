@@ -334,7 +334,7 @@ def _structure(value: Any, skip: tuple[str, ...], visited: dict[int, tuple[int, 
         parts = [value.__module__, value.__qualname__, value.__code__.co_firstlineno, value.__defaults__]
     else:
         parts = _reduced(value, skip)
-    return [kind.__name__, *[_structure(part, skip, visited) for part in parts]]
+    return [kind.__name__, *[part if type(part) in _ATOMS else _structure(part, skip, visited) for part in parts]]
 
 
 def _reduced(value: object, skip: tuple[str, ...]) -> list[object]:
