@@ -1,12 +1,14 @@
 /**
  * The engine against TLC, on whole processes: `npm run bench -- --tlc tla2tools.jar --examples DIR`, where DIR is a clone of
  * https://github.com/tlaplus/Examples. docs/benchmarks.md says what is measured and how, and `--write` writes its tables.
+ * With `--adapters`, it measures `conform` with a child process instead.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { adapterFigures } from './bench/adapters.ts';
 import { ENGINES, engineOf, PEER, type Places, tlcVersion } from './bench/engines.ts';
 import { GROUPS, type Task, tasks } from './bench/models.ts';
 import { commitText, machineText } from './bench/process.ts';
@@ -45,11 +47,18 @@ async function main(scratch: string): Promise<void> {
       bin: { type: 'string', default: join(root, 'dist/conformance/cli/main.js') },
       peer: { type: 'string' },
       json: { type: 'string' },
+      adapters: { type: 'boolean', default: false },
       write: { type: 'boolean', default: false },
     },
   });
   const rounds = Number(values.rounds);
   if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`--rounds must be a positive number, not ${values.rounds}`);
+  if (values.adapters) {
+    const text = await adapterFigures(resolve(values.bin), scratch, rounds, machine());
+    console.log(text);
+    if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench -- --adapters'));
+    return;
+  }
   const classPath = values.tlc
     .split(delimiter)
     .map((part) => resolve(part))

@@ -10,7 +10,8 @@ interface Line {
 }
 
 /** The scripts rewrite only the text between these two markers. */
-const begin = (script: string): string => `<!-- figures: written by \`npm run ${script} -- --write\` -->`;
+const begin = (script: string): string =>
+  `<!-- figures: written by \`npm run ${script}${script.includes(' -- ') ? '' : ' --'} --write\` -->`;
 const END = '<!-- end of the figures -->';
 
 /** The document with new tables, in the place of the script that writes them. @throws Error if it has no place for them */
