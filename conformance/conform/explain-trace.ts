@@ -1,6 +1,7 @@
 /** Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants that may be the cause. */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { isLive } from '../adapters/binding.ts';
 import { formatLoc, type Model } from '../checker/index.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { stateOf } from '../lockstep/cast.ts';
@@ -38,7 +39,7 @@ function oneTrace(context: Context, replayed: Replayed, result: TraceResult, inF
   const { model, colors } = context;
   const document = failure && { ...failureDocument(model, failure), ...(failure.step && { step: failure.step.label }) };
   if (result.verdict === 'identical' || !inFull) return { ...plain, failure: document, details: '' };
-  const { lines = [], ...found } = failure === undefined ? {} : reasonsFor(context, replayed, failure);
+  const { lines = [], ...found } = failure === undefined || failure.isChoice === true ? {} : reasonsFor(context, replayed, failure);
   const explorer = failure === undefined || failure.path.length === 0 ? undefined : explorerOf(context, failure.path);
   const details = [failureText(reportModel(model), result, styleFor(colors), lines).trimEnd(), ...seeText(explorer), ''].join('\n');
   return { ...plain, failure: document && { ...document, ...found, ...(explorer === undefined ? {} : { explorer }) }, details };
@@ -108,6 +109,13 @@ function inCode(
   enabled = false,
 ): { readonly place: string; readonly guard?: Guard | undefined } {
   return on.about.selected.binding.open(<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
+    const read = sourceReader(catalogue);
+    // The debugger cannot follow a live system through its awaits or into another process.
+    if (isLive(on.about.selected.binding)) {
+      const action = step.replace(/\(.*/s, '');
+      const place = codePlace(binding.source(action), read, action);
+      return { place: place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd) };
+    }
     // A fresh instance of the code is needed, because an instance that has run may have cached its results.
     const sides = new Sides(on.program(), binding);
     const from = stateOf<S>(state);
@@ -115,7 +123,6 @@ function inCode(
     const type = actions[0]?.type ?? sides.actionTypes.find((name) => name === step.replace(/\(.*/s, ''));
     if (type === undefined) return { place: 'the binding maps no action of the code to this step in this state' };
     const source = binding.source(type);
-    const read = sourceReader(catalogue);
     const place = shownPath(catalogue, codePlace(source, read), cwd);
     if (actions.length === 0) return { place: `${place}, which the binding does not call for this step in this state` };
     const attempts = enabled ? [] : actions.filter((action) => action.type === type).slice(0, MAX_ATTEMPTS);

@@ -48,11 +48,11 @@ export async function replayFiles(
   const { catalogue, session } = last;
   const reports: ModelReport[] = [];
   const used = new Map<string, ReplayModel>();
-  const replayAll = (): undefined => {
+  const replayAll = async (): Promise<undefined> => {
     for (const file of task.files) {
       for (const trace of readTraceFile(cwd, file)) {
         watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
-        for (const replayed of session.replay(trace)) {
+        for (const replayed of await session.replay(trace)) {
           const { name } = replayed.on.about.selected;
           const failed = reports.filter((r) => r.name === name && r.result.verdict !== 'identical');
           const isFirstDivergence = replayed.result.divergence !== undefined && failed.every((r) => r.divergence === undefined);
@@ -62,7 +62,16 @@ export async function replayFiles(
       }
     }
   };
-  const stop = withinLimits<string | undefined>(replayAll, (why) => why);
+  const stop = await replayAll()
+    .catch((error: unknown) =>
+      withinLimits<string>(
+        () => {
+          throw error;
+        },
+        (why) => why,
+      ),
+    )
+    .finally(() => session.close());
   const counted = byModel(reports).map((report) => {
     const found = used.get(report.name)?.coverage();
     return found === undefined ? report : { ...report, result: { ...report.result, coverage: found } };

@@ -5,6 +5,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { isLive } from '../adapters/binding.ts';
 import { orUndefined } from '../checker/common/errors.ts';
 import { Heap, loadModule, type Model } from '../checker/index.ts';
 import { buildModel, type Config, constantValue, parseConfig, type ResolvedModule } from '../checker/internal.ts';
@@ -83,8 +84,10 @@ export class Configs {
   /** The definitions that the code reads as if they were constants. */
   private readonly readByCode: () => ReadonlySet<string> = once(() => {
     const names = new Set<string>();
-    const { base } = this;
-    this.first.binding.open((binding) =>
+    const { base, first } = this;
+    // A live system gets only the declared constants, and the nodes of its network.
+    if (isLive(first.binding)) return new Set([first.binding.live.network?.nodes ?? []].flat());
+    first.binding.open((binding) =>
       binding.code((name) => {
         names.add(name);
         return toPlain(base.heap, constantValue(base, name));

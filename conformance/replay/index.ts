@@ -5,7 +5,7 @@
 
 import type { Tagged } from '../../src/core/index.ts';
 import type { ActionLabel, Heap } from '../checker/index.ts';
-import type { Program } from '../checker/internal.ts';
+import { initialStatesOf, type Program, successorsOf } from '../checker/internal.ts';
 import type { ItfAction } from '../itf/trace.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { divergenceOf, pathStep } from '../lockstep/divergence.ts';
@@ -13,10 +13,11 @@ import { type Initial, initialPairs } from '../lockstep/initial.ts';
 import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
 import type { Divergence, LockstepResult, PathStep } from '../lockstep/result.ts';
 import { type CodeSuccessor, callText, type Pair, pairA, pairB, Sides, STUTTER } from '../lockstep/sides.ts';
+import { atOnce, type Waiting } from '../lockstep/waiting.ts';
 import { stateDifferences } from '../report/diff.ts';
 import type { Notation, RecordedTrace } from '../traces/trace.ts';
 
-/** Describes where a trace goes wrong when the specification and the code agree with each other but cannot follow it. */
+/** Describes where a trace goes wrong when the specification and the code agree with each other but the code cannot follow it. */
 export interface ReplayFailure {
   /** The 0-based position of the unreachable state. Messages count from 1, as TLC does. */
   readonly state: number;
@@ -32,6 +33,8 @@ export interface ReplayFailure {
   readonly step?: { readonly label: string; readonly action: ActionLabel; readonly enabled: boolean };
   /** The state of the code at the end of the path. */
   readonly codeState?: unknown;
+  /** Set if the specification allows the step, and the code makes another choice. */
+  readonly isChoice?: true;
 }
 
 /** The outcome for one trace. */
@@ -68,46 +71,62 @@ export interface NamedTrace {
   readonly stepTo?: (position: number) => ActionLabel | undefined;
 }
 
+/** How to follow a trace. A hidden step is a step of the code that changes no variable. */
+export interface Following {
+  /** If true, the code takes one hidden step wherever the trace repeats a state. Otherwise it takes any number of them anywhere. */
+  readonly isExact: boolean;
+  /** The replay gives up if more states of the code than this match one state of the trace. */
+  readonly limit: number;
+}
+
+export const FREELY: Following = { isExact: false, limit: 10_000 };
+
 /** Replays traces on one model. Comparisons are cached, so a state that several traces visit is compared once. */
 export class Replayer<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
-  private readonly initial: Initial<S>;
+  private initial: Initial<S> | undefined;
   private readonly comparisons: Comparisons<S, A>;
   private readonly names: readonly string[];
 
   /** @throws LayoutMismatch (see `withProgram`), TlaError */
   constructor(program: Program, binding: Binding<S, A>) {
     this.sides = new Sides(program, binding);
-    this.initial = initialPairs(this.sides);
     this.comparisons = new Comparisons(this.sides, program.coverage() === undefined);
-    this.names = this.sides.relation === 'refines' ? this.sides.actionTypes : program.instances.map((inst) => inst.name);
+    this.names = countsActions(this.sides) ? this.sides.actionTypes : program.instances.map((inst) => inst.name);
   }
 
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
-  run(traces: Iterable<NamedTrace>): ReplayResult {
+  *run(traces: Iterable<NamedTrace>, following: Following = FREELY): Waiting<ReplayResult> {
+    const { sides, comparisons } = this;
     const started = performance.now();
+    if (sides.running !== undefined) yield* sides.running.prepare([]);
+    this.initial ??= initialPairs(sides);
+    const { initial } = this;
     const taken = new Map<string, number>(this.names.map((name) => [name, 0]));
     const results: TraceResult[] = [];
-    for (const trace of traces) results.push({ name: trace.name, ...this.replayOne(trace, taken) });
-    const limits = this.sides.isOneWay ? ({ oneWay: true } as const) : {};
+    for (const trace of traces) {
+      const outcome =
+        'pairs' in initial
+          ? yield* new Replay(sides, initial.pairs, comparisons, taken, trace, following).run()
+          : startsApart(initial.divergence);
+      results.push({ name: trace.name, ...outcome });
+    }
+    const limits = sides.isOneWay ? ({ oneWay: true } as const) : {};
     return { ...summary(results), ...limits, actions: taken, seconds: (performance.now() - started) / 1000 };
   }
+}
 
-  private replayOne(trace: NamedTrace, taken: Map<string, number>): TraceOutcome {
-    const { initial } = this;
-    if ('pairs' in initial) return new Replay(this.sides, initial.pairs, this.comparisons, taken, trace).run();
-    const { divergence } = initial;
-    return { verdict: 'divergent', steps: 0, message: divergence.message, failure: undefined, divergence };
-  }
+function startsApart(divergence: Divergence): TraceOutcome {
+  return { verdict: 'divergent', steps: 0, message: divergence.message, failure: undefined, divergence };
 }
 
 /** Replays traces. @throws LayoutMismatch (see `withProgram`), TlaError */
 export function replay<S, A extends Tagged>(program: Program, binding: Binding<S, A>, traces: readonly NamedTrace[]): ReplayResult {
-  return new Replayer(program, binding).run(traces);
+  return atOnce(new Replayer(program, binding).run(traces));
 }
 
 /** Combines the outcomes. A divergence between specification and code takes priority over a trace that neither can follow. */
-function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' | 'seconds'> {
+export function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' | 'seconds'> {
   const worst =
     results.find((r) => r.divergence !== undefined) ??
     results.find((r) => r.verdict === 'divergent') ??
@@ -125,8 +144,8 @@ function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' 
   };
 }
 
-/** The replay gives up if more states of the code than this match one state of the trace. */
-const MAX_CANDIDATES = 10_000;
+/** A live system runs the actions of this many states at once. */
+const BATCH = 64;
 
 /** One state of the trace. Its values are in the trace's notation, in the order of the specification's variables. */
 interface Target {
@@ -144,8 +163,21 @@ function exactNotation(heap: Heap): Notation {
   };
 }
 
-/** A state of the code that matches a state of the trace, with the step that reached it. */
-type Reached<S, A> = Pair<S> | CodeSuccessor<S, A>;
+/** A state of the code, with the step that reached it and the state before that step. */
+interface Reached<S, A> {
+  readonly pair: Pair<S> | CodeSuccessor<S, A>;
+  readonly from: Reached<S, A> | undefined;
+}
+
+interface Successor<S, A> extends Reached<S, A> {
+  readonly pair: CodeSuccessor<S, A>;
+}
+
+/** The states of the code that match one state of the trace, and their successors. */
+interface Closure<S, A> {
+  readonly reached: readonly Reached<S, A>[];
+  readonly successors: readonly Successor<S, A>[];
+}
 
 /** The next candidates, or the end of the replay. */
 type Progress<S, A> = { readonly candidates: readonly Reached<S, A>[] } | { readonly outcome: TraceOutcome };
@@ -157,7 +189,10 @@ class Replay<S, A extends Tagged> {
   private readonly comparisons: Comparisons<S, A>;
   /** How often the traces took each action. */
   private readonly taken: Map<string, number>;
-  private readonly passed: Reached<S, A>[] = [];
+  private readonly following: Following;
+  /** The first candidate for the last state of the trace that was reached. */
+  private at: Reached<S, A> | undefined;
+  private position = -1;
   private readonly named: NamedTrace;
   private readonly notation: Notation;
   private steps = 0;
@@ -168,7 +203,9 @@ class Replay<S, A extends Tagged> {
     comparisons: Comparisons<S, A>,
     taken: Map<string, number>,
     named: NamedTrace,
+    following: Following,
   ) {
+    this.following = following;
     this.sides = sides;
     this.initial = initial;
     this.taken = taken;
@@ -177,20 +214,20 @@ class Replay<S, A extends Tagged> {
     this.notation = named.trace.notation ?? exactNotation(sides.program.model.heap);
   }
 
-  run(): TraceOutcome {
+  *run(): Waiting<TraceOutcome> {
     const { trace } = this.named;
     const shapeError = this.shapeError(trace);
     if (shapeError !== undefined) return this.outcome('divergent', shapeError);
     let candidates: readonly Reached<S, A>[] = [];
     for (const target of this.targets(trace)) {
-      const progress = target.position === 0 ? this.begin(target) : this.step(candidates, target);
+      const progress = target.position === 0 ? this.begin(target) : yield* this.step(candidates, target);
       if ('outcome' in progress) return progress.outcome;
       candidates = progress.candidates;
-      const [first] = candidates;
-      if (first !== undefined) this.passed.push(first);
+      [this.at] = candidates;
+      this.position = target.position;
     }
     // The last state's successors are compared too, because the trace of a divergence ends just before the step that differs.
-    const last = this.closure(candidates);
+    const last = yield* this.closure(candidates);
     if ('outcome' in last) return last.outcome;
     if (this.steps === 0) return this.outcome('incomplete', 'the trace has no step, so nothing was compared');
     return this.outcome('identical', undefined);
@@ -219,78 +256,86 @@ class Replay<S, A extends Tagged> {
   }
 
   private begin(target: Target): Progress<S, A> {
-    const candidates = this.initial.filter((p) => this.isAt(p, target));
+    const candidates = this.initial.filter((p) => this.isAt(p, target)).map((pair) => ({ pair, from: undefined }));
     if (candidates.length > 0) return { candidates };
-    const nearest = this.nearest(this.initial, target);
-    return { outcome: this.failed(`${this.stateText(0)} is not an initial state`, this.failure(target, nearest)) };
+    const failure = this.failure(target, this.nearest(this.initial, target));
+    if (this.mayChoose() && initialStatesOf(this.sides.program).some((values) => this.isAt({ values }, target)))
+      return { outcome: this.notChosen(`the specification may start in ${this.stateText(0)}, but the code does not`, failure) };
+    return { outcome: this.failed(`${this.stateText(0)} is not an initial state`, failure) };
   }
 
-  private step(from: readonly Reached<S, A>[], target: Target): Progress<S, A> {
-    const closure = this.closure(from);
+  private *step(from: readonly Reached<S, A>[], target: Target): Waiting<Progress<S, A>> {
+    const closure = yield* this.closure(from);
     if ('outcome' in closure) return closure;
     const { reached, successors } = closure;
-    const wanted = successors.filter((c) => this.fits(c.label, target) && this.isAt(c, target));
-    if (wanted.length > 0) {
-      const [first] = wanted;
-      const name = first === undefined ? undefined : nameOf(this.sides, first);
-      if (name !== undefined) this.taken.set(name, (this.taken.get(name) ?? 0) + 1);
-      this.steps += 1;
-    }
-    // A step without an action name may be a stuttering step, which every specification allows.
-    const stays = this.actionOf(target) === undefined ? reached.filter((c) => this.isAt(c, target)) : [];
-    const candidates = this.distinct([...wanted, ...stays]);
+    const wanted = successors.filter(({ pair }) => this.fits(pair.label, target) && this.isAt(pair, target));
+    const first = wanted.find(({ pair }) => pair.label !== STUTTER);
+    for (const name of first === undefined ? [] : namesOf(this.sides, first.pair)) this.taken.set(name, (this.taken.get(name) ?? 0) + 1);
+    // A step without an action name may be a stuttering step, which every specification allows. Code may also skip a step that changes nothing.
+    const same = reached.filter(({ pair }) => this.isAt(pair, target));
+    // The trace of a race may consist of hidden steps only.
+    if (wanted.length > 0 || (this.sides.running !== undefined && same.length > 1)) this.steps += 1;
+    const mayStay = this.actionOf(target) === undefined || (same.length > 0 && wanted.length === 0 && this.allowed(target) !== undefined);
+    const candidates = distinct([...wanted, ...(mayStay ? same : [])]);
     if (candidates.length > 0) return { candidates };
-    return { outcome: this.stuck(successors, target) };
+    const steps = successors.map(({ pair }) => pair).filter(({ label }) => label !== STUTTER);
+    return { outcome: this.stuck(steps, target) };
   }
 
-  /** Compares both sides in each candidate, and in every state that the code reaches from there by stuttering steps. */
-  private closure(
-    from: readonly Reached<S, A>[],
-  ):
-    | { readonly reached: readonly Reached<S, A>[]; readonly successors: readonly CodeSuccessor<S, A>[] }
-    | { readonly outcome: TraceOutcome } {
-    const { comparisons, sides } = this;
-    const reached = [...this.distinct(from)];
-    const known = new Set(reached.map(pairKey));
-    const successors: CodeSuccessor<S, A>[] = [];
-    for (const pair of reached) {
-      const found = comparisons.successors(pair);
+  /** Compares both sides in each candidate. Unless the replay is exact, it also compares every state that hidden steps reach. */
+  private *closure(from: readonly Reached<S, A>[]): Waiting<Closure<S, A> | { readonly outcome: TraceOutcome }> {
+    const { comparisons, sides, position } = this;
+    const reached = [...distinct(from)];
+    const known = new Set(reached.map(({ pair }) => pairKey(pair)));
+    const successors: Successor<S, A>[] = [];
+    const { limit, isExact } = this.following;
+    for (const [i, one] of reached.entries()) {
+      if (reached.length > limit)
+        return { outcome: this.outcome('incomplete', `more than ${limit} states of the code match one state of the trace`) };
+      if (sides.running?.isPrepared(one.pair.state) === false)
+        yield* sides.running.prepare(reached.slice(i, i + BATCH).map(({ pair }) => pair.state));
+      const found = comparisons.successors(one.pair);
       if (found === undefined) {
         const { mismatches, successors: taken } = comparisons.check;
-        const divergence = divergenceOf(sides, pair, this.path(), mismatches, taken);
-        const position = this.passed.length - 1;
+        const divergence = divergenceOf(sides, one.pair, this.pathTo(one), mismatches, taken);
         const message = `${divergence.message}; this is ${this.stateText(position)}`;
         return { outcome: { ...this.outcome('divergent', message), divergence, ...this.placeOf(position) } };
       }
-      for (const c of found) {
-        if (c.label !== STUTTER) successors.push(c);
-        else if (!known.has(pairKey(c))) {
-          known.add(pairKey(c));
-          reached.push(c);
+      for (const pair of found) {
+        if (pair.label !== STUTTER || isExact) successors.push({ pair, from: one });
+        else if (!known.has(pairKey(pair))) {
+          known.add(pairKey(pair));
+          reached.push({ pair, from: one });
         }
-      }
-      if (reached.length > MAX_CANDIDATES) {
-        return {
-          outcome: this.outcome('incomplete', `more than ${MAX_CANDIDATES} states of the code match one state of the trace`),
-        };
       }
     }
     return { reached, successors };
   }
 
-  private distinct(pairs: readonly Reached<S, A>[]): readonly Reached<S, A>[] {
-    return pairs.length < 2 ? pairs : [...new Map(pairs.map((p) => [pairKey(p), p])).values()];
+  private pathTo(end: Reached<S, A> | undefined): readonly PathStep[] {
+    const path: PathStep[] = [];
+    for (let at = end; at !== undefined; at = at.from) path.push(pathStep(this.sides, at.pair));
+    return path.reverse();
   }
 
-  /** Returns the path so far, through the first candidate for each state of the trace. */
-  private path(): readonly PathStep[] {
-    return this.passed.map((c) => pathStep(this.sides, c));
-  }
-
-  /** Returns true if the pair matches the trace's state. */
-  private isAt(pair: Pair<S>, { values }: Target): boolean {
-    const own = pair.values;
+  /** Returns true if a state matches the trace's state. */
+  private isAt({ values: own }: { readonly values: readonly number[] }, { values }: Target): boolean {
     return own.length === values.length && values.every((recorded, i) => this.notation.matches(recorded, own[i] ?? -1));
+  }
+
+  /** True if the code may leave out steps of the specification without a divergence. */
+  private mayChoose(): boolean {
+    return this.sides.running !== undefined || this.sides.relation === 'refines';
+  }
+
+  /** Returns the label of a step to the trace's next state that the specification allows and the code may leave out. */
+  private allowed(target: Target): number | undefined {
+    const { sides, at } = this;
+    if (at === undefined || !this.mayChoose()) return undefined;
+    return successorsOf(sides.program, at.pair.values)
+      .filter((successor) => this.isAt(successor, target))
+      .map(({ instance }) => sides.labelOfInstance[instance] ?? STUTTER)
+      .find((label) => this.fits(label, target));
   }
 
   /** Returns the specification's action for the step that the trace names. */
@@ -323,15 +368,21 @@ class Replay<S, A extends Tagged> {
     return labels.find((label) => key(sides.action(label)) === key(meant));
   }
 
-  /** Builds the outcome for a state of the trace that neither side can reach. */
+  /** Builds the outcome for a state of the trace that the code cannot reach. */
   private stuck(successors: readonly CodeSuccessor<S, A>[], target: Target): TraceOutcome {
-    const label = this.labelOf(target);
+    const allowed = this.allowed(target);
+    const label = allowed ?? this.labelOf(target);
     const action = label === undefined ? undefined : this.sides.action(label);
     const enabled = successors.filter((c) => (label === undefined ? this.fits(c.label, target) : c.label === label));
     // If the trace names a disabled step, another step is suggested only if it leads to the same state.
     const others = successors.filter((c) => this.isAt(c, target));
     const nearest = this.nearest(enabled.length > 0 ? enabled : label === undefined ? successors : others, target);
     const failure = this.failure(target, nearest);
+    if (allowed !== undefined) {
+      const how = enabled.length > 0 ? 'chooses another result' : 'does not take it as a single step';
+      const step = `${this.sides.labelText(allowed)}, the step to ${this.stateText(target.position)}`;
+      return this.notChosen(`the specification allows ${step}, but the code ${how}`, failure);
+    }
     const message = this.stuckMessage(target, enabled.length > 0, nearest, label);
     if (label === undefined || action === undefined) return this.failed(message, failure);
     return this.failed(message, { ...failure, step: { label: this.sides.labelText(label), action, enabled: enabled.length > 0 } });
@@ -373,7 +424,7 @@ class Replay<S, A extends Tagged> {
 
   private failure(target: Target, nearest: PathStep | undefined): ReplayFailure {
     const { action, position, values } = target;
-    const path = this.path();
+    const path = this.pathTo(this.at);
     const like = nearest?.values ?? path.at(-1)?.values;
     return {
       state: position,
@@ -381,7 +432,7 @@ class Replay<S, A extends Tagged> {
       path,
       expected: like === undefined ? [] : this.valuesLike(values, like),
       nearest,
-      codeState: this.passed.at(-1)?.state,
+      codeState: this.at?.pair.state,
     };
   }
 
@@ -390,11 +441,11 @@ class Replay<S, A extends Tagged> {
   }
 
   /** Returns the pair whose state differs least from the trace's state. */
-  private nearest(pairs: readonly Reached<S, A>[], target: Target): PathStep | undefined {
+  private nearest(pairs: readonly Reached<S, A>['pair'][], target: Target): PathStep | undefined {
     const { program, variables } = this.sides;
     const distance = ({ values }: Pair<S>): number =>
       stateDifferences(program.model.heap, variables, this.valuesLike(target.values, values), values).length;
-    const other = (p: Reached<S, A>): number => ('label' in p && this.sides.action(p.label)?.name === target.action?.name ? 0 : 1);
+    const other = (p: Reached<S, A>['pair']): number => ('label' in p && this.sides.action(p.label)?.name === target.action?.name ? 0 : 1);
     const ranked = pairs
       .map((p) => ({ p, distance: distance(p), other: other(p) }))
       .sort((a, b) => a.distance - b.distance || a.other - b.other);
@@ -408,11 +459,28 @@ class Replay<S, A extends Tagged> {
   private failed(message: string, failure: ReplayFailure): TraceOutcome {
     return { ...this.outcome('divergent', message), failure, ...this.placeOf(failure.state) };
   }
+
+  /** The code has done nothing wrong, but the rest of the trace cannot be compared. */
+  private notChosen(message: string, failure: ReplayFailure): TraceOutcome {
+    return { ...this.failed(message, { ...failure, isChoice: true }), verdict: 'incomplete' };
+  }
 }
 
-/** Returns the action name under which a step is counted. */
-function nameOf<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): string | undefined {
-  return sides.relation === 'refines' ? c.action.type : sides.action(c.label)?.name;
+function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[] {
+  if (all.length < 2) return all;
+  const first = new Map<string, Reached<S, A>>();
+  for (const one of all) if (!first.has(pairKey(one.pair))) first.set(pairKey(one.pair), one);
+  return [...first.values()];
+}
+
+/** True if steps are counted under the names of the code's actions, and not under the specification's names. */
+function countsActions<S, A extends Tagged>({ relation, running }: Sides<S, A>): boolean {
+  return relation === 'refines' && running === undefined;
+}
+
+/** Returns the names under which a step is counted. */
+function namesOf<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): readonly string[] {
+  return countsActions(sides) ? [c.action.type] : c.claim.steps.map(({ name }) => name);
 }
 
 /** The cache is limited by its number of successors, because they use most of the memory. */

@@ -1,13 +1,16 @@
 /** One model that traces are replayed on. Its programs are compiled when they are first needed, and serve all traces. */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { isLive } from '../adapters/binding.ts';
 import type { ActionCoverage, Model } from '../checker/index.ts';
 import { type Counted, KeptProgram, type Program, withoutProperties } from '../checker/internal.ts';
 import { KnownTexts } from '../itf/index.ts';
+import { finished } from '../lockstep/waiting.ts';
 import type { Selected } from '../project/catalogue.ts';
 import type { OpenTrace, RecordedTrace, TraceModel } from '../traces/index.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
+import { LiveReplayer } from './live-node.ts';
 
 export interface Configured {
   readonly selected: Selected;
@@ -50,9 +53,13 @@ export class ReplayModel {
   readonly followChanged: ((trace: RecordedTrace) => Fit) | undefined;
   private readonly compared: () => Program;
   private readonly replayer: () => Pick<Replayer<unknown, Tagged>, 'run'>;
+  private live: LiveReplayer | undefined;
+  private readonly root: string;
   private readonly reading: TraceModel;
 
-  constructor(about: Configured, coverage: Counted) {
+  /** @param root the binding's folder */
+  constructor(about: Configured, coverage: Counted, root: string) {
+    this.root = root;
     const { model, changed, selected } = about;
     this.about = about;
     this.program = once(() => plainProgram(model));
@@ -72,9 +79,17 @@ export class ReplayModel {
     return trace.decode(this.reading);
   }
 
-  replay(trace: NamedTrace): ReplayResult {
-    this.about.model.run.restore();
-    return this.replayer().run([trace]);
+  replay(trace: NamedTrace): Promise<ReplayResult> {
+    const { model, selected } = this.about;
+    model.run.restore();
+    if (!isLive(selected.binding)) return finished(this.replayer().run([trace]));
+    this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
+    return this.live.run(trace);
+  }
+
+  /** Ends the child process of a live binding. */
+  close(): void {
+    this.live?.close();
   }
 
   /** The coverage of all replays so far, if it is counted. */

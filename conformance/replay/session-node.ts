@@ -78,19 +78,24 @@ export class Session {
   }
 
   /** Replays a trace with each binding that has its variables. @throws TlaError */
-  replay(file: TraceInFile): readonly Replayed[] {
+  async replay(file: TraceInFile): Promise<readonly Replayed[]> {
     const { bindings } = this;
     // A single binding is always tried, so that the replay can report which variables differ.
     const fitting = bindings.length === 1 ? bindings : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
     if (fitting.length === 0)
       throw usageError(`No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`);
-    return fitting.map((candidates) => this.replayWith(candidates, file));
+    return inTurn(fitting, (candidates) => this.replayWith(candidates, file));
+  }
+
+  /** Ends the child processes of live bindings. A later replay starts them again. */
+  close(): void {
+    for (const model of this.loaded) model.close();
   }
 
   private add(configs: Configs, own: readonly Selected[]): void {
-    const { model, config, coverage } = this.wanted;
+    const { model, config, coverage, catalogue } = this.wanted;
     const load = (about: Configured): ReplayModel => {
-      const loaded = new ReplayModel(about, coverage);
+      const loaded = new ReplayModel(about, coverage, catalogue.root);
       this.loaded.push(loaded);
       return loaded;
     };
@@ -102,15 +107,15 @@ export class Session {
     this.bindings.push({ configs, listed, others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])) });
   }
 
-  private replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Replayed {
-    const run = (one: Decoded): Replayed => this.run(configs, one, file);
+  private async replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Promise<Replayed> {
+    const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
     const own = decodedFor(listed(), file);
     const isOnlyChoice = (this.wanted.model ?? this.wanted.config) !== undefined || !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
     const [bugs, good] = [rest.filter(({ on }) => isBug(on)), rest.filter(({ on }) => !isBug(on))];
     // Every model that fits is compared, because a difference may show in only one of them.
-    const results = [...fitting, ...fittingOf(good)].map(run);
+    const results = await inTurn([...fitting, ...fittingOf(good)], run);
     const worst =
       results.find(({ result }) => result.divergence !== undefined) ??
       results.find(({ result }) => result.verdict === 'identical') ??
@@ -122,10 +127,10 @@ export class Session {
     const [nearest] = tried.toSorted((a, b) => b.match().steps.length - a.match().steps.length);
     const fitsBug = fittingOf(bugs)[0]?.on.about.config;
     if (nearest === undefined) throw unreadable(listed(), file, fitsBug);
-    return { ...run(nearest), tried: tried.length, fitsBug };
+    return { ...(await run(nearest)), tried: tried.length, fitsBug };
   }
 
-  private run(configs: Configs, { on, trace }: Decoded, file: TraceInFile): Replayed {
+  private async run(configs: Configs, { on, trace }: Decoded, file: TraceInFile): Promise<Replayed> {
     const { selected, config, changed } = on.about;
     const actions = once(() => new Set(on.program().instances.map(({ name }) => name)));
     const actionFor = (name: string): string | undefined => {
@@ -142,11 +147,17 @@ export class Session {
     };
     const named: NamedTrace = { name: file.name, trace, isItf: file.trace.isItf === true, actionFor: cached(actionFor), stepTo };
     try {
-      return { on, result: on.replay(named) };
+      return { on, result: await on.replay(named) };
     } catch (error) {
       throw withPlaces(error, selected.binding, this.wanted.cwd);
     }
   }
+}
+
+async function inTurn<T, R>(items: readonly T[], f: (item: T) => Promise<R>): Promise<readonly R[]> {
+  const results: R[] = [];
+  for (const item of items) results.push(await f(item));
+  return results;
 }
 
 /** Default models come first, because the report is named after the first model that fits. */

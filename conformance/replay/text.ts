@@ -6,6 +6,9 @@ import type { TraceResult } from './index.ts';
 /** The most differences that one section shows. */
 const MAX_LINES = 20;
 
+const UNCHECKED =
+  'This is not a divergence, but the rest of the trace was not checked. `lockstep conform` follows the choices of the code.';
+
 /** Formats the report for a trace that could not be replayed. @param reasons extra lines that explain the failure */
 export function failureText(model: ReportModel, result: TraceResult, style: ReportStyle = PLAIN, reasons: readonly string[] = []): string {
   const { failure } = result;
@@ -29,7 +32,7 @@ export function failureText(model: ReportModel, result: TraceResult, style: Repo
         found.map((d) => `  ${differenceText(model.heap, d, 'the trace', name)}`),
       );
     }
-    parts.push(style.minor('Specification and code take the same steps up to this state.'));
+    parts.push(style.minor(failure.isChoice === true ? UNCHECKED : 'Specification and code take the same steps up to this state.'));
   }
   return `${parts.join('\n')}\n`;
 }

@@ -66,7 +66,7 @@ export function expectReplay<S, A extends Tagged, V extends string>(
 ): Promise<TracesReplayed> {
   return plainErrors(async () => {
     const { traces, leftOut } = readTraces(paths);
-    const reports = traces.flatMap(await replayerFor(binding, options));
+    const reports = await (await replayerFor(binding, options))(traces);
     fail([...reports.map(detailsOf), ...leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText)]);
     return { traces: reports.flatMap((report) => report.traces.map(({ name, steps }) => ({ name, model: report.name, steps }))), leftOut };
   });
@@ -85,7 +85,7 @@ export function expectRefusal<S, A extends Tagged, V extends string>(
     const { traces } = readTraces(file);
     const [only, ...others] = traces;
     if (only === undefined || others.length > 0) throw new Error(`expectRefusal takes one trace, but ${pathOf(file)} has ${traces.length}`);
-    const [first, ...more] = (await replayerFor(binding, options))(only).map(refusalOf);
+    const [first, ...more] = (await (await replayerFor(binding, options))([only])).map(refusalOf);
     if (first === undefined || more.length > 0)
       throw new Error(`${only.name} fits ${more.length + 1} bindings, but expectRefusal takes one`);
     return first;
@@ -96,7 +96,7 @@ function refusalOf(report: ModelReport): Refusal {
   const [trace] = report.traces;
   if (trace?.verdict === 'identical')
     throw new Error(`${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`);
-  if (trace?.failure === undefined) throw new Error(detailsOf(report));
+  if (trace?.failure === undefined || trace.verdict === 'incomplete') throw new Error(detailsOf(report));
   const { state, step, specGuard, codeGuard, differences } = trace.failure;
   return {
     stateNumber: state + 1,
@@ -142,7 +142,7 @@ export function replayTests<S, A extends Tagged, V extends string>(
     for (const file of files) {
       reading(file, () => {
         for (const trace of readTraceFile(process.cwd(), file))
-          define(trace.name, async () => fail((await replayer())(trace).map(detailsOf)));
+          define(trace.name, async () => fail((await (await replayer())([trace])).map(detailsOf)));
       });
     }
     for (const entry of leftOut) define(leftOutText(entry), async () => fail([leftOutText(entry)]), !entry.holdsTrace);
@@ -152,7 +152,7 @@ export function replayTests<S, A extends Tagged, V extends string>(
 async function replayerFor<S, A extends Tagged, V extends string>(
   subject: Subject<S, A, V>,
   options: ReplayOptions,
-): Promise<(trace: TraceInFile) => readonly ModelReport[]> {
+): Promise<(traces: readonly TraceInFile[]) => Promise<readonly ModelReport[]>> {
   const cwd = process.cwd();
   const catalogue = typeof subject === 'string' ? await catalogueFor(subject, cwd) : catalogueOf(subject, options.root);
   const config = options.config === undefined ? undefined : pathOf(options.config);
@@ -160,8 +160,20 @@ async function replayerFor<S, A extends Tagged, V extends string>(
     process.emitWarning(text),
   );
   const task = { mode: 'replay', files: [], leftOut: [], config } as const;
-  return (trace) =>
-    session.replay(trace).map((replayed) => traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true));
+  const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
+    const reports: ModelReport[] = [];
+    for (const trace of traces)
+      for (const replayed of await session.replay(trace))
+        reports.push(traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true));
+    return reports;
+  };
+  // Concurrent tests take turns, because they share the session.
+  let previous: Promise<unknown> = Promise.resolve();
+  return (traces) => {
+    const reports = previous.then(() => replayAll(traces)).finally(() => session.close());
+    previous = reports.catch(() => undefined);
+    return reports;
+  };
 }
 
 /** The paths in Lockstep's own bindings are relative to the package, wherever the tests run. */

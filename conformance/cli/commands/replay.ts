@@ -1,7 +1,7 @@
 /** `lockstep replay` checks that the code takes the steps of a model checker's traces. */
 
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { bindings } from '../../bindings/index.ts';
 import { usageError } from '../../checker/common/errors.ts';
@@ -30,7 +30,7 @@ Examples:
 Exit codes:
   0   both the specification and the code allow every trace
   20  the code differs from the specification, or both reject a trace
-  21  incomplete: a trace has no step or was not replayed, or the run was interrupted
+  21  incomplete: a trace has no step, was not replayed or takes a choice that the code does not, or the run was interrupted
   1   wrong usage, or a file cannot be read`;
 
 export function registerReplay(program: Command, host: Host): void {
@@ -114,9 +114,24 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
   }
 }
 
+/** A longer JSON file is taken for a trace without being read. */
+const MAX_BINDING_BYTES = 1 << 20;
+
+/** A trace may be JSON too, so a binding is recognized by its name or by its fields. */
+function isJsonBinding(file: string): boolean {
+  if (basename(file) === 'binding.json') return true;
+  try {
+    const fields = file.endsWith('.json') && statSync(file).size < MAX_BINDING_BYTES ? JSON.parse(readFileSync(file, 'utf8')) : {};
+    return typeof fields.spec === 'string' && Array.isArray(fields.command);
+  } catch {
+    // The reader of traces reports the error.
+    return false;
+  }
+}
+
 /** The first argument, if it names a binding and not a trace. @throws TlaError `usage` if it names neither */
 function bindingIn(cwd: string, [first, ...others]: readonly string[], generates: boolean): string | undefined {
-  if (first === undefined || /\.[cm]?[jt]s$/.test(first)) return first;
+  if (first === undefined || /\.[cm]?[jt]s$/.test(first) || isJsonBinding(resolve(cwd, first))) return first;
   const exists = existsSync(resolve(cwd, first));
   // A folder of traces is often named after its protocol.
   if (first === 'all' || bindings.some((b) => b.protocol === first || titleOf(b) === first))
