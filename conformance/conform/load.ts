@@ -11,7 +11,7 @@ import { requireParts } from '../lockstep/fit.ts';
 import { errorText } from '../lockstep/misfit.ts';
 import { bindingsIn, type Catalogue, modelsOf } from '../project/catalogue.ts';
 import { packageRoot } from '../project/folder.ts';
-import { importFile } from './import-file.ts';
+import { importFile } from '../project/import-file.ts';
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export function isOwnModel(name: string | undefined): boolean {

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { importCompiled } from '../../../conformance/conform/typescript.ts';
 import { nodeArgs } from '../../../conformance/engines/threads.ts';
+import { importCompiled } from '../../../conformance/project/typescript.ts';
 import { Folder, spec } from '../cli/support.ts';
 
 let folder: Folder;
