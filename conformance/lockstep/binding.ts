@@ -177,7 +177,9 @@ export interface AnyBinding {
 /** Erases the type parameters of a binding. */
 export function anyBinding<S, A extends Tagged, V extends string = string>(binding: Binding<S, A, V>): AnyBinding {
   const { protocol, part, relation, spec, models } = binding;
-  return { protocol, part, relation, spec, models, madeAt: new Error('here').stack, open: (use) => use(binding) };
+  // A binding in JavaScript may leave out its source.
+  const complete = binding.source === undefined ? { ...binding, source: (name: string) => ({ file: '', name }) } : binding;
+  return { protocol, part, relation, spec, models, madeAt: new Error('here').stack, open: (use) => use(complete) };
 }
 
 /** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */

@@ -69,6 +69,15 @@ test('a difference is shown with the shortest path, the difference, and both pla
   expect(message).toMatch(/spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\nSee it: lockstep explore .*Counter\.tla .* --open$/);
 });
 
+test('a source that is misspelled is mentioned, and a missing one is left out', async () => {
+  const wrong: typeof Add = (limit, s, k) => (s.count === 4 ? undefined : Add(limit, s, k));
+  const misspelled = binding({ source: () => ({ file: 'src/counter.ts', name: 'Addd' }) }, wrong);
+  expect(await messageOf(expectLockstep(misspelled, { root }))).toContain('Addd, which was not found in src/counter.ts; did you mean Add?');
+  const without = binding({}, wrong);
+  Reflect.deleteProperty(without, 'source');
+  expect(await messageOf(expectLockstep(without, { root }))).toMatch(/\nspec: .*\nSee it: /);
+});
+
 describe('what was not compared does not pass', () => {
   const fails = async (options: Parameters<typeof expectLockstep>[1], of: AnyBinding | Binding<State, Action, 'count'> = binding()) =>
     messageOf(expectLockstep(of, { root, ...options }));
