@@ -1,9 +1,9 @@
 /** Makes the project for `lockstep init --from`: the user's specification, its types, and skeletons of the code, the binding and a test. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { usageError } from '../checker/common/errors.ts';
+import { orUndefined, usageError } from '../checker/common/errors.ts';
 import { loadModule, type Model, type Source, TlaError } from '../checker/index.ts';
-import { initUpTo, levelOf, type ResolvedModule, withoutProperties, withProgram } from '../checker/internal.ts';
+import { initUpTo, levelOf, type ResolvedModule, successorsOf, withoutProperties, withProgram } from '../checker/internal.ts';
 import { configsIn } from '../engines/config-files.ts';
 import { makeModel } from '../engines/embedded/load.ts';
 import { readText } from '../engines/read.ts';
@@ -127,12 +127,15 @@ function modelName(file: string, module: string, i: number): string {
   return i === 0 ? 'default' : own.replace(new RegExp(`^${module}_`), '');
 }
 
-function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'isAllInitial'> {
+function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'start'> {
   return withProgram(withoutProperties(model), (program) => {
     const found = new Map<string, readonly number[]>();
     const take = (): void => void found.set(program.readT().join(), program.readT());
-    const hasMore = initUpTo(program, MAX_INITIAL, { action: -1, steps: false, offer: () => true, take });
-    return { initial: [...found.values()], isAllInitial: !hasMore };
+    initUpTo(program, MAX_STATES, { action: -1, steps: false, offer: () => true, take });
+    const states = [...found.values()];
+    const canMove = (state: readonly number[]): boolean =>
+      orUndefined(() => successorsOf(program, state))?.some(({ values }) => values.join() !== state.join()) === true;
+    return { initial: states.length > MAX_INITIAL ? undefined : states, start: states.find(canMove) ?? states[0] ?? [] };
   });
 }
 

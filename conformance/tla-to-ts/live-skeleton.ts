@@ -43,9 +43,8 @@ function methodName(action: string): string {
 }
 
 function codeText(input: SkeletonInput, emitter: Emitter, { name, fields, methods }: Class): string {
-  const [values = []] = input.initial;
   const declarations = fields.map(({ variable, identifier, shape }, i) => {
-    const value = literal(input.heap, emitter, values[i] ?? 0, shape);
+    const value = literal(input.heap, emitter, input.start[i] ?? 0, shape);
     const initial = value.length <= MAX_INIT_LENGTH ? value : `notWritten(${quoted(`The initial value of ${variable}`)})`;
     return `  ${identifier}: ${emitter.type(shape)} = ${initial};`;
   });
@@ -71,7 +70,7 @@ import type { ${emitter
     .join(', ')} } from '../types.ts';
 
 export class ${name} {
-  // These fields start as the specification's variables, in ${input.initial.length > 1 ? 'one' : 'the'} initial state of the first model.
+  // These fields start as the specification's variables, in ${input.initial?.length === 1 ? 'the' : 'one'} initial state of the first model.
   // You can use any other fields, and map them to the variables in binding.ts.
 ${declarations.join('\n')}
 

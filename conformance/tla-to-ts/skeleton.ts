@@ -62,12 +62,13 @@ ${functions.join('\n\n')}
 }
 
 /** The array of initial states, or undefined if it would be too long. */
-function initialText({ learned, heap, initial, isAllInitial }: SkeletonInput, emitter: Emitter): string | undefined {
+function initialText({ learned, heap, initial }: SkeletonInput, emitter: Emitter): string | undefined {
+  if (initial === undefined) return undefined;
   const states = initial.map((values) => {
     const fields = learned.variables.map((v, i) => `${propertyName(v.name)}: ${literal(heap, emitter, values[i] ?? 0, v.shape)}`);
     return `{ ${fields.join(', ')} }`;
   });
-  const isShort = isAllInitial && states.join().length <= MAX_INIT_LENGTH;
+  const isShort = states.join().length <= MAX_INIT_LENGTH;
   return isShort ? `[\n${states.map((s) => `    ${s},`).join('\n')}\n  ]` : undefined;
 }
 

@@ -181,6 +181,13 @@ Next == \\E p \\in Proc : Put(p)`,
     config: 'CONSTANT Send <- MCSend',
     first: 'Put',
   },
+  StuckAtFirst: {
+    text: `VARIABLE n
+Init == n \\in 0..2
+Down == n > 0 /\\ n' = n - 1
+Next == Down`,
+    first: 'Down',
+  },
   Parameters: {
     text: `VARIABLE x
 Init == x = 0
