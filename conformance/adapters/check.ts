@@ -7,9 +7,11 @@ import type { LiveSummary, LockstepResult } from '../lockstep/result.ts';
 import { finished, type Waiting } from '../lockstep/waiting.ts';
 import { audit } from './audit.ts';
 import type { LiveBinding } from './binding.ts';
+import { BACKGROUND } from './contract.ts';
 import { Export } from './export.ts';
 import { type Edge, type Route, Unfinished } from './graph.ts';
 import { LiveModel, type ModelOptions } from './model.ts';
+import { firstStuck, NEVER_RETURNS } from './stuck.ts';
 
 export interface LiveCheck extends Omit<ModelOptions, 'apart'> {
   /** Runs the exhaustive search or the walks. */
@@ -44,7 +46,9 @@ function* checked(program: Program, binding: LiveBinding, options: LiveCheck, ap
     const { protocol, spec, relation, models } = binding;
     const { code, refinement } = live;
     const parts = { code: () => code, refinement: () => refinement, source: () => ({ file: '', name: '' }) };
-    const result = yield* options.search({ protocol, spec, relation, models, ...parts, start: () => live });
+    const search = (): Waiting<LockstepResult> => options.search({ protocol, spec, relation, models, ...parts, start: () => live });
+    let result = yield* search();
+    if (result.verdict === 'identical' && binding.live.hasRaces) result = yield* withRacesJudged(live, result, search);
     if (result.verdict === 'identical' && apart === undefined) surprise = yield* audit(live.graph, options.onProgress);
     if (surprise === undefined) return { result: summarized(live, result, apart), paths: pathsOf(live, result, options.exportAs) };
   } catch (error) {
@@ -54,6 +58,21 @@ function* checked(program: Program, binding: LiveBinding, options: LiveCheck, ap
     live.close();
   }
   return yield* checked(program, binding, options, surprise);
+}
+
+function* withRacesJudged({ graph }: LiveModel, result: LockstepResult, search: () => Waiting<LockstepResult>): Waiting<LockstepResult> {
+  if (!graph.expanded.some(({ seen, own }) => seen.isBusy === true || own?.some(({ type }) => type === BACKGROUND)))
+    return {
+      ...result,
+      verdict: 'incomplete',
+      complete: false,
+      message: 'no race was tried, because the code never awaits a wrapped call or a timer',
+    };
+  const stuck = firstStuck(graph);
+  if (stuck === undefined) return result;
+  // The search reports a failure with its path. Running it again is cheap, because every step is recorded.
+  stuck.failure = { error: `from here on, a call ${NEVER_RETURNS}` };
+  return yield* search();
 }
 
 function requireDeviations({ description, steps }: LiveModel): void {
@@ -80,6 +99,7 @@ function pathsOf(live: LiveModel, { verdict, divergence }: LockstepResult, name:
   return divergence === undefined ? paths.covering() : paths.counterexample(divergence);
 }
 
+const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
 const KEY_IS_WRONG = 'two states with the same key behaved differently, so the key does not identify the whole state';
 
 function summarized(live: LiveModel, result: LockstepResult, apart: Route | undefined): LockstepResult {
@@ -87,7 +107,7 @@ function summarized(live: LiveModel, result: LockstepResult, apart: Route | unde
   const taken = new Map(steps.names.map((name) => [name, description.relation === 'identical' ? (result.actions.get(name) ?? 0) : 0]));
   for (const { steps: names, count } of result.sequences ?? []) for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
   const compared = variables.compared();
-  const unproved = apart === undefined ? live.gap : KEY_IS_WRONG;
+  const unproved = apart !== undefined ? KEY_IS_WRONG : variables.hasKeys ? live.graph.options.driver.gap : NO_KEY;
   const summary: LiveSummary = {
     compared,
     notCompared: variables.names.filter((name) => !compared.includes(name)),

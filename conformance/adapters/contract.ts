@@ -12,6 +12,12 @@ export type Fields = { readonly [name: string]: Json };
 /** An action of the code or a step of the specification, with its parameters by name: `{ type: 'Acquire', c: 'c1' }`. */
 export type Action = Fields & { readonly type: string };
 
+/** The type of the action that completes a timer or wrapped call for which no call of `act` is waiting. */
+export const BACKGROUND = 'Complete';
+
+/** The field of an action that records which options `world.choose` returns. */
+export const CHOICES = '#choices';
+
 /** A message that a node sends. */
 export interface Sent {
   readonly to: string;
@@ -43,8 +49,6 @@ export interface Observation extends Effects {
   readonly variables: Fields;
   /** Identifies the whole state. */
   readonly key?: string | undefined;
-  /** The reason why the key may not identify the whole state. */
-  readonly gap?: string | undefined;
   /** The actions to try next. The default is every step of the specification. */
   readonly actions?: readonly Action[] | undefined;
   /** True while a call has not returned. The variables need not match the specification then. */
@@ -81,6 +85,8 @@ export interface Reply {
 
 /** Runs a system. */
 export interface Driver {
+  /** The reason why the system may have states or steps that the runner has not seen. */
+  readonly gap?: string | undefined;
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Waiting<readonly Reply[]>;
   /** Names a field in which the systems differ after the two paths, if the driver can look inside them. */

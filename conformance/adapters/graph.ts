@@ -56,7 +56,7 @@ export interface Edge extends Pick<Effects, 'steps' | 'owed' | 'calls'> {
   readonly from: Local;
   /** Undefined if the code failed. */
   to: Local | undefined;
-  readonly failure: Failure | undefined;
+  failure: Failure | undefined;
   readonly received: Message | undefined;
   readonly sent: readonly Message[];
 }

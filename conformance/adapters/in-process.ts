@@ -1,10 +1,13 @@
 /** Runs a JavaScript system in this thread. It waits only if the code returns a promise. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { setImmediate } from 'node:timers/promises';
 import { TlaError } from '../checker/common/errors.ts';
 import { typedAs } from '../lockstep/cast.ts';
 import { errorText } from '../lockstep/misfit.ts';
 import { awaited, type Waiting } from '../lockstep/waiting.ts';
 import {
   type Action,
+  CHOICES,
   type Driver,
   type Effects,
   type Failure,
@@ -16,8 +19,9 @@ import {
   type Setting,
   type Tried,
 } from './contract.ts';
-import { digest, firstDifference, type Key, structuralKey } from './key.ts';
-import { Scheduler, stopTracking } from './scheduler.ts';
+import { Tracker, Work } from './deferred.ts';
+import { digest, firstDifference, structuralKey } from './key.ts';
+import { Scheduler, type Task } from './scheduler.ts';
 import { requireActions, requireFields, toJson } from './to-json.ts';
 import { Surroundings, type World } from './world.ts';
 
@@ -39,8 +43,6 @@ export interface Adapter<S, A, C> {
   readonly concurrency?: number | undefined;
 }
 
-/** The field of an action that records which options `world.choose` returns. */
-const CHOICES = '#choices';
 /** The check fails if one action can make more combinations of choices than this. */
 const MAX_CHOICES = 10_000;
 
@@ -49,9 +51,16 @@ interface Instance<S> {
   readonly system: S;
   readonly around: Surroundings;
   readonly scheduler: Scheduler | undefined;
+  readonly work: Work;
 }
 
+/** What the runner waits for. */
+type Caller = 'create' | 'act' | 'read' | 'A wrapped function';
+
 export class InProcess<S, A, C> implements Driver {
+  gap: string | undefined;
+  private readonly tracker: Tracker = new Tracker();
+  private readonly currentTask: AsyncLocalStorage<Task> = new AsyncLocalStorage();
   private readonly adapter: Adapter<S, A, C>;
   private readonly setting: Setting;
   /** The objects of the runner that a system may hold. They are not part of its state. */
@@ -60,6 +69,7 @@ export class InProcess<S, A, C> implements Driver {
   constructor(adapter: Adapter<S, A, C>, setting: Setting) {
     this.adapter = adapter;
     this.setting = setting;
+    if (adapter.concurrency !== undefined) this.gap = `only groups of up to ${adapter.concurrency} overlapping calls were tried`;
   }
 
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
@@ -79,7 +89,8 @@ export class InProcess<S, A, C> implements Driver {
   }
 
   close(): void {
-    if (this.adapter.concurrency !== undefined) stopTracking();
+    this.tracker.stop();
+    this.currentTask.disable();
   }
 
   private *answer(request: Request): Waiting<Reply> {
@@ -91,6 +102,8 @@ export class InProcess<S, A, C> implements Driver {
     } catch (error) {
       return { state: failure(error), next: [] };
     }
+    const key = base.scheduler === undefined ? this.keyOf(base) : state.key;
+    if (key !== state.key) this.gap ??= '`read` changes the system, and the actions were tried only on systems that had not been read';
     const next: Tried[] = [];
     for (const action of request.next) {
       const waiting = [action];
@@ -100,7 +113,7 @@ export class InProcess<S, A, C> implements Driver {
         if (isStuck(tried)) return { state, next };
       }
     }
-    if (this.adapter.copy !== undefined && (yield* this.observe(base, {})).key !== state.key)
+    if (this.adapter.copy !== undefined && this.keyOf(base) !== key)
       throw new TlaError('config', '`copy` is too shallow: an action on the copy changed the original');
     return { state, next };
   }
@@ -115,7 +128,7 @@ export class InProcess<S, A, C> implements Driver {
       for (let i = given.length; i < options.length; i++)
         for (let option = 1; option < (options[i] ?? 0); option++) variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
       if (variants.length > MAX_CHOICES) throw new TlaError('usage', `${action.type} has more than ${MAX_CHOICES} combinations of choices`);
-      return { action, seen: yield* this.observe(instance, effects), text };
+      return { action: made.length === 0 ? action : { ...action, [CHOICES]: made }, seen: yield* this.observe(instance, effects), text };
     } catch (error) {
       return { action, seen: failure(error) };
     }
@@ -123,69 +136,81 @@ export class InProcess<S, A, C> implements Driver {
 
   private copied(base: Instance<S>): Instance<S> {
     const copy = { ...base, system: this.adapter.copy?.(base.system) ?? base.system };
-    if (this.keyOf(copy).key === this.keyOf(base).key) return copy;
+    if (this.keyOf(copy) === this.keyOf(base)) return copy;
     const where = firstDifference(base.system, copy.system, (x) => this.unwrap(base, x)) ?? 'its key';
     throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
   }
 
   private *replay(node: string | undefined, path: readonly Action[]): Waiting<Instance<S>> {
     const { concurrency } = this.adapter;
-    const scheduler = concurrency === undefined ? undefined : new Scheduler(concurrency);
+    const scheduler = concurrency === undefined ? undefined : new Scheduler(concurrency, this.currentTask);
     const around = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
+    const work = new Work();
     // The code gets copies, because it may keep and change them.
-    const made = this.adapter.create(typedAs(toJson(this.setting.constants, 'constants')), around.world);
-    const instance = { system: isPromise(made) ? yield* this.inTime(made, 'create') : made, around, scheduler };
+    const create = (): S | Promise<S> => this.adapter.create(typedAs(toJson(this.setting.constants, 'constants')), around.world);
+    const instance = { system: yield* this.perform(work, create, 'create'), around, scheduler, work };
     for (const action of path) yield* this.step(instance, action);
     return instance;
   }
 
   private *step(instance: Instance<S>, action: Action): Waiting<{ readonly effects: Effects; readonly text: string | undefined }> {
-    const { system, around, scheduler } = instance;
+    const { system, around, scheduler, work } = instance;
     const act = (): unknown => this.adapter.act(system, typedAs(toJson(action, 'An action')), around.world);
     around.begin(choicesOf(action));
     if (scheduler === undefined) {
-      const result = act();
-      if (isPromise(result)) yield* this.inTime(result, 'act');
+      yield* this.perform(work, act, 'act');
       return { effects: around.end(), text: undefined };
     }
-    const text = yield* this.inTime(scheduler.step(action, act), 'A wrapped call');
+    const text = yield* this.perform(work, () => scheduler.step(action, act), 'A wrapped function');
     const effects = around.end();
-    const calls = scheduler.settle(() => this.keyOf(instance).key, effects.steps !== undefined);
+    const calls = scheduler.settle(() => this.keyOf(instance), effects.steps !== undefined);
     return { effects: { ...effects, calls }, text };
+  }
+
+  /** Calls the code, and waits for its result and for the promises that it has started. */
+  private *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
+    const made = this.tracker.run(work, code);
+    const result = isPromise(made) ? yield* this.inTime(made, what) : made;
+    if (!work.hasTasks) return result;
+    yield* awaited(setImmediate());
+    work.hasTasks = false;
+    if (work.dropTimers()) this.gap ??= 'the code leaves a real timer running, whose effect was not compared; give it `world.setTimeout`';
+    const { failure } = work;
+    work.failure = undefined;
+    if (failure !== undefined) throw failure.error;
+    return result;
   }
 
   private *observe(instance: Instance<S>, effects: Effects): Waiting<Observation> {
     const { adapter, setting } = this;
     const { system, around, scheduler } = instance;
+    // The key comes first, because a replay does not call `read`.
+    const key = this.keyOf(instance);
     const read = adapter.read(system);
     const result = 'The result of `read`';
     const variables = requireFields(toJson(isPromise(read) ? yield* this.inTime(read, 'read') : read, result), result);
     const listed = adapter.actions?.(system, typedAs(setting.constants));
     const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
-    const { key, gap } = this.keyOf(instance);
-    if (scheduler === undefined) return { ...effects, variables, key, gap: gap ?? around.gap, actions };
+    this.gap ??= around.gap;
+    if (scheduler === undefined) return { ...effects, variables, key, actions };
     return {
       ...effects,
       variables,
       key: `${key} ${scheduler.key()}`,
-      gap: `only groups of up to ${adapter.concurrency} overlapping calls were tried`,
       actions: scheduler.actions(actions ?? setting.actions),
       isBusy: scheduler.isBusy,
     };
   }
 
-  private keyOf(instance: Instance<S>): Key {
-    const unwrap = (x: object): unknown => this.unwrap(instance, x);
-    if (this.adapter.key === undefined) {
-      const { key, gap } = structuralKey(instance.system, unwrap);
-      return { key, gap: gap && `the default key cannot see all of the state: ${gap}` };
-    }
-    const own = this.adapter.key(instance.system);
-    if (own === undefined) throw new TlaError('config', '`key` returns nothing');
-    if (typeof own === 'string') return { key: digest(own), gap: undefined };
-    const { key, gap } = structuralKey(own, unwrap);
-    return { key, gap: gap && `the result of \`key\` is not plain data: ${gap}` };
+  private keyOf(instance: Instance<S>): string {
+    const isOwn = this.adapter.key !== undefined;
+    const state = isOwn ? this.adapter.key?.(instance.system) : instance.system;
+    if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
+    if (typeof state === 'string') return digest(state);
+    const { key, gap } = structuralKey(state, (x) => this.unwrap(instance, x));
+    this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
+    return key;
   }
 
   private unwrap({ scheduler }: Instance<S>, x: unknown): unknown {
@@ -193,14 +218,17 @@ export class InProcess<S, A, C> implements Driver {
     return this.worlds.has(object) ? 'world' : (scheduler?.targets.get(object) ?? x);
   }
 
-  private *inTime<T>(promise: PromiseLike<T>, what: string): Waiting<T> {
+  private *inTime<T>(promise: PromiseLike<T>, what: Caller): Waiting<T> {
     const { timeout } = this.setting;
+    const late = (): Error => {
+      const text = `${what} did not return within the binding's \`timeout\` of ${timeout} s`;
+      return what === 'act' || what === 'create'
+        ? new Stuck(text)
+        : new TlaError('config', `${text}. It must not wait for a lock or another call`);
+    };
     let timer: NodeJS.Timeout | undefined;
     const limit = new Promise<never>((_, reject) => {
-      timer = setTimeout(
-        () => reject(new Stuck(`${what} did not return within the binding's \`timeout\` of ${timeout} s`)),
-        timeout * 1000,
-      );
+      timer = setTimeout(() => reject(late()), timeout * 1000);
     });
     try {
       return yield* awaited(Promise.race([promise, limit]));

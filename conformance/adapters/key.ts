@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { types } from 'node:util';
-import { hasPrivateFields, privateFields } from './private-fields.ts';
+import { hasFieldsElsewhere, hasPrivateFields, privateFields } from './private-fields.ts';
 
 export interface Key {
   readonly key: string;
@@ -110,6 +110,7 @@ class Outline {
       const { value, get } = Reflect.getOwnPropertyDescriptor(x, name) ?? {};
       this.queue.push({ value: get ?? value, parent, name: String(name) });
     }
+    if (hasFieldsElsewhere(x)) this.unseen(parent, 'an object that seems to keep fields in a WeakMap', '');
     if (hasPrivateFields(x)) {
       const found = privateFields(x);
       if (found === undefined) this.unseen(parent, 'an object whose private fields cannot be read', '');

@@ -8,7 +8,7 @@ import { compileProgram, type Program, plainLayout } from '../checker/internal.t
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../lockstep/binding.ts';
 import { tlaValue } from '../lockstep/cast.ts';
 import { atOnce, type Waiting } from '../lockstep/waiting.ts';
-import type { Action, Driver, Failure, Setting } from './contract.ts';
+import { type Action, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
 import { type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
 import { Merger } from './merge.ts';
 import { NO_STEPS, type Run, type State, Steps } from './steps.ts';
@@ -69,8 +69,6 @@ export class LiveModel implements Running<number, Edge> {
   readonly globals: Global[] = [];
   /** Whether the code has reported steps, and whether it has reported owed steps. */
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
-  /** The reason why the keys may not identify whole states. */
-  gap: string | undefined;
   private readonly merger: Merger;
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
@@ -96,10 +94,7 @@ export class LiveModel implements Running<number, Edge> {
       driver: description.driver({ constants: this.constants, actions, root, timeout: description.timeout }),
       nodes,
       actions: (node) => ofNode[node] ?? [],
-      validate: (seen) => {
-        this.variables.validate(seen);
-        this.gap ??= seen.key === undefined ? 'the binding has no `key`, so states with equal variables were treated as one' : seen.gap;
-      },
+      validate: (seen) => this.variables.validate(seen),
       fits: (variables, { values, seen }) =>
         values === undefined
           ? JSON.stringify(variables) === JSON.stringify(seen.variables)
@@ -189,7 +184,10 @@ export class LiveModel implements Running<number, Edge> {
     const edges: Edge[] = [];
     for (const local of locals) for (const edge of local.own ?? []) edges.push(edge);
     for (const message of messages) for (const edge of locals[message.node]?.received?.get(message) ?? []) edges.push(edge);
-    for (const { type } of edges) this.register(type);
+    for (const { type } of edges) {
+      this.register(type);
+      this.steps.offered.add(type);
+    }
     return edges;
   }
 
@@ -212,7 +210,8 @@ export class LiveModel implements Running<number, Edge> {
 
   private explained(from: Global, edge: Edge): Move {
     const { to } = edge;
-    if (to === undefined) return { to: undefined, steps: this.claimOf(edge), allowed: this.runsOf(from.state, edge) };
+    if (to === undefined || edge.failure !== undefined)
+      return { to: undefined, steps: this.claimOf(edge), allowed: this.runsOf(from.state, edge) };
     const sent = edge.sent.length === 0 ? edge.sent : [...new Set(edge.sent.filter((message) => !from.messages.includes(message)))];
     const isSame = sent.length === 0 && merged(to) === edge.from;
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
@@ -226,8 +225,9 @@ export class LiveModel implements Running<number, Edge> {
     const allowed = this.runsOf(from.state, edge);
     const run = this.only(allowed.filter(fits), edge);
     if (run !== undefined) return this.arrive(from, edge, to, sent, run);
-    // The runner reports this refusal when it finds that only the specification takes the step.
-    if (this.description.relation === 'identical' && fits(stay)) return { ...this.arrive(from, edge, to, sent, stay), allowed };
+    // The runner reports this refusal when it finds that only the specification takes the step. Another choice could hide that.
+    if (this.description.relation === 'identical' && !(CHOICES in edge.action) && fits(stay))
+      return { ...this.arrive(from, edge, to, sent, stay), allowed };
     const nearest = this.nearest(allowed, from.state, to, sent);
     const state = this.variables.converted(nearest?.state ?? from.state, from.state, to, sent);
     const steps = nearest === undefined || nearest.steps.length === 0 || isOwn ? this.claimOf(edge) : nearest.steps;

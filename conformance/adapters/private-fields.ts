@@ -1,21 +1,26 @@
 /** Reads `#private` fields through V8's debugger, which is the only way to see them from outside their class. */
 import { type Runtime, Session } from 'node:inspector';
 
-const declares: WeakMap<object, boolean> = new WeakMap();
-
-/** True if the source of an object's class, or of a class above it, seems to declare a private name. */
-export function hasPrivateFields(x: object): boolean {
-  const prototype: object | null = Object.getPrototypeOf(x);
-  if (prototype === null) return false;
-  let found = declares.get(prototype);
-  if (found === undefined) {
+/** Tests the source of an object's class, and of the classes above it. */
+function classTest(pattern: RegExp): (x: object) => boolean {
+  const known = new WeakMap<object, boolean>();
+  const test = (x: object): boolean => {
+    const prototype: object | null = Object.getPrototypeOf(x);
+    if (prototype === null) return false;
     const maker: unknown = prototype.constructor;
-    found =
-      (typeof maker === 'function' && /#[\p{ID_Start}_$]/u.test(Function.prototype.toString.call(maker))) || hasPrivateFields(prototype);
-    declares.set(prototype, found);
-  }
-  return found;
+    const found =
+      known.get(prototype) ?? ((typeof maker === 'function' && pattern.test(Function.prototype.toString.call(maker))) || test(prototype));
+    known.set(prototype, found);
+    return found;
+  };
+  return test;
 }
+
+/** True if an object's class seems to declare a private name. */
+export const hasPrivateFields: (x: object) => boolean = classTest(/#[\p{ID_Start}_$]/u);
+
+/** True if an object's class seems to keep fields in weak maps, as compilers do with `#private` fields for targets before ES2022. */
+export const hasFieldsElsewhere: (x: object) => boolean = classTest(/\.set\(this,|(privateAdd|classPrivateField\w*)\(this,/);
 
 /** Passes values to and from the debugger. */
 const box: { target: object | undefined; values: unknown[] } = { target: undefined, values: [] };

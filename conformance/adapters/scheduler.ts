@@ -2,18 +2,19 @@
  * Lets the runner choose the order in which awaited calls complete. A wrapped call runs at one moment and returns at the same or a
  * later one, as with a remote database. Calls of `act` that overlap form a group, which is compared when all of them have returned.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
+import type { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { typedAs } from '../lockstep/cast.ts';
 import { truncate } from '../text/format.ts';
-import type { Action, Call } from './contract.ts';
+import { type Action, BACKGROUND, type Call } from './contract.ts';
 import { actionText } from './graph.ts';
 import { digest } from './key.ts';
+import { NEVER_RETURNS } from './stuck.ts';
 import type { Awaitable } from './world.ts';
 
 /** One call of `act`. */
-interface Task extends Call {
+export interface Task extends Call {
   /** Its name in reports. */
   readonly text: string;
   isRunning: boolean;
@@ -45,24 +46,17 @@ interface Result {
 const PENDING = '#pending';
 const PHASE = '#phase';
 
-/** The type of a completion that no call of `act` waits for. */
-const BACKGROUND = 'Complete';
+/** No call starts while this many timers are pending, or they could pile up without bound. */
+const MAX_TIMERS = 6;
 
 /** Further repetitions count as a loop that changes nothing. Without this limit, code that polls would have infinitely many states. */
 const MAX_REPEATS = 3;
-
-/** Finds the call of `act` that makes a wrapped call. */
-const currentTask: AsyncLocalStorage<Task> = new AsyncLocalStorage();
-
-/** Stops tracking promises, which slows down every promise of the thread. */
-export function stopTracking(): void {
-  currentTask.disable();
-}
 
 export class Scheduler {
   /** The target of each wrapper. */
   readonly targets: Map<object, object> = new Map();
   private readonly concurrency: number;
+  private readonly currentTask: AsyncLocalStorage<Task>;
   private tasks: Task[] = [];
   private readonly pending: Pending[] = [];
   private made = 0;
@@ -74,7 +68,9 @@ export class Scheduler {
   private isReported = false;
   private failure: { readonly error: unknown } | undefined;
 
-  constructor(concurrency: number) {
+  /** @param currentTask finds the call of `act` that makes a wrapped call */
+  constructor(concurrency: number, currentTask: AsyncLocalStorage<Task>) {
+    this.currentTask = currentTask;
     this.concurrency = concurrency;
   }
 
@@ -83,12 +79,21 @@ export class Scheduler {
   }
 
   wrap<T extends object>(name: string, target: T): Awaitable<T> {
-    const later = (text: string, f: unknown, self: unknown): unknown =>
-      typeof f === 'function' ? (...args: readonly unknown[]) => this.call(text, args, () => Reflect.apply(f, self, args)) : f;
-    const get = (_: T, field: string | symbol): unknown => later(`${name}.${String(field)}`, Reflect.get(target, field), target);
-    const wrapper = typeof target === 'function' ? Object(later(name, target, undefined)) : new Proxy(target, { get });
-    this.targets.set(wrapper, target);
-    return typedAs(wrapper);
+    return typedAs(this.wrapped(name, target, undefined));
+  }
+
+  /** Also wraps nested objects, for clients such as `db.account.get()`. */
+  private wrapped(name: string, x: unknown, self: unknown): unknown {
+    if (typeof x === 'function') {
+      const wrapper = (...args: readonly unknown[]): unknown => this.call(name, args, () => Reflect.apply(x, self, args));
+      this.targets.set(wrapper, x);
+      return wrapper;
+    }
+    if (typeof x !== 'object' || x === null || (self !== undefined && Object.prototype.toString.call(x) !== '[object Object]')) return x;
+    // A proxy of the target itself could not replace the methods of a frozen object.
+    const wrapper = new Proxy({}, { get: (_, field) => this.wrapped(`${name}.${String(field)}`, Reflect.get(x, field), x) });
+    this.targets.set(wrapper, x);
+    return wrapper;
   }
 
   private async call(name: string, args: readonly unknown[], perform: () => unknown): Promise<unknown> {
@@ -126,7 +131,7 @@ export class Scheduler {
 
   private add(text: string, due: number | undefined, run: Pending['run']): number {
     this.made += 1;
-    this.pending.push({ id: this.made, text, task: currentTask.getStore(), due, madeIn: undefined, run, result: undefined });
+    this.pending.push({ id: this.made, text, task: this.currentTask.getStore(), due, madeIn: undefined, run, result: undefined });
     return this.made;
   }
 
@@ -140,7 +145,9 @@ export class Scheduler {
         one.due !== undefined ? (one === firstTimer ? ['return'] : []) : one.result === undefined ? ['return', 'run'] : ['return'];
       return phases.map((phase) => ({ type, [PENDING]: i, [PHASE]: phase }));
     });
-    if (this.tasks.length >= this.concurrency) return completions;
+    const timers = this.pending.filter(({ due }) => due !== undefined).length;
+    const unawaited = this.pending.filter(({ due, task }) => due === undefined && task?.isRunning !== true).length;
+    if (Math.max(this.tasks.length, unawaited) >= this.concurrency || timers >= MAX_TIMERS) return completions;
     // A race between different calls is easier to read, so it should be found first.
     const isStarted = (action: Action): number => Number(this.tasks.some((task) => actionText(task.action) === actionText(action)));
     return [...own.toSorted((a, b) => isStarted(a) - isStarted(b)), ...completions];
@@ -157,9 +164,7 @@ export class Scheduler {
       if (this.failure !== undefined) throw this.failure.error;
       const stuck = this.pending.length === 0 ? this.tasks.find((task) => task.isRunning) : undefined;
       if (stuck === undefined) return text;
-      throw new Error(
-        `${stuck.text} never returns. It is deadlocked, or it awaits something that the binding does not wrap. If it should wait for a later action, do not return its promise from \`act\``,
-      );
+      throw new Error(`${stuck.text} ${NEVER_RETURNS}`);
     } finally {
       this.isInAction = false;
     }
@@ -173,7 +178,7 @@ export class Scheduler {
     const end = (): void => {
       task.isRunning = false;
     };
-    void currentTask.run(task, async () => act()).then(end, fail);
+    void this.currentTask.run(task, async () => act()).then(end, fail);
     return task;
   }
 
@@ -197,12 +202,12 @@ export class Scheduler {
     if (!returns) return `${text} runs`;
     this.pending.splice(this.pending.indexOf(one), 1);
     this.time = one.due ?? this.time;
-    const entry = `${one.madeIn} ${one.text} ${one.result.text}`;
+    const entry = `${one.madeIn} ${one.due === undefined ? one.text : ''} ${one.result.text}`;
     if (task?.trail.has(entry) === true) task.repeats = Math.min(task.repeats + 1, MAX_REPEATS);
     task?.trail.add(entry);
     const { deliver } = one.result;
     if (task === undefined) deliver();
-    else currentTask.run(task, deliver);
+    else this.currentTask.run(task, deliver);
     return `${text} ${hasRun || one.due !== undefined ? '' : 'runs and '}${truncate(one.result.text, 100)}`;
   }
 
@@ -223,7 +228,9 @@ export class Scheduler {
   key(): string {
     const pending = this.pending.map(({ text, task, due, madeIn, result }) => {
       const owner = task?.isRunning === true ? this.tasks.indexOf(task) : -1;
-      return JSON.stringify([owner, text, due === undefined ? result?.text : due - this.time, owner < 0 ? '' : madeIn]);
+      // Only the order of timers counts, because the delays of a retry may grow for ever.
+      const what = due === undefined ? [text, result?.text] : this.pending.filter((other) => (other.due ?? due) < due).length;
+      return JSON.stringify([owner, what, owner < 0 ? '' : madeIn]);
     });
     const tasks = this.tasks.map(({ action, after, isRunning, trail, repeats }) => [action, after, isRunning && [repeats, ...trail]]);
     return digest(JSON.stringify([pending, tasks, this.isReported, this.isTimeRead && this.time]));

@@ -8,7 +8,7 @@ import type { SpecStep } from '../lockstep/binding.ts';
 import { tlaValue } from '../lockstep/cast.ts';
 import { suggestion } from '../lockstep/misfit.ts';
 import { Recent } from '../lockstep/recent.ts';
-import type { Action, Call } from './contract.ts';
+import { type Action, BACKGROUND, type Call } from './contract.ts';
 import type { Values } from './values.ts';
 
 /** The values of all variables. */
@@ -36,6 +36,8 @@ const MAX_RUNS = 100_000;
 
 export class Steps {
   readonly all: readonly Step[];
+  /** The types of the actions that the code has been asked to take. */
+  readonly offered: Set<string> = new Set();
   private readonly program: Program;
   private readonly values: Values;
   private readonly byName: Map<string, Step[]> = new Map();
@@ -148,7 +150,11 @@ export class Steps {
    * disabled. Any other action takes no step or any one step.
    */
   private once(run: Run, action: Action): readonly Run[] {
-    if (!this.has(action.type)) return [run, ...this.extend([run], this.all)];
+    if (!this.has(action.type)) {
+      // Otherwise, a call whose work is done twice would pass as two calls.
+      const free = action.type === BACKGROUND ? this.all.filter(({ name }) => !this.offered.has(name)) : this.all;
+      return [run, ...this.extend([run], free)];
+    }
     const steps = this.named(action);
     const taken = this.extend([run], steps);
     // An action with fields of its own stands for only one of the step's choices.

@@ -26,6 +26,8 @@ export class Variables {
   read: readonly string[] = [];
   /** The positions of these variables in a state. */
   private positions: readonly number[] = [];
+  /** False if some state had no key. */
+  hasKeys = true;
   private readonly values: Values;
   private readonly nodeValues: readonly number[];
   /** The position of the network's variable, or -1. */
@@ -75,6 +77,7 @@ export class Variables {
         'config',
         `\`read\` must always return the same variables: first ${this.read.join(', ')}, later ${names.join(', ')}`,
       );
+    this.hasKeys &&= key !== undefined;
     if (key === undefined && this.hasNetwork)
       throw new TlaError('config', 'A binding with a `network` needs a `key`, because each step of a node runs only once per key');
   }

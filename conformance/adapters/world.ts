@@ -7,7 +7,9 @@ import { requireActions, toJson } from './to-json.ts';
 /** A function whose result must be awaited, or an object with such methods. */
 export type Awaitable<T> = T extends (...args: infer P) => infer R
   ? (...args: P) => Promise<Awaited<R>>
-  : { [K in keyof T]: T[K] extends (...args: infer P) => infer R ? (...args: P) => Promise<Awaited<R>> : T[K] };
+  : T extends Iterable<unknown> | Date
+    ? T
+    : { [K in keyof T]: Awaitable<T[K]> };
 
 /** A step of the specification, with its parameters by name: `{ type: 'Vote', i: 's1' }`. */
 export type ReportedStep = { readonly type: string; readonly [parameter: string]: unknown };

@@ -17,6 +17,13 @@ class Box {
 }
 class Labelled extends Box {}
 
+const values = new WeakMap<object, number>();
+class Compiled {
+  constructor() {
+    values.set(this, 0);
+  }
+}
+
 function shared() {
   const set = new Set();
   return { a: set, b: set };
@@ -69,6 +76,7 @@ test.each<[unknown, string]>([
   [{ seen: new WeakSet() }, 'the field seen is a WeakSet'],
   [{ left: [1].values() }, 'the field left is an Array Iterator'],
   [{ ids: (function* () {})() }, 'the field ids is a Generator'],
+  [new Compiled(), 'seems to keep fields in a WeakMap'],
   [new Proxy({}, {}), 'the system is a proxy'],
   [Object.defineProperty({}, 'n', { get: () => 1 }), 'the field n is a function'],
   [Object.create({ inherited: 1 }), 'the system is an object that inherits from another object'],

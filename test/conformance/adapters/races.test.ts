@@ -156,3 +156,53 @@ test('a timer that fires after its call has returned must take a step of the spe
   expect((await resetting(0)).verdict).toBe('identical');
   expect((await resetting(1)).divergence).toMatchObject({ step: 'a timer of 5 ms fires' });
 });
+
+test('polling for a lock that is never released is a finding, also with growing delays', async () => {
+  const { divergence } = await bank((db, { sleep }) => {
+    let isLocked = false;
+    return async () => {
+      for (let delay = 1; isLocked; delay *= 2) await sleep(delay);
+      isLocked = true;
+      await deposit(db);
+    };
+  }, 1);
+  expect(divergence).toMatchObject({ step: 'Deposit(a) starts', message: expect.stringContaining('a call never returns') });
+});
+
+test('work in the background may not repeat a call, and may not pile up', async () => {
+  const background = (work: (db: Db) => unknown) =>
+    bank(
+      (db) => async () => {
+        await deposit(db);
+        void work(db);
+      },
+      1,
+    );
+  expect((await background((db) => db.swap(1, 2))).verdict).toBe('divergent');
+  expect((await background((db) => db.get())).verdict).toBe('identical');
+});
+
+test('nested and frozen clients are wrapped, and a check without any wrapped call is incomplete', async () => {
+  const nested = (isWrapped: boolean) =>
+    check(folder, {
+      spec: 'Bank.tla',
+      concurrency: 2,
+      create(_, world) {
+        const row = { balance: 0 };
+        const set = async (balance: number) => void Object.assign(row, { balance });
+        const db = Object.freeze({ account: { get: async () => row.balance, set, swap: async () => false } });
+        return { row, db: isWrapped ? world.wrap('db', db) : db };
+      },
+      act: ({ db }) => deposit(db.account),
+      read: ({ row }) => row,
+    });
+  expect((await nested(true)).divergence?.step).toBe('Deposit(b): db.account.set(1) runs and returns');
+  expect((await nested(false)).claim).toMatch(/^INCOMPLETE .* no race was tried/);
+});
+
+test("a read that waits for a call is the binding's mistake", async () => {
+  const read = () => new Promise<object>(() => {});
+  await expect(check(folder, { spec: 'Bank.tla', concurrency: 2, timeout: 0.02, create: () => ({}), act() {}, read })).rejects.toThrow(
+    'It must not wait for a lock or another call',
+  );
+});
