@@ -5,6 +5,7 @@ import { awaited, type Waiting } from '../lockstep/waiting.ts';
 import { oneLine } from '../text/escape.ts';
 import { truncate } from '../text/format.ts';
 import {
+  type Action,
   type Driver,
   type Failure,
   type Fields,
@@ -33,6 +34,9 @@ export class ChildDriver implements Driver {
   private readonly command: readonly string[];
   private readonly setting: Setting;
   private child: Child | undefined;
+  private isClosed = false;
+  /** The JSON of each action. Paths repeat the same actions, and encoding them took a quarter of the time. */
+  private readonly texts: WeakMap<Action, string> = new WeakMap();
 
   constructor(command: readonly string[], setting: Setting) {
     this.command = command;
@@ -48,6 +52,11 @@ export class ChildDriver implements Driver {
   }
 
   close(): void {
+    this.isClosed = true;
+    this.stop();
+  }
+
+  private stop(): void {
     this.child?.kill();
     this.child = undefined;
   }
@@ -55,7 +64,7 @@ export class ChildDriver implements Driver {
   private async answer(requests: readonly Request[]): Promise<readonly Reply[]> {
     const { replies, failure } = await this.ask(requests);
     const culprit = requests[replies.length];
-    return failure === undefined || culprit === undefined ? replies : [...replies, await this.isolate(culprit, failure)];
+    return failure === undefined || culprit === undefined || this.isClosed ? replies : [...replies, await this.isolate(culprit, failure)];
   }
 
   /** Finds the action at which the child fails, by sending one action at a time. */
@@ -75,22 +84,38 @@ export class ChildDriver implements Driver {
 
   private async ask(requests: readonly Request[]): Promise<{ readonly replies: readonly Reply[]; readonly failure: Failure | undefined }> {
     const child = this.child ?? (await this.start());
-    const { lines, failure } = await child.exchange(requests, this.setting.timeout);
-    if (failure !== undefined) this.close();
+    const { lines, failure } = await child.exchange(
+      requests.map((request) => this.encode(request)),
+      this.setting.timeout,
+    );
+    if (failure !== undefined) this.stop();
     const replies = requests.slice(0, lines.length).map((request, i) => replyOf(this.parse(lines[i] ?? ''), request));
     return { replies, failure };
   }
 
   /** @throws TlaError if the command does not start or does not speak the protocol */
   private async start(): Promise<Child> {
+    if (this.isClosed) throw new Error('internal: the adapter has been closed');
     const { constants, root } = this.setting;
     const child = new Child(this.command, root);
     this.child = child;
-    const { lines, failure } = await child.exchange([{ lockstep: VERSION, constants }], START_SECONDS);
+    const { lines, failure } = await child.exchange([JSON.stringify({ lockstep: VERSION, constants })], START_SECONDS);
     const { lockstep, error } = failure === undefined ? this.parse(lines[0] ?? '') : { lockstep: VERSION, ...failure };
     if (lockstep === VERSION && (error ?? null) === null) return child;
     const why = error ?? `it speaks version ${JSON.stringify(lockstep)} of the protocol, and this Lockstep speaks version ${VERSION}`;
     throw new TlaError('config', `The adapter \`${this.name}\` does not start: ${String(why)}`);
+  }
+
+  private encode({ node, path, next }: Request): string {
+    const text = (action: Action): string => {
+      let found = this.texts.get(action);
+      if (found === undefined) {
+        found = JSON.stringify(action);
+        this.texts.set(action, found);
+      }
+      return found;
+    };
+    return `{${node === undefined ? '' : `"node":${JSON.stringify(node)},`}"path":[${path.map(text).join()}],"next":[${next.map(text).join()}]}`;
   }
 
   private parse(line: string): Fields {
@@ -131,9 +156,9 @@ class Child {
   }
 
   /** Sends all requests at once, and collects the replies. @param seconds the time limit for each reply */
-  async exchange(requests: readonly object[], seconds: number): Promise<{ readonly lines: readonly string[]; readonly failure?: Failure }> {
+  async exchange(requests: readonly string[], seconds: number): Promise<{ readonly lines: readonly string[]; readonly failure?: Failure }> {
     [this.head, this.tail] = ['', ''];
-    this.process.stdin.write(requests.map((request) => `${JSON.stringify(request)}\n`).join(''));
+    this.process.stdin.write(`${requests.join('\n')}\n`);
     const timer = setTimeout(() => this.end(`${SLOW} within ${seconds} s`), seconds * 1000);
     while (this.lines.length < requests.length && this.ending === undefined) {
       await new Promise<void>((resolve) => {

@@ -7,7 +7,7 @@ import { TlaError } from '../checker/common/errors.ts';
 import { compileProgram, type Program, plainLayout } from '../checker/internal.ts';
 import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../lockstep/binding.ts';
 import { tlaValue } from '../lockstep/cast.ts';
-import { atOnce, type Waiting } from '../lockstep/waiting.ts';
+import { atOnce, begun, type Waiting } from '../lockstep/waiting.ts';
 import { type Action, CHOICES, type Driver, type Failure, type Setting } from './contract.ts';
 import { type Edge, Graph, type Local, type Message, merged, type Route, type Wanted } from './graph.ts';
 import { Merger } from './merge.ts';
@@ -55,6 +55,9 @@ export interface Move {
   readonly allowed?: readonly Run[];
 }
 
+/** The actions of this many states run at once, which saves round trips to a child process. */
+const BATCH = 128;
+
 const REFUSED: Move = { to: undefined, steps: NO_STEPS };
 
 export class LiveModel implements Running<number, Edge> {
@@ -73,6 +76,8 @@ export class LiveModel implements Running<number, Edge> {
   private readonly ids: Map<string, number> = new Map();
   /** The runner asks about the same state several times in a row. */
   private last: { readonly state: number; readonly moves: Map<Edge, Move> } = { state: -1, moves: new Map() };
+  /** A batch that has been sent, and whose results are not recorded yet. */
+  private ahead: Waiting<void> | undefined;
   private readonly owedTested: Set<Edge> = new Set();
   /** The table of actions. It grows, because a system may name new actions at any time. */
   private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> = Object.create(null);
@@ -117,14 +122,18 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   *prepare(states: readonly number[]): Waiting<void> {
-    yield* this.graph.start();
+    const { graph, ahead } = this;
+    yield* graph.start();
+    this.ahead = undefined;
+    if (ahead !== undefined) yield* ahead;
     const [first] = states;
+    if (first === undefined) return;
+    if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, BATCH)));
     // After a crash, the driver may not have reached all nodes of the first state.
-    for (let batch = states; first !== undefined; batch = [first]) {
-      const wanted = this.missing(batch);
-      if (wanted.length === 0) return;
-      yield* this.graph.expand(wanted);
-    }
+    while (!this.isPrepared(first)) yield* graph.expand(this.missing([first]));
+    // A child process works on the next batch while the runner compares this one.
+    const later = this.description.command === undefined ? [] : this.missing(states.slice(BATCH, 2 * BATCH));
+    if (later.length > 0) this.ahead = begun(graph.expand(later));
   }
 
   isPrepared(s: number): boolean {

@@ -49,8 +49,8 @@ export function* lockstepWaiting<S, A extends Tagged>(
 
 /** Progress is reported after this many pairs. */
 const PROGRESS_EVERY = 512;
-/** A live system runs the actions of this many states at once, which saves round trips to a child process. */
-const BATCH = 64;
+/** A live system learns of this many upcoming states, so that it can run them in batches. */
+const LOOKAHEAD = 256;
 
 class Exhaustive<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
@@ -120,7 +120,7 @@ class Exhaustive<S, A extends Tagged> {
       this.expanding = first + i;
       this.from = pair.state;
       if (running?.isPrepared(pair.state) === false) {
-        yield* running.prepare(this.current.slice(i, i + BATCH).map(({ state }) => state));
+        yield* running.prepare(this.current.slice(i, i + LOOKAHEAD).map(({ state }) => state));
         this.report(i);
       }
       if (!comparison.compare(pair)) {

@@ -22,6 +22,16 @@ export function* awaited<T>(promise: PromiseLike<T>): Waiting<T> {
   return outcome();
 }
 
+/** Runs a computation until it first waits, and returns the rest of it. */
+export function begun<T>(work: Waiting<T>): Waiting<T> {
+  const step = work.next();
+  return (function* rest(): Waiting<T> {
+    if (step.done === true) return step.value;
+    yield step.value;
+    return yield* work;
+  })();
+}
+
 /** Runs a computation to its end. */
 export async function finished<T>(work: Waiting<T>): Promise<T> {
   for (;;) {
