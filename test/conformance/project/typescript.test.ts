@@ -48,7 +48,8 @@ test.each([
   const program = nodeArgs(new URL('../../../conformance/cli/main.ts', import.meta.url));
   const command = [...program, 'conform', './binding.ts', '--workers', workers];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder.path, encoding: 'utf8' });
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  // A busy machine adds progress lines.
+  expect({ status, stderr: stderr.replace(/^\.\.\. .*\n/gm, '') }).toEqual({ status: 0, stderr: '' });
   expect(stdout).toContain('Proved');
 });
 
