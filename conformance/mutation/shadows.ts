@@ -28,7 +28,7 @@ const ORIGINAL = -1;
  * A mutant that makes more loop iterations or recursive calls than this is assumed not to terminate. The small states of a model need only
  * a few. A much higher limit could exhaust the memory, because each iteration may copy what the earlier ones built.
  */
-const MAX_TURNS = 2_000;
+export const MAX_TURNS = 2_000;
 
 /** The global state that the code from `schemataOf` reads and writes. */
 class Switch {

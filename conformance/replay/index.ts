@@ -4,6 +4,7 @@
  */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { usageError } from '../checker/common/errors.ts';
 import type { ActionLabel, Heap } from '../checker/index.ts';
 import { initialStatesOf, type Program, successorsOf } from '../checker/internal.ts';
 import type { ItfAction } from '../itf/trace.ts';
@@ -122,6 +123,8 @@ function startsApart(divergence: Divergence): TraceOutcome {
 
 /** Replays traces. @throws LayoutMismatch (see `withProgram`), TlaError */
 export function replay<S, A extends Tagged>(program: Program, binding: Binding<S, A>, traces: readonly NamedTrace[]): ReplayResult {
+  // This function cannot wait for a live system or close it.
+  if (binding.start !== undefined) throw usageError('`replay` needs a binding of pure functions. For a live binding, use `expectReplay`');
   return atOnce(new Replayer(program, binding).run(traces));
 }
 

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { armOf, memberName } from '../mutation/forms.ts';
 import type { BindingName, Compiler, ExportDeclaration, ImportDeclaration, Node, SourceFile } from '../mutation/sources-node.ts';
+import { filesFor } from './versions-node.ts';
 
 /** A top-level function, class or variable. */
 export interface Declaration {
@@ -54,7 +55,8 @@ export class Declarations {
     this.modules = new Map(
       [...texts].map(([path, text]) => {
         const key = `${path}\n${text}`;
-        const module = read.get(key) ?? (ts === undefined ? whole(path, text) : new Reader(ts, path, text).read());
+        const module =
+          read.get(key) ?? (ts === undefined || path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text).read());
         read.set(key, module);
         return [path, module];
       }),
@@ -70,7 +72,8 @@ export class Declarations {
     const found = new Map<string, Declaration>();
     const seen = new Set<string>();
     const waiting = this.isParsed ? [...roots] : [...this.modules.keys()].map((file) => ({ file, name: file }));
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    for (let wanted = waiting.pop(); wanted !== undefined; wanted = waiting.pop()) {
+      const next = { ...wanted, file: filesFor(wanted.file).find((file) => this.modules.has(file)) ?? wanted.file };
       const key = `${next.file} ${next.name}`;
       if (seen.has(key)) continue;
       seen.add(key);
@@ -116,7 +119,7 @@ function merged(parts: readonly Declaration[]): Declaration {
 /** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
   const declaration = { file, name: file, line: 1, endLine: text.split('\n').length, meaning: text, arms: new Map(), comment: '' };
-  return { declarations: new Map([[file, declaration]]), needs: new Map(), reexports: new Map(), whole: [] };
+  return { declarations: new Map([[file, declaration]]), needs: new Map([['', [{ file, name: file }]]]), reexports: new Map(), whole: [] };
 }
 
 /** Collects the declarations, imports and exports of one module. */

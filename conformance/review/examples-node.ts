@@ -6,7 +6,7 @@ import type { Machine, State } from '../explorer/session/machine.ts';
 import { waysThrough } from '../explorer/session/search.ts';
 import { type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../report/index.ts';
 import { differenceLines } from '../report/text.ts';
-import { type Example, type Graph, type Labels, partsOfStep, REFUSED } from './graph.ts';
+import { type Example, type Graph, type Labels, REFUSED } from './graph.ts';
 
 /** A step of a path, and the changes that it makes. */
 export interface ShownStep {
@@ -48,10 +48,7 @@ export function shownExample({ model, labels }: ExampleContext, graph: Graph, { 
     differenceLines(model, stateDifferences(heap, variables, valuesOf(a), valuesOf(b)));
   const numbers = graph.path(from);
   const states = numbers.map((n) => graph.states[n] ?? 0);
-  const names = states.slice(1).map((state, i) => {
-    const step = graph.steps[numbers[i] ?? 0]?.find((one) => partsOfStep(one).to === state);
-    return step === undefined ? '' : (labels.texts[partsOfStep(step).label] ?? '');
-  });
+  const names = numbers.slice(1).map((n) => labels.texts[graph.via[n] ?? -1] ?? '');
   const at = states.at(-1) ?? 0;
   const leads = (to: readonly number[], other: readonly number[]): Outcome => {
     if (!to.some((state) => state !== REFUSED)) return 'refused';

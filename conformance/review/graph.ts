@@ -4,14 +4,17 @@
  */
 
 import type { Tagged } from '../../src/core/index.ts';
+import { Unfinished } from '../adapters/graph.ts';
 import { withPlace } from '../checker/common/errors.ts';
 import type { Heap } from '../checker/index.ts';
 import { initUpTo, type Program, type Sink, Visited } from '../checker/internal.ts';
 import { isNotWritten } from '../lockstep/binding.ts';
 import { type TlaValue, tlaValue } from '../lockstep/cast.ts';
+import { errorText } from '../lockstep/misfit.ts';
 import { type PairCheck, pairCheck } from '../lockstep/pair.ts';
-import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, type Sides } from '../lockstep/sides.ts';
+import { type CodeSuccessor, callText, type Mismatch, type Pair, pairA, pairB, type Sides, STUTTER } from '../lockstep/sides.ts';
 import { createTla } from '../lockstep/tla.ts';
+import { finished } from '../lockstep/waiting.ts';
 
 /** Numbers the labels of steps. All versions share one numbering. */
 export class Labels {
@@ -51,6 +54,12 @@ export interface Graph {
   readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
   /** Returns the numbers of the states on the path from an initial state to state `n`. */
   path(n: number): readonly number[];
+  /** The label of the step that first reached each state. */
+  readonly via: readonly number[];
+  /** True if a state may lack a step only because calls are in progress. */
+  readonly hasRaces: boolean;
+  /** The reason why a live system could not be explored further. */
+  readonly stopped: string | undefined;
   readonly initial: number;
   readonly transitions: number;
   readonly depth: number;
@@ -65,6 +74,8 @@ interface Node {
 export interface Step<N> {
   readonly label: number;
   readonly to: N;
+  /** The search follows a hidden step, but does not compare it between versions. */
+  readonly isHidden?: boolean;
 }
 
 /** The code or the specification of a version, as a transition system. */
@@ -72,6 +83,9 @@ export interface Side<N extends Node> {
   /** May stop after more than `limit` different states. */
   initial(limit: number): readonly N[];
   next(from: N): readonly Step<N>[];
+  /** Returns a promise if the state at `index` must be prepared before `next`. It may prepare later states too. */
+  prepare?(states: readonly N[], index: number): Promise<void> | undefined;
+  readonly hasRaces?: boolean;
   /** Returns whether a state is within the model's bounds. Unless the state is initial, call this right after the `next` that found it. */
   isWithin(to: N, isInitial: boolean): boolean;
   /** The labels of the steps from the last expanded state on which the code and the specification disagree. */
@@ -90,6 +104,8 @@ export interface ExploreOptions {
 }
 
 const PROGRESS_EVERY = 512;
+/** A live system runs the actions of this many states at once. */
+const BATCH = 64;
 
 /** Returns a function that packs the given variables of a state into one value of the heap. */
 export function identityOf(heap: Heap, variables: readonly number[]): (state: Node) => number {
@@ -99,19 +115,25 @@ export function identityOf(heap: Heap, variables: readonly number[]): (state: No
 }
 
 /** Explores a side breadth first. */
-export function explore<N extends Node>(heap: Heap, side: Side<N>, { variables, maxStates, onProgress }: ExploreOptions): Graph {
+export async function explore<N extends Node>(
+  heap: Heap,
+  side: Side<N>,
+  { variables, maxStates, onProgress }: ExploreOptions,
+): Promise<Graph> {
   const identity = identityOf(heap, variables);
   const visited = new Visited();
   const states: number[] = [];
+  const via: number[] = [];
   const steps: (readonly number[] | undefined)[] = [];
   const refuted = new Map<number, ReadonlySet<number>>();
   const numbers = new Map<N, number>();
   let following: N[] = [];
   /** @returns the number of the state */
-  const visit = (n: N, parent: number): number => {
+  const visit = (n: N, parent: number, label: number): number => {
     const number = visited.add(side.a(n), side.b(n), parent);
     if (number < 0) return visited.find(side.a(n), side.b(n));
     states.push(identity(n));
+    via.push(label);
     steps.push(undefined);
     if (side.isWithin(n, parent < 0)) {
       numbers.set(n, number);
@@ -119,27 +141,43 @@ export function explore<N extends Node>(heap: Heap, side: Side<N>, { variables, 
     }
     return number;
   };
-  for (const n of side.initial(maxStates)) visit(n, -1);
+  for (const n of side.initial(maxStates)) visit(n, -1, -1);
   const initial = visited.count;
   let [depth, transitions, done] = [0, 0, 0];
   let isOver = initial > maxStates;
-  while (following.length > 0 && !isOver) {
-    const current = following;
-    following = [];
-    depth += 1;
-    for (const from of current) {
-      const n = numbers.get(from) ?? -1;
-      numbers.delete(from);
-      const found = side.next(from).map(({ label, to }) => stepOf(label, states[visit(to, n)] ?? 0));
-      if (side.refuted !== undefined && side.refuted.length > 0) refuted.set(n, new Set(side.refuted));
-      steps[n] = found.sort((x, y) => x - y);
-      transitions += found.length;
-      done += 1;
-      isOver = visited.count > maxStates || (done % PROGRESS_EVERY === 0 && !onProgress(visited.count));
-      if (isOver) break;
+  const expand = (from: N): void => {
+    const n = numbers.get(from) ?? -1;
+    numbers.delete(from);
+    const found: number[] = [];
+    for (const { label, to, isHidden } of side.next(from)) {
+      const state = states[visit(to, n, label)] ?? 0;
+      if (isHidden !== true) found.push(stepOf(label, state));
     }
+    if (side.refuted !== undefined && side.refuted.length > 0) refuted.set(n, new Set(side.refuted));
+    steps[n] = found.sort((x, y) => x - y);
+    transitions += found.length;
+    done += 1;
+  };
+  let stopped: string | undefined;
+  try {
+    while (following.length > 0 && !isOver) {
+      const current = following;
+      following = [];
+      depth += 1;
+      for (const [i, from] of current.entries()) {
+        const prepared = side.prepare?.(current, i);
+        if (prepared !== undefined) await prepared;
+        expand(from);
+        isOver = visited.count > maxStates || ((done % PROGRESS_EVERY === 0 || prepared !== undefined) && !onProgress(visited.count));
+        if (isOver) break;
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof Unfinished)) throw error;
+    stopped = error.message;
   }
-  return { states, steps, refuted, path: (n) => visited.path(n), initial, transitions, depth, complete: !isOver };
+  const counts = { initial, transitions, depth, complete: !isOver && stopped === undefined };
+  return { states, steps, refuted, path: (n) => visited.path(n), via, hasRaces: side.hasRaces === true, stopped, ...counts };
 }
 
 /** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
@@ -185,7 +223,7 @@ export const REFUSED = 0;
 
 /** The name of an action, without its parameters. */
 export function actionOf(label: string): string {
-  return label.replace(/[(:].*$/s, '');
+  return label.replace(/[(:;].*$/s, '');
 }
 
 export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
@@ -237,10 +275,11 @@ function statesOf({ states, steps }: Graph): ReadonlyMap<number, readonly number
 }
 
 /** Returns all steps from the given states, and a `REFUSED` step for each label that only some of them take. */
-function stepsFrom({ steps }: Graph, numbers: readonly number[]): readonly number[] {
+function stepsFrom({ steps, hasRaces }: Graph, numbers: readonly number[]): readonly number[] {
   const all = numbers.map((n) => steps[n] ?? []);
   const [first = [], ...others] = all;
   if (others.every((one) => isSame(one, first))) return distinct(first);
+  if (hasRaces) return distinct(all.flat());
   const taken = all.map((one) => new Set(one.map((step) => partsOfStep(step).label)));
   const labels = new Set(taken.flatMap((one) => [...one]));
   const refused = [...labels].filter((label) => !taken.every((one) => one.has(label))).map((label) => stepOf(label, REFUSED));
@@ -269,14 +308,18 @@ function byLabel(steps: readonly number[]): ReadonlyMap<number, readonly number[
 /** The code of a version, with its states and steps mapped to the specification. */
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
+  readonly hasRaces: boolean;
   private readonly sides: Sides<S, A>;
   private readonly labels: Labels;
   private readonly check: PairCheck<S, A> | undefined;
   private readonly known: Map<number, number> = new Map();
+  /** The last wrong results of a live system. The search ends there, because only the specification gives its variables a meaning. */
+  private unexplained: ReadonlySet<Pair<S>> = new Set();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
 
   /** @param isCompared whether each step is also compared with the specification */
-  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean) {
+  constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean, hasRaces: boolean = false) {
+    this.hasRaces = hasRaces;
     this.sides = sides;
     this.labels = labels;
     this.check = isCompared ? pairCheck(sides) : undefined;
@@ -286,6 +329,12 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     return this.sides.code.init().map((s) => this.sides.pair(s));
   }
 
+  prepare(pairs: readonly Pair<S>[], index: number): Promise<void> | undefined {
+    const [{ running }, first] = [this.sides, pairs[index]];
+    if (running === undefined || first === undefined || running.isPrepared(first.state)) return undefined;
+    return finished(running.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
+  }
+
   next(from: Pair<S>): readonly Step<Pair<S>>[] {
     const { sides, check } = this;
     const [successors, mismatches] = this.taken(from);
@@ -293,10 +342,18 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     if (sides.constraints.length > 0) sides.load(from);
     const failed = mismatches.flatMap((m): readonly Step<Pair<S>>[] => {
       if (m.kind !== 'code-failed' || isNotWritten(m.error)) return [];
-      const text = m.error instanceof Error ? m.error.message : String(m.error);
+      // The error of a child process goes on with its output.
+      const [text] = errorText(m.error).split('\n');
       return [{ label: this.labels.of(`${m.action.type}: ${text}`), to: from }];
     });
-    return [...successors.map((c) => ({ label: this.labelOf(c), to: c })), ...failed];
+    const wrong = new Set<Pair<S>>(mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])));
+    this.unexplained = sides.running === undefined ? new Set() : wrong;
+    return [...successors.map((c) => ({ label: this.labelOf(c), to: c, isHidden: !wrong.has(c) && this.isHidden(c) })), ...failed];
+  }
+
+  /** A live system may change its hidden state, or let other calls overlap, without changing its behaviour. */
+  private isHidden({ label, claim }: CodeSuccessor<S, A>): boolean {
+    return this.sides.running !== undefined && (label === STUTTER || (this.hasRaces && claim.steps.length > 1));
   }
 
   private taken(from: Pair<S>): readonly [readonly CodeSuccessor<S, A>[], readonly Mismatch<S, A>[]] {
@@ -317,6 +374,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   isWithin(to: Pair<S>, isInitial: boolean): boolean {
     const { sides } = this;
+    if (this.unexplained.has(to)) return false;
     const constraints = isInitial ? sides.program.constraints : sides.constraints;
     if (constraints.length === 0) return true;
     sides.project(to);
@@ -333,6 +391,9 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   /** Uses the code's own action name if one step of the code may be several steps of the specification. */
   private labelOf(c: CodeSuccessor<S, A>): number {
+    if (this.hasRaces && c.claim.steps.length > 1 && !c.matched) return this.labels.of(`A race in ${c.claim.text}`);
+    // The actions of a live system name messages and awaits, which another version may rename.
+    if (this.sides.running !== undefined && c.claim.steps.length > 0) return this.labels.of(c.claim.text);
     return c.label >= 0 && this.sides.relation === 'identical' ? this.labelOfSpec(c.label) : this.ownLabel(c.action);
   }
 
@@ -348,7 +409,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private ownLabel(action: A): number {
     let label = this.ofAction.get(action);
     if (label === undefined) {
-      label = this.labels.of(ownText(action));
+      label = this.labels.of(this.sides.running === undefined ? ownText(action) : this.sides.actionText(action));
       this.ofAction.set(action, label);
     }
     return label;

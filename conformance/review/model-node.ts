@@ -1,6 +1,9 @@
 /** Explores one model in both versions, and finds the steps that differ. Jobs and results are plain data, because this runs in a thread. */
 
 import { dirname, join, posix } from 'node:path';
+import type { Tagged } from '../../src/core/index.ts';
+import { isLive } from '../adapters/binding.ts';
+import { LiveModel } from '../adapters/model.ts';
 import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
 import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../checker/internal.ts';
 import { isFile } from '../engines/files.ts';
@@ -9,9 +12,12 @@ import { linkInFiles, linkInProtocol, machineFor, type StateLink, wordsFor } fro
 import { type AnyBinding, titleOf } from '../lockstep/binding.ts';
 import { lockstep } from '../lockstep/exhaustive.ts';
 import { initialPairs } from '../lockstep/initial.ts';
+import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
 import { callText, Sides } from '../lockstep/sides.ts';
+import { finished } from '../lockstep/waiting.ts';
 import { bindingsIn } from '../project/catalogue.ts';
 import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
+import { startedBinding } from '../replay/live-node.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
 import { type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
@@ -27,6 +33,8 @@ import {
   partsOfStep,
   SpecSide,
 } from './graph.ts';
+import { conformLive, TimeUp } from './live-node.ts';
+import { importBindings } from './versions-node.ts';
 
 /** A version whose modules are ready to be loaded. */
 export interface LoadedVersion {
@@ -46,6 +54,8 @@ export interface ModelJob {
   readonly model: string;
   /** The sides that differ between the versions. */
   readonly compares: { readonly code: boolean; readonly spec: boolean };
+  /** The folder in which a child process runs the new version. Undefined if that version is not checked out. */
+  readonly checkedOut: string | undefined;
   readonly maxStates: number;
   /** The deadline, in milliseconds since 1970. */
   readonly until: number;
@@ -88,6 +98,10 @@ export interface ModelReview {
   readonly seconds: number;
   /** The reason why the model was not compared. */
   readonly unread: string | undefined;
+  /** The reason why a change of the code could not be looked for, or not in all states. */
+  readonly leftOut: string | undefined;
+  /** The reason why a live system may have states that the search did not tell apart. */
+  readonly unproved: string | undefined;
 }
 
 /** A violated property, and a shortest path to the violation. */
@@ -109,6 +123,8 @@ export function emptyReview(name: string, binding: string): ModelReview {
     violated: undefined,
     difference: undefined,
     unread: undefined,
+    leftOut: undefined,
+    unproved: undefined,
   };
 }
 
@@ -129,12 +145,12 @@ export async function work(job: ModelJob, { mention, isStopped }: Workplace<numb
   if (!onProgress(0)) return unread('the time limit was reached');
   if (before === undefined) return unread('the binding is new');
   try {
-    const found = new Versions(job, ...boundAlike(job, before, after, bound.config), onProgress).compare();
+    const found = await new Versions(job, ...boundAlike(job, before, after, bound.config), onProgress).compare();
     const isSpecChanged = found.changes.some(({ side }) => side !== 'code');
     const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
     const config = join(dirname(after.spec), bound.config);
     const violated = isSpecChanged ? await violatedIn(job.after.home, after.spec, config, maxStates, onProgress) : undefined;
-    return { ...nothing, ...found, violated, seconds: seconds(), unread: undefined };
+    return { ...nothing, ...found, violated, seconds: seconds() };
   } catch (error) {
     if (error instanceof OldVersionError) return unread(`the earlier version does not run: ${error.message}`);
     throw error;
@@ -168,13 +184,16 @@ function inOldVersion<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new OldVersionError(error instanceof Error ? error.message : String(error));
+    return blameOldVersion(error);
   }
 }
 
+function blameOldVersion(error: unknown): never {
+  throw new OldVersionError(error instanceof Error ? error.message : String(error));
+}
+
 export async function bindingOf({ url }: LoadedVersion, title: string): Promise<AnyBinding | undefined> {
-  const exported: Readonly<Record<string, unknown>> = await import(url);
-  return bindingsIn(exported).find((binding) => titleOf(binding) === title);
+  return bindingsIn(await importBindings(url)).find((binding) => titleOf(binding) === title);
 }
 
 /** A specification and its configuration. */
@@ -262,6 +281,10 @@ interface Bound {
 const MIN_STATE_LIMIT = 10_000;
 const MAX_GROWTH = 5;
 
+const ONLY_NEW = 'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried';
+
+type GraphPair = readonly [side: ModelChange['side'], before: Graph, after: Graph];
+
 /** Explores two versions of one model. They share a heap, so that equal values have the same id. */
 class Versions {
   private readonly labels: Labels = new Labels();
@@ -284,51 +307,85 @@ class Versions {
     this.variables = namesOf(after.model).filter((name) => namesOf(before.model).includes(name));
   }
 
-  compare(): Pick<ModelReview, 'states' | 'transitions' | 'depth' | 'complete' | 'changes' | 'taken' | 'refuted' | 'difference'> {
-    const startsApart = this.startsApart(this.after);
-    const { own, pairs } = this.explored(startsApart);
-    const changes = pairs.flatMap(([side, before, after]): readonly ModelChange[] => {
-      const { changes: found, initial } = compareGraphs(before, after, this.labels);
-      const steps = found.map(({ nearest, ...change }): ModelChange => {
-        return { side, ...change, example: shownExample(this.telling(), after, nearest), link: this.link(after, nearest.from) };
-      });
-      if (initial === undefined) return steps;
-      const example = shownInitial(this.telling(), initial);
-      const refuted = Number(startsApart && side === 'code');
-      return [{ side, action: example.step, kind: 'elsewhere', steps: 1, refuted, example, link: undefined }, ...steps];
-    });
-    const refuted = own.refuted.size + Number(startsApart);
+  async compare(): Promise<Partial<ModelReview> & Pick<ModelReview, 'states' | 'changes'>> {
+    const { job, after } = this;
+    if (isChild(after.binding) && job.checkedOut === undefined) return this.withoutCode();
+    const startsApart = await this.withSides(after, async (sides) => 'divergence' in initialPairs(sides));
+    const { own, pairs } = await this.explored(startsApart);
+    const changes = pairs.flatMap((pair) => this.changesIn(pair, startsApart));
+    const found = (own?.refuted.size ?? 0) + Number(startsApart);
+    // The test of a live system's key may find a difference that the search has missed.
+    const isNeeded = (found > 0 || isLive(after.binding)) && !changes.some((change) => change.refuted > 0);
+    const checked = isNeeded ? await this.conform() : undefined;
+    const divergence = checked?.divergence;
+    const isCut = isNeeded && (checked === undefined || checked.verdict === 'incomplete');
+    const graphs = [...(own === undefined ? [] : [own]), ...pairs.flatMap(([, ...both]) => both)];
+    const isChildChanged = job.compares.code && [this.before, after].some(({ binding }) => isChild(binding));
     return {
-      states: own.states.length,
-      transitions: own.transitions,
-      depth: own.depth,
-      complete: own.complete && pairs.every(([, ...graphs]) => graphs.every((graph) => graph.complete)),
+      ...(own && { transitions: own.transitions, depth: own.depth, taken: this.taken(own) }),
+      states: own?.states.length ?? 0,
+      complete: own !== undefined && !isChildChanged && !isCut && graphs.every((graph) => graph.complete),
       changes,
-      taken: this.taken(own),
-      refuted,
-      difference: refuted === 0 || changes.some((change) => change.refuted > 0) ? undefined : this.firstDifference(),
+      refuted: Math.max(found, Number(divergence !== undefined)),
+      difference: divergence && divergenceDocument(after.model, divergence, undefined),
+      leftOut:
+        (isCut ? checked?.message : undefined) ??
+        graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
+        (isChildChanged ? ONLY_NEW : undefined),
+      unproved: checked?.live?.unproved,
     };
   }
 
-  /** Explores the graphs, and pairs them for comparison. The old version comes first, because its size limits the new one. */
-  private explored(startsApart: boolean): {
-    readonly own: Graph;
-    readonly pairs: readonly (readonly [side: ModelChange['side'], before: Graph, after: Graph])[];
-  } {
-    const { code, spec } = this.job.compares;
+  /** Compares only the specifications. */
+  private async withoutCode(): Promise<Pick<ModelReview, 'states' | 'changes' | 'unread'>> {
+    const unread = 'a child process runs only in the working tree, so check out the version under review';
+    if (!this.job.compares.spec) return { states: 0, changes: [], unread };
+    const old = await this.specification(this.before).catch(blameOldVersion);
+    this.limitBy(old);
+    const now = await this.specification(this.after);
+    return { states: now.states.length, changes: this.changesIn(['specification', old, now], false), unread };
+  }
+
+  private changesIn([side, before, after]: GraphPair, startsApart: boolean): readonly ModelChange[] {
+    const { changes: found, initial } = compareGraphs(before, after, this.labels);
+    const steps = found.map(({ nearest, ...change }): ModelChange => {
+      return { side, ...change, example: shownExample(this.telling(), after, nearest), link: this.link(after, nearest.from) };
+    });
+    if (initial === undefined) return steps;
+    const example = shownInitial(this.telling(), initial);
+    const refuted = Number(startsApart && side === 'code');
+    return [{ side, action: example.step, kind: 'elsewhere', steps: 1, refuted, example, link: undefined }, ...steps];
+  }
+
+  /**
+   * Explores the graphs, and pairs them for comparison. The old version comes first, because its size limits the new one. `own` is undefined if a
+   * live system starts in a wrong state.
+   */
+  private async explored(startsApart: boolean): Promise<{ readonly own: Graph | undefined; readonly pairs: readonly GraphPair[] }> {
     const { before, after } = this;
-    const isSame = before.binding.relation !== 'refines' && after.binding.relation !== 'refines';
-    const old = code ? inOldVersion(() => this.code(before, spec && isSame)) : undefined;
-    const said = spec && old?.refuted.size !== 0 ? inOldVersion(() => this.specification(before)) : undefined;
-    this.limit = Math.min(this.limit, Math.max(MIN_STATE_LIMIT, MAX_GROWTH * Math.max(old?.states.length ?? 0, said?.states.length ?? 0)));
-    const own = this.code(after, true);
-    // If code and specification agree in both versions, one comparison covers both sides.
-    if (old !== undefined && spec && isSame && old.refuted.size === 0 && own.refuted.size === 0 && !startsApart)
-      return { own, pairs: [['both', old, own]] };
-    const pairs: (readonly [side: ModelChange['side'], before: Graph, after: Graph])[] = [];
-    if (old !== undefined) pairs.push(['code', old, own]);
-    if (spec) pairs.push(['specification', said ?? inOldVersion(() => this.specification(before)), this.specification(after)]);
+    const { spec } = this.job.compares;
+    const bindings = [before.binding, after.binding];
+    const isStuck = startsApart && isLive(after.binding);
+    const code = this.job.compares.code && !isStuck && !bindings.some(isChild);
+    // A live system may leave out choices of its specification, so it does not show all changes of the specification.
+    const isSame = bindings.every((binding) => binding.relation !== 'refines' && !isLive(binding));
+    const old = code ? await this.code(before, spec && isSame).catch(blameOldVersion) : undefined;
+    const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);
+    const said = spec && (!isSame || old?.refuted.size !== 0) ? await oldSpec() : undefined;
+    this.limitBy(old, said);
+    const own = isStuck ? undefined : await this.code(after, true);
+    const pairs: GraphPair[] = [];
+    if (old !== undefined && own !== undefined) {
+      // If code and specification agree in both versions, one comparison covers both sides.
+      if (spec && isSame && old.refuted.size === 0 && own.refuted.size === 0 && !startsApart) return { own, pairs: [['both', old, own]] };
+      pairs.push(['code', old, own]);
+    }
+    if (spec) pairs.push(['specification', said ?? (await oldSpec()), await this.specification(after)]);
     return { own, pairs };
+  }
+
+  private limitBy(...old: readonly (Graph | undefined)[]): void {
+    this.limit = Math.min(this.limit, Math.max(MIN_STATE_LIMIT, ...old.map((graph) => MAX_GROWTH * (graph?.states.length ?? 0))));
   }
 
   private taken({ steps }: Graph): readonly string[] {
@@ -341,14 +398,34 @@ class Versions {
     return { model: { heap: this.after.model.heap, variables }, labels };
   }
 
-  private code(version: Bound, isHeld: boolean): Graph {
+  private code(version: Bound, isHeld: boolean): Promise<Graph> {
     const { binding, model } = version;
-    return this.programOf(version).run((program) =>
-      binding.open((typed) => explore(model.heap, new CodeSide(new Sides(program, typed), this.labels, isHeld), this.options(model))),
+    const [isCompared, hasRaces] = isLive(binding) ? [true, binding.live.hasRaces] : [isHeld, false];
+    return this.withSides(version, (sides) =>
+      explore(model.heap, new CodeSide(sides, this.labels, isCompared, hasRaces), this.options(model)),
     );
   }
 
-  private specification(version: Bound): Graph {
+  /** Sets up both sides of a version. A live system is started, and closed afterwards. */
+  private withSides<T>(version: Bound, use: <S, A extends Tagged>(sides: Sides<S, A>) => Promise<T>): Promise<T> {
+    const { binding } = version;
+    return this.programOf(version).run(async (program) => {
+      if (!isLive(binding)) return binding.open((typed) => use(new Sides(program, typed)));
+      const live = new LiveModel(program, binding.live, { root: this.root(), detectsGrowth: true });
+      try {
+        await finished(live.prepare([]));
+        return await use(new Sides(program, startedBinding(binding, live)));
+      } finally {
+        live.close();
+      }
+    });
+  }
+
+  private root(): string {
+    return this.job.checkedOut ?? this.job.after.home;
+  }
+
+  private specification(version: Bound): Promise<Graph> {
     const { model } = version;
     return this.programOf(version).run((program) => explore(model.heap, new SpecSide(program, this.labels), this.options(model)));
   }
@@ -380,21 +457,26 @@ class Versions {
     return { variables: this.variables.map((name) => names.indexOf(name)), maxStates: this.limit, onProgress: this.onProgress };
   }
 
-  /** The first difference between the new code and the new specification, as `conform` reports it. */
-  private firstDifference(): DivergenceDocument | undefined {
-    const { binding, model } = this.after;
-    const { divergence } = this.programOf(this.after).run((program) =>
-      binding.open((typed) => lockstep(program, typed, { maxStates: 2 * this.limit })),
-    );
-    return divergence && divergenceDocument(model, divergence, undefined);
+  /** Compares the new code with the new specification, as `conform` does. Returns undefined if the time runs out. */
+  private async conform(): Promise<LockstepResult | undefined> {
+    const { binding } = this.after;
+    const maxStates = 2 * this.limit;
+    const kept = this.programOf(this.after);
+    if (!isLive(binding)) return kept.run((program) => binding.open((typed) => lockstep(program, typed, { maxStates })));
+    const onProgress = ({ states }: LockstepProgress): void => {
+      if (!this.onProgress(states)) throw new TimeUp();
+    };
+    return kept
+      .run((program) => conformLive(program, binding, this.root(), { maxStates, onProgress }))
+      .catch((error: unknown) => {
+        if (error instanceof TimeUp) return undefined;
+        throw error;
+      });
   }
+}
 
-  /** Whether code and specification of a version have different initial states. */
-  private startsApart(version: Bound): boolean {
-    return this.programOf(version).run((program) =>
-      version.binding.open((typed) => 'divergence' in initialPairs(new Sides(program, typed))),
-    );
-  }
+export function isChild(binding: AnyBinding): boolean {
+  return isLive(binding) && binding.live.command !== undefined;
 }
 
 function namesOf({ module }: Model): readonly string[] {

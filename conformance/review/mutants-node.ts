@@ -4,19 +4,22 @@
  */
 import { dirname, join } from 'node:path';
 import type { Tagged } from '../../src/core/index.ts';
+import { isLive, type LiveBinding } from '../adapters/binding.ts';
+import { isFailure, type Reply } from '../adapters/contract.ts';
 import { KeptProgram, withoutProperties } from '../checker/internal.ts';
 import { type Workplace, workInThreads } from '../engines/threads.ts';
 import type { Binding } from '../lockstep/binding.ts';
 import { lockstep } from '../lockstep/exhaustive.ts';
 import { errorText } from '../lockstep/misfit.ts';
-import type { LockstepProgress } from '../lockstep/result.ts';
+import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
 import { type GeneratedMutant, mutantsOf } from '../mutation/generate.ts';
 import { differenceText } from '../mutation/judge.ts';
 import { SWITCH, schemataOf } from '../mutation/schemata.ts';
-import { Shadows } from '../mutation/shadows.ts';
+import { MAX_TURNS, Shadows } from '../mutation/shadows.ts';
 import { type Changed, loadCompiler } from '../mutation/sources-node.ts';
 import { loadSpec } from '../project/spec-files.ts';
 import type { Declaration } from './declarations-node.ts';
+import { conformLive, TimeUp } from './live-node.ts';
 import { bindingOf, type LoadedVersion } from './model-node.ts';
 import { type Version, writeModules } from './versions-node.ts';
 
@@ -55,9 +58,6 @@ interface Shown extends Pick<Slip, 'model' | 'by' | 'isMet' | 'isOpen' | 'untrie
   readonly mutant: number;
 }
 
-/** Thrown when the time is up. */
-class TimeUp extends Error {}
-
 /** Tries mutants in a thread. Each mutant runs in one model after another, until a model kills it. */
 export async function work(
   { version, binding: title, models, seconds, ...together }: SlipJob,
@@ -66,6 +66,8 @@ export async function work(
   const end = performance.now() + seconds * 1000;
   const shadows = new Shadows({ ...together, alive: together.mutants });
   Reflect.set(globalThis, SWITCH, shadows.switch);
+  // A mutant may reject a promise that nothing awaits. That must not end this thread.
+  process.on('unhandledRejection', () => {});
   const binding = await bindingOf(version, title).catch(errorText);
   if (binding === undefined) throw new Error(`internal: there is no binding ${title}`);
   if (typeof binding === 'string') {
@@ -84,16 +86,18 @@ export async function work(
     const onProgress = (_: LockstepProgress): void => {
       if (performance.now() > end || isStopped()) throw new TimeUp();
     };
-    const run = (mutant: number): string | undefined =>
-      binding.open((typed) =>
-        shadows.as(mutant, () => {
-          const { divergence } = kept.run((program) => lockstep(program, withFreshBudget(typed, shadows), { onProgress }));
-          return divergence && differenceText(divergence);
-        }),
-      );
+    const run = (mutant: number): Promise<Trial> =>
+      attempt(async () => {
+        shadows.switch.on = mutant;
+        return kept.run((program) =>
+          isLive(binding)
+            ? conformLive(program, withLimits(binding, shadows), version.home, { onProgress })
+            : binding.open((typed) => lockstep(program, withFreshBudget(typed, shadows), { onProgress })),
+        );
+      });
     try {
       // A run with a number that no mutant has records which mutants this model reaches. If it fails, every mutant would seem killed.
-      const failure = attempt(() => run(together.sites.length));
+      const { by: failure } = await run(together.sites.length);
       if (failure !== undefined) {
         for (const mutant of left) untried.set(mutant, `${title}/${name} fails even with all mutants switched off: ${failure}`);
         continue;
@@ -101,7 +105,8 @@ export async function work(
       for (const mutant of shadows.met()) met.add(mutant);
       for (const mutant of [...left].filter((one) => met.has(one))) {
         mention(`${title}/${name}`);
-        const by = attempt(() => run(mutant));
+        const { by, unfinished } = await run(mutant);
+        if (unfinished !== undefined) untried.set(mutant, `the search did not end: ${unfinished}`);
         if (by === undefined) continue;
         found.push({ mutant, model: `${title}/${name}`, by, isMet: true, isOpen: false, untried: undefined });
         left.delete(mutant);
@@ -131,13 +136,46 @@ function withFreshBudget<S, A extends Tagged, V extends string>(binding: Binding
   };
 }
 
+/** A mutant that never returns costs the whole time limit of an action, so that limit is shortened to this many seconds. */
+const MAX_TIMEOUT = 2;
+
+/** Gives each action of a live system its budget of loop iterations. A request replays its whole path for each action. */
+function withLimits(binding: LiveBinding, shadows: Shadows): LiveBinding {
+  const driver: LiveBinding['live']['driver'] = (setting) => {
+    const own = binding.live.driver(setting);
+    return {
+      *run(requests) {
+        const replies: Reply[] = [];
+        for (const request of requests) {
+          shadows.switch.turns = -MAX_TURNS * (request.path.length + 1) * (request.next.length + 1);
+          const answered = yield* own.run([request]);
+          replies.push(...answered);
+          // The search ends at the first failure, and each further one could cost another time limit.
+          if (answered.some(({ next }) => next.some(({ seen }) => isFailure(seen)))) break;
+        }
+        return replies;
+      },
+      close: () => own.close(),
+    };
+  };
+  return { ...binding, live: { ...binding.live, driver, timeout: Math.min(binding.live.timeout, MAX_TIMEOUT) } };
+}
+
+/** The difference that killed a mutant, or the reason why its search did not end. A survivor has neither. */
+interface Trial {
+  readonly by?: string;
+  readonly unfinished?: string;
+}
+
 /** A mutant that makes the check throw counts as killed. */
-function attempt(run: () => string | undefined): string | undefined {
+async function attempt(run: () => Promise<LockstepResult>): Promise<Trial> {
   try {
-    return run();
+    const { verdict, divergence, message = '' } = await run();
+    if (divergence !== undefined) return { by: differenceText(divergence) };
+    return verdict === 'incomplete' ? { unfinished: message } : {};
   } catch (error) {
     if (error instanceof TimeUp) throw error;
-    return errorText(error);
+    return { by: errorText(error) };
   }
 }
 

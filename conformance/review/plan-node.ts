@@ -5,9 +5,9 @@ import { type AnyBinding, type BoundModel, titleOf } from '../lockstep/binding.t
 import { type Changed, type Compiler, changedLines, loadCompiler } from '../mutation/sources-node.ts';
 import { bindingsIn, expectedStates } from '../project/catalogue.ts';
 import { changedArms, type Declaration, Declarations, type Module } from './declarations-node.ts';
-import type { LoadedVersion, ModelJob } from './model-node.ts';
+import { isChild, type LoadedVersion, type ModelJob } from './model-node.ts';
 import { type Counterpart, counterparts, type Definitions, definitionsOf, piecesOf } from './places-node.ts';
-import { type Range, type Repository, readVersion, type Version, writeModules } from './versions-node.ts';
+import { importBindings, type Range, type Repository, readVersion, type Version, writeModules } from './versions-node.ts';
 
 /** A version whose modules can be loaded. */
 export type Ready = Version & { readonly loaded: LoadedVersion; readonly bindings: readonly Exported[] };
@@ -51,6 +51,8 @@ export interface PlanOptions {
   readonly explored: readonly string[];
 }
 
+const NOT_CODE = /\.(tla|cfg|md)$/;
+
 /** @throws TlaError `usage` if a version has no bindings */
 export async function planned(repository: Repository, options: PlanOptions): Promise<Plan> {
   const { range, model } = options;
@@ -62,9 +64,19 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   const isChanged = changedLines(repository.root, range.base, range.head);
   const compiler = await loadCompiler().catch(() => undefined);
   const changes = new Changes(before, after, isChanged, repository.root, compiler);
-  const found = after.bindings.map((exported) => ({ exported, ...changes.of(exported) }));
+  const changed = repository.changed(range);
+  const found = after.bindings.map((exported) => {
+    const change = changes.of(exported);
+    // A child process may depend on any file.
+    const code = change.compares.code || (isChild(exported.binding) && changed.some((path) => !NOT_CODE.test(path)));
+    return { exported, ...change, compares: { ...change.compares, code } };
+  });
+  const isCheckedOut = range.head === undefined || repository.git('diff', '--name-only', range.head, '--') === '';
+  const checkedOut = isCheckedOut ? join(repository.root, after.home) : undefined;
   const read = new Set(found.flatMap(({ files }) => [...files]));
-  const isRun = (path: string): boolean => read.has(path) || after.texts.has(path) || before.texts.has(path);
+  const hasChild = after.bindings.some(({ binding }) => isChild(binding));
+  const isRun = (path: string): boolean =>
+    read.has(path) || after.texts.has(path) || before.texts.has(path) || (hasChild && !NOT_CODE.test(path));
   // Each specification is compared only once, preferably by a binding that matches it step for step.
   const hasStepBinding = ({ spec }: AnyBinding): boolean =>
     after.bindings.some(({ binding }) => binding.spec === spec && binding.relation !== 'refines');
@@ -79,12 +91,16 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
     jobs: found.flatMap(({ exported: { binding }, compares: { code, spec } }) => {
       const isCompared = binding.relation !== 'refines' || !hasStepBinding(binding);
       return code || spec
-        ? jobsFor(binding, { code, spec: spec && isCompared }, before, after, options, repository.fromHere(after.home))
+        ? jobsFor(binding, before, after, options, {
+            compares: { code, spec: spec && isCompared },
+            folder: repository.fromHere(after.home),
+            checkedOut,
+          })
         : [];
     }),
     constants: new Map(found.map(({ exported, constants }) => [titleOf(exported.binding), constants])),
     counterparts: distinct(found.flatMap((one) => one.counterparts)),
-    besides: repository.changed(range).filter((path) => /\.(tla|[cm]?[jt]s)$/.test(path) && !isRun(path)),
+    besides: changed.filter((path) => /\.(tla|[cm]?[jt]s)$/.test(path) && !isRun(path)),
     isChanged,
     changed: found.flatMap((one) => one.changed),
   };
@@ -99,7 +115,7 @@ async function versionOf(repository: Repository, commit: string | undefined, nam
   const url = await writeModules(version, repository.root, join(to, 'modules'));
   let exported: Readonly<Record<string, unknown>>;
   try {
-    exported = await import(url);
+    exported = await importBindings(url);
   } catch (error) {
     throw usageError(
       `The bindings in ${name} cannot be loaded by this version of lockstep: ${error instanceof Error ? error.message : String(error)}`,
@@ -233,11 +249,10 @@ function chosenModels(binding: AnyBinding, model: string | undefined): BoundMode
 
 function jobsFor(
   binding: AnyBinding,
-  compares: ModelJob['compares'],
   before: Ready,
   after: Ready,
   { model, maxStates, until, explored }: PlanOptions,
-  folder: string,
+  common: Pick<ModelJob, 'compares' | 'folder' | 'checkedOut'>,
 ): readonly ModelJob[] {
   const title = titleOf(binding);
   const isExplored = after.home === '' && explored.includes(title);
@@ -246,12 +261,11 @@ function jobsFor(
   return chosenModels(binding, model)
     .sort((a, b) => statesOf(a) - statesOf(b))
     .map(({ name }) => ({
-      folder,
+      ...common,
       before: before.loaded,
       after: after.loaded,
       binding: title,
       model: name,
-      compares,
       maxStates,
       isExplored,
       until,

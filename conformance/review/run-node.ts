@@ -7,7 +7,7 @@ import { usageError } from '../checker/common/errors.ts';
 import { workInThreads } from '../engines/threads.ts';
 import { titleOf } from '../lockstep/binding.ts';
 import { BINDING_FILES } from '../project/folder.ts';
-import { emptyReview, type ModelChange, type ModelJob, type ModelReview } from './model-node.ts';
+import { emptyReview, isChild, type ModelChange, type ModelJob, type ModelReview } from './model-node.ts';
 import { NO_SLIPS, type Slip, type SlipOptions, type Slips, slipsOf } from './mutants-node.ts';
 import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
 import { isCode, type Plan, type PlanOptions, planned } from './plan-node.ts';
@@ -51,11 +51,14 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
       const known = found.get(key);
       const isNearer = known === undefined || change.example.path.length < known.example.path.length;
       const nearest = isNearer ? { ...change, model: name } : known;
+      // A step that changed in both code and specification counts once.
+      const earlier = changes.find((one) => one.action === change.action && one.kind === change.kind);
+      const steps = earlier === change ? change.steps : Math.max(0, change.steps - (earlier?.steps ?? 0));
       found.set(key, {
         ...nearest,
         sides: [...new Set([...(known?.sides ?? []), ...SIDES[change.side]])],
         models: [...new Set([...(known?.models ?? []), name])],
-        steps: (known?.steps ?? 0) + change.steps,
+        steps: (known?.steps ?? 0) + steps,
         refuted: (known?.refuted ?? 0) + change.refuted,
       });
     }
@@ -152,7 +155,9 @@ async function trySlips(
   if (models.some((model) => model.refuted > 0))
     return { ...NO_SLIPS, notes: changed.length === 0 ? [] : ['No mutants were tried, because code and specification already differ.'] };
   const bindings = new Map<string, string[]>();
-  for (const { binding, name } of models) bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
+  const children = version.bindings.filter(({ binding }) => isChild(binding)).map(({ binding }) => titleOf(binding));
+  for (const { binding, name } of models.filter((model) => !children.includes(model.binding)))
+    bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
   const code = { version, isChanged, changed, isCode: (file: string) => isCode(version, file) };
   return slipsOf({ ...folders, ...code, bindings, known, workers, seconds, interrupted, onProgress });
 }

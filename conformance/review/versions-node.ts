@@ -5,12 +5,17 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, join, posix } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { getTsconfig } from 'get-tsconfig';
+import { liveBinding } from '../adapters/binding.ts';
 import { TlaError } from '../checker/common/errors.ts';
+import { isFile } from '../engines/files.ts';
 import { packageOf } from '../engines/package.ts';
 import { moduleAddress } from '../engines/threads.ts';
 import { linkPackage, loadCompiler, packageName, transpile } from '../mutation/sources-node.ts';
+import { importFile } from '../project/import-file.ts';
 import { decodeText } from '../text/decode.ts';
 
 /** The two versions to compare. */
@@ -148,7 +153,7 @@ interface Tree {
 
 function textOf(root: string, path: string): readonly (readonly [string, string])[] {
   const file = join(root, path);
-  return existsSync(file) ? [[path, decodeText(readFileSync(file))]] : [];
+  return existsSync(file) && isFile(root, path) ? [[path, decodeText(readFileSync(file))]] : [];
 }
 
 function writeText(file: string, text: string | Uint8Array): void {
@@ -188,12 +193,19 @@ export function readVersion(tree: Tree, entry: string): Version | undefined {
     const named = [...found].flatMap(([path, text]) =>
       importedBy(text).flatMap((name) => (name.startsWith('.') ? [posix.join(posix.dirname(path), name)] : [])),
     );
-    const fresh = [...new Set(named)].filter((path) => !seen.has(path));
+    const fresh = [...new Set(isOwn ? named : named.flatMap(filesFor))].filter((path) => !seen.has(path));
     for (const path of fresh) seen.add(path);
     waiting = fresh.filter((path) => !isOwn || !ENGINE.test(path));
   }
   const engine = new Set([...seen].filter((path) => isOwn && ENGINE.test(path)));
   return texts.size === 0 ? undefined : { entry, home: isOwn ? '' : posix.dirname(entry), texts, engine };
+}
+
+/** The files that an import may mean. TypeScript lets it name the compiled file, omit the suffix, or name a folder. */
+export function filesFor(path: string): readonly string[] {
+  if (/\.([cm]?ts|json)$/.test(path)) return [path];
+  if (/\.[cm]?js$/.test(path)) return [path, path.replace(/js$/, 'ts')];
+  return [path, ...['.ts', '.js', '.mts', '.mjs', '/index.ts', '/index.js'].map((suffix) => `${path}${suffix}`)];
 }
 
 /** Matches the engine's modules. Lockstep's own bindings import them by path, while other projects import the package. */
@@ -224,14 +236,17 @@ const compiled = new Map<string, string>();
  * @param packages the folder to resolve packages from; all versions use the installed packages
  * @returns the URL of the entry module
  */
-export async function writeModules({ texts, engine, entry }: Version, packages: string, folder: string): Promise<string> {
-  const compiler = loadsTypes || ![...texts.keys()].some((path) => TYPED.test(path)) ? undefined : await loadCompiler();
+export async function writeModules({ texts, engine, entry, home }: Version, packages: string, folder: string): Promise<string> {
+  // A user's code is loaded as `conform` loads it. Lockstep's own modules are many, so they are compiled once for all threads.
+  const compiler = loadsTypes || home !== '' ? undefined : await loadCompiler();
   const nameOf = (path: string): string => (compiler === undefined ? path : path.replace(TYPED, '.$1js'));
   const write = (path: string, text: string): void => writeText(join(folder, nameOf(path)), text);
   write('package.json', '{ "type": "module" }\n');
+  const { target, useDefineForClassFields, experimentalDecorators } = getTsconfig(join(packages, home))?.config.compilerOptions ?? {};
+  write('tsconfig.json', JSON.stringify({ compilerOptions: { target, useDefineForClassFields, experimentalDecorators } }));
   const used = new Set<string>();
   for (const [path, text] of texts) {
-    for (const name of importedBy(text)) if (!/^(\.|node:|\/|file:)/.test(name)) used.add(packageName(name));
+    for (const name of importedBy(text)) if (!/^(\.|\/|file:)/.test(name) && !isBuiltin(name)) used.add(packageName(name));
     if (compiler === undefined || !TYPED.test(path)) write(path, text);
     else {
       const known = compiled.get(text) ?? transpile(compiler, path, text);
@@ -243,6 +258,12 @@ export async function writeModules({ texts, engine, entry }: Version, packages: 
   for (const name of used) if (name !== ENGINE_PACKAGE) linkPackage(packages, folder, name);
   writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
   return pathToFileURL(join(folder, nameOf(entry))).href;
+}
+
+/** Loads the entry that `writeModules` has written. */
+export async function importBindings(url: string): Promise<Readonly<Record<string, unknown>>> {
+  const file = fileURLToPath(url);
+  return file.endsWith('.json') ? { binding: liveBinding(JSON.parse(decodeText(readFileSync(file)))) } : importFile(file);
 }
 
 const ENGINE_PACKAGE = 'lockstep-consensus';

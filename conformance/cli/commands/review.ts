@@ -48,7 +48,7 @@ export function registerReview(program: Command, host: Host): void {
       '[change]',
       'BASE or BASE..HEAD; reviews the changes in HEAD since it diverged from BASE (default BASE: the main branch; default HEAD: the working tree)',
     )
-    .option('--binding <file>', 'the module that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder)')
+    .option('--binding <file>', 'the file with the bindings (default: binding.ts, .mts, .js, .mjs or .json in the current folder)')
     .option('--model <name>', 'run only this model, such as small or raft/small (default: the default models)')
     .option('--max-states <n>', 'explore at most this many states in a model', positiveInteger('--max-states'), MAX_STATES)
     .option('--workers <n>', 'number of models to explore in parallel (default: one per CPU core)', positiveInteger('--workers'))

@@ -191,13 +191,18 @@ function besidesText({ besides }: Review): string {
 }
 
 function unread({ models }: Review): readonly string[] {
-  const reasons = new Map<string, string[]>();
-  for (const { name, unread: why } of models) if (why !== undefined) reasons.set(why, [...(reasons.get(why) ?? []), name]);
+  const lines = (title: string, field: 'unread' | 'leftOut' | 'unproved'): readonly string[] =>
+    [...new Set(models.flatMap((model) => model[field] ?? []))].map((why) => {
+      const names = models.filter((model) => model[field] === why).map(({ name }) => name);
+      return `${title}: ${names.join(', ')}: ${why}`;
+    });
   const partial = models
-    .filter((model) => model.unread === undefined && !model.complete)
+    .filter((model) => model.unread === undefined && model.leftOut === undefined && !model.complete)
     .map(({ name, states }) => `${name} (${states.toLocaleString('en-US')} states)`);
   return [
-    ...[...reasons].map(([why, names]) => `Not compared: ${names.join(', ')}: ${why}`),
+    ...lines('Not compared', 'unread'),
+    ...lines('Partly compared', 'leftOut'),
+    ...lines('Tested, not proved', 'unproved'),
     ...(partial.length === 0 ? [] : [`Partly explored: ${partial.join(', ')}. --max-states and --seconds set the limits.`]),
   ];
 }
@@ -211,8 +216,11 @@ export function claim(review: Review, colors: Colors = colorsFor(false)): string
   if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
   switch (verdictOf(review)) {
     case 'unchanged':
+      if (models.some((model) => model.unproved !== undefined))
+        return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
       return `${colors.green('UNCHANGED')} No reachable transition changed: ${extent}. The result holds only within the bounds of these models.`;
     case 'changed':
+      if (compared.length === 0) return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
       return `${colors.yellow('CHANGED')} ${actions(review)}; specification and code agree in ${extent}.`;
     case 'refuted': {
       const refuted = models.filter((model) => model.refuted > 0).length;
@@ -300,8 +308,32 @@ export function reviewDocument(review: Review): unknown {
       explorer: linkOf(review, { link }) ?? null,
     })),
     models: models.map(
-      ({ name, states, transitions, complete, refuted, difference = null, violated = null, unread: why, seconds: took }) => {
-        return { name, states, transitions, complete, refuted, difference, violated, unread: why ?? null, seconds: took };
+      ({
+        name,
+        states,
+        transitions,
+        complete,
+        refuted,
+        difference = null,
+        violated = null,
+        unread: why,
+        leftOut = null,
+        unproved = null,
+        seconds: took,
+      }) => {
+        return {
+          name,
+          states,
+          transitions,
+          complete,
+          refuted,
+          difference,
+          violated,
+          unread: why ?? null,
+          leftOut,
+          unproved,
+          seconds: took,
+        };
       },
     ),
     counterparts,
@@ -337,7 +369,7 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
     if (model.unread !== undefined) return problemFinding(of, 'error', { rule: 'incomplete', message: model.unread });
     return model.complete
       ? { ...of, verdict: 'passed' }
-      : problemFinding(of, 'error', { rule: 'incomplete', message: 'a limit was reached' });
+      : problemFinding(of, 'error', { rule: 'incomplete', message: model.leftOut ?? 'a limit was reached' });
   });
   return { findings: [...findings, ...compared], claim: claim(review), command: review.command, exhibits: () => exhibitsOf(review) };
 }

@@ -83,7 +83,7 @@ export function linkToTrace(
 
 /** The machine that the explorer would use. It includes the code only for Lockstep's own protocols. */
 export function machineFor<S, A extends Tagged>(program: Program, binding: Binding<S, A>, isOwn: boolean): Machine<State> {
-  return isOwn
+  return isOwn && binding.start === undefined
     ? new CodeMachine(program, { binding, telling: binding, variant: new Variant(new Map(), '', undefined) })
     : new SpecMachine(program);
 }
