@@ -2,5 +2,6 @@
 export { type Command, type LiveBinding, type LiveOptions, liveBinding } from './binding.ts';
 export type { Action, Json } from './contract.ts';
 export type { Adapter } from './in-process.ts';
+export type { Awaitable } from './scheduler.ts';
 export type { Network } from './variables.ts';
-export type { Awaitable, ReportedStep, World } from './world.ts';
+export type { ReportedStep, World } from './world.ts';

@@ -11,7 +11,13 @@ import { type Action, BACKGROUND, type Call } from './contract.ts';
 import { actionText } from './graph.ts';
 import { digest } from './key.ts';
 import { NEVER_RETURNS } from './stuck.ts';
-import type { Awaitable } from './world.ts';
+
+/** A function whose result must be awaited, or an object with such methods. */
+export type Awaitable<T> = T extends (...args: infer P) => infer R
+  ? (...args: P) => Promise<Awaited<R>>
+  : T extends Iterable<unknown> | Date
+    ? T
+    : { [K in keyof T]: Awaitable<T[K]> };
 
 /** One call of `act`. */
 export interface Task extends Call {

@@ -1,15 +1,8 @@
 /** What a JavaScript system gets from outside: the completion of the calls that it awaits, time, random numbers, and a network. */
 import { TlaError } from '../checker/common/errors.ts';
 import type { Action, Effects, Sent } from './contract.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { Awaitable, Scheduler } from './scheduler.ts';
 import { requireActions, toJson } from './to-json.ts';
-
-/** A function whose result must be awaited, or an object with such methods. */
-export type Awaitable<T> = T extends (...args: infer P) => infer R
-  ? (...args: P) => Promise<Awaited<R>>
-  : T extends Iterable<unknown> | Date
-    ? T
-    : { [K in keyof T]: Awaitable<T[K]> };
 
 /** A step of the specification, with its parameters by name: `{ type: 'Vote', i: 's1' }`. */
 export type ReportedStep = { readonly type: string; readonly [parameter: string]: unknown };
