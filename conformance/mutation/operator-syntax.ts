@@ -7,7 +7,7 @@ import type { BinaryExpression, CallExpression, Compiler, Expression, Node, Obje
 const NEIGHBOURS: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===' };
 /** Matches the usual names of terms, ballots, indexes and similar numbers. */
 const NUMBERS = /(term|bal|ballot|index|slot|commit|round|position|length)$/i;
-const QUANTIFIERS: Readonly<Record<string, string>> = { some: 'every', every: 'some' };
+const QUANTIFIERS: ReadonlyMap<string, string> = new Map(Object.entries({ some: 'every', every: 'some' }));
 
 /** Returns whether a value is a variable or a field whose name suggests a number. */
 export function isNamedNumber(ts: Compiler, value: Node): boolean {
@@ -73,7 +73,7 @@ export function syntaxOperator({ ts }: Context): Operator {
   const call = (node: CallExpression): readonly Change[] => {
     const called = node.expression;
     const numbers = node.arguments.flatMap((argument) => plusOne(argument, node));
-    const other = ts.isPropertyAccessExpression(called) ? QUANTIFIERS[called.name.text] : undefined;
+    const other = ts.isPropertyAccessExpression(called) ? QUANTIFIERS.get(called.name.text) : undefined;
     return other === undefined || !ts.isPropertyAccessExpression(called)
       ? numbers
       : [replaced('quantifier', called.name, other, node), ...numbers];

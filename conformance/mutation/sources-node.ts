@@ -107,6 +107,7 @@ export function typedProgram(
     lib: ['lib.es2023.d.ts'],
     types: [],
     strict: true,
+    allowJs: true,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
   };
   const nameOf = (path: string): string => join(root, path).replaceAll('\\', '/');

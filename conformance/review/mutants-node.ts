@@ -221,7 +221,7 @@ export async function slipsOf(options: SlipOptions): Promise<Slips> {
   // Only Lockstep's own protocols are known to be pure.
   const isPure = version.home === '';
   const all = [...version.texts]
-    .filter(([path]) => isCode(path))
+    .filter(([path]) => isCode(path) && !path.endsWith('.json'))
     .flatMap(([path, text]) => mutantsOf(compiler, path, text, isPure))
     .filter(({ file, line, lastLine }) => isChanged(file, line, lastLine));
   const mutants = spreadOut(all, MAX_SLIPS);

@@ -81,3 +81,8 @@ it('switches each of them on alone, and stops those that never end', async () =>
   expect(results).not.toContain(original);
   expect(results.at(-1)).toBe('Error: this never ends');
 });
+
+it('makes mutants in JavaScript', () => {
+  const code = "export function ask(s, { send }) { send(s.to, { type: 'ask', from: s.id.toString() }); }";
+  expect(mutantsOf(ts, 'ask.mjs', code, false).map(({ after }) => after)).toEqual(['undefined']);
+});
