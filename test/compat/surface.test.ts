@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const released = `${root}test/compat/surface/released/`;
 
 /** The parts of the package that no release had. */
-const UNRELEASED = ['.', './replica'];
+const UNRELEASED = ['.', './replica', './live'];
 
 /** What is exported, as it was and as it is, and what is wrong with that; nothing where programs do not notice. */
 const changes: readonly (readonly [old: string, now: string, problem?: string])[] = [
