@@ -1,12 +1,13 @@
 /** Lists the checks of a nightly run. They come from the manifests, the bindings and the catalogues, so a new model needs no entry here. */
-import { relative } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { catalogues } from '../../conformance/bindings/mutants.ts';
 import { modelsNamed, repeatArguments } from '../../conformance/crosscheck/models-node.ts';
 import type { Subject } from '../../conformance/crosscheck/run.ts';
 import { DEPTH } from '../../conformance/engines/random.ts';
 import type { ToolName } from '../../conformance/engines/tools/locate.ts';
-import { titleOf } from '../../conformance/lockstep/binding.ts';
+import { type BoundModel, titleOf } from '../../conformance/lockstep/binding.ts';
 import { packageRoot } from '../../conformance/project/folder.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';
@@ -59,6 +60,7 @@ export function allChecks(settings: Settings): readonly Check[] {
     ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),
     ...walkModels().map((model) => propertyWalks(model, settings)),
     ...conformChecks(settings),
+    ...etcdWalks(settings),
     ...PROTOCOLS.map((protocol) => simulation(protocol, settings)),
     ...mutationChecks(),
     ...models.map((model) => modelCheck('tlc', model)),
@@ -90,6 +92,18 @@ function conformChecks({ seed, walks }: Settings): readonly Check[] {
       return [{ ...check, seed, args: [...args, '--mode', 'simulate', ...sizes, '--seed', String(seed)] }];
     }),
   );
+}
+
+/** A step of etcd runs in a child process and is much slower, so etcd gets a tenth of the walks. */
+function etcdWalks({ seed, walks }: Settings): readonly Check[] {
+  const binding = 'conformance/bindings/etcd/binding.json';
+  const { models }: { readonly models: readonly BoundModel[] } = JSON.parse(readFileSync(join(packageRoot(), binding), 'utf8'));
+  return models.flatMap(({ name, walks: own }): readonly Check[] => {
+    if (own === undefined) return [];
+    const sizes = ['--walks', String(Math.ceil(walks / 10)), '--depth', String(own.depth), '--seed', String(seed)];
+    const args = ['conform', binding, '--model', name, '--mode', 'simulate', ...sizes];
+    return [{ part: 'conform', name: `raft/etcd/${name}`, seed, args, judge: byExitCode }];
+  });
 }
 
 function simulation(protocol: string, { seed, seeds }: Settings): Check {
