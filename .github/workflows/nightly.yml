@@ -56,6 +56,10 @@ jobs:
           node-version: "22"
           cache: npm
       - run: npm ci
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: conformance/bindings/etcd/go.sum
       - uses: actions/setup-java@v5
         if: env.NEEDS_ENGINES == 'true'
         with:

@@ -10,9 +10,13 @@ interface Db {
   swap(from: number, to: number): Promise<boolean>;
 }
 
-function bank(make: (db: Db, world: World) => () => Promise<unknown>, concurrency = 2) {
+folder.write({ 'One.cfg': 'CONSTANT Client = {a} INIT Init NEXT Next' });
+
+/** Two calls of one client overlap too, and need a quarter of the states. */
+function bank(make: (db: Db, world: World) => () => Promise<unknown>, concurrency = 2, config = 'One.cfg') {
   return check(folder, {
     spec: 'Bank.tla',
+    models: [{ name: 'default', config }],
     concurrency,
     create(_, world) {
       const row = { balance: 0 };
@@ -34,7 +38,7 @@ async function deposit(db: Db) {
 }
 
 test('a lost update is refuted with the order of the awaits', async () => {
-  const { divergence } = await bank((db) => () => deposit(db));
+  const { divergence } = await bank((db) => () => deposit(db), 2, 'Bank.cfg');
   expect(divergence).toMatchObject({
     path: [
       'Deposit(a) starts',
