@@ -43,6 +43,10 @@ export default defineConfig({
     anchor: { slugify: slug },
     languages: [tla],
     config: (md) => {
+      // Vue would read a set of sets, such as {{s1}, {s2}}, as an expression.
+      md.core.ruler.push('literal-code', ({ tokens }) => {
+        for (const token of tokens.flatMap(({ children }) => children ?? [])) if (token.type === 'code_inline') token.attrSet('v-pre', '');
+      });
       md.core.ruler.push('links-of-the-repository', ({ tokens, env }) => {
         // The index of the search renders the pages, too, and needs no links.
         if (env.realPath === undefined) return;
