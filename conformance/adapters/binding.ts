@@ -84,6 +84,12 @@ export function isLive(binding: AnyBinding): binding is LiveBinding {
   return 'live' in binding;
 }
 
+/** A binding for a system that is already started. */
+export function startedBinding({ protocol, spec, relation, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
+  const parts = { code: () => model.code, refinement: () => model.refinement, source: () => ({ file: '', name: '' }) };
+  return { protocol, spec, relation, models, ...parts, start: () => model };
+}
+
 function sourceOf(source: LiveOptions['source'], action: string): { readonly file: string; readonly name: string } {
   const place = typeof source === 'object' ? (Object.hasOwn(source, action) ? source[action] : source['*']) : source;
   const [file = '', name = action] = (place ?? '').split(/#(.*)/);

@@ -6,7 +6,7 @@ import { suggestion } from '../lockstep/misfit.ts';
 import type { LiveSummary, LockstepResult } from '../lockstep/result.ts';
 import { finished, type Waiting } from '../lockstep/waiting.ts';
 import { audit } from './audit.ts';
-import type { LiveBinding } from './binding.ts';
+import { type LiveBinding, startedBinding } from './binding.ts';
 import { BACKGROUND } from './contract.ts';
 import { Export } from './export.ts';
 import { type Edge, type Route, Unfinished } from './graph.ts';
@@ -43,10 +43,7 @@ function* checked(program: Program, binding: LiveBinding, options: LiveCheck, ap
   let surprise: Route | undefined;
   try {
     requireDeviations(live);
-    const { protocol, spec, relation, models } = binding;
-    const { code, refinement } = live;
-    const parts = { code: () => code, refinement: () => refinement, source: () => ({ file: '', name: '' }) };
-    const search = (): Waiting<LockstepResult> => options.search({ protocol, spec, relation, models, ...parts, start: () => live });
+    const search = (): Waiting<LockstepResult> => options.search(startedBinding(binding, live));
     let result = yield* search();
     if (result.verdict === 'identical' && binding.live.hasRaces) result = yield* withRacesJudged(live, result, search);
     if (result.verdict === 'identical' && apart === undefined) surprise = yield* audit(live.graph, options.onProgress);
@@ -106,11 +103,9 @@ function summarized(live: LiveModel, result: LockstepResult, apart: Route | unde
   const { variables, steps, description, reported } = live;
   const taken = new Map(steps.names.map((name) => [name, description.relation === 'identical' ? (result.actions.get(name) ?? 0) : 0]));
   for (const { steps: names, count } of result.sequences ?? []) for (const name of names) taken.set(name, (taken.get(name) ?? 0) + count);
-  const compared = variables.compared();
   const unproved = apart !== undefined ? KEY_IS_WRONG : variables.hasKeys ? live.graph.options.driver.gap : NO_KEY;
   const summary: LiveSummary = {
-    compared,
-    notCompared: variables.names.filter((name) => !compared.includes(name)),
+    ...variables.summary(),
     ...(unproved === undefined ? {} : { unproved }),
     ...(apart === undefined ? {} : { isPathLonger: true }),
     neverTaken: steps.names.filter((name) => taken.get(name) === 0),
@@ -118,6 +113,11 @@ function summarized(live: LiveModel, result: LockstepResult, apart: Route | unde
   };
   // An action that only ever changed hidden state has not taken its step.
   const actions = new Map([...result.actions].map(([name, count]) => [name, reported.steps ? count : (taken.get(name) ?? count)]));
-  const isOneWay = description.relation === 'refines' && reported.steps && !reported.owed;
-  return { ...result, actions, complete: result.complete && unproved === undefined, live: summary, ...(isOneWay ? { oneWay: true } : {}) };
+  return {
+    ...result,
+    actions,
+    complete: result.complete && unproved === undefined,
+    live: summary,
+    ...(live.isOneWay ? { oneWay: true } : {}),
+  };
 }

@@ -115,6 +115,11 @@ export class LiveModel implements Running<number, Edge> {
     };
   }
 
+  /** True if the code chooses its own steps and owes none, so that a skipped step would go unnoticed. */
+  get isOneWay(): boolean {
+    return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
+  }
+
   at(s: number): Global {
     const found = this.globals[s];
     if (found === undefined) throw new Error('internal: a live system has no such state');

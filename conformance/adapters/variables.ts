@@ -48,9 +48,10 @@ export class Variables {
     return this.network >= 0;
   }
 
-  /** The variables that are compared with the code, in the specification's order. */
-  compared(): readonly string[] {
-    return this.names.filter((name, i) => i === this.network || this.read.includes(name));
+  /** The variables that are compared with the code and the others, in the specification's order. */
+  summary(): { readonly compared: readonly string[]; readonly notCompared: readonly string[] } {
+    const compared = this.names.filter((name, i) => i === this.network || this.read.includes(name));
+    return { compared, notCompared: this.names.filter((name) => !compared.includes(name)) };
   }
 
   private positionOf(name: string, where: string): number {

@@ -2,13 +2,12 @@
  * Replays traces on a live system. Each trace first runs on a system of its own, so the result does not depend on the binding's key. Steps
  * that change no variable, such as the completion of an await, are added only if the code cannot follow the trace without them.
  */
-import type { LiveBinding } from '../adapters/binding.ts';
+import { type LiveBinding, startedBinding } from '../adapters/binding.ts';
 import { type Action, type Driver, isFailure, type Reply, type Request } from '../adapters/contract.ts';
 import { type Edge, Unfinished } from '../adapters/graph.ts';
 import { digest } from '../adapters/key.ts';
 import { LiveModel } from '../adapters/model.ts';
 import type { Program } from '../checker/internal.ts';
-import type { Binding } from '../lockstep/binding.ts';
 import { finished, type Waiting } from '../lockstep/waiting.ts';
 import { type Following, FREELY, type NamedTrace, Replayer, type ReplayResult, summary } from './index.ts';
 
@@ -87,12 +86,6 @@ export class LiveReplayer {
   }
 }
 
-/** A binding for a system that is already started. */
-export function startedBinding({ protocol, spec, relation, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
-  const parts = { code: () => model.code, refinement: () => model.refinement, source: () => ({ file: '', name: '' }) };
-  return { protocol, spec, relation, models, ...parts, start: () => model };
-}
-
 interface Started {
   readonly model: LiveModel;
   readonly replayer: Replayer<number, Edge>;
@@ -101,11 +94,8 @@ interface Started {
 
 function* replayed({ model, replayer }: Started, trace: NamedTrace, following: Following): Waiting<ReplayResult> {
   const result = yield* replayer.run([trace], following);
-  const { variables, description, reported } = model;
-  const compared = variables.compared();
-  const live = { compared, notCompared: variables.names.filter((name) => !compared.includes(name)), neverTaken: [], deviations: {} };
-  const isOneWay = description.relation === 'refines' && reported.steps && !reported.owed;
-  return { ...result, live, ...(isOneWay ? { oneWay: true } : {}) };
+  const live = { ...model.variables.summary(), neverTaken: [], deviations: {} };
+  return { ...result, live, ...(model.isOneWay ? { oneWay: true } : {}) };
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { dirname, join, posix } from 'node:path';
 import type { Tagged } from '../../src/core/index.ts';
-import { isLive } from '../adapters/binding.ts';
+import { isLive, startedBinding } from '../adapters/binding.ts';
 import { LiveModel } from '../adapters/model.ts';
 import { type ActionLabel, checkModel, Heap, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
 import { buildModel, type Config, KeptProgram, parseConfig, withoutProperties } from '../checker/internal.ts';
@@ -17,7 +17,6 @@ import { callText, Sides } from '../lockstep/sides.ts';
 import { finished } from '../lockstep/waiting.ts';
 import { bindingsIn } from '../project/catalogue.ts';
 import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
-import { startedBinding } from '../replay/live-node.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
 import { type ExampleContext, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
 import {
