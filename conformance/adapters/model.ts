@@ -230,10 +230,9 @@ export class LiveModel implements Running<number, Edge> {
     const isSame = sent.length === 0 && merged(to) === edge.from;
     // Most deliveries repeat an earlier one. Their owed steps are still tested.
     if (isSame && (edge.received !== undefined || (edge.steps !== undefined && this.variables.hasNetwork))) return REFUSED;
-    if (to.seen.isBusy === true && edge.steps === undefined)
-      return this.arrive(from, edge, to, sent, { steps: NO_STEPS, state: from.state });
-    const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
     const stay: Run = { steps: NO_STEPS, state: from.state };
+    if (to.seen.isBusy === true && edge.steps === undefined) return this.arrive(from, edge, to, sent, stay);
+    const fits = ({ state }: Run): boolean => this.variables.describes(state, from.state, to, sent);
     const isOwn = edge.steps === undefined && edge.calls === undefined && !this.steps.has(edge.type);
     if (isOwn && fits(stay)) return this.arrive(from, edge, to, sent, stay);
     const allowed = this.runsOf(from.state, edge);

@@ -4,8 +4,8 @@
  */
 import { TlaError } from '../checker/common/errors.ts';
 import type { Heap, Model } from '../checker/index.ts';
-import { constantValue, K_BOOL, K_INT, K_MODEL, K_STR } from '../checker/internal.ts';
-import { functionOf, sequenceOf, setOf } from '../itf/values.ts';
+import { constantValue, K_MODEL } from '../checker/internal.ts';
+import { functionOf, scalarOf, sequenceOf, setOf } from '../itf/values.ts';
 import { explicit } from '../lockstep/tla.ts';
 import { type Fields, isFields, isList, type Json } from './contract.ts';
 
@@ -44,18 +44,18 @@ export class Values {
   /** @throws TlaError for an infinite set */
   toJson(id: number): Json {
     const { heap } = this;
-    const scalar = this.scalar(id);
+    const scalar = scalarOf(this.heap, id);
     if (scalar !== undefined) return scalar;
     if (heap.isSet(id)) return this.elements(id).map((x) => this.toJson(x));
     const entries = this.entries(id);
     if (heap.isSeq(id)) return entries.map(([, value]) => this.toJson(value));
     if (!this.hasSimpleKeys(entries)) return entries.map((entry) => entry.map((x) => this.toJson(x)));
-    return Object.fromEntries(entries.map(([key, value]) => [String(this.scalar(key)), this.toJson(value)]));
+    return Object.fromEntries(entries.map(([key, value]) => [String(scalarOf(this.heap, key)), this.toJson(value)]));
   }
 
   /** True if the JSON stands for this value. */
   fits(json: Json | undefined, id: number): boolean {
-    const scalar = this.scalar(id);
+    const scalar = scalarOf(this.heap, id);
     if (scalar !== undefined) return json === scalar || (json === null && this.isNil(id));
     if (typeof json !== 'object') return false;
     if (this.heap.isSet(id)) return this.fitsSet(isList(json) ? json : sizeOf(json) === 0 ? [] : undefined, this.elements(id));
@@ -76,7 +76,7 @@ export class Values {
   /** The part of a JSON collection that stands for entry `i` of a function. */
   private partOf(json: Json | undefined, entries: readonly Entry[], key: number, i: number): Json | undefined {
     if (isFields(json)) {
-      const name = this.scalar(key);
+      const name = scalarOf(this.heap, key);
       return name !== undefined && Object.hasOwn(json, String(name)) ? json[String(name)] : undefined;
     }
     if (!isList(json)) return undefined;
@@ -87,7 +87,7 @@ export class Values {
 
   /** True for a function over 1..n or 0..n-1. */
   private isArray(entries: readonly Entry[]): boolean {
-    const [first, last] = [entries[0], entries.at(-1)].map((entry) => entry && this.scalar(entry[0]));
+    const [first, last] = [entries[0], entries.at(-1)].map((entry) => entry && scalarOf(this.heap, entry[0]));
     return (first === 0 || first === 1) && last === first + entries.length - 1;
   }
 
@@ -98,7 +98,7 @@ export class Values {
     if (typeof json === 'boolean') return json ? 2 : 0;
     if (typeof json === 'string') return this.model.modelValues.has(json) ? heap.model(json) : heap.str(json);
     if (typeof json === 'number' && (json | 0) === json) return heap.int(json);
-    const shape = like === undefined || this.scalar(like) !== undefined ? undefined : like;
+    const shape = like === undefined || scalarOf(this.heap, like) !== undefined ? undefined : like;
     // No specification has a model value with a name such as 1.5.
     if (typeof json !== 'object' || (json === null && shape === undefined)) return heap.model(String(json ?? null));
     try {
@@ -127,14 +127,14 @@ export class Values {
       if (found.size === pairs.length) return functionOf(heap, found);
     }
     const values = items.map((item, i) => this.toValue(item, entries[i]?.[1] ?? firstValue));
-    const isFromZero = firstKey !== undefined && this.scalar(firstKey) === 0 && this.isArray(entries);
+    const isFromZero = firstKey !== undefined && scalarOf(this.heap, firstKey) === 0 && this.isArray(entries);
     return isFromZero ? functionOf(heap, new Map(values.map((value, i) => [heap.int(i), value]))) : sequenceOf(heap, values);
   }
 
   private toFunction(fields: Fields, like: number | undefined): number {
     const entries = like === undefined || this.heap.isSet(like) ? [] : this.entries(like);
     const found = Object.entries(fields).map(([name, json]): Entry => {
-      const own = entries.find(([key]) => String(this.scalar(key)) === name);
+      const own = entries.find(([key]) => String(scalarOf(this.heap, key)) === name);
       const key = own?.[0] ?? this.toValue(/^(0|-?[1-9]\d{0,8})$/.test(name) ? Number(name) : name, undefined);
       return [key, this.toValue(json, (own ?? entries[0])?.[1])];
     });
@@ -143,7 +143,7 @@ export class Values {
 
   /** The value as a pattern for the libraries, which know no types. `sample` shows which JSON form the adapter uses. */
   toPattern(id: number, sample: Json | undefined): Json {
-    const scalar = this.scalar(id);
+    const scalar = scalarOf(this.heap, id);
     if (scalar !== undefined) return this.isNil(id) ? { '#oneOf': [scalar, null] } : scalar;
     if (this.heap.isSet(id)) {
       const items = isList(sample) ? sample : [];
@@ -152,7 +152,8 @@ export class Values {
     const entries = this.entries(id);
     const parts = entries.map(([key, value], i) => [key, this.toPattern(value, this.partOf(sample, entries, key, i))] as const);
     const isObject = sizeOf(sample) > 0 ? isFields(sample) : !this.heap.isSeq(id);
-    if (isObject && this.hasSimpleKeys(entries)) return Object.fromEntries(parts.map(([key, part]) => [String(this.scalar(key)), part]));
+    if (isObject && this.hasSimpleKeys(entries))
+      return Object.fromEntries(parts.map(([key, part]) => [String(scalarOf(this.heap, key)), part]));
     if (entries.length === 0 || this.isArray(entries)) return parts.map(([, part]) => part);
     return { '#set': parts.map(([key, part]) => [this.toPattern(key, undefined), part]) };
   }
@@ -176,27 +177,11 @@ export class Values {
   }
 
   private hasSimpleKeys(entries: readonly Entry[]): boolean {
-    return entries.every(([key]) => this.scalar(key) !== undefined);
+    return entries.every(([key]) => scalarOf(this.heap, key) !== undefined);
   }
 
   private isNil(id: number): boolean {
     return this.heap.kind(id) === K_MODEL && NIL.test(this.heap.modelName(id));
-  }
-
-  private scalar(id: number): boolean | number | string | undefined {
-    const { heap } = this;
-    switch (heap.kind(id)) {
-      case K_BOOL:
-        return heap.boolVal(id);
-      case K_INT:
-        return heap.intVal(id);
-      case K_STR:
-        return heap.strVal(id);
-      case K_MODEL:
-        return heap.modelName(id);
-      default:
-        return undefined;
-    }
   }
 }
 

@@ -20,6 +20,22 @@ import type { ApalacheType } from './types.ts';
 /** A JSON value, as `JSON.stringify` takes it. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
+/** A boolean, integer or string as itself, and a model value as its name. Undefined for any other value. */
+export function scalarOf(heap: Heap, id: Id): boolean | number | string | undefined {
+  switch (heap.kind(id)) {
+    case K_BOOL:
+      return heap.boolVal(id);
+    case K_INT:
+      return heap.intVal(id);
+    case K_STR:
+      return heap.strVal(id);
+    case K_MODEL:
+      return heap.modelName(id);
+    default:
+      return undefined;
+  }
+}
+
 /** Converts a TLA+ value to ITF. */
 export function encodeValue(heap: Heap, id: Id): Json {
   switch (heap.kind(id)) {

@@ -1,7 +1,7 @@
 /** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
 import { type Heap, TlaError } from '../checker/index.ts';
-import { K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../checker/internal.ts';
-import { functionOf, pushed, sequenceOf, setOf } from '../itf/values.ts';
+import { K_FN, K_REC, K_SEQ, K_SET } from '../checker/internal.ts';
+import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../itf/values.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';
 
@@ -136,16 +136,9 @@ export function explicit(heap: Heap, id: number): number {
 
 /** Converts a TLA+ value to plain data. @throws TlaError for sets that cannot be enumerated */
 export function toPlain(heap: Heap, id: number): Plain {
-  const kind = heap.kind(id);
-  switch (kind) {
-    case K_BOOL:
-      return heap.boolVal(id);
-    case K_INT:
-      return heap.intVal(id);
-    case K_STR:
-      return heap.strVal(id);
-    case K_MODEL:
-      return heap.modelName(id);
+  const scalar = scalarOf(heap, id);
+  if (scalar !== undefined) return scalar;
+  switch (heap.kind(id)) {
     case K_SET:
       return Array.from({ length: heap.size(id) }, (_, i) => toPlain(heap, heap.elem(id, i)));
     case K_SEQ:

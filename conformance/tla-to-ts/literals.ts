@@ -1,6 +1,7 @@
 /** Formats TLA+ values as TypeScript literals of the generated types. */
 import type { Heap } from '../checker/index.ts';
-import { K_BOOL, K_FN, K_INT, K_MODEL, K_REC, K_SEQ, K_SET } from '../checker/internal.ts';
+import { K_FN, K_REC, K_SEQ, K_SET } from '../checker/internal.ts';
+import { scalarOf } from '../itf/values.ts';
 import { type Emitter, propertyName, quoted } from './emit.ts';
 import { emptyShape, type Shape } from './learn.ts';
 
@@ -26,7 +27,7 @@ export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape =
     case K_FN: {
       const { key = emptyShape(), value = emptyShape() } = shape.fn ?? {};
       const entries = elements(heap.domain(id)).map((k, i) => [k, part(heap.fnValue(id, i), value)] as const);
-      if (emitter.isObjectKey(key)) return object(entries.map(([k, text]) => [String(scalar(heap, k)), text]));
+      if (emitter.isObjectKey(key)) return object(entries.map(([k, text]) => [String(scalarOf(heap, k)), text]));
       // The compiler does not infer a union from entries of different types.
       return collection(
         `Map<${emitter.type(key)}, ${emitter.type(value)}>`,
@@ -41,22 +42,10 @@ export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape =
       return object([...values].map(([name, value]) => [name, part(value, variant?.fields.get(name))]));
     }
     default: {
-      const value = scalar(heap, id);
+      // `strVal` throws for a value that has no literal.
+      const value = scalarOf(heap, id) ?? heap.strVal(id);
       return typeof value === 'string' ? quoted(value) : String(value);
     }
-  }
-}
-
-function scalar(heap: Heap, id: number): boolean | number | string {
-  switch (heap.kind(id)) {
-    case K_BOOL:
-      return heap.boolVal(id);
-    case K_INT:
-      return heap.intVal(id);
-    case K_MODEL:
-      return heap.modelName(id);
-    default:
-      return heap.strVal(id);
   }
 }
 
