@@ -6,7 +6,6 @@ import type { Model, Named } from '../semantics/model.ts';
 import { K_LAZY } from '../values/heap.ts';
 import { ActionCompiler } from './actions.ts';
 import { type Ctx, type Mode, Out } from './code.ts';
-import { orRefused } from './enabled.ts';
 import { createGen, evaluateConstant } from './evaluate.ts';
 import type { Gen } from './gen.ts';
 import { type ActionCoverage, type Counted, GuardTable } from './guards.ts';
@@ -15,7 +14,7 @@ import { type Layout, plainLayout } from './layout.ts';
 import { link } from './runtime.ts';
 import { type ActionInstance, splitActions } from './split.ts';
 import { copyCode, listed, stateCode } from './store.ts';
-import { type Atom, type AtomKind, type Formula, TemporalCompiler } from './temporal.ts';
+import { type Temporal, temporalCode } from './temporal.ts';
 
 /** Receives generated states. While its methods run, the next state is in the program's T buffers. */
 export interface Sink {
@@ -35,25 +34,6 @@ export interface Predicate {
   readonly name: string;
   readonly x: X;
   readonly holds: () => boolean;
-}
-
-/** An atom of a temporal formula: a predicate on the current state, or on the step to the next state. */
-export interface TemporalAtom {
-  readonly kind: AtomKind;
-  /** Whether the atom holds for a stuttering step. */
-  readonly ofStutter: boolean;
-  /** Whether evaluating the atom has a visible effect. If so, it is evaluated once for each possible next state, including the current one. */
-  readonly shows?: boolean;
-  readonly holds: () => boolean;
-}
-
-/** The temporal formulas of a model. Evaluating a state atom may overwrite the next state. */
-export interface Temporal {
-  readonly atoms: readonly TemporalAtom[];
-  /** The fairness conditions of the specification. */
-  readonly fairness: readonly Formula[];
-  /** The negations of the properties. */
-  readonly negated: readonly { readonly name: string; readonly formula: Formula }[];
 }
 
 export interface Program {
@@ -147,8 +127,8 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   });
   // Is there an action property that the step could violate?
   g.link.globals.line(`function moves() { return ${moves.join(' || ') || 'false'}; }`);
-  const temporal = options.temporal ? temporalCode(g, options.temporal === 'as TLC') : undefined;
-  temporal?.atoms.forEach((a, i) => parts.set(`atom${i}`, a.js));
+  const temporal = options.temporal ? temporalCode(g, instances, options.temporal === 'as TLC') : undefined;
+  temporal?.functions.forEach((js) => parts.set(js, js));
   calledFrom(g, options.calls, guards).forEach((js, name) => parts.set(name, js));
   if (model.view !== undefined) parts.set('view', valueFunction(g, model.view.x, 'T'));
   guards?.close(g);
@@ -185,7 +165,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
     actionConstraints: table(ofSteps, 'acc'),
     impliedActions: table(boxed, 'act'),
     view: model.view === undefined ? undefined : linked(api.view),
-    temporal: temporal && { ...temporal, atoms: temporal.atoms.map((a, i) => ({ ...a, holds: atomOf(a, fn(`atom${i}`)) })) },
+    temporal: temporal?.linked(fn),
     position: () => g.link.locs[api.position()],
     guardCounts: guards?.counts,
     coverage: (counts) => guards?.read(counts ?? guards.counts),
@@ -215,19 +195,6 @@ function advancing({ lenT, storeT, load }: Api): Program['advance'] {
     storeT(row, 0);
     load(row, 0, fpA, fpB);
   };
-}
-
-/** The atoms of all temporal formulas, and the formulas. */
-function temporalCode(g: Gen, asTlc: boolean): Omit<Temporal, 'atoms'> & { readonly atoms: readonly Atom[] } {
-  const compiler = new TemporalCompiler(g, asTlc);
-  const { fairness, liveness } = g.model;
-  const assumed = fairness.map((x) => compiler.formula(x));
-  const negated = liveness.map(({ name, x }) => ({ name, formula: compiler.formula(x, true) }));
-  return { atoms: compiler.atoms, fairness: assumed, negated };
-}
-
-function atomOf({ enabled }: Atom, holds: () => boolean): () => boolean {
-  return enabled === undefined ? holds : () => orRefused(holds, enabled);
 }
 
 type Call = (...args: readonly number[]) => number;

@@ -7,11 +7,11 @@ import { type Arg, bodyOf, type Callee, levelOf, levelOfOperator, type OpSym, ty
 import { FALSE, TRUE } from '../values/heap.ts';
 import type { Ctx, Env } from './code.ts';
 import { konst } from './code.ts';
-import { compileEnabled, genOwnEnabled } from './enabled.ts';
+import { compileEnabled, genOwnEnabled, orRefused } from './enabled.ts';
 import { evaluateConstant } from './evaluate.ts';
 import { bindLet } from './expr.ts';
 import type { Gen } from './gen.ts';
-import { boundTo, separate } from './split.ts';
+import { type ActionInstance, boundTo, separate } from './split.ts';
 
 /** A temporal formula in negation normal form: only atoms are negated. */
 export type Formula =
@@ -23,10 +23,10 @@ export type Formula =
   | { readonly k: 'eventually'; readonly body: Formula };
 
 /** Whether an atom is a predicate on a state or on a step. */
-export type AtomKind = 'state' | 'step';
+type AtomKind = 'state' | 'step';
 
 /** A function of the program's current state, or of the step from it to the next one. */
-export interface Atom {
+interface Atom {
   readonly kind: AtomKind;
   /** Whether the atom holds for a stuttering step. */
   readonly ofStutter: boolean;
@@ -36,6 +36,25 @@ export interface Atom {
   readonly enabled?: Loc;
   /** Whether evaluating the atom has a visible effect. TLC evaluates ENABLED for every step, including the stuttering step. */
   readonly shows?: boolean;
+}
+
+/** An atom of a temporal formula: a predicate on the current state, or on the step to the next state. */
+export interface TemporalAtom {
+  readonly kind: AtomKind;
+  /** Whether the atom holds for a stuttering step. */
+  readonly ofStutter: boolean;
+  /** Whether evaluating the atom has a visible effect. If so, it is evaluated once for each possible next state, including the current one. */
+  readonly shows?: boolean;
+  readonly holds: () => boolean;
+}
+
+/** The temporal formulas of a model. Evaluating a state atom may overwrite the next state. */
+export interface Temporal {
+  readonly atoms: readonly TemporalAtom[];
+  /** The fairness conditions of the specification. */
+  readonly fairness: readonly Formula[];
+  /** The negations of the properties. */
+  readonly negated: readonly { readonly name: string; readonly formula: Formula }[];
 }
 
 /** What parameters stand for within a formula. */
@@ -48,8 +67,31 @@ type Scope =
 /** `p` for all elements of constant sets: more formulas than this are not written out. */
 const MAX_PARTS = 10_000;
 
+/** The temporal formulas of a program that is not linked yet. */
+interface TemporalCode {
+  /** The names of the generated functions that `linked` asks for. */
+  readonly functions: readonly string[];
+  linked(fn: (name: string) => () => boolean): Temporal;
+}
+
+/** Compiles the fairness conditions and the negated properties. @param asTlc whether to split a negated IF into all the cases that TLC makes */
+export function temporalCode(g: Gen, _instances: readonly ActionInstance[], asTlc: boolean): TemporalCode {
+  const compiler = new TemporalCompiler(g, asTlc);
+  const fairness = g.model.fairness.map((x) => compiler.formula(x));
+  const negated = g.model.liveness.map(({ name, x }) => ({ name, formula: compiler.formula(x, true) }));
+  const { atoms } = compiler;
+  return {
+    functions: atoms.map(({ js }) => js),
+    linked: (fn) => ({ fairness, negated, atoms: atoms.map((atom) => ({ ...atom, holds: refusing(atom, fn(atom.js)) })) }),
+  };
+}
+
+function refusing({ enabled }: Atom, holds: () => boolean): () => boolean {
+  return enabled === undefined ? holds : () => orRefused(holds, enabled);
+}
+
 /** Compiles the temporal formulas of a model; their atoms become functions of its program. */
-export class TemporalCompiler {
+class TemporalCompiler {
   readonly atoms: Atom[] = [];
   private readonly g: Gen;
   private readonly asTlc: boolean;

@@ -3,11 +3,18 @@
  * A step that changes nothing is always possible, and is in no list.
  */
 
-import type { TemporalAtom } from '../compile/program.ts';
-import type { Formula } from '../compile/temporal.ts';
+import { Analysis } from '../compile/analysis.ts';
+import type { Formula, TemporalAtom } from '../compile/temporal.ts';
+import type { Model } from '../semantics/model.ts';
 import type { Automaton, Node } from './automaton.ts';
 
 const MIN_CAPACITY = 1 << 12;
+
+/** Whether the constraints may cut off a step to a state that satisfied them before. */
+export function cutsStepsToKnown(model: Model): boolean {
+  const { constraints, actionConstraints, possible = [] } = model;
+  return actionConstraints.length + possible.length > 0 || constraints.some(({ x }) => new Analysis(model).dependsOnRun(x));
+}
 
 /** The state graph. Steps are stored in the order in which states are expanded, starting with state 0. */
 export class BehaviourGraph {
@@ -58,8 +65,16 @@ export class BehaviourGraph {
     for (const { holds } of this.shown) for (let i = 0; i < others.size; i++) holds();
   }
 
-  /** Records the step to the program's next state, which has the number `target`. */
-  step(target: number): void {
+  /** Records a step to a known state, if that is possible before the program has completed the state. @returns whether it was */
+  stepToKnown(_target: number, _action: number): boolean {
+    return false;
+  }
+
+  /** Notes a step that the constraints cut off. The program's next state is complete. */
+  cutOff(_action: number): void {}
+
+  /** Records the step by an action instance to the program's next state, which has the number `target`. */
+  step(target: number, _action: number = -1): void {
     const m = this.steps;
     if (m + 1 > this.to.length) this.to = grown(this.to);
     while ((m + 1) * this.words > this.stepBits.length) this.stepBits = grown(this.stepBits);

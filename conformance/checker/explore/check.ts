@@ -1,31 +1,25 @@
 /** Model checking: assumptions, then the search, on a layout that is learned from the first states. */
 
 import { TlaError } from '../common/errors.ts';
-import { Analysis, hasEffects } from '../compile/analysis.ts';
+import { hasEffects } from '../compile/analysis.ts';
 import { drawConstants } from '../compile/evaluate.ts';
 import type { Counted } from '../compile/guards.ts';
 import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
 import { actionOf, specificationOf } from '../compile/natives-run.ts';
 import { recordOf, sequenceOf, setOf } from '../compile/natives-support.ts';
 import { stateRecord } from '../compile/natives-tools.ts';
-import { compileProgram, isTrue, type Program, type Temporal } from '../compile/program.ts';
+import { compileProgram, isTrue, type Program } from '../compile/program.ts';
 import { placeOfAction } from '../compile/split.ts';
-import type { Formula } from '../compile/temporal.ts';
-import type { X } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
-import { Heap, type Permutation } from '../values/heap.ts';
-import { decidedEarly } from './automaton.ts';
-import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
+import type { Permutation } from '../values/heap.ts';
 import { type Explored, learnLayout, Samples, Search, type SearchOptions } from './bfs.ts';
-import type { Stop, Witness } from './expand.ts';
-import { isTrueOf, type Lasso, lassoInParts, violationWithin } from './liveness.ts';
+import type { Witness } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
-import { LostPath, lassoTrace } from './paths.ts';
-import { TRUE } from './product.ts';
+import { LostPath } from './paths.ts';
 import type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './result.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
-import { counterexampleOfTlc } from './tlc-counterexample.ts';
+import { joiningView, withLiveness } from './temporal-search.ts';
 import { collisionProbability } from './visited.ts';
 
 export interface CheckOptions {
@@ -88,14 +82,6 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
 /** Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of merged states may not be a real cycle. */
 export function joinsStates(model: Model): boolean {
   return model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined);
-}
-
-/** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
-function joiningView(model: Model): Model['view'] {
-  const { view } = model;
-  const isLevel = (x: X): boolean =>
-    x.k === 'call' && x.op.name === 'TLCGet' && x.args.some((key) => key.k === 'str' && key.value === 'level');
-  return view !== undefined && new Analysis(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
 }
 
 /** Where a VIEW stands for more states than this, and for so many times those that are counted, there may be no end of them. */
@@ -201,7 +187,8 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
 
 /** Searches, and judges what was found. @throws LayoutMismatch */
 function* searched(program: Program, search: SearchOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
-  if (program.temporal !== undefined) return yield* withLiveness(program, program.temporal, search, seconds);
+  if (program.temporal !== undefined)
+    return { ...(yield* withLiveness(program, program.temporal, search, (found) => resultOf(program, found, 0))), seconds: seconds() };
   return resultOf(program, explore === undefined ? yield* breadthFirst(program, search) : explore(program, search), seconds());
 }
 
@@ -309,107 +296,6 @@ export function emptyResult(verdict: Verdict, seconds: number): CheckResult {
     memory: { visited: 0, frontier: 0, values: 0, disk: 0 },
     trace: undefined,
   };
-}
-
-/** A search that keeps the graph, and what the graph says of the temporal properties. */
-function* withLiveness(program: Program, temporal: Temporal, options: SearchOptions, seconds: () => number): InParts<CheckResult> {
-  const graph = new BehaviourGraph(temporal.atoms);
-  const judge = new TemporalJudge(
-    temporal,
-    graph,
-    options.cycles === undefined ? Heap.thresholdsOf(program.model.heap).firstCycleCheck : Infinity,
-  );
-  if (judge.isIdle && options.cycles === 'never') return resultOf(program, yield* breadthFirst(program, options), seconds());
-  const search: Search = new Search(program, { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) });
-  yield* search.parts();
-  const result = resultOf(program, search, seconds());
-  // A search that was ended early may already contain a cycle that violates a property.
-  if (result.verdict === 'ok' && options.cycles !== 'never') yield* judge.judge(search.roots);
-  const { found } = judge;
-  if (found !== undefined) {
-    const { name } = found;
-    const isPath = !('prefix' in found.behaviour);
-    const shown = isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph }, isPath) : undefined;
-    const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
-    if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
-      // Where states count as one, it has to be possible to go round more than once.
-      const { prefix, cycle } = behaviour;
-      const round = [...cycle, ...prefix.slice(-1)];
-      search.behaviour([...prefix, ...round, ...round, ...round]);
-    }
-    const trace = lassoTrace(program, behaviour, (numbers) => search.behaviour(numbers));
-    const whole = 'prefix' in behaviour ? behaviour : { prefix: behaviour, cycle: [] };
-    const alike = temporal.negated
-      .filter((one) => (one.name === name && shown === undefined) || isTrueOf(graph, whole, one.formula))
-      .map((one) => one.name);
-    const more = alike.length > 1 ? { properties: [...new Set(alike)] } : {};
-    const violation = { ...violationOf(alike[0] ?? name, 'prefix' in behaviour), ...more, trace };
-    return { ...result, ...(result.verdict === 'deadlock' ? { besides: violation } : violation), seconds: seconds() };
-  }
-  if (!result.complete || options.cycles === 'never') return result;
-  const { constraints, actionConstraints, liveness } = program.model;
-  const isCut = constraints.length + actionConstraints.length > 0;
-  const isVacuous = isCut && (yield* lassoInParts(graph, search.roots, temporal.fairness, TRUE)) === undefined;
-  return { ...result, ...(isVacuous ? { vacuous: liveness.map(({ name }) => name) } : {}), seconds: seconds() };
-}
-
-function violationOf(
-  property: string,
-  isOfCycles: boolean,
-): Pick<CheckResult, 'verdict'> & { readonly property: string; readonly message: string } {
-  return { verdict: isOfCycles ? 'liveness' : 'safety', property, message: `Property ${property} is violated` };
-}
-
-/** Temporal properties are judged again when the graph has grown by this factor. */
-const JUDGED_AGAIN = 4;
-
-/** Judges temporal properties while the graph grows: at once what a path of states violates, and now and then what only a cycle does. */
-class TemporalJudge {
-  /** A property that is violated, and how. */
-  found: { readonly name: string; readonly behaviour: Lasso | readonly number[] } | undefined;
-  private readonly temporal: Temporal;
-  private readonly graph: BehaviourGraph;
-  private readonly watched: readonly { readonly name: string; readonly formula: Formula; readonly runs: GrowingRuns }[];
-  private due: number;
-
-  /** @param due so many states are expanded before cycles are looked for */
-  constructor(temporal: Temporal, graph: BehaviourGraph, due: number) {
-    this.due = due;
-    this.temporal = temporal;
-    this.graph = graph;
-    this.watched = temporal.negated.flatMap(({ name, formula }) =>
-      decidedEarly([...temporal.fairness, formula]).map((automaton) => ({ name, formula, runs: new GrowingRuns(graph, automaton) })),
-    );
-  }
-
-  /** No path of states can violate anything by itself. */
-  get isIdle(): boolean {
-    return this.watched.length === 0;
-  }
-
-  /** The state `at` has been expanded. */
-  stop(roots: number, at: number): Stop | undefined {
-    const { graph, watched, temporal } = this;
-    const violated = watched.find(({ runs }) => runs.goOn(at < roots));
-    const path = violated && violationWithin(graph, roots, temporal.fairness, violated.formula);
-    if (violated !== undefined && path !== undefined) this.found = { name: violated.name, behaviour: path };
-    else if (graph.states === this.due) {
-      this.due *= JUDGED_AGAIN;
-      whole(this.judge(roots));
-    }
-    return this.found && { ...violationOf(this.found.name, 'prefix' in this.found.behaviour), at, fresh: false };
-  }
-
-  /** Looks for a cycle that violates a property. */
-  *judge(roots: number): InParts<void> {
-    for (const { name, formula } of this.temporal.negated) {
-      const lasso = yield* lassoInParts(this.graph, roots, this.temporal.fairness, formula);
-      if (lasso !== undefined) {
-        this.found = { name, behaviour: lasso };
-        return;
-      }
-    }
-  }
 }
 
 /** The result of a search that has ended. */

@@ -9,7 +9,7 @@ import { constraintsShow } from '../compile/analysis.ts';
 import { stateFingerprint } from '../compile/java-values.ts';
 import type { Predicate, Program, Sink } from '../compile/program.ts';
 import { Heap, type Permutation } from '../values/heap.ts';
-import type { BehaviourGraph } from './behaviour-graph.ts';
+import { type BehaviourGraph, cutsStepsToKnown } from './behaviour-graph.ts';
 import type { Verdict } from './result.ts';
 import { Canonical } from './symmetry.ts';
 import { Visited } from './visited.ts';
@@ -140,8 +140,8 @@ export class Expander implements Sink {
     this.renamed = this.canonical !== undefined || view !== undefined;
     this.isWitnessed = options.witness?.step !== undefined;
     // As in TLC, constraints are evaluated for known states, too. Where that does not show, it is left out.
-    this.whole = this.renamed || options.graph !== undefined || this.isWitnessed || constraintsShow(model);
-    this.eager = this.whole || constraints.length + actionConstraints.length > 0;
+    this.whole = this.renamed || this.isWitnessed || constraintsShow(model) || (options.graph !== undefined && cutsStepsToKnown(model));
+    this.eager = this.whole || options.graph !== undefined || constraints.length + actionConstraints.length > 0;
     this.enough = options.enough ?? Infinity;
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
@@ -158,7 +158,10 @@ export class Expander implements Sink {
     this.n = -1;
     if (this.whole) return true;
     // A state that was recorded satisfies the constraints.
-    if (this.eager) return this.known.find(fpA, fpB) < 0;
+    if (this.eager) {
+      const known = this.known.find(fpA, fpB);
+      return known < 0 || (this.action >= 0 && this.options.graph?.stepToKnown(known, this.action) === false);
+    }
     this.n = this.record();
     return this.n >= 0;
   }
@@ -185,7 +188,10 @@ export class Expander implements Sink {
     if (n !== -1) this.check(n);
     if (this.action >= 0) this.checkStep(n);
     if (n >= 0) this.enqueue(n);
-    if (inModel && this.action >= 0) this.options.graph?.step(n >= 0 ? n : this.known.find(this.a, this.b));
+    const { graph } = this.options;
+    if (graph === undefined || this.action < 0) return;
+    if (inModel) graph.step(n >= 0 ? n : this.known.find(this.a, this.b), this.action);
+    else graph.cutOff(this.action);
   }
 
   private witnessed(n: number): void {

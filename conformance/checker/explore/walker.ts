@@ -2,7 +2,8 @@
 
 import { evaluationError, type TlaError } from '../common/errors.ts';
 import { LayoutMismatch } from '../compile/layout.ts';
-import type { Predicate, Program, Sink, Temporal } from '../compile/program.ts';
+import type { Predicate, Program, Sink } from '../compile/program.ts';
+import type { Temporal } from '../compile/temporal.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
 import { BehaviourGraph } from './behaviour-graph.ts';

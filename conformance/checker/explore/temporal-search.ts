@@ -1,0 +1,135 @@
+/** The search of a model with temporal properties: it records the graph of states and judges the properties on it. */
+
+import { Analysis } from '../compile/analysis.ts';
+import type { Program } from '../compile/program.ts';
+import type { Formula, Temporal } from '../compile/temporal.ts';
+import type { X } from '../semantics/ir.ts';
+import type { Model } from '../semantics/model.ts';
+import { Heap } from '../values/heap.ts';
+import { decidedEarly } from './automaton.ts';
+import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
+import { Search, type SearchOptions } from './bfs.ts';
+import type { Stop } from './expand.ts';
+import { isTrueOf, type Lasso, lassoInParts, violationWithin } from './liveness.ts';
+import { type InParts, whole } from './parts.ts';
+import { lassoTrace } from './paths.ts';
+import { TRUE } from './product.ts';
+import type { CheckResult } from './result.ts';
+import { counterexampleOfTlc } from './tlc-counterexample.ts';
+
+/** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
+export function joiningView(model: Model): Model['view'] {
+  const { view } = model;
+  const isLevel = (x: X): boolean =>
+    x.k === 'call' && x.op.name === 'TLCGet' && x.args.some((key) => key.k === 'str' && key.value === 'level');
+  return view !== undefined && new Analysis(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
+}
+
+/** A search that keeps the graph, and what the graph says of the temporal properties. */
+export function* withLiveness(
+  program: Program,
+  temporal: Temporal,
+  options: SearchOptions,
+  resultOf: (search: Search) => CheckResult,
+): InParts<CheckResult> {
+  const graph = new BehaviourGraph(temporal.atoms);
+  const judge = new TemporalJudge(
+    temporal,
+    graph,
+    options.cycles === undefined ? Heap.thresholdsOf(program.model.heap).firstCycleCheck : Infinity,
+  );
+  const isRecorded = !judge.isIdle || options.cycles !== 'never';
+  const search: Search = new Search(
+    program,
+    isRecorded ? { ...options, graph, onExpanded: () => judge.stop(search.roots, search.expanding) } : options,
+  );
+  yield* search.parts();
+  const result = resultOf(search);
+  // A search that was ended early may already contain a cycle that violates a property.
+  if (result.verdict === 'ok' && options.cycles !== 'never') yield* judge.judge(search.roots);
+  const { found } = judge;
+  if (found !== undefined) {
+    const { name } = found;
+    const isPath = !('prefix' in found.behaviour);
+    const shown = isPath || result.complete ? counterexampleOfTlc(program, search, { ...options, graph }, isPath) : undefined;
+    const behaviour = shown === undefined ? found.behaviour : isPath ? shown.prefix : shown;
+    if (joiningView(program.model) !== undefined && 'prefix' in behaviour) {
+      // Where states count as one, it has to be possible to go round more than once.
+      const { prefix, cycle } = behaviour;
+      const round = [...cycle, ...prefix.slice(-1)];
+      search.behaviour([...prefix, ...round, ...round, ...round]);
+    }
+    const trace = lassoTrace(program, behaviour, (numbers) => search.behaviour(numbers));
+    const whole = 'prefix' in behaviour ? behaviour : { prefix: behaviour, cycle: [] };
+    const alike = temporal.negated
+      .filter((one) => (one.name === name && shown === undefined) || isTrueOf(graph, whole, one.formula))
+      .map((one) => one.name);
+    const more = alike.length > 1 ? { properties: [...new Set(alike)] } : {};
+    const violation = { ...violationOf(alike[0] ?? name, 'prefix' in behaviour), ...more, trace };
+    return { ...result, ...(result.verdict === 'deadlock' ? { besides: violation } : violation) };
+  }
+  if (!result.complete || options.cycles === 'never') return result;
+  const { constraints, actionConstraints, liveness } = program.model;
+  const isCut = constraints.length + actionConstraints.length > 0;
+  const isVacuous = isCut && (yield* lassoInParts(graph, search.roots, temporal.fairness, TRUE)) === undefined;
+  return { ...result, ...(isVacuous ? { vacuous: liveness.map(({ name }) => name) } : {}) };
+}
+
+function violationOf(
+  property: string,
+  isOfCycles: boolean,
+): Pick<CheckResult, 'verdict'> & { readonly property: string; readonly message: string } {
+  return { verdict: isOfCycles ? 'liveness' : 'safety', property, message: `Property ${property} is violated` };
+}
+
+/** Temporal properties are judged again when the graph has grown by this factor. */
+const JUDGED_AGAIN = 4;
+
+/** Judges temporal properties while the graph grows: at once what a path of states violates, and now and then what only a cycle does. */
+class TemporalJudge {
+  /** A property that is violated, and how. */
+  found: { readonly name: string; readonly behaviour: Lasso | readonly number[] } | undefined;
+  private readonly temporal: Temporal;
+  private readonly graph: BehaviourGraph;
+  private readonly watched: readonly { readonly name: string; readonly formula: Formula; readonly runs: GrowingRuns }[];
+  private due: number;
+
+  /** @param due so many states are expanded before cycles are looked for */
+  constructor(temporal: Temporal, graph: BehaviourGraph, due: number) {
+    this.due = due;
+    this.temporal = temporal;
+    this.graph = graph;
+    this.watched = temporal.negated.flatMap(({ name, formula }) =>
+      decidedEarly([...temporal.fairness, formula]).map((automaton) => ({ name, formula, runs: new GrowingRuns(graph, automaton) })),
+    );
+  }
+
+  /** No path of states can violate anything by itself. */
+  get isIdle(): boolean {
+    return this.watched.length === 0;
+  }
+
+  /** The state `at` has been expanded. */
+  stop(roots: number, at: number): Stop | undefined {
+    const { graph, watched, temporal } = this;
+    const violated = watched.find(({ runs }) => runs.goOn(at < roots));
+    const path = violated && violationWithin(graph, roots, temporal.fairness, violated.formula);
+    if (violated !== undefined && path !== undefined) this.found = { name: violated.name, behaviour: path };
+    else if (graph.states === this.due) {
+      this.due *= JUDGED_AGAIN;
+      whole(this.judge(roots));
+    }
+    return this.found && { ...violationOf(this.found.name, 'prefix' in this.found.behaviour), at, fresh: false };
+  }
+
+  /** Looks for a cycle that violates a property. */
+  *judge(roots: number): InParts<void> {
+    for (const { name, formula } of this.temporal.negated) {
+      const lasso = yield* lassoInParts(this.graph, roots, this.temporal.fairness, formula);
+      if (lasso !== undefined) {
+        this.found = { name, behaviour: lasso };
+        return;
+      }
+    }
+  }
+}
