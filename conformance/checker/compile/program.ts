@@ -14,7 +14,7 @@ import { type Layout, plainLayout } from './layout.ts';
 import { link } from './runtime.ts';
 import { type ActionInstance, splitActions } from './split.ts';
 import { copyCode, listed, stateCode } from './store.ts';
-import { type Temporal, temporalCode } from './temporal.ts';
+import { type Temporal, type TemporalUse, temporalCode } from './temporal.ts';
 
 /** Receives generated states. While its methods run, the next state is in the program's T buffers. */
 export interface Sink {
@@ -93,8 +93,8 @@ export interface ProgramOptions {
   readonly onPrint?: ((text: string) => void) | undefined;
   /** Count how often each guard of an action is true and false. */
   readonly coverage?: Counted | undefined;
-  /** Also compiles the temporal formulas. `as TLC` splits them into TLC's cases, which may be more than necessary. */
-  readonly temporal?: boolean | 'as TLC' | undefined;
+  /** Also compiles the temporal formulas. */
+  readonly temporal?: TemporalUse | false | undefined;
   /** Definitions that are to be called with arguments. */
   readonly calls?: Calls | undefined;
   /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
@@ -127,7 +127,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   });
   // Is there an action property that the step could violate?
   g.link.globals.line(`function moves() { return ${moves.join(' || ') || 'false'}; }`);
-  const temporal = options.temporal ? temporalCode(g, instances, options.temporal === 'as TLC') : undefined;
+  const temporal = options.temporal ? temporalCode(g, instances, options.temporal) : undefined;
   temporal?.functions.forEach((js) => parts.set(js, js));
   calledFrom(g, options.calls, guards).forEach((js, name) => parts.set(name, js));
   if (model.view !== undefined) parts.set('view', valueFunction(g, model.view.x, 'T'));

@@ -37,7 +37,13 @@ function envOf(bindings: ActionInstance['bindings']): Env | undefined {
   return bindings.reduce<Env | undefined>((outer, b) => ({ sym: b.sym, binding: { k: 'code', code: konst(b.value) }, outer }), undefined);
 }
 
-export function splitActions(g: Gen, next: { name: string; x: X }, evaluate: EvaluateIn): readonly ActionInstance[] {
+/** @param outer the values of the parameters that `next` mentions */
+export function splitActions(
+  g: Gen,
+  next: { name: string; x: X },
+  evaluate: EvaluateIn,
+  outer: ActionInstance['bindings'] = [],
+): readonly ActionInstance[] {
   const out: ActionInstance[] = [];
   const known = new Map<X, readonly Disjunct[]>();
   type At = { name: string; parameters: ActionInstance['parameters']; bindings: ActionInstance['bindings']; calledAt?: Loc };
@@ -108,7 +114,7 @@ export function splitActions(g: Gen, next: { name: string; x: X }, evaluate: Eva
     }
   };
 
-  visit(next.x, { name: next.name, parameters: [], bindings: [] });
+  visit(next.x, { name: next.name, parameters: [], bindings: outer });
   return out;
 }
 

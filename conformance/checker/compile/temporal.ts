@@ -67,6 +67,12 @@ type Scope =
 /** `p` for all elements of constant sets: more formulas than this are not written out. */
 const MAX_PARTS = 10_000;
 
+/**
+ * What the formulas are compiled for: `true` is a search, which takes all steps from each state, and `walks` is for single steps. `as TLC` splits
+ * the formulas into TLC's cases, which may be more than necessary.
+ */
+export type TemporalUse = true | 'walks' | 'as TLC';
+
 /** The temporal formulas of a program that is not linked yet. */
 interface TemporalCode {
   /** The names of the generated functions that `linked` asks for. */
@@ -74,9 +80,9 @@ interface TemporalCode {
   linked(fn: (name: string) => () => boolean): Temporal;
 }
 
-/** Compiles the fairness conditions and the negated properties. @param asTlc whether to split a negated IF into all the cases that TLC makes */
-export function temporalCode(g: Gen, _instances: readonly ActionInstance[], asTlc: boolean): TemporalCode {
-  const compiler = new TemporalCompiler(g, asTlc);
+/** Compiles the fairness conditions and the negated properties. */
+export function temporalCode(g: Gen, _instances: readonly ActionInstance[], use: TemporalUse): TemporalCode {
+  const compiler = new TemporalCompiler(g, use === 'as TLC');
   const fairness = g.model.fairness.map((x) => compiler.formula(x));
   const negated = g.model.liveness.map(({ name, x }) => ({ name, formula: compiler.formula(x, true) }));
   const { atoms } = compiler;

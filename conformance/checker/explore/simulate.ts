@@ -97,7 +97,7 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
         simulation.close();
       }
     },
-    { coverage: options.coverage, temporal: model.liveness.length > 0, onPrint: (text) => transcript.print(text) },
+    { coverage: options.coverage, temporal: model.liveness.length > 0 && 'walks', onPrint: (text) => transcript.print(text) },
   );
   return withPostconditions(model, result, seconds, options.onPrint);
 }

@@ -26,7 +26,7 @@ function prepare(): (round: RoundMessage) => void {
   const transcript = new Transcript(() => {});
   const program = compileProgram(model, unpackLayout(model.heap, layout), {
     coverage,
-    temporal: model.liveness.length > 0,
+    temporal: model.liveness.length > 0 && 'walks',
     onPrint: (text) => transcript.print(text),
   });
   const known = new Visited();
