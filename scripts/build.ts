@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundle, declarations, readSources, smallScript } from './build/bundle.ts';
+import { bundle, declarations, mainModule, readSources, smallScript } from './build/bundle.ts';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 /** The folders of `dist/` that hold what is written here, and nothing else. */
@@ -48,6 +48,7 @@ const sources = readSources(root);
 const files = new Map([
   ...(await bundle(root, sources)),
   ...declarations(sources),
+  ['conformance/cli/main.js', await mainModule(root)] as const,
   ['conformance/cli/small.cjs', await smallScript(root, sources.packages)] as const,
 ]);
 const changed = update(files);

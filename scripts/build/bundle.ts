@@ -22,8 +22,8 @@ export interface Sources {
 /** What is no part of the program: the page is built on its own, and the projects that `lockstep init` writes are in the package as they are. */
 const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/init/templates/'];
 
-/** `run.ts` is the command without its process: scripts/doc-commands.ts has many of them in one. */
-const STARTED: readonly string[] = ['conformance/cli/main.ts', 'conformance/cli/run.ts'];
+/** The command without its process. The entry point (`mainModule`) and scripts/doc-commands.ts load it. */
+const COMMAND = 'conformance/cli/run.ts';
 
 /** What stands beside a module in the package, and comes from another one: who installs the package does not need the rest of that. */
 const BORROWED: Readonly<Record<string, string>> = {
@@ -42,7 +42,7 @@ export function readSources(root: string): Sources {
   return {
     modules,
     exported: Object.values(manifest.exports).flatMap((target) => (typeof target === 'string' ? [] : [sourceOf(target.default)])),
-    programs: [...new Set([...STARTED, ...addressed.filter((path) => path.endsWith('.ts'))])],
+    programs: [...new Set([COMMAND, ...addressed.filter((path) => path.endsWith('.ts'))])],
     assets: addressed.filter((path) => !path.endsWith('.ts')).map((path) => [path, BORROWED[path] ?? path]),
     packages: Object.keys(manifest.dependencies),
   };
@@ -177,15 +177,8 @@ const ofCommandLine = (path: string): boolean =>
  * one, so what a group is asked for brings nothing else with it.
  */
 function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplittingGroup[] {
-  const [version, start, command, check] = ['main', 'start', 'run', 'commands/check'].map((name) =>
-    loadedWith(modules, `conformance/cli/${name}.ts`),
-  );
+  const [command, check] = ['run', 'commands/check'].map((name) => loadedWith(modules, `conformance/cli/${name}.ts`));
   const groups: Readonly<Record<string, (path: string) => boolean>> = {
-    // To say the version, nothing else is loaded.
-    package: (path) => version?.has(path) === true && !ofCommandLine(path),
-    // `check` runs as a script (first-thread.ts); before it, nothing else is loaded but this.
-    errors: (path) => start?.has(path) === true && !ofCommandLine(path),
-    first: (path) => start?.has(path) === true,
     basics: (path) => command?.has(path) === true && !ofCommandLine(path),
     // Before all that takes a name from a door of the engine: a group brings with it whatever its modules import, and that is all behind the door.
     engine: (path) => path.startsWith('conformance/checker/'),
@@ -241,6 +234,23 @@ export async function bundle(
   ]);
 }
 
+/** The entry point as one file, because each further module delays every command. It shares only plain data with the other files. */
+export async function mainModule(root: string): Promise<string> {
+  const build = await rolldown({
+    cwd: root,
+    input: { 'conformance/cli/main': join(root, 'conformance/cli/main.ts') },
+    platform: 'node',
+    plugins: [
+      { name: 'command-apart', resolveId: (source) => (source === './run.ts' ? { id: './run.js', external: 'absolute' } : undefined) },
+      ownAddresses(root),
+    ],
+    makeAbsoluteExternalsRelative: false,
+  });
+  const { output } = await build.generate({ format: 'esm', comments: false });
+  await build.close();
+  return output[0].code;
+}
+
 /**
  * The command as one script, for what runs in the first thread (conformance/cli/first-thread.ts): only a script can be loaded as V8 compiled it the
  * last time. It holds `check`; what else is asked for is not there, and then the command begins anew in a thread.
@@ -260,7 +270,7 @@ const onlyCheck: Plugin = {
 export async function smallScript(root: string, packages: readonly string[]): Promise<string> {
   const build = await rolldown({
     cwd: root,
-    input: join(root, 'conformance/cli/run.ts'),
+    input: join(root, COMMAND),
     platform: 'node',
     external: [...packages, 'typescript'],
     plugins: [onlyCheck, ownAddresses(root, true)],
@@ -272,7 +282,8 @@ export async function smallScript(root: string, packages: readonly string[]): Pr
     minify: { compress: false, mangle: true, codegen: { removeWhitespace: true } },
   });
   await build.close();
-  const [{ code }] = output;
+  // One character outside of Latin-1 would double the size of the whole text in memory.
+  const code = output[0].code.replace(/[\u0080-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
   // A script has none of these, and the command would begin anew in a thread each time, without a word.
   const [missing] = /\b__(?:dirname|filename)\b/.exec(code) ?? [];
   if (missing !== undefined) throw new Error(`small.cjs asks for ${missing}: take it from import.meta.url`);

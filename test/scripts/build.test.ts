@@ -6,7 +6,7 @@ import { dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundle, declarations, loadedWith, readSources } from '../../scripts/build/bundle.ts';
+import { bundle, declarations, loadedWith, mainModule, readSources } from '../../scripts/build/bundle.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -51,9 +51,12 @@ it('the command loads only what it needs', async () => {
   const files = await bundle(root, readSources(root));
   const imported = (name: string): readonly string[] =>
     [...String(files.get(name)).matchAll(/^(?:import|export) (?:.* from )?"([^"]+)";$/gm)].map(([, from = '']) => from);
-  // To say its version, next to nothing.
-  expect(imported('conformance/cli/main.js')).toEqual(['../../chunks/package.js']);
-  expect(imported('chunks/package.js')).toEqual(['node:fs']);
+  // The entry point is one file, which loads the command only when it runs in the main thread.
+  const main = await mainModule(root);
+  expect([...main.matchAll(/(?:from |import\()"([^"]+)"/g)].map(([, from]) => from).filter((from) => !from?.startsWith('node:'))).toEqual([
+    './run.js',
+  ]);
+  expect(main.length).toBeLessThan(30_000);
   // The engine is there for those commands that ask for it.
   const loaded = new Set(['conformance/cli/run.js']);
   for (const name of loaded) for (const from of imported(name)) if (from.startsWith('.')) loaded.add(posix.join(posix.dirname(name), from));
@@ -82,17 +85,16 @@ describe('a small package', () => {
     ],
     ['src/deep/page.css', 'p {}'],
     ['src/deep/thread.ts', "export { Shared, page, thread } from './shared.ts';\n"],
-    ['conformance/cli/main.ts', "export { Shared } from '../../src/deep/shared.ts';\n"],
-    ['conformance/cli/run.ts', 'export const run: number = 1;\n'],
+    ['conformance/cli/run.ts', "export { Shared } from '../../src/deep/shared.ts';\n"],
   ]);
 
   it('has each module once, at the address that it would have alone', async () => {
     const files = await bundle(place, readSources(place));
     write(join(place, 'dist'), files);
     const load = (name: string): Promise<Readonly<Record<string, unknown>>> => import(pathToFileURL(join(place, 'dist', name)).href);
-    const [one, main, thread] = [await load('src/one.js'), await load('conformance/cli/main.js'), await load('src/deep/thread.js')];
+    const [one, command, thread] = [await load('src/one.js'), await load('conformance/cli/run.js'), await load('src/deep/thread.js')];
     expect(one.Shared).toBeTypeOf('function');
-    expect(main.Shared).toBe(one.Shared);
+    expect(command.Shared).toBe(one.Shared);
     expect(thread.Shared).toBe(one.Shared);
     const beside = (name: string): string => pathToFileURL(join(place, 'dist/src/deep', name)).href;
     expect([thread.thread, thread.page]).toEqual([beside('thread.ts'), beside('page.css')]);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
-import { loadCompiled } from '../../../conformance/cli/start.ts';
+import { loadCompiled } from '../../../conformance/cli/compiled.ts';
 
 const place = mkdtempSync(join(tmpdir(), 'lockstep-compiled-'));
 afterAll(() => rmSync(place, { recursive: true, force: true }));
@@ -53,4 +53,15 @@ it('a compiled form that is damaged, or cannot be kept, does no harm', () => {
   mkdirSync(join(place, 'other'));
   writeFileSync(join(place, 'other/file'), '');
   expect(answer(join(place, 'other/file'))).toMatchObject({ n: 3 });
+});
+
+it('loads a seldom used module only when the script uses it', () => {
+  const own = join(place, 'node_modules/immer');
+  mkdirSync(own, { recursive: true });
+  writeFileSync(join(own, 'index.js'), "throw new Error('immer was loaded');");
+  const uses = "exports.produce = () => immer.produce; exports.deflated = () => zlib.deflateSync('a').length;";
+  writeFileSync(script, `/*${'4'.repeat(16)}*/const immer = require('immer'), zlib = require('node:zlib'); ${uses}`);
+  const { module } = loadCompiled<Readonly<Record<'produce' | 'deflated', () => unknown>>>(pathToFileURL(script), folder);
+  expect(module.deflated()).toBeGreaterThan(0);
+  expect(module.produce).toThrow('immer was loaded');
 });
