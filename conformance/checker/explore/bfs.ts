@@ -286,7 +286,7 @@ export class Search implements Explored {
   }
 
   get tableBytes(): number {
-    return this.visited.bytes() + this.expander.bytes();
+    return this.visited.bytes();
   }
 
   /** States that were found but not expanded. */

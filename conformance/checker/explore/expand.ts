@@ -3,7 +3,6 @@
  * itself. The search decides where states are recorded, where they wait, and which thread expands them.
  */
 
-import { nth } from '../common/cast.ts';
 import { evaluationError, type TlaError } from '../common/errors.ts';
 import { constraintsShow } from '../compile/analysis.ts';
 import { stateFingerprint } from '../compile/java-values.ts';
@@ -12,7 +11,7 @@ import { Heap, type Permutation } from '../values/heap.ts';
 import { type BehaviourGraph, cutsStepsToKnown } from './behaviour-graph.ts';
 import type { Verdict } from './result.ts';
 import { Canonical } from './symmetry.ts';
-import { Visited } from './visited.ts';
+import { Recent } from './visited.ts';
 
 /** The states that were reached, by fingerprint. */
 export interface Known {
@@ -69,6 +68,8 @@ export interface Witness {
 export interface ExpandOptions {
   readonly checkDeadlock: boolean;
   readonly permutations: readonly Permutation[];
+  /** Identifies states under SYMMETRY and VIEW as checkpoints of format 1 do. */
+  readonly isExhaustive?: boolean | undefined;
   /** If given, all steps are recorded here. */
   readonly graph?: BehaviourGraph | undefined;
   /** Called after each state of the graph has been expanded. @returns the reason to stop the search, if any */
@@ -110,15 +111,16 @@ export class Expander implements Sink {
   private readonly options: ExpandOptions;
   private readonly known: Known;
   private readonly waiting: Waiting;
-  /** Under symmetry: fingerprints as generated, before the least permutation is taken. */
-  private readonly plain: Visited = new Visited();
   /** Is a state recorded only once it is complete? */
   private readonly eager: boolean;
   /** Does every generated state, also a known one, have to be completed? */
   private readonly whole: boolean;
-  /** Is the recorded fingerprint another one than that of the row? */
-  private readonly renamed: boolean;
+  /** Under SYMMETRY or VIEW, the plain fingerprints of recorded states. They spare a repeated state the search for its representative. */
+  private recent: Recent | undefined;
+  /** `recent` is used once more states than this have been generated per distinct state. */
+  private readonly repeats: number;
   private readonly enough: number;
+  private readonly maxStates: number;
   private readonly isWitnessed: boolean;
   private successors = 0;
   /** The count of distinct states beyond which the state at hand is not expanded further. */
@@ -134,15 +136,19 @@ export class Expander implements Sink {
     this.options = options;
     this.known = known;
     this.waiting = waiting;
-    this.canonical = options.permutations.length > 0 ? new Canonical(program, options.permutations) : undefined;
     const { constraints, actionConstraints, view, model } = program;
+    const { permutations, isExhaustive } = options;
+    this.canonical = permutations.length > 0 || view !== undefined ? new Canonical(program, permutations, isExhaustive) : undefined;
     this.steps = program.impliedActions.length > 0;
-    this.renamed = this.canonical !== undefined || view !== undefined;
     this.isWitnessed = options.witness?.step !== undefined;
     // As in TLC, constraints are evaluated for known states, too. Where that does not show, it is left out.
-    this.whole = this.renamed || this.isWitnessed || constraintsShow(model) || (options.graph !== undefined && cutsStepsToKnown(model));
+    const isWatched = this.isWitnessed || constraintsShow(model);
+    this.whole = this.canonical !== undefined || isWatched || (options.graph !== undefined && cutsStepsToKnown(model));
+    const canSkip = this.canonical?.evaluatesView === false && !isWatched && options.graph === undefined && actionConstraints.length === 0;
+    this.repeats = canSkip ? Heap.thresholdsOf(model.heap).repeatedStates : Infinity;
     this.eager = this.whole || options.graph !== undefined || constraints.length + actionConstraints.length > 0;
     this.enough = options.enough ?? Infinity;
+    this.maxStates = options.maxStates ?? Infinity;
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
   }
@@ -156,7 +162,7 @@ export class Expander implements Sink {
       this.taken[this.action] = (this.taken[this.action] as number) + 1;
     } else this.initial += 1;
     this.n = -1;
-    if (this.whole) return true;
+    if (this.whole) return this.recent === undefined || !this.recent.has(fpA, fpB);
     // A state that was recorded satisfies the constraints.
     if (this.eager) {
       const known = this.known.find(fpA, fpB);
@@ -172,14 +178,17 @@ export class Expander implements Sink {
 
   take(fresh: boolean): void {
     if (!fresh || !this.eager) return this.accept(this.n);
-    const { program } = this;
+    const { program, canonical } = this;
     const inModel = all(program.constraints) && (this.action < 0 || all(program.actionConstraints));
     let n = -2;
     this.n = -1;
-    // The same state again: its least permutation need not be searched for twice.
-    if (inModel && this.canonical !== undefined && this.plain.add(this.a, this.b, -1) < 0) n = -1;
-    else if (inModel) {
-      this.identify();
+    if (inModel) {
+      if (canonical !== undefined) {
+        canonical.compute();
+        this.recent?.add(this.a, this.b);
+        this.a = canonical.a;
+        this.b = canonical.b;
+      }
       n = this.record();
       this.n = n;
     }
@@ -207,11 +216,6 @@ export class Expander implements Sink {
     if (n >= 0) this.enqueue(n);
   }
 
-  /** The fingerprint under a VIEW and under symmetry. */
-  private identify(): void {
-    [this.a, this.b] = identityOf(this.program, this.canonical, this.a, this.b);
-  }
-
   private record(): number {
     const n = this.known.add(this.a, this.b, this.expanding);
     if (n >= 0) this.distinct += 1;
@@ -224,7 +228,7 @@ export class Expander implements Sink {
     if (this.action >= 0) this.found[this.action] = (this.found[this.action] as number) + 1;
     this.waiting.push(this.program, n, this.a, this.b);
     this.n = -1;
-    if (this.distinct > this.most) throw new Halt({ ...limitReached(this.options.maxStates ?? Infinity, 'distinct states'), fresh: true });
+    if (this.distinct > this.most) throw new Halt({ ...limitReached(this.maxStates, 'distinct states'), fresh: true });
   }
 
   private check(n: number): void {
@@ -252,7 +256,13 @@ export class Expander implements Sink {
   /** Generates the initial states. @returns the reason to stop the search, if any */
   init(): Stop | undefined {
     this.program.model.run.begin(false);
-    return this.guarded(() => this.program.init());
+    this.most = this.distinct + this.maxStates;
+    try {
+      this.program.init();
+      return undefined;
+    } catch (e) {
+      return this.stopFor(e);
+    }
   }
 
   /** Expands the state with the number `n`, whose row starts at `offset`. @returns the reason to stop the search, if any */
@@ -262,14 +272,18 @@ export class Expander implements Sink {
     this.length = program.load(rows, offset, a, b);
     program.model.run.enter(level, this.print);
     Heap.forget(program.model.heap);
-    if (this.renamed) program.rehash();
+    // Under SYMMETRY or VIEW, `a` and `b` are not the row's fingerprint. Only `recent` needs that.
+    if (this.recent === undefined && this.generated > this.repeats * this.distinct) this.recent = new Recent();
+    if (this.recent !== undefined) program.rehash();
     this.successors = 0;
-    const stop = this.guarded(() => {
+    this.most = this.distinct + this.maxStates;
+    try {
       options.graph?.begin();
       program.next();
       options.graph?.end();
-    });
-    if (stop !== undefined) return stop;
+    } catch (e) {
+      return this.stopFor(e);
+    }
     const violated = options.onExpanded?.();
     return this.successors === 0 && options.checkDeadlock ? { verdict: 'deadlock', message: 'Deadlock reached', at: n } : violated;
   }
@@ -277,17 +291,12 @@ export class Expander implements Sink {
   /** The length of the row that was expanded last. */
   length = 0;
 
-  private guarded(work: () => void): Stop | undefined {
-    this.most = this.distinct + (this.options.maxStates ?? Infinity);
-    try {
-      work();
-      return undefined;
-    } catch (e) {
-      if (e instanceof Halt) return e.stop;
-      const error = evaluationError(e);
-      if (error === undefined) throw e;
-      return this.failure(error);
-    }
+  /** Converts what generated code threw into the reason to stop, or throws it again. */
+  private stopFor(thrown: unknown): Stop {
+    if (thrown instanceof Halt) return thrown.stop;
+    const error = evaluationError(thrown);
+    if (error === undefined) throw thrown;
+    return this.failure(error);
   }
 
   /** An evaluation error: the trace leads to the state in which it came up. */
@@ -306,11 +315,6 @@ export class Expander implements Sink {
     this.taken.set(tally.taken);
     this.found.set(tally.found);
   }
-
-  /** The size in bytes of this expander's own tables. */
-  bytes(): number {
-    return this.canonical === undefined ? 0 : this.plain.bytes();
-  }
 }
 
 /** Returns a function that computes TLC's fingerprint of the program's current state. */
@@ -318,21 +322,10 @@ export function fingerprintOf({ model, readS }: Program): () => bigint {
   return () => stateFingerprint(model.heap, readS(), model.run.polynomial);
 }
 
-/** The fingerprint that identifies the program's next state after VIEW and SYMMETRY. `a` and `b` are its plain fingerprint. */
-export function identityOf(program: Program, canonical: Canonical | undefined, a: number, b: number): readonly [number, number] {
-  if (program.view !== undefined) {
-    const v = canonical === undefined ? program.view() : canonical.representative(program.view());
-    return [program.model.heap.hashOfA(v), program.model.heap.hashOfB(v)];
-  }
-  if (canonical === undefined) return [a, b];
-  canonical.compute(a, b);
-  return [canonical.a, canonical.b];
-}
-
 function firstFalse(predicates: readonly Predicate[]): Predicate | undefined {
   for (let i = 0; i < predicates.length; i++) {
-    const p = nth(predicates, i);
-    if (!p.holds()) return p;
+    const p = predicates[i];
+    if (p !== undefined && !p.holds()) return p;
   }
   return undefined;
 }

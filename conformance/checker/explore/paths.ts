@@ -1,9 +1,9 @@
 /** The states along a path of fingerprints: what a search keeps of a state is enough to find it again. */
 import type { Program, Sink } from '../compile/program.ts';
-import { all, fingerprintOf, identityOf, type Stop } from './expand.ts';
+import { all, fingerprintOf, type Stop } from './expand.ts';
 import type { Lasso } from './liveness.ts';
 import type { ActionLabel, Trace } from './result.ts';
-import type { Canonical } from './symmetry.ts';
+import { Canonical } from './symmetry.ts';
 
 /** The fingerprints and parents of the states that were reached, by state number. */
 export interface Reached {
@@ -74,7 +74,7 @@ class Replayer implements Sink {
   constructor(program: Program, reached: Reached, canonical: Canonical | undefined) {
     this.program = program;
     this.reached = reached;
-    this.canonical = canonical;
+    this.canonical = canonical ?? (program.view && new Canonical(program, []));
   }
 
   offer(fpA: number, fpB: number): boolean {
@@ -84,8 +84,9 @@ class Replayer implements Sink {
   }
 
   take(): void {
-    const { program } = this;
-    const [a, b] = identityOf(program, this.canonical, this.a, this.b);
+    const { program, canonical } = this;
+    canonical?.compute();
+    const { a, b } = canonical ?? { a: this.a, b: this.b };
     if (a !== this.wantA || b !== this.wantB || !all(program.constraints)) return;
     const row = new Int32Array(program.rowLength());
     program.store(row, 0);

@@ -1,15 +1,18 @@
-/** Symmetry reduction: a state's fingerprint is the least one among its permutations, as in TLC. */
+/** SYMMETRY and VIEW: gives the same fingerprint to the states that TLC counts as one. */
 import { nth } from '../common/cast.ts';
 import { TlaError } from '../common/errors.ts';
+import { Analysis } from '../compile/analysis.ts';
 import { createGen, evaluateConstant } from '../compile/evaluate.ts';
 import { ATOM, type Layout, layoutOf, plainLayout, type Shape } from '../compile/layout.ts';
 import type { Program } from '../compile/program.ts';
-import { mixA, mixB } from '../compile/runtime.ts';
-import { elementsOf } from '../compile/state.ts';
+import type { X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
-import { K_MODEL, type Permutation } from '../values/heap.ts';
+import { Heap, K_MODEL, type Permutation } from '../values/heap.ts';
+import { RowGroup } from './row-group.ts';
+import { RowSums } from './row-sums.ts';
+import { Signatures } from './signatures.ts';
 
-/** Nine model values have fewer permutations. Each state is permuted by all of them. */
+/** Nine model values have fewer permutations. All of them are kept in memory. */
 const MAX_PERMUTATIONS = 1_000_000;
 
 /** The permutations that a model's SYMMETRY names, closed under composition, without the identity. Empty: no symmetry. */
@@ -80,87 +83,129 @@ export function symmetricLayout(model: Model, layout: Layout, permutations: read
   return layoutOf(layout.shapes.map((s) => (fits(s) ? s : ATOM)));
 }
 
-/** Computes the least fingerprint of a program's next state over the permutations. */
+/** Distinguishes the fingerprint of a view from that of its least permutation. */
+const NOT_LEAST = 0x3c6ef372;
+
+/** Computes the fingerprint that identifies a program's next state under its VIEW and SYMMETRY. */
 export class Canonical {
   a = 0;
   b = 0;
   private readonly program: Program;
-  private readonly permutations: readonly Permutation[];
-  private readonly slotMaps: readonly Int32Array[];
+  private readonly group: RowGroup;
+  /** The VIEW, if it has to be evaluated. One that only lists variables is fingerprinted from their cells. */
+  private readonly view: (() => number) | undefined;
+  private readonly variables: readonly number[];
+  /** The variables that identify a state. */
+  private readonly shown: readonly number[];
+  /** Their fingerprints under all permutations, or their signatures if the group is large. */
+  private readonly orbit: RowSums | Signatures | undefined;
+  /** The fingerprints, under the identity and the group's generators, of the hidden variables that can decide which permutation is the least. */
+  private readonly hidden: RowSums | undefined;
+  private readonly out: Int32Array = new Int32Array(2);
   private row: Int32Array = new Int32Array(256);
 
-  constructor(program: Program, permutations: readonly Permutation[]) {
+  /** @param isExhaustive always evaluates the VIEW and tries all permutations, which gives the fingerprints in checkpoints of format 1 */
+  constructor(program: Program, permutations: readonly Permutation[], isExhaustive = false) {
+    const { model } = program;
+    const group = new RowGroup(program, permutations);
+    const view = program.view && model.view;
+    const listed = view === undefined || isExhaustive ? undefined : variablesListed(new Analysis(model), view.x);
     this.program = program;
-    this.permutations = permutations;
-    this.slotMaps = permutations.map((p) => slotMap(program, p));
+    this.group = group;
+    this.view = listed === undefined ? program.view : undefined;
+    this.variables = model.module.variables.map(({ index }) => index);
+    const shown = this.variables.filter((v) => listed?.includes(v) ?? true);
+    this.shown = shown;
+    if (this.view !== undefined) return;
+    const isLarge = !isExhaustive && permutations.length > Heap.thresholdsOf(model.heap).summedPermutations;
+    const fingerprints = (variables: readonly number[], under: readonly number[]): RowSums =>
+      new RowSums(program, variables, 2 * under.length, group.fingerprints(under));
+    this.orbit = isLarge ? new Signatures(program, group, shown) : fingerprints(shown, group.all);
+    const hidden = this.variables.filter((v) => !shown.includes(v) && v < (shown.at(-1) ?? 0));
+    if (hidden.length > 0 && permutations.length > 0) this.hidden = fingerprints(hidden, [0, ...group.generators()]);
   }
 
-  /** Takes the fingerprint of the next state and leaves the least one in `a` and `b`. */
-  compute(fpA: number, fpB: number): void {
-    const { program } = this;
-    const n = program.rowLength();
-    if (n > this.row.length) this.row = new Int32Array(n * 2);
-    program.store(this.row, 0);
-    this.a = fpA;
-    this.b = fpB;
-    for (let i = 0; i < this.permutations.length; i++) this.permuted(nth(this.permutations, i), nth(this.slotMaps, i));
+  /** Whether the VIEW is evaluated. Then it may print, or give the same state different views. */
+  get evaluatesView(): boolean {
+    return this.view !== undefined;
+  }
+
+  /** Sets `a` and `b` to the fingerprint of the next state. */
+  compute(): void {
+    const { orbit, out } = this;
+    if (orbit === undefined) return this.evaluateView();
+    const row = this.nextRow();
+    if (this.hidden !== undefined && !isSymmetric(this.hidden, row) && this.takeDisplacedView(row)) return;
+    if (orbit instanceof RowSums) {
+      orbit.update(row);
+      this.takeLeast(orbit.sums);
+    } else {
+      orbit.fingerprint(row, out);
+      this.takeLeast(out);
+    }
+  }
+
+  private nextRow(): Int32Array {
+    const length = this.program.rowLength();
+    if (length > this.row.length) this.row = new Int32Array(length * 2);
+    this.program.store(this.row, 0);
+    return this.row;
+  }
+
+  private takeLeast(fingerprints: Int32Array): void {
+    let a = fingerprints[0] as number;
+    let b = fingerprints[1] as number;
+    for (let i = 2; i < fingerprints.length; i += 2) {
+      const x = fingerprints[i] as number;
+      if (x > a || (x === a && (fingerprints[i + 1] as number) >= b)) continue;
+      a = x;
+      b = fingerprints[i + 1] as number;
+    }
+    this.a = a;
+    this.b = b;
+  }
+
+  /** As in TLC, the view is taken of the permutation with the least variable values. */
+  private evaluateView(): void {
+    const { group } = this;
+    const view = group.image(this.view?.() ?? 0, group.all.length === 1 ? 0 : group.least(this.nextRow(), this.variables));
+    this.a = group.heap.hashOfA(view);
+    this.b = group.heap.hashOfB(view);
   }
 
   /**
-   * The VIEW of the representative of the next state. As in TLC, that is the permutation with the smallest variable values.
-   * @param view the VIEW of the next state itself
+   * Hidden variables can make TLC choose a permutation whose view is not the least one. TLC counts that view as a state of its own.
+   * @returns whether this is the case, and the fingerprint was set
    */
-  representative(view: number): number {
-    const { heap } = this.program.model;
-    const values = this.program.readT();
-    let [least, shown] = [values, view];
-    for (const p of this.permutations) {
-      const image = values.map((v) => heap.permute(v, p));
-      const differs = image.findIndex((v, i) => v !== least[i]);
-      if (differs >= 0 && heap.cmp(nth(image, differs), nth(least, differs)) < 0) [least, shown] = [image, heap.permute(view, p)];
-    }
-    return shown;
-  }
-
-  private permuted(p: Permutation, slots: Int32Array): void {
-    const { heap } = this.program.model;
-    const { layout } = this.program;
-    const { row } = this;
-    let a = 0;
-    let b = 0;
-    for (let k = 0; k < layout.slots; k++) {
-      const v = heap.permute(row[k] as number, p);
-      a = (a + mixA(heap.hashOfA(v), slots[k] as number)) | 0;
-      b = (b + mixB(heap.hashOfB(v), slots[k] as number)) | 0;
-    }
-    let q = layout.slots;
-    for (const s of layout.sets) {
-      const n = row[q++] as number;
-      for (let k = 0; k < n; k++) {
-        const v = heap.permute(row[q++] as number, p);
-        a = (a + mixA(heap.hashOfA(v), layout.slots + s)) | 0;
-        b = (b + mixB(heap.hashOfB(v), layout.slots + s)) | 0;
-      }
-    }
-    if (a < this.a || (a === this.a && b < this.b)) {
-      this.a = a;
-      this.b = b;
-    }
+  private takeDisplacedView(row: Int32Array): boolean {
+    const { group, shown, out } = this;
+    const chosen = group.least(row, this.variables);
+    const least = group.least(row, shown);
+    if (chosen === least) return false;
+    group.fingerprint(row, shown, chosen, out);
+    this.a = (out[0] as number) ^ NOT_LEAST;
+    this.b = out[1] as number;
+    group.fingerprint(row, shown, least, out);
+    return out[0] !== (this.a ^ NOT_LEAST) || out[1] !== this.b;
   }
 }
 
-/** Where each slot goes under a permutation of the domains. */
-function slotMap(program: Program, p: Permutation): Int32Array {
-  const { layout, model } = program;
-  const out = new Int32Array(layout.slots);
-  const walk = (s: Shape, from: number, to: number): void => {
-    if (s.k === 'atom') out[from] = to;
-    const parts = elementsOf(s);
-    for (const { key, elem, offset } of parts) {
-      const target = s.k === 'fn' ? parts[model.heap.posIn(s.dom, model.heap.permute(key, p))] : undefined;
-      walk(elem, from + offset, to + (target?.offset ?? offset));
-    }
-  };
-  layout.shapes.forEach((s, v) => walk(s, layout.base[v] as number, layout.base[v] as number));
-  return out;
+/** Whether all fingerprints of the row are the same. */
+function isSymmetric(fingerprints: RowSums, row: Int32Array): boolean {
+  fingerprints.update(row);
+  const { sums } = fingerprints;
+  for (let i = 2; i < sums.length; i++) if (sums[i] !== sums[i - 2]) return false;
+  return true;
+}
+
+/** The variables of an expression that consists only of variables, tuples and records. Otherwise undefined. */
+function variablesListed(analysis: Analysis, x: X): readonly number[] | undefined {
+  if (x.k === 'ref') return x.sym.k === 'var' ? [x.sym.index] : undefined;
+  if (x.k === 'call') {
+    const body = x.args.length === 0 ? analysis.inlined(x.op) : undefined;
+    return body && variablesListed(analysis, body);
+  }
+  const parts = x.k === 'tuple' ? x.items : x.k === 'record' ? x.fields.map(({ value }) => value) : undefined;
+  const lists = parts?.map((part) => variablesListed(analysis, part));
+  return lists?.every((list) => list !== undefined) ? lists.flat() : undefined;
 }

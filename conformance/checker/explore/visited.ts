@@ -2,8 +2,13 @@
 import type { Program } from '../compile/program.ts';
 
 const MIN_CAPACITY = 1 << 12;
+/** Small enough for the processor's cache. */
+const RECENT = 1 << 15;
 
-/** An open-addressing table of fingerprints; every state also has its parent's number, so that a path can be found again. */
+/**
+ * An open-addressing table of fingerprints. Every state also has its parent's number, so that a path can be found again. The bits of an entry within
+ * the mask are a state's number plus 1. The others are bits of its fingerprint, so that a lookup rarely reads the fingerprint of another state.
+ */
 export class Visited {
   /** Fingerprints and parents by state number. */
   fpA: Int32Array = new Int32Array(MIN_CAPACITY);
@@ -15,30 +20,31 @@ export class Visited {
 
   /** Adds a state. @returns its number, or -1 when the fingerprint is known. */
   add(a: number, b: number, parent: number): number {
-    let s = (a ^ (b << 7)) & this.mask;
-    for (;;) {
-      const n = (this.table[s] as number) - 1;
-      if (n < 0) break;
-      if (this.fpA[n] === a && this.fpB[n] === b) return -1;
-      s = (s + 1) & this.mask;
-    }
+    const s = this.slotOf(a, b);
+    if (this.table[s] !== 0) return -1;
     if (this.count === this.fpA.length) this.growStates();
     const n = this.count++;
     this.fpA[n] = a;
     this.fpB[n] = b;
     this.parent[n] = parent;
-    this.table[s] = n + 1;
+    this.table[s] = (b & ~this.mask) | (n + 1);
     if (this.count * 2 > this.mask) this.growTable();
     return n;
   }
 
   /** The number of a state by its fingerprint, or -1. */
   find(a: number, b: number): number {
-    let s = (a ^ (b << 7)) & this.mask;
-    for (;;) {
-      const n = (this.table[s] as number) - 1;
-      if (n < 0 || (this.fpA[n] === a && this.fpB[n] === b)) return n;
-      s = (s + 1) & this.mask;
+    return ((this.table[this.slotOf(a, b)] as number) & this.mask) - 1;
+  }
+
+  /** The slot that holds the fingerprint, or the empty slot where it belongs. */
+  private slotOf(a: number, b: number): number {
+    const { table, mask } = this;
+    for (let s = (a ^ (b << 7)) & mask; ; s = (s + 1) & mask) {
+      const entry = table[s] as number;
+      if (entry === 0) return s;
+      const n = (entry & mask) - 1;
+      if (((entry ^ b) & ~mask) === 0 && this.fpA[n] === a && this.fpB[n] === b) return s;
     }
   }
 
@@ -71,13 +77,32 @@ export class Visited {
   private growTable(): void {
     const mask = this.mask * 2 + 1;
     const table = new Int32Array(mask + 1);
-    for (let n = 0; n < this.count; n++) {
-      let s = ((this.fpA[n] as number) ^ ((this.fpB[n] as number) << 7)) & mask;
+    const { fpA, fpB, count } = this;
+    for (let n = 0; n < count; n++) {
+      const b = fpB[n] as number;
+      let s = ((fpA[n] as number) ^ (b << 7)) & mask;
       while (table[s] !== 0) s = (s + 1) & mask;
-      table[s] = n + 1;
+      table[s] = (b & ~mask) | (n + 1);
     }
     this.table = table;
     this.mask = mask;
+  }
+}
+
+/** The fingerprints that were seen last. It forgets a fingerprint when another one takes its place. */
+export class Recent {
+  private readonly words: Int32Array = new Int32Array(2 * RECENT);
+
+  has(a: number, b: number): boolean {
+    const at = (a & (RECENT - 1)) << 1;
+    return this.words[at] === (a | 1) && this.words[at + 1] === b;
+  }
+
+  add(a: number, b: number): void {
+    const at = (a & (RECENT - 1)) << 1;
+    // The place gives the lowest bit, so that bit can mark the place as used.
+    this.words[at] = a | 1;
+    this.words[at + 1] = b;
   }
 }
 

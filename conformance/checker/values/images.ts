@@ -15,6 +15,9 @@ export class Images {
   private readonly entries: () => number;
   private permutations = 0;
   private cache: Int32Array = new Int32Array(0);
+  /** The last permutation that was looked up, and its table. All parts of a state are permuted in a row. */
+  private last: object | undefined;
+  private lastTable: Int32Array | number | undefined;
 
   /** @param entries the length of a table for all values that the heap has now */
   constructor(maxTables: number, entries: () => number) {
@@ -24,7 +27,11 @@ export class Images {
 
   /** The image, or `NONE` if it is not known. */
   get(permutation: object, id: Id): Id {
-    const table = this.tables.get(permutation);
+    if (permutation !== this.last) {
+      this.last = permutation;
+      this.lastTable = this.tables.get(permutation);
+    }
+    const table = this.lastTable;
     if (table === undefined) return NONE;
     if (typeof table !== 'number') {
       const entry = id >> 1 < table.length ? (table[id >> 1] as number) : 0;
@@ -56,6 +63,7 @@ export class Images {
     const table = isCached ? this.permutations : new Int32Array(Math.max((known?.length ?? 512) * 2, this.entries()));
     if (known !== undefined && typeof table !== 'number') table.set(known);
     this.tables.set(permutation, table);
+    this.last = undefined;
     return table;
   }
 }

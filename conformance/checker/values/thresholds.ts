@@ -61,6 +61,12 @@ export interface Thresholds {
   /** An `EXCEPT` with more updates stores only its final result. */
   readonly separateUpdates: number;
 
+  /** With more permutations, model values are sorted instead of trying them all. Changing this needs a new checkpoint format. */
+  readonly summedPermutations: number;
+  /** The most words in a cache of the terms that slots and elements add to permuted fingerprints. */
+  readonly cachedTerms: number;
+  /** Under SYMMETRY or VIEW, repeated states are recognised by their plain fingerprints if more states than this are generated per distinct state. */
+  readonly repeatedStates: number;
   /** Temporal properties are first judged after this many states. */
   readonly firstCycleCheck: number;
   /** The words in a block of the shared queue. A larger state takes several blocks. */
@@ -97,6 +103,9 @@ export const THRESHOLDS: Thresholds = {
   nestedArms: 16,
   separateRests: 3,
   separateUpdates: 16,
+  summedPermutations: 100,
+  cachedTerms: 2 ** 21,
+  repeatedStates: 4,
   firstCycleCheck: 100_000,
   queueBlock: 2 ** 13,
   fingerprintChunk: 1024,

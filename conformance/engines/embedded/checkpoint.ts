@@ -34,8 +34,11 @@ import { readAll, writeAll } from './bytes.ts';
 import type { WorkQueue } from './queue.ts';
 import type { KnownStates } from './states.ts';
 
-/** Increase this whenever the meaning of the files changes. */
-const FORMAT = 1;
+/**
+ * Increase this whenever the meaning of the files changes. Format 1 is still read. It has no segments of pairs, and other fingerprints under
+ * SYMMETRY and VIEW.
+ */
+const FORMAT = 2;
 const ENTRY = 'checkpoint.json';
 
 /** The metadata of a checkpoint. */
@@ -44,6 +47,8 @@ export interface CheckpointHead {
   /** See `digestOf`. */
   readonly digest: string;
   readonly layout: Layout;
+  /** Whether the search began in format 1, and so keeps that format's fingerprints. */
+  readonly isExhaustive: boolean;
   readonly tally: Tally;
   readonly expanded: number;
   readonly depth: number;
@@ -131,6 +136,7 @@ function readHead(folder: string): CheckpointHead {
   } catch {
     throw unreadable();
   }
+  if (head?.format === 1 && isComplete(head)) return { ...head, isExhaustive: true };
   if (head?.format !== FORMAT || !isComplete(head)) throw unreadable();
   return head;
 }

@@ -69,6 +69,7 @@ export class ParallelSearch implements Explored {
   private readonly program: Program;
   private readonly options: SearchOptions;
   private readonly setup: Setup;
+  private readonly isExhaustive: boolean;
   private readonly shared: SharedSearch;
   private readonly control: Int32Array;
   private readonly gate: Gate;
@@ -82,6 +83,7 @@ export class ParallelSearch implements Explored {
     this.program = program;
     this.options = options;
     this.setup = setup;
+    this.isExhaustive = setup.resume?.isExhaustive ?? false;
     const { heap } = program.model;
     const { budget, folder, workers } = setup;
     this.shared = {
@@ -94,7 +96,7 @@ export class ParallelSearch implements Explored {
     if (heap.gate === undefined) throw new Error('internal: the values are not shared');
     this.gate = heap.gate;
     this.control = new Int32Array(this.shared.control);
-    this.worker = new SearchWorker(program, options, this.shared, this.gate, 0);
+    this.worker = new SearchWorker(program, { ...options, isExhaustive: this.isExhaustive }, this.shared, this.gate, 0);
   }
 
   /**
@@ -139,6 +141,7 @@ export class ParallelSearch implements Explored {
       const head = {
         digest,
         layout: this.program.layout,
+        isExhaustive: this.isExhaustive,
         tally: { generated, distinct, initial, taken, found },
         expanded: this.worker.expandedByAll(),
         depth: this.worker.queue.depth,
@@ -186,6 +189,7 @@ export class ParallelSearch implements Explored {
         checkDeadlock,
         maxStates,
         maxDepth,
+        isExhaustive: this.isExhaustive,
         coverage,
       };
       return startHelper(new URL('./thread.ts', import.meta.url), start);
@@ -271,7 +275,7 @@ export class ParallelSearch implements Explored {
   }
 
   get tableBytes(): number {
-    return this.worker.states.bytes() + this.reports.reduce((n, r) => n + r.bytes, this.worker.expander.bytes());
+    return this.worker.states.bytes();
   }
 
   get frontierBytes(): number {

@@ -46,6 +46,6 @@ function work(program: Program): WorkerMessage {
   }
 }
 
-function reportOf(program: Program, { stop, expander }: SearchWorker): WorkerReport {
-  return { stop: packStop(stop), coverage: program.coverage(), bytes: expander.bytes(), warnings: program.model.run.warnings };
+function reportOf(program: Program, { stop }: SearchWorker): WorkerReport {
+  return { stop: packStop(stop), coverage: program.coverage(), warnings: program.model.run.warnings };
 }

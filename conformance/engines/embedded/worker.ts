@@ -177,6 +177,7 @@ export interface WorkerStart {
   readonly checkDeadlock: boolean;
   readonly maxStates: number;
   readonly maxDepth: number;
+  readonly isExhaustive: boolean;
   readonly coverage: Counted;
 }
 
@@ -191,7 +192,6 @@ export type WorkerMessage =
 export interface WorkerReport {
   readonly stop: PackedStop | undefined;
   readonly coverage: readonly ActionCoverage[] | undefined;
-  readonly bytes: number;
   readonly warnings: ReadonlyMap<string, string>;
 }
 

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkModel } from '../../../../conformance/checker/index.ts';
 import { ATOM, layoutOf } from '../../../../conformance/checker/internal.ts';
 import type { ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
+import { unpack } from '../../../compat/stored/pack.ts';
 import { counts, loaded, CFG as SMALL, VALUES } from './support.ts';
 
 /** Large enough to be interrupted. */
@@ -100,6 +101,25 @@ describe('a search that is saved', () => {
     expect(() => loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toThrow(/only two elements of each sequence/);
     writeFileSync(file, saved);
     expect(loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toMatchObject({ verdict: 'ok', distinct: 9 });
+  });
+
+  // Release 13ecaca0 wrote these checkpoints and gave these counts.
+  it.each([
+    ['sym', { generated: 230, distinct: 45, depth: 12 }],
+    ['view', { generated: 84, distinct: 27, depth: 7 }],
+    ['both', { generated: 57, distinct: 18, depth: 8 }],
+  ])('keeps the fingerprints of format 1 under SYMMETRY and VIEW, also when it is saved again: %s', (name, expected) => {
+    unpack(readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)), folder);
+    const text = (file: string): string => readFileSync(join(folder, file), 'utf8');
+    const run = (options: ParallelOptions) =>
+      loaded(text('module.txt'), text(`${name}.cfg`)).run({ checkpoint: join(folder, name), resume: true, ...options });
+    const onProgress = (): never => {
+      throw new Enough();
+    };
+    expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 1 });
+    expect(() => run({ workers: 1, onProgress })).toThrow(Enough);
+    expect(JSON.parse(text(`${name}/checkpoint.json`))).toMatchObject({ format: 2 });
+    expect(run({ workers: 1 })).toMatchObject({ verdict: 'ok', ...expected });
   });
 
   it('is not taken for that of another model, and not overwritten', () => {

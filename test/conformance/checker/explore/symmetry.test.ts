@@ -1,0 +1,116 @@
+/** Compares the fingerprints under SYMMETRY and VIEW with their definition: permute all values, choose the least state, and take its view. */
+import { describe, expect, it } from 'vitest';
+import { learnLayout, Search } from '../../../../conformance/checker/explore/bfs.ts';
+import { Canonical } from '../../../../conformance/checker/explore/symmetry.ts';
+import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/index.ts';
+import {
+  compileProgram,
+  type Permutation,
+  type Program,
+  permutationsOf,
+  plainLayout,
+  symmetricLayout,
+} from '../../../../conformance/checker/internal.ts';
+import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
+
+/** It has a bag, a set of records, nested functions, a sequence, and states that are symmetric in several ways. */
+const SPEC = String.raw`---- MODULE M ----
+EXTENDS Naturals, Sequences, FiniteSets, TLC
+CONSTANTS a, b, c, d, u, v
+VARIABLES asked, bag, last, votes, link, log, steps
+P == {a, b, c, d}
+Init == /\ asked = {} /\ bag = <<>> /\ last = "none" /\ votes = [p \in P |-> 0]
+        /\ link = [p \in P |-> [to |-> p, seen |-> {}]] /\ log = <<>> /\ steps = 0
+Send(m) == bag' = IF m \in DOMAIN bag THEN [bag EXCEPT ![m] = @ + 1] ELSE bag @@ (m :> 1)
+Step(p) == \/ \E x \in {u, v} : asked' = asked \cup {[by |-> p, for |-> x]} /\ UNCHANGED <<bag, last, votes, link, log>>
+           \/ Send([from |-> p]) /\ UNCHANGED <<asked, last, votes, link, log>>
+           \/ votes' = [votes EXCEPT ![p] = 1 - @] /\ UNCHANGED <<asked, bag, last, link, log>>
+           \/ \E q \in P \ {p} : link' = [link EXCEPT ![p].to = q, ![q].seen = @ \cup {p}] /\ UNCHANGED <<asked, bag, last, votes, log>>
+           \/ log' = Append(log, p) /\ asked' = {m \in asked : m.by # p} /\ UNCHANGED <<bag, last, votes, link>>
+Next == steps < 3 /\ steps' = steps + 1 /\ \E p \in P : Step(p)
+Full == Permutations(P) \cup Permutations({u, v})
+Part == Permutations({a, b, c})
+Ring == {a :> b @@ b :> c @@ c :> d @@ d :> a}
+Coupled == {a :> b @@ b :> a @@ u :> v @@ v :> u, c :> d @@ d :> c}
+Servers == <<votes, link>>
+NoCounter == <<asked, bag, [inner |-> Servers], log>>
+NoSet == <<bag, Servers, log, steps>>
+NoBag == <<asked, log, Servers, steps>>
+NoVotes == <<link, log, steps>>
+Computed == <<Cardinality(asked), bag, votes[a], log, steps>>
+====`;
+
+function modelOf(lines: string, thresholds: Partial<Thresholds> = {}): Model {
+  const text = `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\nCONSTANTS a = a b = b c = c d = d u = u v = v\n${lines}`;
+  const heap = new Heap(undefined, { ...THRESHOLDS, ...thresholds });
+  return loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text }, () => undefined, heap);
+}
+
+/** What TLC fingerprints for the program's next state. */
+function representative(program: Program, permutations: readonly Permutation[]): string {
+  const { heap } = program.model;
+  const values = program.readT();
+  const view = program.view?.();
+  let [least, shown] = [values, view];
+  for (const p of permutations) {
+    const image = values.map((value) => heap.permute(value, p));
+    const i = image.findIndex((value, k) => value !== least[k]);
+    if (i >= 0 && heap.cmp(image[i] ?? 0, least[i] ?? 0) < 0) [least, shown] = [image, view && heap.permute(view, p)];
+  }
+  return String(shown ?? least);
+}
+
+const CASES = [
+  ...['Full', 'Part', 'Ring', 'Coupled'].map((group) => `SYMMETRY ${group}`),
+  ...['NoCounter', 'NoSet', 'NoBag', 'NoVotes', 'Computed'].map((view) => `SYMMETRY Part VIEW ${view}`),
+  'SYMMETRY Ring VIEW NoSet',
+  'SYMMETRY Coupled VIEW NoVotes',
+  'VIEW NoSet',
+];
+
+/** The cases that are also run with one slot per variable. */
+const PLAIN = ['SYMMETRY Ring', 'SYMMETRY Part VIEW NoVotes'];
+
+describe.each(CASES)('%s', (lines) => {
+  it.each(PLAIN.includes(lines) ? ['learned', 'plain'] : ['learned'])(
+    'gives two states the same fingerprint exactly if TLC does, in the %s layout',
+    (kind) => {
+      const model = modelOf(lines);
+      const permutations = permutationsOf(model);
+      const apart = { ...model, symmetry: undefined, view: undefined };
+      const layout = symmetricLayout(model, kind === 'plain' ? plainLayout(model.module) : learnLayout(apart), permutations);
+      const states: (readonly number[])[] = [];
+      const onState = (values: readonly number[]): void => void states.push(values);
+      const limits = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, permutations: [], onProgress: undefined };
+      new Search(compileProgram(apart, layout), { ...limits, onState }).run();
+
+      const program = compileProgram(model, layout);
+      const ways = [new Canonical(program, permutations), new Canonical(program, permutations, true)];
+      Object.assign(Heap.thresholdsOf(model.heap), { summedPermutations: 0, cachedTerms: 2 ** 10 });
+      ways.push(new Canonical(program, permutations));
+      const seen = states.map((values) => {
+        program.assign(values);
+        program.hash();
+        const found = ways.map((way) => {
+          way.compute();
+          return `${way.a} ${way.b}`;
+        });
+        return { expected: representative(program, permutations), found };
+      });
+      const classes = new Set(seen.map(({ expected }) => expected)).size;
+      expect(classes).toBeLessThan(states.length);
+      for (const i of ways.keys()) {
+        expect(new Set(seen.map(({ found }) => found[i])).size).toBe(classes);
+        expect(new Set(seen.map(({ expected, found }) => `${expected}/${found[i]}`)).size).toBe(classes);
+      }
+    },
+  );
+
+  it('counts the same whether or not it recognises repeated states', () => {
+    const [always, never] = [0, Infinity].map((repeatedStates) => {
+      const { verdict, generated, distinct } = checkModel(modelOf(lines, { repeatedStates }));
+      return { verdict, generated, distinct };
+    });
+    expect(always).toEqual({ ...never, verdict: 'ok' });
+  });
+});
