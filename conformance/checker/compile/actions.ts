@@ -19,7 +19,8 @@ import { actionsGiven, type Parts, Recursion, withParameters } from './recursion
 import { before, Continuations, type Item, jump, later, type Rest } from './rest.ts';
 import { onlyOf } from './segment-index.ts';
 import { bindElement, forEach, forEachBinding, memberOf } from './sets.ts';
-import { genStore, genStoreCode, type Region } from './store.ts';
+import { isRecorded } from './state.ts';
+import { genStore, genStoreCode } from './store.ts';
 
 /** Compiles an action or an initial predicate to control flow. With `init` it assigns unprimed variables, and otherwise primed ones. */
 export class ActionCompiler {
@@ -283,7 +284,6 @@ export class ActionCompiler {
       let at = inner;
       for (const [v, value] of values) {
         genStoreCode(this.g, v, value, at);
-        this.changed(v, at);
         at = this.with(at, v, 'T');
       }
       this.test(test, at, rest);
@@ -297,7 +297,7 @@ export class ActionCompiler {
   private assign(v: VarSym, value: X, ctx: Ctx, rest: Rest): void {
     const same = this.init ? undefined : variableOf(this.g, value, ctx);
     if (same === v && ctx.mode === 'S') return this.rest(rest, this.with(ctx, v, 'S'));
-    this.changed(v, ctx, genStore(this.g, v, value, ctx));
+    genStore(this.g, v, value, ctx);
     this.rest(rest, this.with(ctx, v, 'T'));
   }
 
@@ -307,18 +307,9 @@ export class ActionCompiler {
     forEach(this.g, set, ctx, (element, each) => {
       this.once(each, (inner) => {
         genStoreCode(this.g, v, element, inner);
-        this.changed(v, inner);
         this.rest(go, this.with(inner, v, 'T'));
       });
     });
-  }
-
-  /** The fingerprint's difference for a variable that was just written. */
-  private changed(v: VarSym, ctx: Ctx, region?: Region): void {
-    const shape = this.g.layout.shapes[v.index];
-    if (this.init || shape === undefined || shape.k === 'set') return;
-    const { offset, size } = region ?? { offset: this.g.layout.base[v.index], size: shape.size };
-    ctx.block.out.line(`diff(${offset}, ${size}); D${v.index}a = DA; D${v.index}b = DB;`);
   }
 
   private unchanged(x: X, ctx: Ctx, rest: Rest): void {
@@ -451,7 +442,8 @@ export class ActionCompiler {
     const [sym, ...more] = bound?.syms ?? [];
     const one = sym !== undefined && others.length + more.length === 0 && bound?.tuple === false;
     // Who counts guards wants to see all the elements.
-    forEachBinding(this.g, x.bounds, ctx, each, one && this.counters === undefined ? onlyOf(this.g, sym, x.body, ctx) : undefined);
+    const only = one && this.counters === undefined ? onlyOf(this.g, sym, x.body, ctx) : undefined;
+    forEachBinding(this.g, x.bounds, ctx, each, { only, isOfSteps: this.steps && isRecorded(this.g, ctx) });
     if (!reached) this.empty(x, ctx, rest);
   }
 

@@ -40,3 +40,9 @@ export const variablesRead: Question<readonly number[]> = question<readonly numb
   (analysis, x) => analysis.variables(x),
   (a, b) => [...new Set([...a, ...b])],
 );
+
+/** Returns JavaScript that tests whether the step changed a variable that the expression reads, directly or through its parameters. */
+export function anyChanged({ analysis }: { readonly analysis: Analysis }, x: X, env?: Env): string {
+  const read = variablesRead(analysis, x, env);
+  return read.length === 0 ? 'false' : `(${read.map((v) => `C[${v}]`).join(' | ')}) !== 0`;
+}

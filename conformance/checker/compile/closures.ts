@@ -10,15 +10,22 @@ export function force(g: Gen, c: Closure, ctx: Ctx): Code {
   const { x } = c;
   const inner: Ctx = { ...ctx, env: c.env };
   if (x.k === 'num' || x.k === 'str' || x.k === 'bool' || x.k === 'ref') return g.gen(x, inner);
-  for (let b: Block | undefined = ctx.block; b !== undefined; b = b.parent) {
-    const known = b.memo.get(c)?.get(ctx.mode);
-    if (known !== undefined) return known;
-  }
+  const known = forced(c, ctx);
+  if (known !== undefined) return known;
   const code = compute(g, c, ctx, inner);
   const memo = ctx.block.memo.get(c) ?? new Map<string, Code>();
   memo.set(ctx.mode, code);
   ctx.block.memo.set(c, memo);
   return code;
+}
+
+/** The value of a closure, if it has been evaluated on the way here. */
+export function forced(c: Closure, ctx: Ctx): Code | undefined {
+  for (let b: Block | undefined = ctx.block; b !== undefined; b = b.parent) {
+    const known = b.memo.get(c)?.get(ctx.mode);
+    if (known !== undefined) return known;
+  }
+  return undefined;
 }
 
 function compute(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {

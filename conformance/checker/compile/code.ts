@@ -75,6 +75,13 @@ export class Out {
     return p;
   }
 
+  /** A place for lines that are written later. */
+  nested(): Out {
+    const out = new Out();
+    this.parts.push(out);
+    return out;
+  }
+
   get empty(): boolean {
     return this.parts.every((p) => (typeof p === 'string' ? false : p instanceof Out ? p.empty : p.text === ''));
   }
@@ -166,6 +173,16 @@ export interface GuardPath {
   readonly whole: boolean;
 }
 
+/** A cached expression: how much work it is, the region of its code, and how many caches are around it, including its own. */
+export interface Cached {
+  readonly work: number;
+  readonly region: number;
+  readonly depth: number;
+}
+
+/** For code that keeps its own results, and gets no caches inside. */
+export const NO_CACHES: Cached = { work: 0, region: 0, depth: Infinity };
+
 /** Everything that the compilation of an expression depends on. */
 export interface Ctx {
   readonly env: Env | undefined;
@@ -183,6 +200,10 @@ export interface Ctx {
   readonly inEpoch?: boolean;
   /** Within an expression whose values are kept in a table. */
   readonly tabulating?: boolean;
+  /** The innermost cached expression around this one (see memo.ts). */
+  readonly cached?: Cached | undefined;
+  /** This code never runs while reads are recorded (see reads.ts), so it reads slots directly. */
+  readonly unrecorded?: boolean | undefined;
   /** Set only if guards are counted. */
   readonly path?: GuardPath | undefined;
 }

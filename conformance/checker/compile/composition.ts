@@ -22,7 +22,7 @@ import { type Passed, parameterEnv, passedSymbols } from './names.ts';
 import { link } from './runtime.ts';
 import { bindElement } from './sets.ts';
 import { readVariable } from './state.ts';
-import { copyCode, stateCode } from './store.ts';
+import { copyCode, stateCode } from './state-code.ts';
 
 /** The results of a composition: the values of the variables that B fixes, once for each way, and the number of states in between. */
 interface Outcome {
@@ -80,7 +80,10 @@ function genComposition(
     return { between, found };
   };
   const { mode } = ctx;
-  const js = g.tmpJs(ctx, g.at(x.loc, `${g.ref('O', outcome)}(${[`len${mode}()`, `store${mode}`, ...values].join(', ')})`));
+  const js = g.tmpJs(
+    ctx,
+    g.at(x.loc, `${g.ref('O', outcome)}(${[`Z.length('${mode}')`, `(r, o) => Z.store('${mode}', r, o)`, ...values].join(', ')})`),
+  );
   return { js, fixes };
 }
 
@@ -106,7 +109,7 @@ function firstHalf(
     }
     const { out } = at.block;
     for (const v of variables) if (at.assigned.get(v.index) !== 'T') out.line(copyCode(inner, v.index));
-    out.line(`${inner.layout.sets.map((v) => `sort${v}();`).join(' ')} const r = new Int32Array(lenT()); storeT(r, 0); each(r);`);
+    out.line("const r = new Int32Array(Z.length('T')); Z.store('T', r, 0); each(r);");
   });
   return half(inner, ctx, symbols.length);
 }
@@ -130,7 +133,7 @@ function secondHalf(g: Gen, action: X, symbols: Passed['symbols'], compile: Comp
 
 function half(g: Gen, ctx: Ctx, parameters: number): Half {
   const names = ['each', ...Array.from({ length: parameters }, (_, i) => `p${i}`)];
-  const body = `return { load, run: (${names.join(', ')}) => {\n${ctx.block.out}\n} };`;
+  const body = `return { load: (r, o, a, b) => Z.load(r, o, a, b), run: (${names.join(', ')}) => {\n${ctx.block.out}\n} };`;
   return linked<() => Half>(link(g, body, () => {}).run)();
 }
 
@@ -154,7 +157,7 @@ export function overOutcomes(
   each: (values: readonly (readonly [VarSym, Code])[], test: string, inner: Ctx) => void,
 ): void {
   const { js, fixes } = genComposition(g, x, ctx, compile);
-  if (counts) ctx.block.out.line(`X.passed?.(${js}.between);`);
+  if (counts) ctx.block.out.line(`W.passed(${js}.between);`);
   const u = g.name('u');
   const inner = g.loop(ctx);
   const values = fixes.map((v, i): readonly [VarSym, Code] => [v, { js: `${u}[${i}]`, rep: 'id' }]);

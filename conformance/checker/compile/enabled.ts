@@ -12,7 +12,7 @@ import { type Gen, NO_VALUE_YET } from './gen.ts';
 import { plainLayout } from './layout.ts';
 import { parameterEnv, passedSymbols } from './names.ts';
 import { link } from './runtime.ts';
-import { stateCode } from './store.ts';
+import { stateCode } from './state-code.ts';
 
 /** A program of its own, for one action. */
 interface Finder {
@@ -25,7 +25,6 @@ export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const [given] = x.args;
   const isOpen = from.mode === 'T' && !from.frozen;
   if (given === undefined || (isOpen && !isComplete(g, from))) throw g.unsupported('ENABLED of a state that is not complete', x.loc);
-  if (isOpen) from.block.out.line(g.layout.sets.map((v) => `sort${v}();`).join(' '));
   if (x.own !== undefined) return genOwnEnabled(g, x.own, from, x.loc);
   const { mode } = from;
   const { x: action, ctx } = enclosed(g, given, from, false);
@@ -38,7 +37,7 @@ export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
     const finder = g.ref('N', finderOf(g.fork(), action, symbols));
     const parameters = values.map((_, i) => `p${i}`).join(', ');
     g.link.globals.line(
-      `let ${name}r = new Int32Array(64);\nfunction ${name}(${parameters}) { const n = len${mode}(); if (n > ${name}r.length) ${name}r = new Int32Array(n * 2); store${mode}(${name}r, 0); ${finder}.load(${name}r, 0, 0, 0); return ${finder}.find(${parameters}); }`,
+      `let ${name}r = new Int32Array(64);\nfunction ${name}(${parameters}) { const n = Z.length('${mode}'); if (n > ${name}r.length) ${name}r = new Int32Array(n * 2); Z.store('${mode}', ${name}r, 0); ${finder}.load(${name}r, 0, 0, 0); return ${finder}.find(${parameters}); }`,
     );
   }
   return { js: g.at(x.loc, `${name}(${values.join(', ')})`), rep: 'bool' };
@@ -81,7 +80,7 @@ function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['fr
     action.k === 'angleAction' ? action.sub : undefined,
     ctx,
   );
-  const body = `return { load, find: (${names.join(', ')}) => {\n${ctx.block.out}\nreturn ${flag};\n} };`;
+  const body = `return { load: (r, o, a, b) => Z.load(r, o, a, b), find: (${names.join(', ')}) => {\n${ctx.block.out}\nreturn ${flag};\n} };`;
   const { load, find } = linked<() => Finder>(link(inner, body, () => {}).run)();
   return { load, find: (...parameters) => orRefused(() => find(...parameters), action.loc) };
 }

@@ -13,9 +13,10 @@ import { arg, CONTROL, drawn, LOGIC } from './expr.ts';
 import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from './functions.ts';
 import { Gen, type Handler, type Handlers } from './gen.ts';
 import { type Layout, plainLayout } from './layout.ts';
+import { memoized } from './memo.ts';
 import { link } from './runtime.ts';
 import { forEach, genMember, genUnionOfPowers, memberOf, SETS } from './sets.ts';
-import { pathOf } from './state.ts';
+import { keysOf, pathOf, segmentName } from './state.ts';
 
 type Primitive = (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code;
 
@@ -41,9 +42,8 @@ function raw(g: Gen, c: Code): string {
 
 function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   const [a, b] = [arg(x, 0), arg(x, 1)];
-  const path = pathOf(g, a, ctx);
-  const inside = pathOf(g, b, ctx);
-  if (path?.shape.k !== 'set' && inside?.shape.k !== 'set') return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
+  if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
+    return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
   const t = g.name('q');
   const scope = g.branch(ctx);
   forEach(g, a, scope, (e, inner) => {
@@ -160,7 +160,7 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
 function ordinal(g: Gen, member: Member): string {
   if (member.ordinal === undefined) {
     member.ordinal = g.name('o');
-    member.head.line(`const ${member.ordinal} = ord${member.variable}(${member.js});`);
+    member.head.line(`const ${member.ordinal} = ${segmentName(member.variable)}.ordinal(${member.js});`);
   }
   return member.ordinal;
 }
@@ -222,19 +222,30 @@ const PLAIN: Handlers = {
   fairness: (g, x, ctx) => temporal(g, x.strong ? 'SF' : 'WF', x, ctx),
 };
 
+/** The handler, by way of a cache where that is worth it. `isPassedOver` says where the parts of the expression are better places for one. */
+function memoizing<K extends X['k']>(handler: Handler<K>, isPassedOver?: (g: Gen, x: XOf<K>, ctx: Ctx) => boolean): Handler<K> {
+  return (g, x, ctx) =>
+    (isPassedOver?.(g, x, ctx) === true ? undefined : memoized(g, x, ctx, (inner) => handler(g, x, inner))) ?? handler(g, x, ctx);
+}
+
 const HANDLERS: Handlers = {
   ...PLAIN,
-  prim: tabulating(PLAIN.prim),
+  // Each conjunct of an invariant reads less than all of them.
+  prim: tabulating(memoizing(PLAIN.prim, (_, x, ctx) => x.op === "'" || (x.op === '/\\' && ctx.cached === undefined))),
   record: tabulating(PLAIN.record),
   tuple: tabulating(PLAIN.tuple),
   setEnum: tabulating(PLAIN.setEnum),
-  setFilter: tabulating(PLAIN.setFilter),
-  setMap: tabulating(PLAIN.setMap),
-  quant: tabulating(PLAIN.quant),
-  choose: tabulating(PLAIN.choose),
-  fcn: tabulating(PLAIN.fcn),
+  setFilter: tabulating(memoizing(PLAIN.setFilter)),
+  setMap: tabulating(memoizing(PLAIN.setMap)),
+  quant: tabulating(memoizing(PLAIN.quant)),
+  choose: tabulating(memoizing(PLAIN.choose)),
+  fcn: tabulating(memoizing(PLAIN.fcn)),
   except: tabulating(PLAIN.except),
   fcnApply: tabulating(PLAIN.fcnApply),
+  if: memoizing(PLAIN.if),
+  case: memoizing(PLAIN.case),
+  let: memoizing(PLAIN.let),
+  call: memoizing(PLAIN.call, (g, { op, args }) => args.length === 0 && !(op.k === 'op' && op.body !== undefined && g.isLarge(op.body))),
 };
 
 /** A generator for one program over `model`. */

@@ -2,17 +2,21 @@
 import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
 import { asWritten } from '../semantics/chains.ts';
-import { type Arg, bodyOf, type Callee, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
+import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../semantics/ir.ts';
 import { TRUE } from '../values/heap.ts';
+import { anyChanged } from './arguments.ts';
 import { force } from './closures.ts';
-import { type Binding, type Code, type Ctx, type Env, isSimple, konst, lookup, type Placeholder } from './code.ts';
+import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from './code.ts';
 import { armsOf, overArms } from './flat.ts';
 import { genFcnCall, genPassedCall, genRecursiveCall } from './functions.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { callLarge, isLargeCall } from './large.ts';
 import { bindArgs, unfold } from './names.ts';
 import { NATIVES } from './natives.ts';
-import { isShared, pathOf, readVariable, shapeKey } from './state.ts';
+import { shared } from './natives-support.ts';
+import { outlined } from './outline.ts';
+import { Source } from './reads.ts';
+import { isShared, pathOf, readVariable, segmentName, shapeKey, slotsOf } from './state.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
@@ -110,8 +114,10 @@ function samePaths(g: Gen, a: X, b: X, ctx: Ctx): Code | undefined {
   if (p === undefined || p.shape.k === 'atom') return undefined;
   const q = pathOf(g, b, ctx);
   if (q === undefined || shapeKey(p.shape) !== shapeKey(q.shape)) return undefined;
-  if (p.shape.k !== 'set') return bool(`sameSlots(${p.buffer}, ${p.offset}, ${q.buffer}, ${q.offset}, ${p.shape.size})`);
-  return p.v === q.v ? bool(p.buffer === q.buffer ? 'true' : `same${p.v.index}()`) : undefined;
+  if (p.shape.k === 'set')
+    return p.v === q.v ? bool(p.buffer === q.buffer ? 'true' : `${segmentName(p.v.index)}.isUnchanged()`) : undefined;
+  const isOfStep = p.offset === q.offset && p.buffer !== q.buffer;
+  return bool(isOfStep ? `Z.isUnchanged(${p.offset}, ${p.shape.size})` : `sameSlots(${slotsOf(p)}, ${slotsOf(q)}, ${p.shape.size})`);
 }
 
 /** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
@@ -160,7 +166,14 @@ export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) =
 export function genUnchanged(g: Gen, x: X, ctx: Ctx): Code {
   const { x: e, ctx: at } = unfold(g, x, ctx);
   const here: Ctx = { ...at, block: ctx.block };
-  if (e.k !== 'tuple') return genEq(g, { k: 'prim', op: "'", args: [e], loc: e.loc }, e, here);
+  const next: X = { k: 'prim', op: "'", args: [e], loc: e.loc };
+  const slot = e.k === 'ref' && here.frozen && here.mode === 'S' ? pathOf(g, e, here) : undefined;
+  if (slot?.shape.k === 'atom' && slot.isRecorded) {
+    // A cache then depends on the two values only if they differ.
+    const values = [next, e].map((y) => g.id(y, here)).join(', ');
+    return bool(`(Z.isUnchanged(${slot.offset}, 1) || ${g.at(e.loc, `H.eq(${values})`)})`);
+  }
+  if (e.k !== 'tuple') return genEq(g, next, e, here);
   return genChain(
     g,
     e.items.map((i): X => ({ k: 'prim', op: 'UNCHANGED', args: [i], loc: i.loc })),
@@ -227,8 +240,8 @@ function genCallee(g: Gen, callee: Callee, args: readonly Arg[], env: Env | unde
   if (op.body?.k === 'fcn' && op.body.self !== undefined && g.analysis.isSelfRecursive(op))
     return genFcnCall(g, op, undefined, env, ctx, x.loc);
   if (op.body === undefined) throw new Error(`internal: ${op.name} has no body`);
-  const shared = sharedFunction(g, op, ctx);
-  if (shared !== undefined) return shared;
+  const kept = sharedFunction(g, op, ctx);
+  if (kept !== undefined) return kept;
   if (isLargeCall(g, op, captured?.at)) return callLarge(g, op, args, captured?.at, ctx);
   return g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) });
 }
@@ -249,22 +262,29 @@ function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
   if (name === undefined) {
     name = g.name('f');
     g.functions.set(key, name);
-    const inner = g.root(ctx.mode, true);
+    const inner = { ...g.root(ctx.mode, true), unrecorded: true };
     const code = g.gen(op.body, inner);
     g.functions.set(`${key}/rep`, code.rep);
     g.functions.set(`${key}/lazy`, String(code.lazy ?? false));
     const before = ctx.mode === 'T' ? sharedFunction(g, op, { ...ctx, mode: 'S' }) : undefined;
-    const deps = g.analysis.variables(op.body);
-    const skip = before === undefined ? '' : `if (!(${deps.map((v) => `C${v}`).join(' || ') || 'false'})) return ${name}v = ${before.js};`;
-    g.link.globals.line(
-      `let ${name}e = -1, ${name}v;\nfunction ${name}() {\nif (${name}e === E${ctx.mode}) return ${name}v;\n${name}e = E${ctx.mode};\n${skip}`,
-    );
-    g.link.globals.parts.push(inner.block.out);
-    g.link.globals.line(`return ${name}v = ${code.js};\n}`);
+    const stamp = ctx.mode === 'S' ? 'Z.es' : 'Z.et';
+    const keep = (js: string): string => `${name}v = ${js}; ${name}e = ${stamp}; return ${name}v;`;
+    const skip = before === undefined ? '' : `if (!(${anyChanged(g, op.body)})) { ${keep(before.js)} }`;
+    const asked = asQuestion(g, { js: `${name}()`, rep: code.rep });
+    const head = `var ${name}e = -1, ${name}v;\nfunction ${name}() {\n${asked}if (${name}e === ${stamp}) return ${name}v;\n${skip}`;
+    g.link.globals.parts.push(head, inner.block.out, `${keep(code.js)}\n}`);
   }
   const known = g.functions.get(`${key}/rep`);
   const rep: Code['rep'] = known === 'int' || known === 'bool' ? known : 'id';
   return { js: `${name}()`, rep, ...(g.functions.get(`${key}/lazy`) === 'true' ? { lazy: true } : {}) };
+}
+
+/** A statement that records the value of a shared definition as one read. Caches then depend on that value, and not on what it is made of. */
+function asQuestion(g: Gen, call: Code): string {
+  if (g.cache === undefined) return '';
+  const source = g.name('Q');
+  g.link.globals.line(`var ${source} = new ${shared(g, 'Source', Source)}(() => ${g.toId(call)});`);
+  return `if (L.isOn) L.ask(${source}, 0);\n`;
 }
 
 export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {
@@ -306,100 +326,4 @@ export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 
 function genNumber(g: Gen, x: XOf<'num'>, ctx: Ctx): Code {
   if (x.value > 2147483647n) return g.fail(ctx, `The number ${x.value} does not fit into 32 bits, the integers of TLC`, x.loc);
   return konst(g.heap.int(Number(x.value)));
-}
-
-// The alternatives of a large disjunction become functions of their own. A refinement checks an action of another module on every step, with all that
-// it calls inlined: a JavaScript engine does not optimise one function of thousands of lines, and each call of it would clear all of its variables.
-
-/** Writes a function that evaluates the alternative `x`. @returns its call; undefined where it is light, or needs what cannot be passed on */
-function outlined(g: Gen, x: X, ctx: Ctx): string | undefined {
-  if (!ctx.frozen || ctx.path !== undefined || ctx.tabulating === true || g.weights.of(x) < g.heavy) return undefined;
-  if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && g.isLarge(x.op.body)) return undefined;
-  const inner = g.root(ctx.mode, true, ctx.assigned);
-  const surroundings = new Surroundings(g, inner);
-  const env = surroundings.bring(g.analysis.free(x), ctx.env);
-  if (env === 'not possible') return undefined;
-  const js = g.bool(x, { ...inner, env });
-  const name = g.name('part');
-  const { names, values } = surroundings;
-  g.link.globals.line(`function ${name}(${names.join(', ')}) {`);
-  g.link.globals.parts.push(inner.block.out);
-  g.link.globals.line(`return ${js};\n}`);
-  return `${name}(${values.join(', ')})`;
-}
-
-/** The symbols around an expression, as its own function sees them: values are passed to it, and what was not evaluated yet is evaluated inside. */
-class Surroundings {
-  /** The parameters of the function, and what is passed for them. */
-  readonly names: string[] = [];
-  readonly values: string[] = [];
-  private readonly g: Gen;
-  private readonly ctx: Ctx;
-  private readonly known: Map<Env, Binding | undefined> = new Map();
-
-  constructor(g: Gen, ctx: Ctx) {
-    this.g = g;
-    this.ctx = ctx;
-  }
-
-  /** An environment with these symbols. */
-  bring(symbols: readonly (ParamSym | OpSym)[], from: Env | undefined): Env | undefined | 'not possible' {
-    let env: Env | undefined;
-    for (const sym of symbols) {
-      const found = lookup(from, sym);
-      const binding = found && this.binding(found.at);
-      if (binding === undefined) return 'not possible';
-      env = { sym, binding, outer: env };
-    }
-    return env;
-  }
-
-  private binding(at: Env): Binding | undefined {
-    if (!this.known.has(at)) this.known.set(at, this.rebuilt(at.binding));
-    return this.known.get(at);
-  }
-
-  private rebuilt(binding: Binding): Binding | undefined {
-    const { g, ctx } = this;
-    switch (binding.k) {
-      case 'code':
-        return this.passed(binding.code);
-      case 'closure': {
-        if (g.isLarge(binding.x) || binding.recurses) return undefined;
-        const env = this.bring(g.analysis.free(binding.x), binding.env);
-        return env === 'not possible' ? undefined : g.closure(binding.x, env, ctx);
-      }
-      case 'operator': {
-        const { op } = binding;
-        if (op.k !== 'op' || op.body === undefined || op.recursive || g.isLarge(op.body)) return undefined;
-        const env = this.bring(g.analysis.free(op.body), binding.env);
-        return env === 'not possible' ? undefined : g.operator(op, env, ctx);
-      }
-      case 'function':
-        return undefined;
-    }
-  }
-
-  private passed(code: Code): Binding | undefined {
-    if (code.konst !== undefined) return { k: 'code', code };
-    if (code.instance !== undefined || !isSimple(code.js)) return undefined;
-    const { pos, member, ...plain } = code;
-    const js = this.parameter(code.js);
-    return {
-      k: 'code',
-      code: {
-        ...plain,
-        js,
-        ...(pos === undefined || !isSimple(pos.js) ? {} : { pos: { set: pos.set, js: this.parameter(pos.js) } }),
-        ...(member === undefined ? {} : { member: { variable: member.variable, js, ordinal: undefined, head: this.ctx.block.out } }),
-      },
-    };
-  }
-
-  private parameter(value: string): string {
-    const name = this.g.name('p');
-    this.names.push(name);
-    this.values.push(value);
-    return name;
-  }
 }

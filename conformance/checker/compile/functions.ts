@@ -13,11 +13,11 @@ import {
   type XOf,
 } from '../semantics/ir.ts';
 import { FALSE, L_FILTER, L_FUNCTION, TRUE } from '../values/heap.ts';
-import { type Code, type Ctx, type Env, lookup } from './code.ts';
+import { type Code, type Ctx, type Env, lookup, NO_CACHES } from './code.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { unfold } from './names.ts';
 import { bindElement, memberOf } from './sets.ts';
-import { pathOf, readPath } from './state.ts';
+import { isBag, pathOf, readPath, readsAll, segmentMethod } from './state.ts';
 
 /** Stands for the value of a function that is being computed. It is no value's id. */
 const BEGUN = -4;
@@ -76,6 +76,8 @@ export class CallCache {
 function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
   const path = pathOf(g, x, ctx);
   if (path !== undefined) return readPath(g, path);
+  const bag = g.analysis.size(x.fn) <= 2 ? pathOf(g, x.fn, ctx) : undefined;
+  if (isBag(bag)) return { js: g.at(x.loc, `${segmentMethod(bag, 'apply')}(${g.tmpJs(ctx, g.part(x.arg, ctx))})`), rep: 'id' };
   const recursive = recursiveFcn(g, x.fn, ctx);
   if (recursive !== undefined) return genFcnCall(g, recursive.op, x.arg, recursive.env, ctx, x.loc);
   const { x: fn, ctx: at } = unfold(g, definitionBehind(g, x.fn), ctx);
@@ -153,9 +155,12 @@ function globalFcn(g: Gen, op: OpSym, ctx: Ctx, loc: Loc): string {
   if (known !== undefined) return known;
   const name = g.name('F');
   g.functions.set(key, name);
-  const inner = g.root(mode.mode, mode.frozen);
+  const inner = { ...g.root(mode.mode, mode.frozen), cached: NO_CACHES };
+  const { analysis } = g;
+  const stamp = mode.mode === 'S' ? 'Z.es' : 'Z.et';
+  const read = readsAll(g, analysis.variables(bodyOf(op)), mode.frozen && (mode.mode === 'T' || analysis.hasPrime(bodyOf(op))));
   // The values of a function of the state hold for one state only.
-  const fresh = g.analysis.varies(bodyOf(op)) ? `if (${name}e !== E${mode.mode}) { ${name}m.clear(); ${name}e = E${mode.mode}; }` : '';
+  const fresh = analysis.varies(bodyOf(op)) ? `${read} if (${name}e !== ${stamp}) { ${name}m.clear(); ${name}e = ${stamp}; }` : '';
   const argument = g.name('a');
   // What the body refers to is declared outside of it.
   fcnBody(g, op, inner, `${name}m`, argument, loc);
@@ -296,7 +301,7 @@ function operatorBody(g: Gen, op: OpSym, name: string, ctx: Ctx): void {
 function defineLocal(g: Gen, op: OpSym, name: string, isFcn: boolean, env: Env | undefined, ctx: Ctx, loc: Loc): void {
   const here: Ctx = { ...ctx, env };
   if (!isFcn) return operatorBody(g, op, name, here);
-  const inner = g.loop(here);
+  const inner = { ...g.loop(here), cached: NO_CACHES };
   const argument = g.name('a');
   fcnBody(g, op, inner, `${name}m`, argument, loc);
   const { out } = ctx.block;
@@ -366,7 +371,8 @@ function genManyUpdates(g: Gen, f: string, updates: readonly ExceptUpdate[], ctx
   return g.tmp(ctx, { js: `UPDATED(${f}, ${changes})`, rep: 'id' });
 }
 
-function keyOf(g: Gen, selector: ExceptUpdate['path'][number], ctx: Ctx): string {
+/** The key that a selector of EXCEPT names. */
+export function keyOf(g: Gen, selector: ExceptUpdate['path'][number], ctx: Ctx): string {
   return g.tmpJs(ctx, selector.k === 'field' ? String(g.heap.str(selector.name)) : g.id(selector.arg, ctx));
 }
 

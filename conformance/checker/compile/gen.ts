@@ -9,6 +9,7 @@ import type { Model } from '../semantics/model.ts';
 import { FALSE, Heap, K_LAZY, TRUE } from '../values/heap.ts';
 import type { Thresholds } from '../values/thresholds.ts';
 import { Analysis } from './analysis.ts';
+import type { Buffers } from './buffers.ts';
 import {
   type Assigned,
   type Closure,
@@ -23,6 +24,7 @@ import {
 } from './code.ts';
 import { GrowingMap } from './growing-map.ts';
 import type { Layout } from './layout.ts';
+import type { StepCache } from './step-cache.ts';
 import { Weights } from './weights.ts';
 
 /** Compiles one kind of node. */
@@ -57,12 +59,16 @@ export class Gen {
   readonly link: Linkage;
   readonly analysis: Analysis;
   readonly weights: Weights;
-  /** The calls of the functions that were generated for large definitions, by key. */
-  readonly large: Map<string, Code> = new Map();
+  /** The calls of the functions that were generated for large definitions and cached expressions, by key. */
+  readonly calls: Map<string, Code> = new Map();
   /** The names of the global functions generated so far, by key. */
   readonly functions: Map<string, string> = new Map();
   /** A disjunct with at least this many nodes, including called operators, gets its own function (`outlined`). */
   heavy = 150;
+  /** The states that the generated code works on. Constants are evaluated without any. */
+  buffers: Buffers | undefined;
+  /** Set if evaluations are cached. */
+  cache: StepCache | undefined;
   private readonly handlers: Handlers;
   private readonly evaluate: (g: Gen, x: X) => number | undefined;
   private readonly constants: WeakMap<X, { id: number | undefined }>;

@@ -3,19 +3,13 @@
  * message m that was there before, if P reads nothing else that changed. Only the rest is evaluated.
  */
 import type { Binder, X, XOf } from '../semantics/ir.ts';
-import { variablesRead } from './arguments.ts';
-import type { Code, Ctx, Env } from './code.ts';
+import { anyChanged } from './arguments.ts';
+import type { Code, Ctx } from './code.ts';
 import { bindLet } from './expr.ts';
 import type { Gen } from './gen.ts';
 import { bindArgs, follow, unfold } from './names.ts';
 import { bindElement, forEach, memberOf, memberOfSegment } from './sets.ts';
-import { isOld, type Path, pathOf } from './state.ts';
-
-/** Returns JavaScript that tests whether the step changed a variable that the expression reads, directly or through its parameters. */
-export function anyChanged(g: Gen, x: X, env?: Env): string {
-  const deps = [...variablesRead(g.analysis, x, env)].sort((p, q) => p - q);
-  return deps.length === 0 ? 'false' : deps.map((v) => `C${v}`).join(' || ');
-}
+import { keyAt, keysOf, type Path, segmentMethod, segmentName } from './state.ts';
 
 /**
  * Emits a function that checks the invariant `x` incrementally. The predecessor satisfied it, so only the changed parts are checked, except
@@ -26,9 +20,9 @@ export function anyChanged(g: Gen, x: X, env?: Env): string {
 export function inductive(g: Gen, pred: string, x: X): string {
   if (g.analysis.dependsOnRun(x)) return pred;
   const name = g.name('inv');
-  const ctx = g.root('T', true);
+  const ctx = { ...g.root('T', true), unrecorded: true };
   new Induction(g, ctx.block.region).still(x, ctx);
-  g.link.globals.line(`function ${name}() {\nif (FREE) return ${pred}();`);
+  g.link.globals.line(`function ${name}() {\nif (Z.isGiven) return ${pred}();`);
   g.link.globals.parts.push(ctx.block.out);
   g.link.globals.line('return true;\n}');
   return name;
@@ -132,8 +126,8 @@ class Induction {
 
   /** A set of messages that grew is a subset of what does not change. */
   private subset(a: X, b: X, ctx: Ctx): boolean {
-    const path = pathOf(this.g, a, ctx);
-    if (path?.shape.k !== 'set' || path.buffer !== 'T') return false;
+    const path = keysOf(this.g, a, ctx);
+    if (path?.buffer !== 'T') return false;
     if (anyChanged(this.g, b, ctx.env) !== 'false') return false;
     this.overNew(path, ctx, (element, inner) => {
       const { js } = memberOf(this.g, element, b, inner);
@@ -171,9 +165,9 @@ class Induction {
     const more = bounds.slice(0, -1);
     const rest: X = more.length === 0 ? x.body : { ...x, bounds: more };
     const at = unfold(g, bound.set, ctx);
-    const path = pathOf(g, at.x, { ...at.ctx, block: ctx.block });
+    const path = keysOf(g, at.x, { ...at.ctx, block: ctx.block });
     const element = (e: Code, inner: Ctx): Ctx => bindElement(g, bound, e, { ...inner, env: ctx.env });
-    if (path?.shape.k === 'set' && path.buffer === 'T') {
+    if (path?.buffer === 'T') {
       const old = anyChanged(g, rest, ctx.env) === 'false' ? undefined : (e: Code, inner: Ctx) => this.still(rest, element(e, inner));
       return this.overNew(path, ctx, (e, inner) => this.all(rest, element(e, inner)), old);
     }
@@ -189,9 +183,9 @@ class Induction {
     const inner = g.loop(ctx);
     const [i, e] = [g.name('i'), g.name('e')];
     const element = memberOfSegment(p.v.index, e, inner);
-    this.when(`!${isOld(p.v, e)}`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
+    this.when(`${segmentName(p.v.index)}.isAdded(${e})`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
     const { out } = ctx.block;
-    out.line(`for (let ${i} = 0; ${i} < T${p.v.index}n; ${i}++) {\nconst ${e} = T${p.v.index}e[${i}];`);
+    out.line(`for (let ${i} = 0, ${i}n = ${segmentMethod(p, 'size')}(); ${i} < ${i}n; ${i}++) {\nconst ${e} = ${keyAt(p, i)};`);
     out.parts.push(inner.block.out);
     out.line('}');
   }

@@ -7,10 +7,11 @@
  */
 import { nth } from '../common/cast.ts';
 import { type Arg, bodyOf, type OpSym, type ParamSym, type X } from '../semantics/ir.ts';
-import { branches, primed, readsState } from './arguments.ts';
-import { assignedKey, type Binding, type Closure, type Code, type Ctx, type Env, type Home, Out } from './code.ts';
+import { branches, primed, readsState, variablesRead } from './arguments.ts';
+import { assignedKey, type Binding, type Closure, type Code, type Ctx, type Env, type Home, NO_CACHES, Out } from './code.ts';
 import type { Gen } from './gen.ts';
 import { closureOf, operatorBinding, variableOf } from './names.ts';
+import { readsAll } from './state.ts';
 
 /** A call of a large definition, or the use of a large closure. */
 export interface LargeCall {
@@ -98,7 +99,7 @@ export function passedArguments(g: Gen, { passed }: LargeCall, ctx: Ctx): readon
 
 /** The context of a function's body. It reuses no value of the code around it, because that code may run after a call. */
 export function bodyContext(g: Gen, call: LargeCall, names: readonly string[], ctx: Ctx): Ctx {
-  const root: Ctx = { ...ctx, block: g.root(ctx.mode, ctx.frozen).block, tabulating: false };
+  const root: Ctx = { ...ctx, block: g.root(ctx.mode, ctx.frozen).block, tabulating: false, cached: NO_CACHES, unrecorded: false };
   return { ...root, env: call.env(names, root) };
 }
 
@@ -115,7 +116,7 @@ export function callLarge(g: Gen, op: OpSym, args: readonly Arg[], local: Env | 
   const isPrimed = primed(analysis, x, ctx.env) || primed(analysis, call.body, local);
   const readsNext = ctx.mode === 'T' || isPrimed;
   // As in TLC, a definition that prints or draws does so at each use.
-  const stamp = analysis.shows(x) ? undefined : !readsNext ? 'ES' : ctx.frozen ? 'ES + ET' : 'EPOCH';
+  const stamp = analysis.shows(x) ? undefined : !readsNext ? 'Z.es' : ctx.frozen ? 'Z.es + Z.et' : 'EPOCH';
   return callFunction(g, call, stamp, ctx, isPrimed);
 }
 
@@ -123,8 +124,8 @@ function callFunction(g: Gen, call: LargeCall, stamp: string | undefined, ctx: C
   const inEpoch = stamp === 'EPOCH' || ctx.inEpoch === true;
   const state = ctx.mode === 'S' && !isPrimed ? '' : ctx.frozen ? 'complete' : `${assignedKey(ctx)} ${ctx.initial}`;
   const key = `${call.key}/${ctx.mode}/${state}/${stamp}/${inEpoch}`;
-  const known = g.large.get(key) ?? declare(g, call, stamp, { ...ctx, inEpoch });
-  g.large.set(key, known);
+  const known = g.calls.get(key) ?? declare(g, call, stamp, { ...ctx, inEpoch });
+  g.calls.set(key, known);
   const js = `${known.js}(${passedArguments(g, call, ctx).join(', ')})`;
   return { ...known, js: stamp === 'EPOCH' && ctx.inEpoch !== true ? `(EPOCH++, ${js})` : js };
 }
@@ -137,6 +138,8 @@ function declare(g: Gen, call: LargeCall, stamp: string | undefined, ctx: Ctx): 
   const { js, rep, lazy = false } = g.gen(call.body, inner);
   const out = new Out();
   out.line(`let ${f}e = -1, ${f}v;\nfunction ${f}(${names.join(', ')}) {`);
+  if (call.home === undefined && stamp?.startsWith('Z.') === true)
+    out.line(readsAll(g, variablesRead(g.analysis, call.body, inner.env), stamp !== 'Z.es'));
   let result = js;
   if (stamp !== undefined && names.length === 0) {
     out.line(`if (${f}e === ${stamp}) return ${f}v;`);

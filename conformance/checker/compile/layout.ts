@@ -1,6 +1,6 @@
 /**
  * How states are laid out: a row of int32 slots. A variable whose value is always a function with the same domain, or a
- * record with the same fields, is flattened into one slot for each element; a variable that holds a growing set of
+ * record with the same fields, is flattened into one slot for each element; a variable that holds a growing set or bag of
  * structured values (messages) is a segment of element ids after the slots; everything else is one slot with an interned id.
  * The layout is learned from the first states of a run and only a guess: code that meets a value which does not fit
  * raises `LayoutMismatch`, and the run starts again with that variable in one slot.
@@ -18,8 +18,8 @@ export type Shape =
       readonly fields: readonly number[];
       readonly elems: readonly Shape[];
     }
-  /** A set variable, kept outside of the slots. */
-  | { readonly k: 'set'; readonly size: 0 };
+  /** A set variable, kept outside of the slots. With `pairs` it is a function, and its elements are the pairs `<<key, value>>`. */
+  | { readonly k: 'set'; readonly size: 0; readonly pairs?: true };
 
 export interface Layout {
   readonly shapes: readonly Shape[];
@@ -79,20 +79,31 @@ export function coversDomains(heap: Heap, { shapes }: Layout): boolean {
 /** The shape that all sampled values of a variable have. `samples`: interned ids. */
 export function learnShape(heap: Heap, samples: readonly number[]): Shape {
   if (samples.length > 0 && samples.every((v) => heap.kind(v) === K_SET)) return growingSet(heap, samples) ? { k: 'set', size: 0 } : ATOM;
+  if (isBag(heap, samples)) return { k: 'set', size: 0, pairs: true };
   const shape = commonShape(heap, samples, 0);
   return shape.size > Heap.thresholdsOf(heap).maxSlots ? ATOM : shape;
 }
 
+/** The same for functions whose domains are different sets of such elements. */
+function isBag(heap: Heap, samples: readonly number[]): boolean {
+  if (!samples.every((v) => v === heap.emptySeq || heap.kind(v) === K_FN)) return false;
+  const domains = samples.map((v) => heap.domain(v));
+  return new Set(domains).size > 1 && hasStructuredElements(heap, domains) && samples.length > Heap.thresholdsOf(heap).segmentSamples;
+}
+
 /** Sets of structured elements are worth a segment when there are many different ones. */
 function growingSet(heap: Heap, samples: readonly number[]): boolean {
-  const structured = samples.some((s) => {
+  return hasStructuredElements(heap, samples) && new Set(samples).size > Heap.thresholdsOf(heap).segmentSamples;
+}
+
+function hasStructuredElements(heap: Heap, sets: readonly number[]): boolean {
+  return sets.some((s) => {
     for (let i = 0; i < heap.size(s); i++) {
       const k = heap.kind(heap.elem(s, i));
       if (k === K_REC || k === K_SEQ || k === K_FN || k === K_SET) return true;
     }
     return false;
   });
-  return structured && new Set(samples).size > Heap.thresholdsOf(heap).segmentSamples;
 }
 
 function commonShape(heap: Heap, values: readonly number[], depth: number): Shape {

@@ -18,7 +18,7 @@ import { applyOperator, bool, certainText, id, int, library, method, type Native
 import { GRAPH_VIZ, STATISTICS, TLC_EXT_TOOLS, TLC_EXT_TRACE, VECTOR_CLOCKS } from './natives-tools.ts';
 import { BITWISE, COMBINATORICS, IO_UTILS, SVG, TLC_EXT } from './natives-values.ts';
 import { forEach } from './sets.ts';
-import { pathOf } from './state.ts';
+import { keysOf, pathOf, segmentMethod } from './state.ts';
 
 /** What is printed need not be listed: TLC writes `Seq(Nat)` as it is. */
 function printed(g: Gen, x: X, ctx: Ctx): string {
@@ -100,8 +100,8 @@ function sortSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 
 function cardinality(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const x = value(args, 0);
-  const path = pathOf(g, x, ctx);
-  if (path?.shape.k === 'set') return int(`${path.buffer}${path.v.index}n`);
+  const path = keysOf(g, x, ctx);
+  if (path !== undefined) return int(`${segmentMethod(path, 'size')}()`);
   const { x: set } = unfold(g, x, ctx);
   if (set.k !== 'setFilter') return int(g.at(loc, `H.cardinality(${g.any(x, ctx)})`));
   // A filtered set is counted without being built.

@@ -5,30 +5,21 @@ import { bodyOf, levelOf, type OpSym, variableIn, withoutValue, type X } from '.
 import type { Model, Named } from '../semantics/model.ts';
 import { K_LAZY } from '../values/heap.ts';
 import { ActionCompiler } from './actions.ts';
-import { type Ctx, type Mode, Out } from './code.ts';
+import { anyChanged } from './arguments.ts';
+import type { Buffers, Sink } from './buffers.ts';
+import type { Ctx, Mode } from './code.ts';
 import { createGen, evaluateConstant } from './evaluate.ts';
 import type { Gen } from './gen.ts';
 import { type ActionCoverage, type Counted, GuardTable } from './guards.ts';
-import { anyChanged, inductive } from './inductive.ts';
+import { inductive } from './inductive.ts';
 import { type Layout, plainLayout } from './layout.ts';
 import { link } from './runtime.ts';
 import { type ActionInstance, splitActions } from './split.ts';
-import { copyCode, listed, stateCode } from './store.ts';
+import { listed, stateCode, valuesCode } from './state-code.ts';
+import { StepCache } from './step-cache.ts';
 import { type Temporal, type TemporalUse, temporalCode } from './temporal.ts';
 
-/** Receives generated states. While its methods run, the next state is in the program's T buffers. */
-export interface Sink {
-  /** Index of the action instance that is being evaluated; -1 for initial states. Set by the program. */
-  action: number;
-  /** Whether to complete steps to known states too, because they could violate an action property. */
-  readonly steps: boolean;
-  /** Called with the fingerprint of each generated state. If it returns true, the program completes the state and calls `take`. */
-  offer(fpA: number, fpB: number): boolean;
-  /** The number of states between the two states of a step. They count as generated. */
-  passed?(states: number): void;
-  /** Called when the next state is complete. `fresh` says whether `offer` asked for it. */
-  take(fresh: boolean): void;
-}
+export type { Sink };
 
 export interface Predicate {
   readonly name: string;
@@ -42,6 +33,8 @@ export interface Program {
   readonly instances: readonly ActionInstance[];
   /** The generated JavaScript, for debugging. */
   readonly text: string;
+  /** The slots and segments of the current and the next state. */
+  readonly state: Buffers;
   setSink(sink: Sink): void;
   /** Makes the row at `offset` the current state, with its fingerprint; returns the row's length. */
   load(rows: Int32Array, offset: number, fpA: number, fpB: number): number;
@@ -106,7 +99,11 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   const g = createGen(model, layout);
   g.heavy = options.heavy ?? g.heavy;
   const parts = new Map<string, string>();
-  stateCode(g);
+  const buffers = stateCode(g);
+  const cache = new StepCache(g.heap, buffers);
+  if (g.thresholds.cachedEdges > 0) g.cache = cache;
+  g.link.globals.line(`var W = ${g.ref('W', cache)};`);
+  valuesCode(g);
   initCode(g);
   const guards = options.coverage ? new GuardTable(g, options.coverage === 'decisive') : undefined;
   const instances = nextCode(g, guards);
@@ -134,6 +131,11 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   guards?.close(g);
   const { run, text } = link(g, returned(parts), options.onPrint ?? (() => {}));
   const api = linked<() => Api>(run)();
+  buffers.moves = api.moves;
+  cache.link(
+    api.run,
+    instances.map(({ x }) => isCached(g, x, guards)),
+  );
   const fn = (key: string): (() => boolean) => linked(api[key]);
   const table = (items: readonly Named[], prefix: string): Predicate[] =>
     items.map((p, i) => ({ name: p.name, x: p.x, holds: fn(`${prefix}${i}`) }));
@@ -142,19 +144,12 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
     layout,
     instances,
     text,
-    setSink: api.setSink,
-    load: api.load,
-    rehash: api.rehash,
-    rowLength: api.lenT,
-    store: api.storeT,
-    advance: advancing(api),
+    state: buffers,
+    ...rowsOf(buffers, cache),
     assign: api.assign,
-    hash: api.fullHash,
-    hashA: api.hashA,
-    hashB: api.hashB,
     init: api.init,
-    next: api.next,
-    step: api.step,
+    next: () => cache.next(),
+    step: (instance) => cache.one(instance),
     perform: (name, ...args) => linked<Call>(api[name])(...args),
     value: (name, ...args) => linked<Call>(api[name])(...args),
     readS: api.readS,
@@ -184,35 +179,46 @@ function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Rea
 /** What the generated code gives back: its own functions, and those of the parts by their keys. */
 function returned(parts: ReadonlyMap<string, string>): string {
   const exported = [...parts].map(([key, name]) => `${key}: ${name}`);
-  return `return { load, rehash, storeT, lenT, assign, fullHash, hashA: () => HA, hashB: () => HB, init, next, step, readS, readT, setSink: (s) => { X = s; }, position: () => P, ${exported.join(', ')} };`;
+  return `return { assign, init, run, moves, readS, readT, position: () => P, ${exported.join(', ')} };`;
 }
 
-function advancing({ lenT, storeT, load }: Api): Program['advance'] {
+/** The members of a program that move states in and out. */
+function rowsOf(buffers: Buffers, cache: StepCache): Pick<Program, RowMembers> {
+  const load: Program['load'] = (rows, offset, fpA, fpB) => {
+    cache.makeRoom();
+    return buffers.load(rows, offset, fpA, fpB);
+  };
   let row = new Int32Array(64);
-  return (fpA, fpB) => {
-    const length = lenT();
-    if (length > row.length) row = new Int32Array(length * 2);
-    storeT(row, 0);
-    load(row, 0, fpA, fpB);
+  return {
+    load,
+    setSink: (sink) => {
+      buffers.sink = sink;
+    },
+    rehash: () => buffers.rehash(),
+    rowLength: () => buffers.length('T'),
+    store: (rows, offset) => buffers.store('T', rows, offset),
+    advance: (fpA, fpB) => {
+      const length = buffers.length('T');
+      if (length > row.length) row = new Int32Array(length * 2);
+      buffers.store('T', row, 0);
+      load(row, 0, fpA, fpB);
+    },
+    hash: () => buffers.hash(),
+    hashA: () => buffers.hashA,
+    hashB: () => buffers.hashB,
   };
 }
+
+type RowMembers = 'load' | 'setSink' | 'rehash' | 'rowLength' | 'store' | 'advance' | 'hash' | 'hashA' | 'hashB';
 
 type Call = (...args: readonly number[]) => number;
 
 interface Api {
   readonly [predicate: string]: unknown;
-  readonly setSink: Program['setSink'];
-  readonly load: Program['load'];
-  readonly rehash: () => void;
-  readonly storeT: Program['store'];
-  readonly lenT: () => number;
   readonly assign: Program['assign'];
-  readonly fullHash: () => void;
-  readonly hashA: () => number;
-  readonly hashB: () => number;
   readonly init: () => void;
-  readonly next: () => void;
-  readonly step: Program['step'];
+  readonly run: (instance: number) => void;
+  readonly moves: () => boolean;
   readonly readS: () => number[];
   readonly readT: () => number[];
   readonly position: () => number;
@@ -240,47 +246,37 @@ function emitNext(g: Gen, ctx: Ctx, action: Pick<ActionInstance, 'name' | 'loc'>
   const { variables } = g.model.module;
   const missing = variables.filter((v) => !ctx.assigned.has(v.index));
   if (missing.length > 0) {
-    ctx.block.out.line('X.passed?.(1);');
+    ctx.block.out.line('W.passed(1);');
     g.fail(ctx, `The action ${action.name} gives no next value to ${missing.map((v) => v.name).join(', ')}`, action.loc);
     return;
   }
-  const key = `emit/${variables.map((v) => ctx.assigned.get(v.index)).join('')}`;
+  const written = variables.filter((v) => ctx.assigned.get(v.index) === 'T');
+  const key = `emit/${written.map((v) => v.index).join(' ')}`;
   let name = g.functions.get(key);
   if (name === undefined) {
     name = g.name('emit');
     g.functions.set(key, name);
-    const written = variables.filter((v) => ctx.assigned.get(v.index) === 'T');
-    const sum = (h: string): string => `(${[`c${h.toUpperCase()}`, ...written.map((v) => `D${v.index}${h}`)].join(' + ')}) | 0`;
-    // A variable whose part of the fingerprint did not change has the value that it had.
-    const marks = variables
-      .map((v) => `C${v.index} = ${ctx.assigned.get(v.index) === 'T' ? `(D${v.index}a | D${v.index}b) !== 0` : 'false'};`)
-      .join(' ');
-    const copies = variables.filter((v) => ctx.assigned.get(v.index) === 'S').map((v) => copyCode(g, v.index));
-    const sorts = g.layout.sets.filter((v) => ctx.assigned.get(v) === 'T').map((v) => `sort${v}();`);
-    const listing = listed(g, written);
-    // A step to a known state has to be completed only where an action property could be violated by it.
-    g.link.globals.line(
-      `function ${name}() { ${listing} const fresh = X.offer(${sum('a')}, ${sum('b')}); FREE = false; ${marks} if (fresh || (X.steps && moves())) { ET++; ${[...copies, ...sorts].join(' ')} X.take(fresh); } }`,
+    const list = g.ref(
+      'K',
+      Int32Array.from(written, (v) => v.index),
     );
+    g.link.globals.line(`function ${name}() { ${listed(g, written)} W.emit(${list}); }`);
   }
   ctx.block.out.line(`${name}();`);
 }
 
 function initCode(g: Gen): void {
   const { init, module } = g.model;
-  const ctx: Ctx = { ...g.root('T', false), initial: true };
+  const ctx: Ctx = { ...g.root('T', false), initial: true, unrecorded: true };
   if (init !== undefined) {
     const compiler = new ActionCompiler(g, true, (at) => {
       const missing = module.variables.filter((v) => !at.assigned.has(v.index));
       if (missing.length > 0) g.fail(at, `The initial predicate gives no value to ${missing.map((v) => v.name).join(', ')}`, init.x.loc);
-      else
-        at.block.out.line(
-          `${listed(g, module.variables)} ${g.layout.sets.map((v) => `sort${v}();`).join(' ')} fullHash(); if (X.offer(HA, HB)) X.take(true);`,
-        );
+      else at.block.out.line(`${listed(g, module.variables)} Z.hash(); if (Z.sink.offer(Z.hashA, Z.hashB)) Z.sink.take(true);`);
     });
     compiler.compile(init.x, ctx);
   }
-  g.link.globals.line('function init() {\nX.action = -1;');
+  g.link.globals.line('function init() {\nZ.sink.action = -1;');
   g.link.globals.parts.push(ctx.block.out);
   g.link.globals.line('}');
 }
@@ -288,7 +284,7 @@ function initCode(g: Gen): void {
 function nextCode(g: Gen, guards: GuardTable | undefined): readonly ActionInstance[] {
   const { next } = g.model;
   if (next === undefined) {
-    g.link.globals.line('function next() {}\nfunction step() {}');
+    g.link.globals.line('function run() {}');
     return [];
   }
   const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env));
@@ -308,10 +304,15 @@ function nextCode(g: Gen, guards: GuardTable | undefined): readonly ActionInstan
     const name = actionFunction(g, group, guards);
     group.forEach((inst, i) => callOf.set(inst, `${name}(${[i, ...inst.bindings.map((b) => b.value)].join(', ')});`));
   }
-  const calls = instances.map((inst, i) => `X.action = ${i}; ${callOf.get(inst) ?? ''}`);
-  g.link.globals.line(`function next() {\n${calls.join('\n')}\n}`);
-  g.link.globals.line(`function step(i) { switch (i) {\n${calls.map((call, i) => `case ${i}: ${call} break;`).join('\n')}\n} }`);
+  g.link.globals.line(
+    `function run(i) { switch (i) {\n${instances.map((inst, i) => `case ${i}: ${callOf.get(inst)} break;`).join('\n')}\n} }`,
+  );
   return instances;
+}
+
+/** Whether the steps of an action may be replayed. Its evaluation must not print, draw or count. */
+function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
+  return g.cache !== undefined && guards === undefined && !g.analysis.shows(action);
 }
 
 function sameSyms(a: ActionInstance, b: ActionInstance): boolean {
@@ -324,9 +325,8 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
   const name = g.name('A');
   const number = g.name('a');
   const params = inst.bindings.map(() => g.name('p'));
-  let ctx = g.root('S', false);
-  const head = new Out();
-  ctx.block.out.parts.push(head);
+  let ctx: Ctx = { ...g.root('S', false), unrecorded: !isCached(g, inst.x, guards) };
+  const head = ctx.block.out.nested();
   inst.bindings.forEach((b, i) => {
     const values = group.map((one) => nth(one.bindings, i).value);
     const js = nth(params, i);
@@ -345,7 +345,7 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
 
 function predicate(g: Gen, x: X, mode: Mode): string {
   const name = g.name('pred');
-  const ctx = g.root(mode, true);
+  const ctx = { ...g.root(mode, true), unrecorded: true };
   const js = g.bool(x, ctx);
   g.link.globals.line(`function ${name}() {`);
   g.link.globals.parts.push(ctx.block.out);
@@ -370,10 +370,9 @@ function stepwise(g: Gen, pred: string, { action, sub }: Model['impliedActions']
     return { holds: name, matters: `(${changed})` };
   }
   const still = g.name('still');
-  const copies = read.map((v) => copyCode(g, v)).join(' ');
   const matters = `(${changed}) && (${anyChanged(g, action)} || !${still}())`;
   g.link.globals.line(
-    `let ${still}e = -1, ${still}v = false;\nfunction ${still}() { if (${still}e !== ES) { ${copies} ET++; ${still}v = ${predicate(g, action, 'S')}(); ${still}e = ES; } return ${still}v; }`,
+    `let ${still}e = -1, ${still}v = false;\nfunction ${still}() { if (${still}e !== Z.es) { ${still}v = ${predicate(g, action, 'S')}(); ${still}e = Z.es; } return ${still}v; }`,
   );
   g.link.globals.line(`function ${name}() { return !(${matters}) || ${pred}(); }`);
   return { holds: name, matters: `(${matters})` };
@@ -381,7 +380,7 @@ function stepwise(g: Gen, pred: string, { action, sub }: Model['impliedActions']
 
 function valueFunction(g: Gen, x: X, mode: Mode): string {
   const name = g.name('val');
-  const ctx = g.root(mode, true);
+  const ctx = { ...g.root(mode, true), unrecorded: true };
   const js = g.id(x, ctx);
   g.link.globals.line(`function ${name}() {`);
   g.link.globals.parts.push(ctx.block.out);
@@ -421,12 +420,12 @@ function within(g: Gen, op: OpSym, root: Ctx): { readonly ctx: Ctx; readonly par
 function actionCall(g: Gen, name: string, guards: GuardTable | undefined): string {
   const op = definitionOf(g.model, g, name);
   const emit = (at: Ctx): void => emitNext(g, at, { name, loc: bodyOf(op).loc });
-  const { ctx, params } = within(g, op, g.root('S', false));
+  const { ctx, params } = within(g, op, { ...g.root('S', false), unrecorded: true });
   const js = g.name('call');
   const counters = guards?.action(name, bodyOf(op));
   const step = (at: Ctx): void => (counters === undefined ? emit(at) : counters.step(at.block.out, () => emit(at)));
   new ActionCompiler(g, false, step, { steps: true, counters }).compile(bodyOf(op), ctx);
-  g.link.globals.line(`function ${js}(${params.join(', ')}) {\nX.action = -1;`);
+  g.link.globals.line(`function ${js}(${params.join(', ')}) {\nZ.sink.action = -1;`);
   g.link.globals.parts.push(ctx.block.out);
   g.link.globals.line('}');
   return js;
@@ -435,7 +434,7 @@ function actionCall(g: Gen, name: string, guards: GuardTable | undefined): strin
 /** Writes a function for the value of a definition in a state. @returns its name */
 function valueCall(g: Gen, name: string, mode: Mode): string {
   const op = definitionOf(g.model, g, name);
-  const { ctx, params } = within(g, op, g.root(mode, true));
+  const { ctx, params } = within(g, op, { ...g.root(mode, true), unrecorded: true });
   const js = g.name('call');
   const value = g.part(bodyOf(op), ctx);
   g.link.globals.line(`function ${js}(${params.join(', ')}) {`);

@@ -2,7 +2,7 @@
 import type { X } from '../semantics/ir.ts';
 import { type Assigned, assignedKey, type Ctx, type Env, Out } from './code.ts';
 import type { Gen } from './gen.ts';
-import { copyCode } from './store.ts';
+import { copyCode } from './state-code.ts';
 
 /** One remaining part of an action: an expression with its environment, a jump to other code, or a line to emit. */
 export type Item =
@@ -101,7 +101,7 @@ export class Continuations {
   private written(start: Assigned, end: Assigned): { readonly copies: string; readonly assigned: Assigned } {
     const added = end.list(start.size);
     const unchanged = added.filter(([, where]) => where === 'S').map(([v]) => v);
-    const copies = unchanged.map((v) => `${copyCode(this.g, v)} D${v}a = 0; D${v}b = 0;\n`).join('');
+    const copies = unchanged.map((v) => `${copyCode(this.g, v)}\n`).join('');
     return { copies, assigned: unchanged.length === 0 ? end : added.reduce((all, [v]) => all.with(v, 'T'), start) };
   }
 

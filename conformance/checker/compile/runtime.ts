@@ -1,4 +1,4 @@
-/** What generated code calls besides the heap (checked arithmetic, conversions, errors, hashing of slots), and how its text becomes a function. */
+/** What generated code calls besides the heap (checked arithmetic, conversions, errors), and how its text becomes a function. */
 import { linked } from '../common/cast.ts';
 import { formatLoc, type Loc, TlaError } from '../common/errors.ts';
 import type { Run } from '../semantics/run.ts';
@@ -28,7 +28,6 @@ interface Runtime extends Listing {
   readonly inConst: (cache: { bits: Uint8Array }, set: number, id: number) => boolean;
   readonly KEEP: (table: { of: Int32Array }, at: number, id: number) => void;
   readonly among: (elements: Int32Array, id: number) => boolean;
-  readonly inSeg: (elements: Int32Array, n: number, id: number) => boolean;
   readonly pos: (dom: number, id: number, loc: number) => number;
   readonly outside: (id: number, loc: number) => never;
   readonly mismatch: (variable: number) => never;
@@ -36,23 +35,6 @@ interface Runtime extends Listing {
   readonly unchanged: (key: number, loc: number) => void;
   readonly assertFailed: (message: number, loc: number) => never;
   readonly print: (text: string) => void;
-  readonly mixA: (h: number, slot: number) => number;
-  readonly mixB: (h: number, slot: number) => number;
-}
-
-/** Two independent 32-bit mixers of a content hash and a slot number (murmur3's finaliser and a variant of it). */
-export function mixA(h: number, slot: number): number {
-  let x = (h + Math.imul(slot + 1, 0x9e3779b1)) | 0;
-  x = Math.imul(x ^ (x >>> 16), 0x85ebca6b);
-  x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35);
-  return x ^ (x >>> 16);
-}
-
-export function mixB(h: number, slot: number): number {
-  let x = (h ^ Math.imul(slot + 1, 0x7feb352d)) | 0;
-  x = Math.imul(x ^ (x >>> 15), 0x2c1b3c6d);
-  x = Math.imul(x ^ (x >>> 12), 0x297a2d39);
-  return x ^ (x >>> 15);
 }
 
 const MIN = -2147483648;
@@ -102,10 +84,6 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
       table.of[at] = id;
     },
     among: (elements, id) => elements.some((one) => heap.eq(one, id)),
-    inSeg: (elements, n, id) => {
-      for (let i = 0; i < n; i++) if (elements[i] === id) return true;
-      return false;
-    },
     pos: (dom, id, loc) => {
       const i = heap.posIn(dom, id);
       if (i < 0) fail(`${heap.toText(id)} is outside the function's domain ${heap.toText(dom)}`, loc);
@@ -121,8 +99,6 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     print: (text) => {
       if (!run.isQuiet) onPrint(text);
     },
-    mixA,
-    mixB,
   };
 }
 
@@ -246,17 +222,20 @@ function runtimeFor(g: Gen, onPrint: OnPrint): Runtime {
   return rt;
 }
 
+/** Stands in for `Buffers` while constants are evaluated. */
+const NO_STATE = { es: 1, et: 0 };
+
 /** Turns the text of a function body, with the globals of its generator, into a function. */
 export function link(g: Gen, body: string, onPrint: OnPrint): { readonly run: unknown; readonly text: string } {
   const rt = runtimeFor(g, onPrint);
   const text = [
     '"use strict";',
     `const {${Object.keys(rt).join(', ')}} = rt;`,
-    // P: the place of the expression under evaluation; ES, ET: which current and which next state this is.
-    'let P = -1, ES = 1, ET = 0, EPOCH = 0;',
+    // P: the place of the expression under evaluation.
+    'var P = -1, EPOCH = 0;',
     String(g.link.globals),
     `return function () {\n${body}\n};`,
   ].join('\n');
-  const factory = linked<(h: unknown, r: unknown, rt: unknown) => unknown>(new Function('H', 'R', 'rt', text));
-  return { run: factory(g.heap, g.link.refs, rt), text };
+  const factory = linked<(h: unknown, r: unknown, rt: unknown, z: unknown) => unknown>(new Function('H', 'R', 'rt', 'Z', text));
+  return { run: factory(g.heap, g.link.refs, rt, g.buffers ?? NO_STATE), text };
 }

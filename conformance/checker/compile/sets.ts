@@ -3,18 +3,25 @@ import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
 import type { Binder, ParamSym, X, XOf } from '../semantics/ir.ts';
 import { K_SET, L_INTERVAL } from '../values/heap.ts';
-import { type Code, type Ctx, konst, Out } from './code.ts';
+import { type Code, type Ctx, konst } from './code.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { memberOfKnown } from './membership.ts';
 import { isPower, unfold, unfoldCalls } from './names.ts';
 import type { Only } from './segment-index.ts';
 import { MAX_FIELDS, SegmentIndex } from './segment-index.ts';
-import { elementsOf, isOld, type Path, pathOf, readPath } from './state.ts';
+import { elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod, segmentName } from './state.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
+/** What is known about a loop. */
+interface Loop {
+  readonly only?: Only | undefined;
+  /** Its body generates steps, and does not depend on the other elements. */
+  readonly isOfSteps?: boolean | undefined;
+}
+
 /** Runs `body` for every element of a set, in TLC's order; the code of the loop goes to the block of `ctx`. */
-export function forEach(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, only?: Only): void {
+export function forEach(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, loop: Loop = {}): void {
   const known = g.constantOf(set);
   if (known !== undefined) return overConstant(g, known, set.loc, ctx, body);
   const { x, ctx: at } = unfold(g, set, ctx);
@@ -22,13 +29,13 @@ export function forEach(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx
     const [a, b] = x.args;
     if (a !== undefined && b !== undefined && a.k !== 'opArg' && b.k !== 'opArg') return overInterval(g, a, b, at, ctx, body);
   }
-  if (x.k === 'setFilter' && !x.bound.tuple) return overFilter(g, x, at, ctx, body);
+  if (x.k === 'setFilter' && !x.bound.tuple) return overFilter(g, x, at, ctx, body, loop);
   if (x.k === 'prim' && x.op === 'DOMAIN') {
     const p = pathOf(g, nth(x.args, 0), at);
     if (p?.shape.k === 'fn') return overConstant(g, p.shape.dom, set.loc, ctx, body);
   }
-  const path = pathOf(g, x, at);
-  if (path?.shape.k === 'set') return overSegment(g, path, ctx, body, only);
+  const path = keysOf(g, x, at);
+  if (path !== undefined) return overSegment(g, path, ctx, body, loop);
   overValue(g, set, ctx, body);
 }
 
@@ -76,8 +83,8 @@ function overInterval(g: Gen, a: X, b: X, at: Ctx, ctx: Ctx, body: (element: Cod
 }
 
 /** `{x \in S : P}` needs no set of its own when it is only walked through. */
-function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: (element: Code, ctx: Ctx) => void): void {
-  forEach(g, x.bound.set, { ...ctx, env: at.env, mode: at.mode }, (element, inner) => {
+function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, { isOfSteps }: Loop): void {
+  const each = (element: Code, inner: Ctx): void => {
     const [sym] = x.bound.syms;
     if (sym === undefined) return;
     const test = g.bool(x.body, g.bind(inner, sym, element));
@@ -87,7 +94,8 @@ function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: (eleme
     inner.block.out.line(`if (${test}) {`);
     inner.block.out.parts.push(then.block.out);
     inner.block.out.line('}');
-  });
+  };
+  forEach(g, x.bound.set, { ...ctx, env: at.env, mode: at.mode }, each, { isOfSteps });
 }
 
 /** The name of the index of a segment of the current state by these fields. */
@@ -98,36 +106,34 @@ function indexOf(g: Gen, p: Path, fields: readonly number[]): string {
   return name;
 }
 
-function overSegment(g: Gen, p: Path, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, only?: Only): void {
+function overSegment(g: Gen, p: Path, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, { only, isOfSteps }: Loop = {}): void {
   const inner = g.loop(ctx);
-  const i = g.name('i');
-  const e = g.name('e');
-  const { out } = ctx.block;
-  const name = `${p.buffer}${p.v.index}`;
-  if (only !== undefined && p.buffer === 'S') {
+  const [i, e, n] = [g.name('i'), g.name('e'), g.name('n')];
+  const size = `${segmentMethod(p, 'size')}()`;
+  let [first, next] = [`((${n} = ${size}) > 0 ? 0 : -1)`, `(${i} + 1 < ${n} ? ${i} + 1 : -1)`];
+  if (only !== undefined && p.buffer === 'S' && !isBag(p)) {
     // An action looks for its own messages under all its parameters, and most of the messages are not its own.
     const index = indexOf(g, p, only.fields);
-    const next = g.name('n');
     const wanted = Array.from({ length: MAX_FIELDS }, (_, k) => only.values[k] ?? '0').join(', ');
-    out.line(
-      `for (let ${i} = ${index}.first(ES, ${name}e, ${name}n, ${wanted}), ${next} = ${index}.next; ${i} >= 0; ${i} = ${next}[${i}]) {`,
-    );
-    out.line(`const ${e} = ${name}e[${i}];`);
-  } else {
-    // A segment that is still being written has its new elements at the end.
-    if (p.buffer === 'T' && !ctx.frozen) out.line(`sort${p.v.index}();`);
-    out.line(`for (let ${i} = 0; ${i} < ${name}n; ${i}++) {\nconst ${e} = ${name}e[${i}];`);
+    [first, next] = [
+      `(${i} = ${index}.first(Z.es, ${segmentName(p.v.index)}.s, ${size}, ${wanted}), ${n} = ${index}.next, ${i})`,
+      `${n}[${i}]`,
+    ];
   }
+  const { out } = ctx.block;
+  if (isOfSteps === true && p.buffer === 'S') {
+    // The cache of steps runs the loop for one element at a time.
+    const one = g.tmpJs(ctx, `W.enter(${g.layout.sets.indexOf(p.v.index)})`);
+    [first, next] = [`${one} === -2 ? ${first} : ${one}`, `${one} === -2 ? ${next} : W.leave()`];
+  }
+  out.line(`let ${i}, ${n};\nfor (${i} = ${first}; ${i} >= 0; ${i} = ${next}) {\nconst ${e} = ${keyAt(p, i)};`);
   body(memberOfSegment(p.v.index, e, inner), inner);
-  out.parts.push(inner.block.out);
-  out.line('}');
+  out.parts.push(inner.block.out, '}');
 }
 
 /** Returns the code for an element of a set variable, and reserves room for declarations before its first use. */
 export function memberOfSegment(variable: number, js: string, ctx: Ctx): Code {
-  const head = new Out();
-  ctx.block.out.parts.push(head);
-  return { js, rep: 'id', member: { variable, js, ordinal: undefined, head } };
+  return { js, rep: 'id', member: { variable, js, ordinal: undefined, head: ctx.block.out.nested() } };
 }
 
 function overValue(g: Gen, set: X, ctx: Ctx, body: (element: Code, ctx: Ctx) => void): void {
@@ -165,7 +171,7 @@ export function forEachBinding(
   bounds: readonly Binder[],
   ctx: Ctx,
   body: (ctx: Ctx, elements: readonly Code[]) => void,
-  only?: Only,
+  loop: Loop = {},
 ): void {
   const names = bounds.flatMap((b) => (b.tuple ? [b] : b.syms.map((s) => ({ ...b, syms: [s] }))));
   // Bound sets are evaluated outside of the names that they bind; a set that takes work is evaluated once.
@@ -182,7 +188,7 @@ export function forEachBinding(
     if (b === undefined || set === undefined) return body(at, elements);
     const { env } = at;
     const each = (element: Code, inner: Ctx): void => go(i - 1, bindElement(g, b, element, { ...inner, env }), [element, ...elements]);
-    forEach(g, set, { ...at, env: outer.env }, each, only);
+    forEach(g, set, { ...at, env: outer.env }, each, loop);
   };
   go(names.length - 1, ctx, []);
 }
@@ -244,7 +250,7 @@ function pathMember(g: Gen, p: Path, set: X, ctx: Ctx): Code | undefined {
       inner,
     );
   }
-  if (p.shape.k === 'set' && x.k === 'prim' && x.op === 'SUBSET') return segmentSubset(g, p, nth(x.args, 0), ctx, inner);
+  if (p.shape.k === 'set' && !isBag(p) && x.k === 'prim' && x.op === 'SUBSET') return segmentSubset(g, p, nth(x.args, 0), ctx, inner);
   return undefined;
 }
 
@@ -326,11 +332,8 @@ export function memberOf(g: Gen, e: Code, set: X, ctx: Ctx): Code {
     default:
       break;
   }
-  const path = pathOf(g, x, at);
-  if (path?.shape.k === 'set') {
-    if (path.buffer === 'S') return bool(isOld(path.v, g.toId(e)));
-    return bool(`inSeg(T${path.v.index}e, T${path.v.index}n, ${g.toId(e)})`);
-  }
+  const path = keysOf(g, x, at);
+  if (path !== undefined) return bool(`(${g.at(set.loc, `${segmentMethod(path, 'get')}(${g.toId(e)})`)} !== -2)`);
   return bool(g.at(set.loc, `H.has(${g.any(set, ctx)}, ${g.toPart(e)})`));
 }
 

@@ -40,6 +40,8 @@ export interface Path {
   /** JavaScript of the first slot. */
   readonly offset: string;
   readonly shape: Shape;
+  /** Whether a read of it may have to be recorded. */
+  readonly isRecorded: boolean;
 }
 
 /** The value of a whole variable. */
@@ -50,9 +52,52 @@ export function readVariable(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Code {
 
 /** The value at a path: a slot, or the slots put together. */
 export function readPath(g: Gen, p: Path): Code {
-  if (p.shape.k === 'atom') return { js: `${p.buffer}[${p.offset}]`, rep: 'id' };
-  if (p.shape.k === 'set') return { js: `box${p.buffer}${p.v.index}()`, rep: 'id' };
-  return { js: `${boxFunction(g, p.shape)}(${p.buffer}, ${p.offset})`, rep: 'id' };
+  if (p.shape.k === 'atom') return { js: p.isRecorded ? `get${p.buffer}(${p.offset})` : `${p.buffer}[${p.offset}]`, rep: 'id' };
+  if (p.shape.k === 'set') return { js: `${segmentMethod(p, 'value')}()`, rep: 'id' };
+  return { js: `${boxFunction(g, p.shape)}(${slotsOf(p)})`, rep: 'id' };
+}
+
+/** Whether code may run while reads are recorded for a cache. */
+export function isRecorded(g: Gen, ctx: Ctx): boolean {
+  return g.cache !== undefined && ctx.unrecorded !== true;
+}
+
+/** Two arguments for a function that reads all slots of a path: the buffer, and the offset. */
+export function slotsOf({ buffer, offset, shape, isRecorded }: Path): string {
+  return `${buffer}, ${isRecorded ? `Z.use${buffer}(${offset}, ${shape.size})` : offset}`;
+}
+
+/** A statement for a function that keeps its results during a state. It may return without reading, so all that it could read counts as read. */
+export function readsAll(g: Gen, variables: readonly number[], isNextRead: boolean): string {
+  return g.cache === undefined || variables.length === 0 ? '' : `if (L.isOn) Z.useVariables([${variables.join(', ')}], ${isNextRead});`;
+}
+
+/** The name of a variable's `Segment` in generated code. */
+export function segmentName(variable: number): string {
+  return `G${variable}_`;
+}
+
+/** The method of a segment for the state that a path reads. */
+export function segmentMethod({ v, buffer }: Path, method: 'value' | 'size' | 'get' | 'apply'): string {
+  return `${segmentName(v.index)}.${method}${buffer === 'T' ? 'Next' : ''}`;
+}
+
+/** Whether a path is a function variable that is stored as a segment. */
+export function isBag(p: Path | undefined): p is Path & { readonly shape: { readonly pairs: true } } {
+  return p?.shape.k === 'set' && p.shape.pairs === true;
+}
+
+/** The segment whose keys are the elements of `x`, if `x` is a set variable or the domain of a bag. */
+export function keysOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
+  const isDomain = x.k === 'prim' && x.op === 'DOMAIN';
+  const p = pathOf(g, isDomain ? nth(x.args, 0) : x, ctx);
+  return p?.shape.k === 'set' && isBag(p) === isDomain ? p : undefined;
+}
+
+/** JavaScript for the key at a position of a segment. */
+export function keyAt(p: Path, position: string): string {
+  const element = `${segmentName(p.v.index)}.${p.buffer.toLowerCase()}[${position}]`;
+  return isBag(p) ? `H.elem(${element}, 0)` : element;
 }
 
 /** The path of an expression, if it is a variable or a part of one that the layout splits into slots. */
@@ -95,7 +140,7 @@ export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
 function variablePath(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Path | undefined {
   const buffer = g.buffer(v, ctx, loc);
   if (buffer === undefined) return undefined;
-  return { v, buffer, offset: String(g.layout.base[v.index]), shape: nth(g.layout.shapes, v.index) };
+  return { v, buffer, offset: String(g.layout.base[v.index]), shape: nth(g.layout.shapes, v.index), isRecorded: isRecorded(g, ctx) };
 }
 
 /** One application along a path. An argument outside of the domain fails when the code runs, as in TLC. */
@@ -156,11 +201,6 @@ function plus(a: string, b: string): string {
 
 function times(a: string, n: number): string {
   return n === 1 ? a : /^\d+$/.test(a) ? String(Number(a) * n) : `${a} * ${n}`;
-}
-
-/** Returns JavaScript that tests whether a value is an element of a set variable in the current state. */
-export function isOld(v: VarSym, id: string): string {
-  return `inS${v.index}(${id})`;
 }
 
 /** The name of a generated function that assembles a value of this shape from its slots. */

@@ -1,8 +1,8 @@
 /** Applies the permutations of a SYMMETRY to rows, without building the values of flattened variables. */
 import { nth } from '../common/cast.ts';
+import { mixA, mixB } from '../compile/buffers.ts';
 import type { Layout, Shape } from '../compile/layout.ts';
 import type { Program } from '../compile/program.ts';
-import { mixA, mixB } from '../compile/runtime.ts';
 import { elementsOf } from '../compile/state.ts';
 import type { Heap, Permutation } from '../values/heap.ts';
 import { segmentOf, type Terms } from './row-sums.ts';

@@ -37,6 +37,17 @@ export interface Thresholds {
   readonly maxSlots: number;
   /** A set variable with more different samples gets a segment. */
   readonly segmentSamples: number;
+  /** A step with more changes to a segment computes its whole value. */
+  readonly segmentChanges: number;
+
+  /** The cache of steps and values starts again at this many edges. With 0, there is no cache. */
+  readonly cachedEdges: number;
+  /** An evaluation that reads more is not cached. */
+  readonly cachedReads: number;
+  /** A smaller expression with loops gets no cache. */
+  readonly cachedWeight: number;
+  /** An action or expression may miss its cache this often before the misses must be paid for by hits. */
+  readonly cacheMisses: number;
 
   /** A larger constant set is not listed during compilation. */
   readonly listedConstant: number;
@@ -92,6 +103,11 @@ export const THRESHOLDS: Thresholds = {
   sampledStates: 1500,
   maxSlots: 64,
   segmentSamples: 16,
+  segmentChanges: 32,
+  cachedEdges: 2 ** 19,
+  cachedReads: 1024,
+  cachedWeight: 14,
+  cacheMisses: 500,
   listedConstant: 4096,
   unrolled: 8,
   sharedDefinition: 6,

@@ -23,8 +23,8 @@ export interface Trial {
 
 export type Mode = (trial: Trial) => void;
 
-/** One slot per variable, at the real thresholds. */
-const PLAIN: Thresholds = { ...THRESHOLDS, maxSlots: 0, segmentSamples: Infinity };
+/** One slot per variable and no cache, at the real thresholds. */
+const PLAIN: Thresholds = { ...THRESHOLDS, maxSlots: 0, segmentSamples: Infinity, cachedEdges: 0 };
 /** The oracle gives up before this. */
 const MAX_STATES = 2000;
 

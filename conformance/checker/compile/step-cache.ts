@@ -1,0 +1,264 @@
+/**
+ * Generates successors, mostly without running an action. An action instance reads only a few slots, so most states look the same to it. Its
+ * steps are recorded once for each combination of what it read, and are replayed afterwards in the same order.
+ *
+ * A loop over messages (`\E m \in msgs`) is not part of that record. Each message has a tree of its own, because the others do not matter to it.
+ */
+import { nth } from '../common/cast.ts';
+import { Heap } from '../values/heap.ts';
+import type { Buffers } from './buffers.ts';
+import { Credit, DecisionTrees, MISS, MISS_COST, UNCACHED } from './decision-trees.ts';
+
+/** A leaf is a position in `code`, where steps (see buffers.ts) and loops follow each other until `END`. */
+const END = 0;
+/** A loop is followed by its segment, the root of its messages' trees, and its number among the loops that the action enters. */
+const LOOP = -1;
+const LOOP_WORDS = 4;
+/** The leaf without steps. */
+const DISABLED = 0;
+/** What a replayed step gains, compared with a guard that was not evaluated. */
+const STEP_GAIN = 6;
+/** A record may take this many words for each read that it may have. */
+const WORDS_A_READ = 4;
+
+/** What a run of an action does with loops: it goes through all of them, or skips them. Any other value is the number of the one loop that it enters. */
+const ALL_LOOPS = -2;
+const NO_LOOPS = -1;
+
+/** Ends a recording that is getting too long. */
+const TOO_LONG = new Error('too many steps to record');
+
+interface Instance {
+  readonly number: number;
+  /** 0 if its evaluation has visible effects. */
+  readonly root: number;
+  readonly credit: Credit;
+  /** The leaf for the state with the number `state`, and the slots that led to it. */
+  leaf: number;
+  state: number;
+  slotsRead: number;
+}
+
+export class StepCache {
+  readonly trees: DecisionTrees;
+  private readonly heap: Heap;
+  private readonly buffers: Buffers;
+  private instances: readonly Instance[] = [];
+  private run: (instance: number) => void = () => {};
+  /** The step of an action that is running without being recorded. */
+  private readonly step: Int32Array;
+  private readonly maxRecord: number;
+  private code: Int32Array = new Int32Array(1);
+  /** The end of the finished records, and of the one that is being written. */
+  private top = 1;
+  private end = 1;
+  private wanted: number = ALL_LOOPS;
+  private position = 0;
+  private loops = 0;
+  /** Whether the run is outside of the one loop that it was started for. */
+  private isMuted = false;
+  /** The part of the log of reads that belongs to that loop. */
+  private loopStart = 0;
+  private loopEnd = -1;
+
+  constructor(heap: Heap, buffers: Buffers) {
+    const { cachedEdges, cachedReads } = Heap.thresholdsOf(heap);
+    this.heap = heap;
+    this.buffers = buffers;
+    this.trees = new DecisionTrees(buffers.reads, cachedEdges);
+    this.step = new Int32Array(buffers.maxStep);
+    this.maxRecord = WORDS_A_READ * cachedReads;
+  }
+
+  /** @param run evaluates an action instance @param isCached for each instance, whether its steps may be cached */
+  link(run: (instance: number) => void, isCached: readonly boolean[]): void {
+    const { cacheMisses } = Heap.thresholdsOf(this.heap);
+    this.run = run;
+    this.instances = isCached.map((is, number) => {
+      return { number, root: is ? this.trees.root() : 0, credit: new Credit(cacheMisses), leaf: MISS, state: -1, slotsRead: 0 };
+    });
+  }
+
+  /** Starts again if the cache is full. Call it between evaluations. */
+  makeRoom(): void {
+    if (!this.isFull()) return;
+    this.trees.clear();
+    this.top = 1;
+    for (const instance of this.instances) instance.state = -1;
+  }
+
+  /** Generates all successors of the current state. */
+  next(): void {
+    const { instances } = this;
+    for (let i = 0; i < instances.length; i++) this.generate(nth(instances, i));
+  }
+
+  /** Generates the successors by one action instance. */
+  one(number: number): void {
+    const instance = this.instances[number];
+    if (instance !== undefined) this.generate(instance);
+  }
+
+  private generate(instance: Instance): void {
+    const { buffers } = this;
+    buffers.sink.action = instance.number;
+    // Neighbours in the queue differ in few slots, so the last state's leaf often still applies.
+    if (instance.state !== buffers.es - 1 || (instance.slotsRead & buffers.differed) !== 0) {
+      instance.state = -1;
+      if (instance.root === 0 || instance.credit.isPaused()) return this.run(instance.number);
+      instance.leaf = this.leafOf(instance, instance.root, 0, NO_LOOPS, 0);
+      instance.slotsRead = this.trees.slotsRead;
+      if (instance.leaf === UNCACHED) return this.run(instance.number);
+    }
+    instance.state = instance.slotsRead === -1 ? -1 : buffers.es;
+    if (instance.leaf !== DISABLED) this.replay(instance, instance.leaf);
+  }
+
+  private leafOf(instance: Instance, root: number, key: number, loop: number, position: number): number {
+    const { trees } = this;
+    const leaf = trees.find(root, key);
+    if (leaf > DISABLED) instance.credit.earn(STEP_GAIN);
+    else if (leaf === UNCACHED) instance.credit.spend(1);
+    else if (leaf === MISS) return this.record(instance, root, key, loop, position);
+    else if (trees.slotsRead !== 0) instance.credit.earn(1);
+    return leaf;
+  }
+
+  private replay(instance: Instance, leaf: number): void {
+    // A loop may add records, and so replace the array. Those that are there stay the same.
+    const { code, buffers } = this;
+    for (let at = leaf; code[at] !== END; ) {
+      const length = code[at] as number;
+      if (length === LOOP) this.replayLoop(instance, code[at + 1] as number, code[at + 2] as number, code[at + 3] as number);
+      else buffers.offer(code, at);
+      at += length === LOOP ? LOOP_WORDS : length;
+    }
+  }
+
+  private replayLoop(instance: Instance, segment: number, root: number, loop: number): void {
+    const { s, sn } = nth(this.buffers.segments, segment);
+    for (let i = 0; i < sn; i++) {
+      const leaf = this.leafOf(instance, root, s[i] as number, loop, i);
+      if (leaf === UNCACHED) this.runPart(instance, loop, i);
+      else if (leaf !== DISABLED) this.replay(instance, leaf);
+    }
+  }
+
+  /** Runs an action without its loops, or for one message of one loop. */
+  private runPart({ number }: Instance, loop: number, position: number): void {
+    this.wanted = loop;
+    this.position = position;
+    this.loops = 0;
+    this.isMuted = loop !== NO_LOOPS;
+    try {
+      this.run(number);
+    } finally {
+      this.wanted = ALL_LOOPS;
+      this.isMuted = false;
+    }
+  }
+
+  /** Records what `runPart` does. @returns the leaf */
+  private record(instance: Instance, root: number, key: number, loop: number, position: number): number {
+    const { trees, heap } = this;
+    const { reads } = this.buffers;
+    instance.credit.spend(MISS_COST);
+    if (this.isFull()) return UNCACHED;
+    const { sp } = heap;
+    const outer = reads.open();
+    reads.isBuilding = true;
+    this.end = this.top;
+    this.loopStart = reads.length;
+    this.loopEnd = -1;
+    try {
+      this.runPart(instance, loop, position);
+    } catch {
+      // The action runs again, and then reports its error after the steps that come before it.
+      heap.sp = sp;
+      reads.giveUp();
+      this.loopEnd = -1;
+    }
+    const to = this.loopEnd < 0 ? reads.length : this.loopEnd;
+    const until = reads.completeUntil(this.loopStart, to);
+    const leaf = until < to || reads.isFull || reads.completeUntil(reads.start, to) < to ? UNCACHED : this.finish();
+    reads.isBuilding = false;
+    reads.isOn = false;
+    try {
+      trees.insert(root, key, this.loopStart, until, leaf);
+    } finally {
+      reads.close(outer);
+    }
+    trees.slotsRead = -1;
+    return leaf;
+  }
+
+  private finish(): number {
+    const leaf = this.top;
+    if (this.end === leaf) return DISABLED;
+    this.code[this.end] = END;
+    this.top = this.end + 1;
+    return leaf;
+  }
+
+  private isFull(): boolean {
+    return this.trees.isFull || this.top > this.trees.most * WORDS_A_READ;
+  }
+
+  /** Makes room in the record for a step or a loop. */
+  private reserve(): void {
+    if (this.end - this.top > this.maxRecord) throw TOO_LONG;
+    const needed = this.end + this.step.length + 1;
+    if (needed <= this.code.length) return;
+    const larger = new Int32Array(2 * needed + 1024);
+    larger.set(this.code);
+    this.code = larger;
+  }
+
+  // ---- for generated code -----------------------------------------------------------------------------------------------
+
+  /** An action has completed a step, by assigning these variables. */
+  emit(variables: Int32Array): void {
+    const { buffers } = this;
+    if (this.isMuted) return;
+    if (buffers.reads.isBuilding) {
+      this.reserve();
+      this.end = buffers.describe(variables, this.code, this.end);
+    } else {
+      buffers.describe(variables, this.step, 0);
+      buffers.offer(this.step, 0);
+    }
+  }
+
+  /** Counts states that the sink does not get to see. */
+  passed(states: number): void {
+    const { reads, sink } = this.buffers;
+    if (reads.isBuilding) reads.giveUp();
+    else if (!this.isMuted) sink.passed?.(states);
+  }
+
+  /** An action starts a loop over a segment. @returns the position of the one element to visit, -1 for none, or -2 for all */
+  enter(segment: number): number {
+    const { reads, segments } = this.buffers;
+    if (this.wanted === ALL_LOOPS || (this.wanted !== NO_LOOPS && !this.isMuted)) return -2;
+    const loop = this.loops++;
+    if (this.wanted === NO_LOOPS) {
+      this.reserve();
+      this.code.set([LOOP, segment, this.trees.node(), loop], this.end);
+      this.end += LOOP_WORDS;
+    }
+    if (loop !== this.wanted) return -1;
+    // The element is the key of its tree, so reading it again needs no question.
+    const messages = nth(segments, segment);
+    if (reads.isOn) messages.get(messages.keyOf(messages.s[this.position] as number));
+    this.loopStart = reads.length;
+    this.isMuted = false;
+    return this.position;
+  }
+
+  /** The action has visited the one element. @returns -1 */
+  leave(): number {
+    this.loopEnd = this.buffers.reads.length;
+    this.isMuted = true;
+    return -1;
+  }
+}
