@@ -63,7 +63,7 @@ export function mapValues<T, U>(map: Readonly<Record<string, T>>, f: (value: T) 
 /** `map[key]`, which must exist. Keys come from the configuration, so a missing key is a bug. */
 export function at<V>(map: Readonly<Record<string, V>>, key: string): V {
   const value = map[key];
-  assert(value !== undefined, `no entry for ${key}`);
+  if (value === undefined) assert(false, `no entry for ${key}`);
   return value;
 }
 

@@ -20,6 +20,7 @@ export {
 export { andThen, type Course, inTurn, type Taken, take, takeAll, unlessIdle, unlessRefused } from './course.ts';
 export { castDraft, type Draft, produce } from './immer.ts';
 export { append, changedPlaces, finder, items, type List, replaced, spliced } from './list.ts';
+export { match } from './match.ts';
 export { moveOf, received } from './move.ts';
 export { observerOfActions, observerOfEvents } from './observers.ts';
 export type { Reader } from './read.ts';

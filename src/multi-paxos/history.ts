@@ -1,10 +1,11 @@
-import { match, P } from 'ts-pattern';
+import { P } from 'ts-pattern';
 import {
   changedPlaces,
   compare,
   except,
   insert,
   mapOf,
+  match,
   none,
   type Observer,
   observerOfActions,

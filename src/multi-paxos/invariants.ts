@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { at, compare, items } from '../core/index.ts';
+import { at, compare, items, match } from '../core/index.ts';
 import { Base, IsQuorum, LastSlot, Owner, VoteAt, VoteOf } from './log.ts';
 import type {
   Cast,

@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { none, type Outcome, type Protocol } from '../core/index.ts';
+import { match, none, type Outcome, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import { ReceiveChunk, SendChunk } from './chunks.ts';

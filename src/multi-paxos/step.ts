@@ -1,9 +1,9 @@
-import { match } from 'ts-pattern';
 import {
   andThen,
   type Course as CourseOf,
   compare,
   inTurn,
+  match,
   none,
   type Outcome,
   type Taken as TakenBy,

@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { at, compare } from '../core/index.ts';
+import { at, compare, match } from '../core/index.ts';
 import { AcceptedBy, HasQuorum } from './log.ts';
 import {
   type AcceptorState,

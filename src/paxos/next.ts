@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import type { Assembly, Move } from '../core/index.ts';
+import { type Assembly, type Move, match } from '../core/index.ts';
 import { protocol } from './protocol.ts';
 import type { PaxosAction, PaxosDurable, PaxosInput, PaxosMessage, PaxosModelConfig, PaxosState } from './types.ts';
 

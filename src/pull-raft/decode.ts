@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { type Reader, read } from '../core/index.ts';
+import { match, type Reader, read } from '../core/index.ts';
 import type {
   ConfigId,
   Entry,

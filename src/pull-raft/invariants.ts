@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { at, compare, items, kept, none } from '../core/index.ts';
+import { at, compare, items, kept, match, none } from '../core/index.ts';
 import { IsQuorum, LastIndex, LastOf, LastTerm, Newer, NoPosition } from './log.ts';
 import { protocol } from './protocol.ts';
 import type {

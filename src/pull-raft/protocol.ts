@@ -1,6 +1,5 @@
 /** Pull-based Raft as a `Protocol`, with one input for each action of its specifications. */
-import { match } from 'ts-pattern';
-import { none, type Protocol } from '../core/index.ts';
+import { match, none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import { among } from './log.ts';

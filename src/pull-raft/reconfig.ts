@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { at, compare, countIn, except, insert, kept, type Model, mapOf, none } from '../core/index.ts';
+import { at, compare, countIn, except, insert, kept, type Model, mapOf, match, none } from '../core/index.ts';
 import { IsMajority, NewerConfig, Overlap } from './log.ts';
 import type { Election, Index, Term } from './types.ts';
 

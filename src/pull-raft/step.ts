@@ -12,7 +12,6 @@
  * - The primary carries out a membership change in as many steps as it needs. If it is deposed first, the operator must ask again. A
  *   primary that removes itself hands over at the end.
  */
-import { match } from 'ts-pattern';
 import { sortedSet } from '../core/collections.ts';
 import {
   andThen,
@@ -20,6 +19,7 @@ import {
   compare,
   insert,
   inTurn,
+  match,
   none,
   type Outcome,
   type Protocol,

@@ -1,6 +1,5 @@
 /** The history variables of Raft.tla. The properties read them, but no server stores them. */
-import { match } from 'ts-pattern';
-import { compare, except, insert, mapOf, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
+import { compare, except, insert, mapOf, match, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
 import { Base, EntryAt } from './log.ts';
 import type { RaftExtendedAction, RaftExtendedStepAction, RaftLeaseAction, RaftStepAction } from './next.ts';
 import { protocol } from './protocol.ts';

@@ -2,7 +2,7 @@
  * The constructors of Raft's messages. Each message is built in one place, because `compare` needs equal messages to have their fields in
  * the same order. Server `i`, whose state is `s`, sends the message to server `j`.
  */
-import { match } from 'ts-pattern';
+import { match } from '../core/index.ts';
 import { LastIndex, LastTerm, TermAt } from './log.ts';
 import type {
   AppendEntriesRequest,

@@ -1,6 +1,5 @@
 /** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
-import { match } from 'ts-pattern';
-import { none, type Protocol } from '../core/index.ts';
+import { match, none, type Protocol } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
 import * as actions from './actions.ts';
 import * as chunks from './chunks.ts';

@@ -1,5 +1,4 @@
-import { match } from 'ts-pattern';
-import { none, read } from '../../core/index.ts';
+import { match, none, read } from '../../core/index.ts';
 import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
