@@ -4,12 +4,15 @@
  */
 import type { Program } from '../checker/internal.ts';
 import type { Abstraction } from './binding.ts';
-import type { TlaValue } from './cast.ts';
+import { type TlaValue, tlaValue } from './cast.ts';
 import { errorText, type Misfit, misread, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
 
 /** The number of cached results per part. */
 const CACHE_SIZE = 1 << 17;
+
+/** Stands for the result of a function that returns nothing. `unreadable` reports such a function. */
+const NO_VALUE = tlaValue(-1);
 
 /** The values of one part's variables, and their contribution to the two halves of the specification's fingerprint. */
 export interface PartValue {
@@ -47,6 +50,8 @@ export interface Parts {
 export class Abstractions<S> implements Parts {
   private readonly program: Program;
   private readonly groups: readonly Group<S>[];
+  /** For each variable, the position of its value among the parts. */
+  private readonly places: readonly { readonly group: number; readonly index: number }[];
   /** A reference state. A fingerprint is a sum over the variables, so each part's contribution is measured against this state. */
   private base: { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } | undefined;
 
@@ -63,6 +68,10 @@ export class Abstractions<S> implements Parts {
         read: own.map(({ f }) => (typeof f === 'function' ? f : f.read)),
         known: new Recent(CACHE_SIZE),
       };
+    });
+    this.places = functions.map((_, variable) => {
+      const group = this.groups.findIndex(({ variables }) => variables.includes(variable));
+      return { group, index: this.groups[group]?.variables.indexOf(variable) ?? -1 };
     });
   }
 
@@ -82,7 +91,7 @@ export class Abstractions<S> implements Parts {
     const known = object && group.known.get(object);
     if (known !== undefined) return known;
     const values = group.read.map((read) => read(state));
-    const value = { values, ...this.contribution(group, values) };
+    const value = this.withContribution(group, values);
     if (object !== undefined) group.known.set(object, value);
     return value;
   }
@@ -96,7 +105,7 @@ export class Abstractions<S> implements Parts {
 
   /** The values of all variables in a state, in the order of the spec. */
   all(state: S): readonly TlaValue[] {
-    return this.inOrder(({ read }) => read.map((f) => f(state)));
+    return this.values(this.groups.map(({ read }) => ({ values: read.map((f) => f(state)) })));
   }
 
   /** Reports the variables whose functions fail in this state. @param isUnknownToSpec true if the specification has no such state */
@@ -121,17 +130,9 @@ export class Abstractions<S> implements Parts {
     return likely === undefined ? '' : ` (variables.${likely.name}${likely.text.replace(/^; it/, '')})`;
   }
 
-  values(parts: readonly PartValue[]): readonly TlaValue[] {
-    return this.inOrder((_, g) => parts[g]?.values ?? []);
-  }
-
-  private inOrder(valuesOf: (group: Group<S>, g: number) => readonly TlaValue[]): readonly TlaValue[] {
+  values(parts: readonly Pick<PartValue, 'values'>[]): readonly TlaValue[] {
     const out: TlaValue[] = [];
-    this.groups.forEach((group, g) => {
-      valuesOf(group, g).forEach((value, i) => {
-        out[group.variables[i] ?? -1] = value;
-      });
-    });
+    for (const { group, index } of this.places) out.push(parts[group]?.values[index] ?? NO_VALUE);
     return out;
   }
 
@@ -148,7 +149,7 @@ export class Abstractions<S> implements Parts {
   }
 
   /** Computes how much the values of one group's variables change the fingerprint of the reference state. */
-  private contribution(group: Group<S>, values: readonly TlaValue[]): { readonly a: number; readonly b: number } {
+  private withContribution(group: Group<S>, values: readonly TlaValue[]): PartValue {
     const { base } = this;
     if (base === undefined) throw new Error('internal: there is no state to compare with');
     const other = [...base.values];
@@ -156,7 +157,7 @@ export class Abstractions<S> implements Parts {
       other[variable] = values[i] ?? 0;
     });
     const { fpA, fpB } = this.hashed(other);
-    return { a: (fpA - base.fpA) | 0, b: (fpB - base.fpB) | 0 };
+    return { values, a: (fpA - base.fpA) | 0, b: (fpB - base.fpB) | 0 };
   }
 
   private hashed(values: readonly number[]): { readonly values: readonly number[]; readonly fpA: number; readonly fpB: number } {

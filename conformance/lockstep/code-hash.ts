@@ -163,15 +163,18 @@ export class CodeHash {
   }
 
   private replaceFields(from: object, to: object): void {
-    const [before, after] = [asRecord(from), asRecord(to)];
-    let [m, n] = [0, 0];
+    const before = asRecord(from);
+    const after = asRecord(to);
+    let m = 0;
+    let n = 0;
     for (const name in before) {
       m += 1;
       if (!Object.hasOwn(after, name)) this.item(this.root.field(name), before[name], -1);
     }
     for (const name in after) {
       n += 1;
-      const [x, y] = [before[name], after[name]];
+      const x = before[name];
+      const y = after[name];
       const existed = x !== undefined || Object.hasOwn(before, name);
       if (existed && Object.is(x, y)) continue;
       const path = this.root.field(name);

@@ -75,10 +75,14 @@ class Exhaustive<S, A extends Tagged> {
     this.onPair = onPair;
     this.tally = new Tally(this.sides);
     this.growth = new Growth(this.sides);
-    this.comparison = pairCheck(this.sides, (c) => {
-      // A step that changed nothing cannot lead to a new pair.
-      if (c.state !== this.from) this.visit(c);
-    });
+    this.comparison = pairCheck(
+      this.sides,
+      (c) => {
+        // A step that changed nothing cannot lead to a new pair.
+        if (c.state !== this.from) this.visit(c);
+      },
+      (pair) => this.visited.find(pairA(pair), pairB(pair)) >= 0,
+    );
   }
 
   /** Records a pair, and queues it if it is new. */

@@ -6,7 +6,7 @@
 import { compare, none, type Tagged } from '../../src/core/index.ts';
 import { TlaError, withPlace } from '../checker/common/errors.ts';
 import type { Program, Sink } from '../checker/internal.ts';
-import type { OwedStep } from './binding.ts';
+import type { OwedStep, SpecStep } from './binding.ts';
 import { errorText } from './misfit.ts';
 import { Recent } from './recent.ts';
 import {
@@ -22,6 +22,9 @@ import {
 
 /** Called for each confirmed step that satisfies the model's constraints. It is not called for stuttering steps. */
 type OnMatch<S, A> = (c: CodeSuccessor<S, A>) => void;
+
+/** Returns true if the search has reached this pair before, so that `OnMatch` would ignore a step to it. */
+type IsKnown<S> = (pair: Pair<S>) => boolean;
 
 /** Checks one pair at a time. There is an implementation for each relation. */
 export interface PairCheck<S, A> {
@@ -47,14 +50,17 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
   private readonly sides: Sides<S, A>;
   private readonly onMatch: OnMatch<S, A> | undefined;
   private readonly constrained: boolean;
+  private readonly isKnown: IsKnown<S> | undefined;
   /** `found` is true if the code takes the offered step. `pending` has its matches, until `take` has checked the constraints. */
   private found = false;
   private pending: CodeSuccessor<S, A>[] = [];
 
-  constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>) {
+  constructor(sides: Sides<S, A>, onMatch?: OnMatch<S, A>, isKnown?: IsKnown<S>) {
     this.sides = sides;
     this.onMatch = onMatch;
     this.constrained = sides.constraints.length > 0;
+    // An action constraint depends on the step, so it is evaluated for known pairs too.
+    this.isKnown = sides.program.actionConstraints.length === 0 ? isKnown : undefined;
   }
 
   offer(fpA: number, fpB: number): boolean {
@@ -67,8 +73,8 @@ class Comparison<S, A extends Tagged> implements Sink, PairCheck<S, A> {
       if (c.matched) continue;
       c.matched = true;
       this.transitions += 1;
-      if (this.constrained) this.pending.push(c);
-      else this.onMatch?.(c);
+      if (!this.constrained) this.onMatch?.(c);
+      else if (this.isKnown?.(c) !== true) this.pending.push(c);
     }
     // The full next state is needed only to report a mismatch or to evaluate constraints.
     return !this.found || this.pending.length > 0;
@@ -161,27 +167,35 @@ class RefinementCheck<S, A extends Tagged> implements PairCheck<S, A> {
 
   /** Looks for required steps that the code skipped, in the actions that it took and the actions that it refused. */
   private checkOwed(pair: Pair<S>, refused: readonly A[]): void {
-    const found = [
-      ...this.successors.filter((c) => c.matched).map((c) => this.owedSteps.leftOut(c.action, pair, c, c.claim.steps)),
-      ...refused.map((action) => this.owedSteps.leftOut(action, pair, pair, [])),
-    ];
-    this.mismatches.push(...found.filter((m) => m !== undefined));
+    for (const c of this.successors) if (c.matched) this.report(this.owedSteps.leftOut(c.action, pair, c, c.claim.steps));
+    for (const action of refused) this.report(this.owedSteps.leftOut(action, pair, pair, none()));
+  }
+
+  private report(mismatch: Mismatch<S, A> | undefined): void {
+    if (mismatch !== undefined) this.mismatches.push(mismatch);
   }
 
   private checkClaim(pair: Pair<S>, c: CodeSuccessor<S, A>): void {
     let reached: readonly SpecState[] = [pair];
-    for (const [at, { label, text }] of c.claim.steps.entries()) {
-      const next = distinct(reached.flatMap((from) => this.after(from, label)));
+    let at = 0;
+    for (const { label, text } of c.claim.steps) {
+      const next = this.afterAny(reached, label);
       if (next.length === 0) return void this.mismatches.push({ kind: 'no-sequence', successor: c, at, reached });
       if (next.length > MAX_REACHED)
         throw new TlaError('usage', `${text} leads to more than ${MAX_REACHED} states in one step of the code`);
       reached = next;
+      at += 1;
     }
     if (reached.some((s) => s.fpA === c.fpA && s.fpB === c.fpB)) {
       c.matched = true;
       this.transitions += 1;
     } else if (c.label === STUTTER) this.mismatches.push({ kind: 'not-a-stutter', successor: c });
     else this.mismatches.push({ kind: 'no-sequence', successor: c, at: c.claim.steps.length, reached });
+  }
+
+  private afterAny(states: readonly SpecState[], label: number): readonly SpecState[] {
+    const only = states.length === 1 ? states[0] : undefined;
+    return distinct(only === undefined ? states.flatMap((from) => this.after(from, label)) : this.after(only, label));
   }
 
   /** Returns the states that the specification reaches by the steps with this label. Results are cached. */
@@ -276,12 +290,12 @@ class OwedSteps<S, A extends Tagged> {
   leftOut(action: A, from: Pair<S>, to: Pair<S>, taken: readonly StepLabel[]): LeftOut<S, A> | undefined {
     const { sides } = this;
     // Consecutive steps are often tested in the same state, so its pair is reused.
-    let [place, judged] = [to.state, to];
+    let judged = to;
     for (const owed of sides.refinement.owed?.(action, to.state, from.state) ?? []) {
       const step = sides.owedLabel(owed);
       if (step.label < 0 || this.isWaived(owed, taken)) continue;
       const wanted = owed.in ?? to.state;
-      if (wanted !== place) [place, judged] = [wanted, wanted === to.state ? to : sides.specState(wanted, to)];
+      if (wanted !== judged.state) judged = wanted === to.state ? to : sides.specState(wanted, to);
       const leads = this.leads(judged, step.label);
       if (leads.length > 0) return { kind: 'left-out', action, taken, step, reached: to, judged, leads };
     }
@@ -302,14 +316,15 @@ class OwedSteps<S, A extends Tagged> {
       }
       impossible.add(label);
     }
-    return after.filter((s) => s.fpA !== judged.fpA || s.fpB !== judged.fpB);
+    return after.length === 0 ? after : after.filter((s) => s.fpA !== judged.fpA || s.fpB !== judged.fpB);
   }
 
-  private isWaived({ unless = [] }: OwedStep<S>, taken: readonly StepLabel[]): boolean {
-    return unless.some((step) => {
+  private isWaived({ unless }: OwedStep<S>, taken: readonly StepLabel[]): boolean {
+    for (const step of unless ?? none<SpecStep>()) {
       const { label } = this.sides.owedLabel(step);
-      return taken.some((t) => t.label === label);
-    });
+      for (const t of taken) if (t.label === label) return true;
+    }
+    return false;
   }
 }
 
@@ -364,33 +379,36 @@ function brokenRules<S, A extends Tagged>(
 ): readonly Mismatch<S, A>[] {
   const { properties, strangers } = sides.refinement;
   if (properties === undefined && strangers === undefined) return none();
-  const found = Object.entries(properties ?? {}).flatMap(([name, holds]) => {
-    const judge = (action: A, to: Pair<S>): readonly Mismatch<S, A>[] => {
-      const text = reasonOf(() => (holds(action, to.state, from.state) ? undefined : 'does not hold'));
-      return text === undefined ? [] : [{ kind: 'broken', action, rule: name, text: `the code's own property ${name} ${text}`, to }];
+  const found: Mismatch<S, A>[] = [];
+  for (const [rule, holds] of Object.entries(properties ?? {})) {
+    const judge = (action: A, to: Pair<S>): void => {
+      const text = complaint(holds, action, to.state, from.state, 'does not hold');
+      if (text !== undefined) found.push({ kind: 'broken', action, rule, text: `the code's own property ${rule} ${text}`, to });
     };
-    return [...successors.flatMap((c) => judge(c.action, c)), ...refused.flatMap((action) => judge(action, from))];
-  });
-  const notIgnored = (strangers?.(from.state) ?? []).flatMap(({ in: state, action }): readonly Mismatch<S, A>[] => {
-    const text = reasonOf(() => {
-      const next = sides.code.next(state, action);
-      return next === undefined || next === state || compare(next, state) === 0 ? undefined : 'changes something';
-    });
-    return text === undefined ? [] : [{ kind: 'broken', action, rule: 'strangers', text: `a request from a stranger ${text}`, to: from }];
-  });
-  return [...found, ...notIgnored];
+    for (const c of successors) judge(c.action, c);
+    for (const action of refused) judge(action, from);
+  }
+  const isIgnored = (action: A, state: S): boolean => {
+    const next = sides.code.next(state, action);
+    return next === undefined || next === state || compare(next, state) === 0;
+  };
+  for (const { in: state, action } of strangers?.(from.state) ?? []) {
+    const text = complaint(isIgnored, action, state, state, 'changes something');
+    if (text !== undefined) found.push({ kind: 'broken', action, rule: 'strangers', text: `a request from a stranger ${text}`, to: from });
+  }
+  return found;
 }
 
-/** Runs a rule and returns its complaint, if any. An exception also counts as a violation. */
-function reasonOf(judge: () => string | undefined): string | undefined {
+/** Runs a rule, and returns `text` if it does not hold. An exception also counts as a violation. */
+function complaint<S, A>(holds: (a: A, to: S, from: S) => boolean, action: A, to: S, from: S, text: string): string | undefined {
   try {
-    return judge();
+    return holds(action, to, from) ? undefined : text;
   } catch (error) {
     return `fails (${errorText(error)})`;
   }
 }
 
 /** Creates the check for the binding's relation. */
-export function pairCheck<S, A extends Tagged>(sides: Sides<S, A>, onMatch?: OnMatch<S, A>): PairCheck<S, A> {
-  return sides.relation === 'identical' ? new Comparison(sides, onMatch) : new RefinementCheck(sides, onMatch);
+export function pairCheck<S, A extends Tagged>(sides: Sides<S, A>, onMatch?: OnMatch<S, A>, isKnown?: IsKnown<S>): PairCheck<S, A> {
+  return sides.relation === 'identical' ? new Comparison(sides, onMatch, isKnown) : new RefinementCheck(sides, onMatch);
 }

@@ -158,6 +158,7 @@ export class Sides<S, A extends Tagged> {
   /** Caches the labels of owed steps by the identity of their parameter list. */
   private readonly owedOf: Recent<StepLabel> = new Recent(CACHE_SIZE);
   private readonly deciders: Map<number, number | undefined> = new Map();
+  private analysis: Analysis | undefined;
   /** The labels seen so far for each type of action. */
   private readonly labelsOfType: Map<string, Set<number>>;
   private readonly hash: CodeHash = new CodeHash();
@@ -368,9 +369,12 @@ export class Sides<S, A extends Tagged> {
    * Returns undefined if several parts do, or if the analysis cannot tell.
    */
   deciderOf(label: number): number | undefined {
+    const known = this.deciders.get(label);
+    if (known !== undefined) return known;
     if (!this.deciders.has(label)) {
       const { model, instances } = this.program;
-      const analysis = new Analysis(model);
+      this.analysis ??= new Analysis(model);
+      const { analysis } = this;
       const variables = this.instancesOf(label).map((i) => {
         const instance = instances[i];
         return instance && decisiveVariables(model, analysis, instance.x);

@@ -53,7 +53,7 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
   constructor(assembly: Assembly<C, S, I, M, D, A>, config: C) {
     this.assembly = assembly;
     this.config = config;
-    this.memory = new Memory(this.process);
+    this.memory = this.emptyMemory();
     const constant = assembly.actions(config);
     const actorOf = (action: A): string | undefined => {
       const move = this.move(action);
@@ -108,7 +108,7 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
 
   /** Takes one step of a process, from the cache if possible. Returns the same system if nothing changes. */
   private turn(system: System<S, M>, name: string, action: A, input?: I, source?: object, received?: M): System<S, M> | undefined {
-    if (this.memory.size > CAPACITY) this.memory = new Memory(this.process);
+    if (this.memory.size > CAPACITY) this.memory = this.emptyMemory();
     const { memory, assembly } = this;
     const turn = memory.turn(system.processes, name, action, input, source);
     if (turn === undefined) return undefined;
@@ -117,6 +117,10 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
     const network =
       assembly.network === 'set' ? memory.send(system.network, step.send) : afterStep(assembly.network, system.network, step, received);
     return processes === system.processes && network === system.network ? system : { processes, network };
+  }
+
+  private emptyMemory(): Memory<S, I, M, A> {
+    return new Memory(this.assembly.processes(this.config), this.process);
   }
 
   private readonly process = (name: string, state: S, input: I | undefined): Outcome<S, M> => {
@@ -152,8 +156,14 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
   private arrivalsIn(network: Network<M>): Arrival<A> {
     let found = this.inFlight.get(network);
     if (found === undefined) {
-      const all = network.map((message) => this.arrival(message));
-      found = { own: all.flatMap((a) => a.own), common: [...new Set(all.flatMap((a) => a.common))] };
+      const own: ProcessActions<A>[] = [];
+      const common: A[] = [];
+      for (const message of network) {
+        const arrival = this.arrival(message);
+        for (const actions of arrival.own) own.push(actions);
+        for (const action of arrival.common) if (!common.includes(action)) common.push(action);
+      }
+      found = { own, common };
       this.inFlight.set(network, found);
     }
     return found;

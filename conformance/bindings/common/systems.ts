@@ -18,6 +18,30 @@ export function historyOf<H>(s: { readonly history: H }): H {
   return s.history;
 }
 
+/**
+ * Returns a function that computes `[i \in names |-> value(processes[i])]`. It converts only the processes that differ from those of its
+ * last call, because the successors of a state share most of their processes and variables.
+ */
+export function perProcess<P>(t: Tla, names: readonly string[], value: (p: P) => TlaValue): (all: Readonly<Record<string, P>>) => TlaValue {
+  const last = names.map((name): { readonly name: string; process: P | undefined; value: TlaValue } => {
+    return { name, process: undefined, value: t.bool(false) };
+  });
+  const byName = Object.fromEntries(last.map((entry) => [entry.name, entry]));
+  let result: TlaValue | undefined;
+  return (all) => {
+    for (const entry of last) {
+      const process = at(all, entry.name);
+      if (process === entry.process) continue;
+      const converted = value(process);
+      if (converted !== entry.value) result = undefined;
+      entry.process = process;
+      entry.value = converted;
+    }
+    result ??= t.fn(names, (name) => at(byName, name).value);
+    return result;
+  };
+}
+
 /** An action of server `i`. It has at most one more parameter, which is a server, a set of voters, a term, a value or a read. */
 interface ServerAction {
   readonly type: string;

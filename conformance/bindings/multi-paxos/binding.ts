@@ -29,7 +29,7 @@ import {
 import { asMap, asName, asNames, asNumber, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { asked, type Helper, historyOf, networkOf, processesOf } from '../common/systems.ts';
+import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
 import { coreDeepModels, coreRuns } from './deep.ts';
 import type { Action, Variable } from './generated.ts';
 import { readActions, readVariables } from './reads.ts';
@@ -245,7 +245,7 @@ function actions(specStep: ToSpecStep): Table['actions'] {
 
 /** A variable that maps each replica to a value computed from its state. */
 export function perReplica(t: Tla, c: MultiPaxosConfig, value: (p: MultiPaxosState) => TlaValue): Abstraction<ObservedMultiPaxos> {
-  return ofPart(processesOf<ObservedMultiPaxos['processes']>, (all) => t.fn(c.replicas, (i) => value(at(all, i))));
+  return ofPart(processesOf<ObservedMultiPaxos['processes']>, perProcess(t, c.replicas, value));
 }
 
 /** Computes each variable of MultiPaxos.tla from a state of the code. */

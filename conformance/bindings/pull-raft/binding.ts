@@ -1,6 +1,5 @@
 /** Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this mapping of states and messages. */
-import { match } from 'ts-pattern';
-import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
+import { type Assembly, at, items, type List, type Model, match } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
   ConfigId,
@@ -34,7 +33,7 @@ import {
 import { asMap, asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { asked, type Helper, historyOf, networkOf, processesOf } from '../common/systems.ts';
+import { asked, type Helper, historyOf, networkOf, perProcess, processesOf } from '../common/systems.ts';
 import type { Action, Variable } from './generated.ts';
 import { coreStepOf } from './names.ts';
 import { readsModels } from './reads.ts';
@@ -222,7 +221,7 @@ export type Variables<V extends string> = Readonly<Record<V, Abstraction<Observe
 
 /** A variable that has one value for each member. */
 export function perMember(t: Tla, { servers }: PullRaftModelConfig, value: (p: PullRaftState) => TlaValue): Abstraction<ObservedPullRaft> {
-  return ofPart(processesOf, (all) => t.fn(servers, (i) => value(at(all, i))));
+  return ofPart(processesOf, perProcess(t, servers, value));
 }
 
 /** The variables of PullRaft.tla. */

@@ -1,6 +1,5 @@
 /** The binding between spec/raft/Raft.tla and src/raft. It maps every variable and every action. */
-import { match } from 'ts-pattern';
-import { type Assembly, at, items, type List, type Model } from '../../../src/core/index.ts';
+import { type Assembly, at, items, type List, type Model, match } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
   type CommittedEntry,
@@ -36,7 +35,7 @@ import { asNames, asNumber, asSets, type Tla, type TlaValue } from '../../lockst
 import type { Story } from '../../mutation/catalogue.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { withDeepModels } from '../common/deep.ts';
-import { asked, type Helper, historyOf, networkOf, processesOf, specStepOf } from '../common/systems.ts';
+import { asked, type Helper, historyOf, networkOf, perProcess, processesOf, specStepOf } from '../common/systems.ts';
 import { quorumModels } from './check-quorum.ts';
 import { deepModels, runs } from './deep.ts';
 import { ACTIONS, type Action, type Variable } from './generated.ts';
@@ -261,7 +260,10 @@ export function raftVariables(t: Tla, config: RaftModelConfig): Refinement<Obser
   const { servers, reads } = config;
   /** A variable of the specification that maps each server to one field of its state. */
   const field = <X>(of: (p: RaftState) => X, value: (x: X) => TlaValue): Abstraction<ObservedRaft> =>
-    ofPart(processesOf, (all) => t.fn(servers, (i) => value(of(at(all, i)))));
+    ofPart(
+      processesOf,
+      perProcess(t, servers, (p: RaftState) => value(of(p))),
+    );
   const elections = t.cached((x: readonly Election[]) => t.set(x.map((e) => t.record({ term: t.int(e.term), leader: t.model(e.leader) }))));
   const committed = t.cached((x: readonly CommittedEntry[]) =>
     t.seq(x.map((e) => t.record({ entry: v.entry(e.entry), term: t.int(e.term) }))),

@@ -1,12 +1,12 @@
 /** The binding between spec/raft/RaftExtended.tla and src/raft: follower reads, snapshots in chunks and retained entries. */
-import { at, type Model, mapOf, mapValues } from '../../../src/core/index.ts';
+import { type Model, mapOf, mapValues } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import { observed } from '../../../src/system/index.ts';
 import { type Abstraction, type Binding, ofPart, type Plain, type Refinement, type SpecStep } from '../../lockstep/binding.ts';
 import { asNumber, asNumbers, type Tla, type TlaValue } from '../../lockstep/tla.ts';
 import { rememberingModel } from '../../system/model.ts';
 import { type ActionPattern, withDeepModels } from '../common/deep.ts';
-import { processesOf, renamed } from '../common/systems.ts';
+import { perProcess, processesOf, renamed } from '../common/systems.ts';
 import { raftConfig, raftStepOf, type StepOf, sourceOf, values } from './binding.ts';
 import { type Elapse, elapsed, withClocks } from './clocks.ts';
 import { extendedDeepModels, extendedModels, extendedRuns } from './extended-models.ts';
@@ -72,7 +72,10 @@ export function elapseStep(t: Tla, servers: readonly string[]): (a: Elapse) => r
 export function extendedVariables(t: Tla, config: code.RaftModelConfig): Table['variables'] {
   const v = values(t, config);
   const field = <K extends keyof code.Extended>(key: K, value: (x: code.Extended[K]) => TlaValue): Abstraction<code.ObservedRaft> =>
-    ofPart(processesOf, (all) => t.fn(config.servers, (i) => value(code.extendedOf(at(all, i))[key])));
+    ofPart(
+      processesOf,
+      perProcess(t, config.servers, (p: code.RaftState) => value(code.extendedOf(p)[key])),
+    );
   return {
     ...leaseVariables(t, config),
     asking: field('asking', v.names),
