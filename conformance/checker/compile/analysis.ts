@@ -1,6 +1,7 @@
 /** What the text of an expression tells before it is compiled: what it reads, and what it needs of the run. Every answer is computed once. */
 import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
+import type { Effects, RunOptions } from '../semantics/run.ts';
 import { GrowingMap } from './growing-map.ts';
 
 /** Natives that ask the run that checks the specification: their values differ from state to state. */
@@ -84,6 +85,7 @@ const NOTHING: Info = {
 
 export class Analysis {
   private readonly model: Model;
+  private readonly effects: Effects | undefined;
   private readonly infos: WeakMap<X, Info> = new WeakMap();
   private readonly sizes: WeakMap<X, number> = new WeakMap();
   private readonly primes: WeakMap<X, boolean> = new WeakMap();
@@ -101,6 +103,14 @@ export class Analysis {
 
   constructor(model: Model) {
     this.model = model;
+    this.effects = model.run.outside?.effects;
+  }
+
+  /** Whether its answers also hold for another model. After a stack overflow they are incomplete, and hold for none. */
+  fits(other: Model): boolean {
+    const { model } = this;
+    const parts = ['heap', 'values', 'replaced', 'replacedIn', 'replacedWithin'] as const;
+    return this.depth === 0 && this.effects === other.run.outside?.effects && parts.every((part) => model[part] === other[part]);
   }
 
   /** The operator that a call really runs, because the configuration may replace it. */
@@ -109,6 +119,7 @@ export class Analysis {
     const { replaced, replacedIn, replacedWithin } = this.model;
     const found = replaced.get(op);
     if (found !== undefined || op.k !== 'op') return found ?? op;
+    if (replacedIn.size + replacedWithin.size === 0) return op;
     const name = `${op.module}!${op.name}`;
     return replacedIn.get(name) ?? (op.outside === true ? undefined : replacedWithin.get(name)) ?? op;
   }
@@ -154,20 +165,22 @@ export class Analysis {
   private info(x: X): Info {
     const known = this.infos.get(x);
     if (known !== undefined) return known;
+    if (x.k === 'num' || x.k === 'str' || x.k === 'bool') return NOTHING;
     const begun = this.begun.get(x);
     this.until = Math.min(this.until, begun?.until ?? Infinity);
     if (begun !== undefined) return begun.info;
     const { depth, until } = this;
     const first = this.order.push(x) - 1;
     this.begun.set(x, { info: NOTHING, until: depth });
-    [this.depth, this.until] = [depth + 1, Infinity];
+    this.depth = depth + 1;
+    this.until = Infinity;
     const info = this.compute(x);
     this.depth = depth;
     if (this.until < depth) this.begun.set(x, { info, until: this.until });
     else {
       this.infos.set(x, info);
       // What has met it is computed anew when it is asked for.
-      for (const one of this.order.splice(first)) this.begun.delete(one);
+      while (this.order.length > first) this.begun.delete(this.order.pop() ?? x);
     }
     this.until = this.until < depth ? Math.min(this.until, until) : until;
     return info;
@@ -189,8 +202,9 @@ export class Analysis {
     if (isAction(x)) out.varies = true;
     // The states between its two steps are counted.
     if (x.k === 'prim' && x.op === '\\cdot') out.shows = true;
-    for (const op of calledBy(x)) this.addCallee(op, out);
+    if (x.k === 'call') for (const op of calledBy(x)) this.addCallee(op, out);
     const bound = boundBy(x);
+    if (bound.length === 0) return out;
     out.params = out.params.without(bound);
     out.locals = out.locals.without(bound);
     return out;
@@ -373,6 +387,18 @@ export class Analysis {
   }
 }
 
+/** The analysis of each run. `Run.start` replaces the options, so they identify a run. */
+const analyses = new WeakMap<RunOptions, Analysis>();
+
+/** An analysis of the model. The programs of one run share it, because a model is compiled several times. */
+export function analysisOf(model: Model): Analysis {
+  const known = analyses.get(model.run.options);
+  if (known?.fits(model) === true) return known;
+  const analysis = new Analysis(model);
+  analyses.set(model.run.options, analysis);
+  return analysis;
+}
+
 function addNative(native: string, out: Gathering, model: Model): void {
   out.varies ||= READS_RUN.has(native) || STARTS.has(native);
   out.run ||= READS_RUN.has(native) || CHANCE.has(native) || native === 'TLC!TLCSet' || STARTS.has(native) || WRITES.has(native);
@@ -382,13 +408,14 @@ function addNative(native: string, out: Gathering, model: Model): void {
 }
 
 function merge(into: Gathering, i: Info): void {
+  if (i === NOTHING) return;
   into.varies ||= i.varies;
   into.impure ||= i.impure;
   into.run ||= i.run;
   into.shows ||= i.shows;
-  into.params = into.params.union(i.params);
-  into.locals = into.locals.union(i.locals);
-  into.variables = into.variables.union(i.variables);
+  if (i.params.size > 0) into.params = into.params.union(i.params);
+  if (i.locals.size > 0) into.locals = into.locals.union(i.locals);
+  if (i.variables.size > 0) into.variables = into.variables.union(i.variables);
 }
 
 function isClosed({ params, locals }: Info): boolean {
@@ -415,7 +442,8 @@ export function isAction(x: X): boolean {
 
 /** The operators that a node calls or passes on. */
 function calledBy(x: X): readonly Callee[] {
-  return x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
+  if (x.k !== 'call') return [];
+  return x.args.some((a) => a.k === 'opArg') ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [x.op];
 }
 
 /**
@@ -443,7 +471,7 @@ export function hasEffects(model: Model): boolean {
 /** Whether evaluating a constraint has a visible effect on registers, files or printed output. */
 export function constraintsShow(model: Model): boolean {
   const constraints = [...model.constraints, ...model.actionConstraints, ...(model.possible ?? [])];
-  const analysis = new Analysis(model);
+  const analysis = analysisOf(model);
   return constraints.some(({ x }) => analysis.shows(x));
 }
 
@@ -455,7 +483,7 @@ function isLevel(x: X): boolean {
 }
 
 function uses(model: Model, wanted: (x: X, native: string) => boolean): boolean {
-  const analysis = new Analysis(model);
+  const analysis = analysisOf(model);
   const test = (x: X): boolean => calledBy(x).some((op) => op.k === 'op' && op.native !== undefined && wanted(x, op.native));
   const known = new WeakMap<X, boolean>();
   return formulas(model).some((x) => analysis.deep(x, known, test));

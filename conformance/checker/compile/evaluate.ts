@@ -6,6 +6,7 @@ import { bodyOf, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import { Heap, TRUE } from '../values/heap.ts';
 import { compileAction } from './actions.ts';
+import { type Analysis, analysisOf } from './analysis.ts';
 import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Member } from './code.ts';
 import { genComposed } from './composition.ts';
 import { genEnabled } from './enabled.ts';
@@ -248,15 +249,21 @@ const HANDLERS: Handlers = {
   call: memoizing(PLAIN.call, (g, { op, args }) => args.length === 0 && !(op.k === 'op' && op.body !== undefined && g.isLarge(op.body))),
 };
 
+/** The values of constant expressions. The programs of one run share them, as they share the analysis. */
+const constantsOf = new WeakMap<Analysis, WeakMap<X, { id: number | undefined }>>();
+
 /** A generator for one program over `model`. */
 export function createGen(model: Model, layout: Layout, onPrint: Print = discard): Gen {
+  const analysis = analysisOf(model);
+  const constants = constantsOf.get(analysis) ?? new WeakMap();
+  constantsOf.set(analysis, constants);
   return new Gen({
     heap: model.heap,
     model,
     layout,
     handlers: HANDLERS,
     evaluate: (g, x) => evaluateConstant(g, x, undefined, onPrint),
-    constants: new WeakMap(),
+    constants,
   });
 }
 
@@ -279,7 +286,9 @@ export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: 
     const ctx = { ...root, env: bind?.(inner, root) };
     const js = inner.any(x, ctx);
     isCompiled = true;
-    const value = linked<() => number>(link(inner, `${ctx.block.out}\nreturn ${js};`, onPrint).run)();
+    // Most constants are names of values that are already known, and need no code.
+    const isKnown = /^-?\d+$/.test(js) && ctx.block.out.empty;
+    const value = isKnown ? Number(js) : linked<() => number>(link(inner, `${ctx.block.out}\nreturn ${js};`, onPrint).run)();
     return Heap.isDeferred(g.heap, value) ? undefined : value;
   } catch (e) {
     if (e instanceof TlaError && e.errorClass === 'evaluation') return undefined;

@@ -8,7 +8,7 @@ import type { Model } from '../semantics/model.ts';
 
 import { FALSE, Heap, K_LAZY, TRUE } from '../values/heap.ts';
 import type { Thresholds } from '../values/thresholds.ts';
-import { Analysis } from './analysis.ts';
+import { type Analysis, analysisOf } from './analysis.ts';
 import type { Buffers } from './buffers.ts';
 import {
   type Assigned,
@@ -25,7 +25,7 @@ import {
 import { GrowingMap } from './growing-map.ts';
 import type { Layout } from './layout.ts';
 import type { StepCache } from './step-cache.ts';
-import { Weights } from './weights.ts';
+import { type Weights, weightsOf } from './weights.ts';
 
 /** Compiles one kind of node. */
 export type Handler<K extends X['k']> = (g: Gen, x: XOf<K>, ctx: Ctx) => Code;
@@ -102,8 +102,8 @@ export class Gen {
     this.link = { globals: new Out(), refs: [], locs: places?.link.locs ?? [] };
     this.locIndex = places?.locIndex ?? new Map();
     const same = places?.model === parts.model ? places : undefined;
-    this.analysis = same?.analysis ?? new Analysis(parts.model);
-    this.weights = same?.weights ?? new Weights(this.analysis);
+    this.analysis = same?.analysis ?? analysisOf(parts.model);
+    this.weights = same?.weights ?? weightsOf(this.analysis);
   }
 
   /** A generator over the same heap and constants with an empty output: for evaluating constants while compiling. */

@@ -67,7 +67,8 @@ export class GrowingMap<K, V> {
 
   /** The entries of both, in time that is proportional to the smaller one. */
   union(other: GrowingMap<K, V>): GrowingMap<K, V> {
-    const [large, small] = this.size >= other.size ? [this, other] : [other, this];
+    const large = this.size >= other.size ? this : other;
+    const small = large === this ? other : this;
     return small.size === 0 || small.layer === large.layer ? large : large.withAll(small.list());
   }
 

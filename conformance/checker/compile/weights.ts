@@ -98,3 +98,12 @@ export class Weights {
     return { count: Math.min(Math.max(count, 1), MAX), isPrimed };
   }
 }
+
+const shared = new WeakMap<Analysis, Weights>();
+
+/** The weights that all users of an analysis share. */
+export function weightsOf(analysis: Analysis): Weights {
+  const weights = shared.get(analysis) ?? new Weights(analysis);
+  shared.set(analysis, weights);
+  return weights;
+}

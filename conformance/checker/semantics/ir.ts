@@ -173,7 +173,12 @@ export interface Duplicate {
 
 /** Calls `f` on each direct subexpression (bodies of called operators are not entered; LET definitions and LAMBDAs are). */
 export function forEachChild(x: X, f: (child: X) => void): void {
-  for (const c of childrenOf(x)) if (c !== undefined) f(c);
+  const children = childrenOf(x);
+  // An index is much faster than an iterator until V8 has optimized the code.
+  for (let i = 0; i < children.length; i++) {
+    const child = children[i];
+    if (child !== undefined) f(child);
+  }
 }
 
 function childrenOf(x: X): readonly (X | undefined)[] {
@@ -243,7 +248,7 @@ export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
     case 'let':
       return x.defs.flatMap((d) => [d, ...d.params]);
     case 'call':
-      return x.args.flatMap((a) => (a.k === 'opArg' && a.op.k === 'op' ? a.op.params : []));
+      return x.args.some((a) => a.k === 'opArg') ? x.args.flatMap((a) => (a.k === 'opArg' && a.op.k === 'op' ? a.op.params : [])) : [];
     default:
       return [];
   }
