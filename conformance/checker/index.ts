@@ -11,11 +11,11 @@ export { caretLines, type ErrorClass, exitCodeOf, formatLoc, type Loc, type Sour
 export { usesChance, usesRegisters } from './compile/analysis.ts';
 export type { ActionCoverage, Decides, GuardCoverage } from './compile/guards.ts';
 export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
-export { learnLayout } from './explore/bfs.ts';
 export type { CheckOptions } from './explore/check.ts';
 export { checkModel } from './explore/check.ts';
 export type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './explore/result.ts';
 export { type CoverageSummary, mergeCoverage, summarizeCoverage } from './explore/result.ts';
+export { learnLayout } from './explore/sampling.ts';
 export { type SimulateOptions, type SimulateResult, simulateModel } from './explore/simulate.ts';
 export type { Model } from './semantics/model.ts';
 export type { ModuleReader } from './semantics/modules.ts';

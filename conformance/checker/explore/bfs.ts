@@ -2,13 +2,11 @@
  * Breadth-first search over a compiled model: what TLC's ModelChecker does with one worker, in the same order, with the
  * same counts. It stops at the first violation, whose trace is therefore a shortest one.
  */
-import { hasEffects } from '../compile/analysis.ts';
 import type { ActionCoverage } from '../compile/guards.ts';
-import { type Layout, layoutOf, learnShape, plainLayout } from '../compile/layout.ts';
 import { compileProgram, type Program } from '../compile/program.ts';
-import { type Model, withoutProperties } from '../semantics/model.ts';
+import { withoutProperties } from '../semantics/model.ts';
 import type { Statistics } from '../semantics/run.ts';
-import { Heap, type Permutation } from '../values/heap.ts';
+import type { Permutation } from '../values/heap.ts';
 import { Expander, type ExpandOptions, limitReached, type Stop } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { behaviourOf, traceOf } from './paths.ts';
@@ -358,45 +356,4 @@ export class Search implements Explored {
   trace(): Trace | undefined {
     return traceOf(this.program, this.visited, this.expander.canonical, this.stop);
   }
-}
-
-/** The values of each variable in the first states of a search. */
-export class Samples {
-  readonly plain: Layout;
-  /** For the search that collects the samples: it stops, without a message, when there are enough. */
-  readonly options: Pick<SearchOptions, 'enough' | 'onState'>;
-  private readonly model: Model;
-  private readonly values: readonly number[][];
-
-  constructor(model: Model) {
-    this.model = model;
-    const { variables } = model.module;
-    this.plain = plainLayout({ variables });
-    this.values = variables.map(() => []);
-    this.options = {
-      enough: Heap.thresholdsOf(model.heap).sampledStates,
-      onState: (values) => values.forEach((v, i) => this.values[i]?.push(v)),
-    };
-  }
-
-  layout(): Layout {
-    return layoutOf(this.values.map((s) => learnShape(this.model.heap, [...new Set(s)])));
-  }
-}
-
-/** Learns a layout from the values in the first states. A model with side effects gets the plain layout, so that its effects do not happen twice. */
-export function learnLayout(model: Model): Layout {
-  if (hasEffects(model)) return plainLayout(model.module);
-  const samples = new Samples(model);
-  const search = new Search(compileProgram(withoutProperties(model), samples.plain), {
-    maxStates: Infinity,
-    maxDepth: Infinity,
-    checkDeadlock: false,
-    permutations: [],
-    onProgress: undefined,
-    ...samples.options,
-  });
-  search.run();
-  model.run.restore();
-  return samples.layout();
 }

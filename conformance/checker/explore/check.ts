@@ -1,4 +1,4 @@
-/** Model checking: assumptions, then the search, on a layout that is learned from the first states. */
+/** Model checking: assumptions, then the search, on a layout that is learned from a sample of the states. */
 
 import { TlaError } from '../common/errors.ts';
 import { hasEffects } from '../compile/analysis.ts';
@@ -12,11 +12,12 @@ import { compileProgram, isTrue, type Program } from '../compile/program.ts';
 import { placeOfAction } from '../compile/split.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import type { Permutation } from '../values/heap.ts';
-import { type Explored, learnLayout, Samples, Search, type SearchOptions } from './bfs.ts';
+import { type Explored, Search, type SearchOptions } from './bfs.ts';
 import type { Witness } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { LostPath } from './paths.ts';
 import type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './result.ts';
+import { layoutWithoutProperties, learnLayout, Samples } from './sampling.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
 import { joiningView, withLiveness } from './temporal-search.ts';
@@ -153,7 +154,9 @@ function* explored(model: Model, options: CheckOptions, explore: Explore | undef
   const isWitnessed = options.witness !== undefined || options.onViolation !== undefined;
   const wanted = isWitnessed ? 'plain' : options.layout;
   const isPlain = explore === undefined && permutations.length === 0 && (wanted ?? 'learned') === 'learned' && !hasEffects(model);
-  const first = isPlain ? yield* firstStates(model, options, search, seconds) : firstLayout(model, permutations, wanted);
+  const first = isPlain
+    ? (layoutWithoutProperties(model) ?? (yield* firstStates(model, options, search, seconds)))
+    : firstLayout(model, permutations, wanted);
   if ('verdict' in first) return withPostconditions(model, first, seconds, options.onPrint);
   let layout = first;
   for (;;) {
@@ -169,8 +172,8 @@ function* explored(model: Model, options: CheckOptions, explore: Explore | undef
 }
 
 /**
- * Searches the first states with one slot a variable. Most small models have no others: then it is the whole search, and they are compiled once.
- * @returns the result, or the layout for the search of all states, by the values that turned up
+ * Searches the first states with one slot per variable. If a model has no other states, that is the whole search, and it is compiled only once.
+ * @returns the result, or the layout for the search of all states
  */
 function* firstStates(model: Model, options: CheckOptions, search: SearchOptions, seconds: () => number): InParts<CheckResult | Layout> {
   // What a search that begins anew has printed would be printed twice.
@@ -180,7 +183,10 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
   const onInitial: SearchOptions['onInitial'] = (found) => void said.push(() => options.onInitial?.(found));
   const program = compileProgram(model, samples.plain, { ...options, onPrint, temporal: model.liveness.length > 0 });
   const result = yield* searched(program, { ...search, ...samples.options, onInitial }, undefined, seconds);
-  if (result.verdict === 'incomplete' && result.message === undefined) return samples.layout();
+  if (result.verdict === 'incomplete' && result.message === undefined) {
+    samples.walk(program);
+    return samples.layout();
+  }
   for (const say of said) say();
   return result;
 }

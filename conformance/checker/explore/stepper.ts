@@ -11,8 +11,8 @@ import type { ActionInstance } from '../compile/split.ts';
 import type { X } from '../semantics/ir.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
 import { type Heap, K_FN, K_REC, K_STR } from '../values/heap.ts';
-import { learnLayout } from './bfs.ts';
 import type { ActionLabel, Trace } from './result.ts';
+import { learnLayout } from './sampling.ts';
 import { Visited } from './visited.ts';
 
 /** A successor: its label and the values of the variables, as ids of the model's heap. */

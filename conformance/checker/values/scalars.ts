@@ -12,6 +12,9 @@ import { HeapTrees } from './trees.ts';
 /** The rank of every name that came after `sealNames`. */
 const SEALED_RANK = 2 ** 30;
 
+/** Thrown where `withoutNewNames` forbids a name. */
+export class NewName extends Error {}
+
 export abstract class HeapScalars extends HeapTrees {
   /** The number that orders each name (see `name`). */
   private readonly ranks: number[] = [];
@@ -19,6 +22,7 @@ export abstract class HeapScalars extends HeapTrees {
   private readonly strIds: Map<string, Id> = new Map();
   private readonly modelIds: Map<string, Id> = new Map();
   private sealed = false;
+  private refusesNames = false;
 
   /** {} and <<>>. */
   readonly emptySet: Id;
@@ -93,8 +97,19 @@ export abstract class HeapScalars extends HeapTrees {
   name(text: string): number {
     const known = this.nameIndex.get(text);
     if (known !== undefined) return known;
+    if (this.refusesNames) throw new NewName(text);
     const { area } = this;
     return area === undefined ? this.addName(text) : locked(area.control, NAMES_LOCK, () => this.addShared(area, text));
+  }
+
+  /** Runs `work` without letting it change the order of names. @throws NewName */
+  static withoutNewNames<T>(heap: HeapScalars, work: () => T): T {
+    heap.refusesNames = true;
+    try {
+      return work();
+    } finally {
+      heap.refusesNames = false;
+    }
   }
 
   private addName(text: string): number {

@@ -31,8 +31,12 @@ export interface Thresholds {
   /** A quantifier gives up after this many elements of a union that is too large to list. */
   readonly maxUnionWalk: number;
 
-  /** The layout of states is learned from this many states. */
+  /** A model with more states gets a learned layout. The sample takes at most this many initial states, or successors of one state. */
   readonly sampledStates: number;
+  /** The walk that samples states for the layout expands this many states. */
+  readonly sampledSteps: number;
+  /** Properties with more nodes after inlining are not compiled until the layout is known. */
+  readonly sampledProperties: number;
   /** A variable that needs more slots gets only one, because copying them would cost more than interning. */
   readonly maxSlots: number;
   /** A set variable with more different samples gets a segment. */
@@ -100,7 +104,9 @@ export const THRESHOLDS: Thresholds = {
   maxInterval: 2 ** 24,
   maxTested: 2 ** 25,
   maxUnionWalk: 2 ** 22,
-  sampledStates: 1500,
+  sampledStates: 200,
+  sampledSteps: 100,
+  sampledProperties: 500,
   maxSlots: 64,
   segmentSamples: 16,
   segmentChanges: 32,

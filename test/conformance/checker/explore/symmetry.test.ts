@@ -1,6 +1,7 @@
 /** Compares the fingerprints under SYMMETRY and VIEW with their definition: permute all values, choose the least state, and take its view. */
 import { describe, expect, it } from 'vitest';
-import { learnLayout, Search } from '../../../../conformance/checker/explore/bfs.ts';
+import { Search } from '../../../../conformance/checker/explore/bfs.ts';
+import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
 import { Canonical } from '../../../../conformance/checker/explore/symmetry.ts';
 import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/index.ts';
 import {

@@ -1,0 +1,65 @@
+/** The walk that samples states finds late shapes, and has no influence on the search. */
+import { describe, expect, it } from 'vitest';
+import { layoutWithoutProperties, learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
+import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/index.ts';
+import { THRESHOLDS } from '../../../../conformance/checker/values/thresholds.ts';
+
+/** A model with the variables x, y and n. Each step changes n, which counts up, or y, which makes the levels wide. */
+function model(init: string, step: string, invariant = 'TRUE', sampledProperties = THRESHOLDS.sampledProperties): Model {
+  const text = `---- MODULE M ----
+EXTENDS Integers, Sequences, TLC
+VARIABLES x, y, n
+Init == x = ${init} /\\ y = 0 /\\ n = 0
+Wide == y' \\in 0..40 /\\ UNCHANGED <<x, n>>
+Deep == n < 30 /\\ n' = n + 1 /\\ x' = (${step}) /\\ UNCHANGED y
+Next == Wide \\/ Deep
+Inv == ${invariant}
+====`;
+  const config = { path: 'M.cfg', text: 'INIT Init\nNEXT Next\nINVARIANT Inv' };
+  return loadModel({ path: 'M.tla', text }, config, () => undefined, new Heap(undefined, { ...THRESHOLDS, sampledProperties }));
+}
+
+function outcome(m: Model, layout: 'plain' | 'learned'): unknown {
+  const { verdict, message, generated, distinct, trace } = checkModel(m, { layout });
+  const states = trace?.states.map(({ values }) => values.map((value) => m.heap.toText(value)));
+  return { verdict, message, generated, distinct, states, warnings: [...m.run.warnings.values()] };
+}
+
+it('sees a shape that changes only in deep states', () => {
+  expect(learnLayout(model('<<0, 0>>', '<<n, n>>')).shapes[0]?.k).toBe('fn');
+  expect(learnLayout(model('<<0, 0>>', 'IF n < 29 THEN <<n, n>> ELSE <<n>>')).shapes[0]?.k).toBe('atom');
+});
+
+it('leaves out the properties only if they are large', () => {
+  expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40'))).toBeUndefined();
+  expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40', 0))?.slots).toBe(4);
+});
+
+it('gives up when values grow exponentially', () => {
+  const m = model('<<0>>', '[i \\in 1..2 * Len(x) |-> i]', 'n < 8');
+  expect(checkModel(m).verdict).toBe('safety');
+  expect(m.heap.bytes()).toBeLessThan(2 ** 26);
+});
+
+describe.each([0, THRESHOLDS.sampledProperties])('with sampledProperties = %i, the search is the same as without a walk', (limit) => {
+  it.each([
+    ['an error beyond the violation', '0', 'IF n < 20 THEN x ELSE 1 \\div (n - n)', 'n < 12'],
+    ['a warning beyond the violation', '<<0>>', '[x EXCEPT ![IF n < 20 THEN 1 ELSE 2] = n]', 'n < 12'],
+    // The search creates "s0" before "s40". The walk, which prefers the last successor, would create "s40" first.
+    ['the order of new strings', '{}', 'IF n < 10 THEN x ELSE {"s" \\o ToString(y), "s" \\o ToString(40 - y)}', 'n < 11 \\/ y < 40'],
+  ])('%s', (_, init, step, invariant) => {
+    const expected = outcome(model(init, step, invariant), 'plain');
+    expect(expected).toMatchObject({ verdict: 'safety' });
+    expect(outcome(model(init, step, invariant, limit), 'learned')).toEqual(expected);
+  });
+});
+
+it('does not keep the values of constants from a run with another seed', () => {
+  const text =
+    '---- MODULE M ----\nEXTENDS Naturals, TLC\nVARIABLE x\nDrawn == RandomElement(1..9999)\nInit == x = Drawn + 1\nNext == FALSE\n====';
+  const load = (): Model => loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init\nNEXT Next' }, () => undefined);
+  const initial = (m: Model, seed: number): unknown => checkModel(m, { seed }).trace?.states[0]?.values;
+  const reused = load();
+  expect(initial(reused, 1)).not.toEqual(initial(load(), 2));
+  expect(initial(reused, 2)).toEqual(initial(load(), 2));
+});
