@@ -57,6 +57,13 @@ export interface ReadModel {
   readonly sources: ModelSources;
 }
 
+/** The address at which TLC's server waits for workers. */
+export interface ServerAddress {
+  /** The name or IP address of this machine, as other machines know it. */
+  readonly host: string;
+  readonly port: number;
+}
+
 /** A model to check, with the options for the check. */
 export interface Question {
   /** `spec` and `config` are absolute paths. */
@@ -96,11 +103,15 @@ export interface Question {
   readonly coverage?: Counted;
   /** TLC only: also returns the state graph, which is kept in memory. */
   readonly graph?: boolean;
+  /** TLC only: searches with TLC's server and `workers` local worker threads. Workers on other machines may join. */
+  readonly distributed?: ServerAddress;
   /** The time limit in seconds, after which the answer is incomplete. */
   readonly timeLimit?: number;
   readonly onProgress?: (progress: Progress) => void;
   /** Receives the output that the specification prints. */
   readonly onPrint?: (text: string) => void;
+  /** Receives news about a distributed search, such as the command that starts a worker. */
+  readonly onNotice?: (text: string) => void;
   /** Polled periodically. If it returns true, the check stops. */
   readonly interrupted?: () => boolean;
   /** Embedded engine only: drives a single-threaded search in parts. By default, the search runs without pauses. */
@@ -165,6 +176,8 @@ export interface Answer {
   readonly runs?: number;
   /** The number of behaviours saved in `simulate.folder`, if known. */
   readonly kept?: number;
+  /** For a distributed search: the command that starts a worker, and the number of worker threads that joined. */
+  readonly distributed?: { readonly workerCommand: string; readonly workers: number };
   /** Set by the embedded engine once a search has started. */
   readonly search?: SearchDetails;
   readonly warnings?: readonly string[];

@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
+import { workerCommand } from '../../conformance/engines/tlc/server.ts';
 import { commandLine } from '../compat/cli/program.ts';
 
 const folder = fileURLToPath(new URL('../../docs/deploy/', import.meta.url));
@@ -36,4 +37,17 @@ it('health is asked for where the server says it', () => {
   expect(read('Containerfile')).toContain(`http://127.0.0.1:${port}/health`);
   expect(read('lockstep-health@.service')).toContain(`HTTP_PORT=${port}\n`);
   expect(readdirSync(folder)).toContain('lockstep-health@.timer');
+});
+
+it('the Kubernetes manifest uses options of `check`, and the worker command that it prints', async () => {
+  const commandOf = (kind: string): readonly string[] =>
+    parseAllDocuments(read('tlc.yaml'))
+      .map((document) => document.toJS())
+      .find((resource) => resource.kind === kind).spec.template.spec.containers[0].command;
+  const known = Object.keys((await commandLine()).check?.options ?? {});
+  const options = commandOf('Job').filter((word) => word.startsWith('--'));
+  expect(options).toContain('--distributed');
+  expect(options.filter((option) => !known.includes(option))).toEqual([]);
+  const printed = workerCommand({ host: 'tlc-server', port: 10_997 }).replace('"$(hostname)"', '$(POD_IP)');
+  expect(commandOf('Deployment').join(' ')).toBe(printed);
 });

@@ -1,5 +1,6 @@
 /** Converts the options of `lockstep check` into a task for TLC or Apalache. */
 
+import { hostname } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { orUndefined, usageError } from '../../checker/common/errors.ts';
 import { parseConfig } from '../../checker/internal.ts';
@@ -14,7 +15,7 @@ import { namedSubject } from '../../project/subject.ts';
 import { shellLine } from '../../text/escape.ts';
 import { ENGINE_TITLES } from '../print/check.ts';
 import type { Host } from '../shared/host.ts';
-import type { CheckFlags, Task } from './check-task.ts';
+import { type CheckFlags, type Task, TLC_PORT } from './check-task.ts';
 
 /** The options that Apalache takes directly. With any of them, it needs no configuration. */
 const BY_NAME = ['cinit', 'init', 'next', 'inv', 'features'] as const satisfies readonly (keyof ByName)[];
@@ -97,6 +98,7 @@ function questionOf({ io }: Host, { spec, config }: SpecFiles, flags: CheckFlags
     ...(flags.deadlock ? {} : { checkDeadlock: false }),
     ...(maxDepth === undefined ? {} : { maxDepth }),
     ...(timeLimit === undefined ? {} : { timeLimit }),
+    ...(flags.distributed === true ? { distributed: { host: flags.host ?? hostname(), port: flags.port ?? TLC_PORT } } : {}),
     ...(flags.coverage === true ? { coverage: true } : {}),
     ...(runs === undefined ? {} : { simulate: { runs, depth, seed: seed ?? anySeed(), ...folder } }),
     ...(seed === undefined ? {} : { seed }),

@@ -19,6 +19,9 @@ import { randomShare, type Shard } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import type { Host } from '../shared/host.ts';
 
+/** The default port of TLC's server. */
+export const TLC_PORT = 10_997;
+
 /** The options of `lockstep check`. */
 export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly engine: EngineName;
@@ -29,6 +32,10 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly maxStates?: number;
   readonly maxDepth?: number;
   readonly workers: number;
+  /** For TLC, search with its server, which workers reach at `host` and `port`. */
+  readonly distributed?: boolean;
+  readonly host?: string;
+  readonly port?: number;
   readonly memory?: number;
   readonly checkpoint?: string;
   readonly resume?: boolean;
@@ -114,7 +121,15 @@ export function refuseOptions(flags: CheckFlags): void {
     depth,
     ...apalacheOnly,
   ];
-  const wrong = (engine === 'embedded' ? embedded : others).find(([given]) => given);
+  const distributed: readonly Refusal[] =
+    flags.distributed === true
+      ? [
+          [engine !== 'tlc', '--distributed needs --engine tlc'],
+          [simulate !== undefined, "--simulate: TLC's distributed mode does not support random behaviours"],
+          [flags.coverage === true, "--coverage: TLC's distributed mode does not count how often actions are taken"],
+        ]
+      : (['host', 'port'] as const).map((option): Refusal => [flags[option] !== undefined, `--${option} needs --distributed`]);
+  const wrong = [...distributed, ...(engine === 'embedded' ? embedded : others)].find(([given]) => given);
   if (wrong !== undefined) throw usageError(wrong[1]);
 }
 

@@ -22,11 +22,13 @@ import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import {
   byteCount,
+  hostName,
   jsonOption,
   libraryOption,
   nameList,
   naturalNumber,
   operatorName,
+  portNumber,
   positiveInteger,
   repeated,
   threadCount,
@@ -34,7 +36,7 @@ import {
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, shardOption } from '../shared/shards.ts';
-import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task } from './check-task.ts';
+import { type CheckFlags, commandLine, embeddedTask, refuseOptions, type Task, TLC_PORT } from './check-task.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
 export function registerCheck(program: Command, host: Host): void {
@@ -67,6 +69,13 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option('--trace-out <file>', 'write the counterexample to this file, in ITF; with --simulate, write all behaviours to this folder')
     .addOption(new Option('--engine <name>', 'the model checker').choices(ENGINE_NAMES).default('embedded'))
+    .option('--distributed', "with --engine tlc: search with TLC's server and --workers local workers; other machines can join")
+    .option(
+      '--host <name>',
+      'with --distributed: the address of this machine for other workers (default: its host name)',
+      hostName('--host'),
+    )
+    .option('--port <n>', `with --distributed: the port at which workers join (default: ${TLC_PORT})`, portNumber('--port'))
     .option('--length <n>', 'with --engine apalache: longest behaviour to check, in steps (default: 10)', naturalNumber('--length'))
     .option(
       '--cinit <name>',
@@ -187,6 +196,10 @@ async function ask(host: Host, task: Task, flags: CheckFlags): Promise<Answer> {
         line.clear();
         if (flags.json === true) io.err(`${text}\n`);
         else io.out(`${text}\n`);
+      },
+      onNotice(text) {
+        line.clear();
+        io.err(`${text}\n`);
       },
       interrupted: () => io.interrupted(),
       overflowed: () => io.overflowed?.(),

@@ -98,6 +98,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     ...(search === undefined ? {} : { memory: search.memory, collisionProbability: search.collisionProbability }),
     ...(trace === undefined ? {} : { trace: traceDocument(answer, trace) }),
     ...(steps === undefined || seed === undefined ? {} : { simulation: { runs: answer.runs ?? null, depth: steps, seed } }),
+    distributed: answer.distributed,
     exit,
     explorer,
     command,
@@ -239,6 +240,7 @@ function countsText(answer: Answer): string {
     ...(depth === undefined ? [] : [row('depth', grouped(depth))]),
     row('time', `${duration(seconds)}${rate}`),
     ...(engine === 'embedded' ? [] : [row('engine', `${ENGINE_TITLES[engine]} ${version}`)]),
+    ...(answer.distributed === undefined ? [] : [row('workers', grouped(answer.distributed.workers))]),
     ...memoryText(answer).map((text) => row('memory', text)),
     ...(search === undefined || !complete
       ? []
@@ -295,7 +297,7 @@ export function claimText(answer: Answer, subject: Subject): string {
 }
 
 function successText(answer: Answer, subject: Subject): string {
-  const { distinct, depth = 0, bound, complete, runs, seed } = answer;
+  const { distinct, bound, complete, runs, seed } = answer;
   const { module, wanted, steps, deadlock } = subject;
   const own = answer.engine === 'embedded';
   const by = own ? '' : ` by ${ENGINE_TITLES[answer.engine]}`;
@@ -316,7 +318,10 @@ function successText(answer: Answer, subject: Subject): string {
     const rest = complete ? '' : `; not checked: ${claimsOf(wanted && { ...wanted, invariants: [] }, false)}`;
     return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}${rest}.`;
   }
-  const where = distinct === undefined ? '' : `, in all ${grouped(distinct)} reachable states, to depth ${depth}`;
+  const where =
+    distinct === undefined
+      ? ''
+      : `, in all ${grouped(distinct)} reachable states${answer.depth === undefined ? '' : `, to depth ${answer.depth}`}`;
   const nothing = vacuous.length === 0 ? '' : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
   if (claims !== '') return `Proved for ${module}${by}${where}: ${claims}.${nothing}`;
   const explored = own ? `${module}${where.slice(1)}` : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
@@ -326,14 +331,14 @@ function successText(answer: Answer, subject: Subject): string {
 
 function failureText(answer: Answer, subject: Subject): string {
   const { module, steps: random } = subject;
-  const { trace, verdict, distinct = 0, depth = 0, message = 'the search is incomplete', search } = answer;
+  const { trace, verdict, distinct = 0, depth, message = 'the search is incomplete', search } = answer;
   const title = ENGINE_TITLES[answer.engine];
   const violated = `Violated for ${module}${search === undefined ? `, by ${title}` : ''}:`;
   const steps = counted((trace?.itf.states.length ?? 1) - 1, 'step');
   const way = search === undefined ? '' : random === undefined ? ', on a shortest path' : ', in a random behaviour';
   const after = trace === undefined && search === undefined ? '' : ` after ${steps}${way}`;
   const { property = 'a property' } = answer;
-  const reached = `${counted(distinct, 'state')} ${distinct === 1 ? 'was' : 'were'} reached to depth ${depth}`;
+  const reached = `${counted(distinct, 'state')} ${distinct === 1 ? 'was' : 'were'} reached${depth === undefined ? '' : ` to depth ${depth}`}`;
   switch (verdict) {
     case 'assumption': {
       const unknown = unevaluated(answer, subject);

@@ -27,6 +27,17 @@ export function threadCount(option: string): (text: string) => number {
   return (text) => (text === 'auto' ? availableParallelism() : positiveInteger(option)(text));
 }
 
+export function hostName(option: string): (text: string) => string {
+  return (text) => {
+    if (!/^\w[\w.-]*$/.test(text)) throw usageError(`${option} needs a host name or an IPv4 address, not ${JSON.stringify(text)}`);
+    return text;
+  };
+}
+
+export function portNumber(option: string): (text: string) => number {
+  return integerFrom(1, `${option} needs a port from 1 to 65535`, 65_535);
+}
+
 /** Parses a size such as 512MB or 4GB into bytes. */
 export function byteCount(option: string): (text: string) => number {
   return (text) => {
@@ -47,10 +58,10 @@ export function naturalNumber(option: string): (text: string) => number {
   return integerFrom(0, `${option} needs a whole number, 0 or more`);
 }
 
-function integerFrom(least: number, need: string): (text: string) => number {
+function integerFrom(least: number, need: string, most: number = Number.MAX_SAFE_INTEGER): (text: string) => number {
   return (text) => {
     const n = Number(text);
-    if (!/^\d+$/.test(text) || n < least || !Number.isSafeInteger(n)) throw usageError(`${need}, not ${JSON.stringify(text)}`);
+    if (!/^\d+$/.test(text) || n < least || n > most) throw usageError(`${need}, not ${JSON.stringify(text)}`);
     return n;
   };
 }

@@ -44,7 +44,10 @@ export class Transcript implements Listener {
   success = false;
   stats: { readonly generated: number; readonly distinct: number; readonly queue: number } | undefined;
   depth: number | undefined;
+  /** The number of distinct initial states. */
   initial: number | undefined;
+  /** The number of initial states, including duplicates. */
+  initialGenerated: number | undefined;
   simulated: { readonly generated: number; readonly seed: number; readonly runs: number | undefined } | undefined;
   progress: Progress | undefined;
   ending: Ending | undefined;
@@ -159,9 +162,10 @@ export class Transcript implements Listener {
     switch (message.code) {
       case CODE.initial:
         [this.initial] = this.numbers(message, INITIAL);
+        this.initialGenerated = this.initial;
         return;
       case CODE.initialOfMany:
-        [, this.initial] = this.numbers(message, INITIAL_OF_MANY);
+        [this.initialGenerated, this.initial] = this.numbers(message, INITIAL_OF_MANY);
         return;
       case CODE.depth:
         [this.depth] = this.numbers(message, DEPTH);
@@ -253,6 +257,11 @@ export const CODE = {
   counterexample: 2264,
   postconditionFalse: 2404,
   coverageAction: 2772,
+  serverReady: 7000,
+  workerJoined: 7001,
+  workerDismissed: 7003,
+  workerLost: 7006,
+  blockRepeated: 7007,
 } as const;
 
 /** The class of a message, from its STARTMSG line. */

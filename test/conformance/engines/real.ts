@@ -23,6 +23,11 @@ export async function realTlc(ctx: TestContext): Promise<Engine> {
   return opened.engine;
 }
 
+/** TLA2TOOLS_JAR is release 1.7.4, whose distributed mode works. */
+export async function realTlc174(ctx: TestContext): Promise<void> {
+  if (!(await realTlc(ctx)).version.startsWith('2.19 ')) lacks(ctx, 'no TLC 1.7.4');
+}
+
 /** The path of the Apalache of APALACHE_HOME. */
 export function realApalache(ctx: TestContext): string {
   const home = process.env.APALACHE_HOME ?? '';
