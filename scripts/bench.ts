@@ -1,6 +1,5 @@
 /**
- * The engine against TLC, on whole processes: `npm run bench -- --tlc tla2tools.jar --examples DIR`, where DIR is a clone of
- * https://github.com/tlaplus/Examples. docs/benchmarks.md says what is measured and how, and `--write` writes its tables.
+ * Times the model checker against TLC, as whole processes. docs/benchmarks.md lists the options and the method, and `--write` writes its tables.
  * With `--adapters`, it measures `conform` with a child process instead.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,9 +9,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { adapterFigures } from './bench/adapters.ts';
 import { ENGINES, engineOf, PEER, type Places, tlcVersion } from './bench/engines.ts';
-import { GROUPS, type Task, tasks } from './bench/models.ts';
+import { GROUPS, idle, type Task, tasks } from './bench/models.ts';
 import { commitText, machineText } from './bench/process.ts';
-import { measure } from './bench/runs.ts';
+import { measure, readMeasured } from './bench/runs.ts';
 import { figuresText, replaceFigures } from './bench/tables.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -27,9 +26,14 @@ function chosen(all: readonly Task[], names: readonly string[]): readonly Task[]
   return all.filter((task) => names.length === 0 || names.includes(task.name) || names.includes(task.group));
 }
 
-function machine(): readonly string[] {
+function machine(commit = ''): readonly string[] {
   const { version }: { readonly version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  return [machineText(), `lockstep ${version} (${commitText()}), Node ${process.version}`];
+  return [machineText(), `lockstep ${version}${commit}, Node ${process.version}`];
+}
+
+function publish(text: string, write: boolean, script?: string): void {
+  console.log(text);
+  if (write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, script));
 }
 
 function list(text: string): readonly string[] {
@@ -41,6 +45,7 @@ async function main(scratch: string): Promise<void> {
     options: {
       tlc: { type: 'string', default: process.env.TLA2TOOLS_JAR ?? '' },
       examples: { type: 'string' },
+      vanlightly: { type: 'string' },
       engines: { type: 'string', default: ENGINES.join(',') },
       models: { type: 'string', default: '' },
       rounds: { type: 'string', default: '3' },
@@ -48,36 +53,40 @@ async function main(scratch: string): Promise<void> {
       peer: { type: 'string' },
       json: { type: 'string' },
       adapters: { type: 'boolean', default: false },
+      'no-runs': { type: 'boolean', default: false },
       write: { type: 'boolean', default: false },
     },
   });
   const rounds = Number(values.rounds);
   if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`--rounds must be a positive number, not ${values.rounds}`);
   if (values.adapters) {
-    const text = await adapterFigures(resolve(values.bin), scratch, rounds, machine());
-    console.log(text);
-    if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench -- --adapters'));
-    return;
+    const text = await adapterFigures(resolve(values.bin), scratch, rounds, machine(` (${commitText()})`));
+    return publish(text, values.write, 'bench -- --adapters');
+  }
+  const [examples, vanlightly] = [values.examples, values.vanlightly].map((folder) => folder && resolve(folder));
+  if (examples === undefined) console.error('Without --examples, the models of tlaplus/Examples are left out.');
+  if (vanlightly === undefined) console.error('Without --vanlightly, the models of Vanlightly/raft-tlaplus are left out.');
+  const all = tasks({ examples, vanlightly }, scratch);
+  if (values['no-runs']) {
+    if (values.json === undefined) throw new Error('--no-runs needs --json');
+    return publish(figuresText(all, readMeasured(values.json)), values.write);
   }
   const classPath = values.tlc
     .split(delimiter)
     .map((part) => resolve(part))
     .join(delimiter);
-  const places: Places = { root, bin: values.bin, classPath, scratch, peer: values.peer };
-  const all = tasks(values.examples === undefined ? undefined : resolve(values.examples), scratch);
+  const places: Places = { root, bin: resolve(values.bin), classPath, scratch, peer: values.peer };
   const wanted = chosen(all, list(values.models));
   const engines = list(values.engines)
     .filter((name) => (values.tlc !== '' || !name.startsWith('TLC')) && (values.peer !== undefined || name !== PEER))
     .map((name) => engineOf(name, places));
   if (values.tlc === '') console.error('TLC is not run: name tla2tools.jar with --tlc or in TLA2TOOLS_JAR.');
-  if (values.examples === undefined) console.error('Public models are not run: name a clone of tlaplus/Examples with --examples.');
-  const [idle] = all;
   const peer = values.peer === undefined ? [] : [`${PEER}: ${values.peer}`];
-  const conditions = [...machine(), ...peer, ...(values.tlc === '' || idle === undefined ? [] : [await tlcVersion(places, idle)])];
-  const runs = await measure({ tasks: wanted, engines, rounds, conditions, path: values.json, report: console.error });
-  const text = figuresText(wanted, runs, conditions);
-  console.log(text);
-  if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text));
+  const conditions = [...machine(), ...peer, ...(values.tlc === '' ? [] : [await tlcVersion(places, idle(scratch))])];
+  const plan = { tasks: wanted, engines, rounds, commit: commitText(), conditions, path: values.json, report: console.error };
+  const { failures, ...measured } = await measure(plan);
+  publish(figuresText(all, measured), values.write && failures.length === 0);
+  if (failures.length > 0) throw new Error(['These models failed, so the page was not written:', ...failures].join('\n'));
 }
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));

@@ -15,14 +15,12 @@ export interface Counts {
 export interface Outcome {
   readonly cost: Cost;
   readonly counts: Counts;
-  /** Bytes that the engine itself says its tables take. */
-  readonly tables: number | undefined;
 }
 
 export interface Engine {
   /** As `--engines` names it. */
   readonly name: string;
-  /** Runs the model to its end. @throws Error unless the model holds and was explored whole */
+  /** Runs the model to its end. @throws Error if the verdict is not the expected one */
   run(task: Task): Promise<Outcome>;
 }
 
@@ -43,16 +41,15 @@ export interface Places {
 /** Names of this engine and of TLC with one worker, which the tables compare. */
 export const OURS = 'lockstep/1';
 export const THEIRS = 'TLC/1';
+export const TWO_WORKERS = 'lockstep/2';
 /** Another model checker. */
 export const PEER = 'peer';
 
 /** The engines by name, in the order of the tables. */
 const MAKERS: Readonly<Record<string, (name: string, places: Places) => Engine>> = {
   [OURS]: (name, places) => embedded(name, places, []),
-  'lockstep/2': (name, places) => embedded(name, places, ['--workers', '2']),
-  'lockstep/1GB': (name, places) => embedded(name, places, ['--memory', '1GB']),
-  [THEIRS]: (name, places) => tlc(name, places, 1),
-  'TLC/2': (name, places) => tlc(name, places, 2),
+  [TWO_WORKERS]: (name, places) => embedded(name, places, ['--workers', '2']),
+  [THEIRS]: tlc,
   [PEER]: other,
   conform,
 };
@@ -61,18 +58,15 @@ export const ENGINES: readonly string[] = Object.keys(MAKERS);
 
 /** The engines that a group's models are for. */
 const ENGINES_OF: Readonly<Record<Group, readonly string[]>> = {
-  'start-up': [OURS, THEIRS, PEER],
-  ours: [OURS, 'lockstep/2', THEIRS, 'TLC/2', PEER],
-  large: [OURS, 'lockstep/2', THEIRS, PEER],
-  public: [OURS, 'lockstep/2', THEIRS, 'TLC/2', PEER],
-  growth: [OURS, THEIRS, PEER],
-  conform: [OURS, 'conform'],
-  memory: [OURS, 'lockstep/2', 'lockstep/1GB'],
+  public: [OURS, THEIRS, PEER],
+  vanlightly: [OURS, THEIRS, PEER],
+  ours: [OURS, THEIRS, PEER],
+  workers: [OURS, TWO_WORKERS],
+  conform: ['conform'],
 };
 
-/** Those of the chosen engines that a group's models are for. */
-export function enginesOf(group: Group, chosen: readonly string[]): readonly string[] {
-  return ENGINES_OF[group].filter((name) => chosen.includes(name));
+export function enginesOf(group: Group): readonly string[] {
+  return ENGINES_OF[group];
 }
 
 /** @throws Error for a name that no engine has */
@@ -80,6 +74,11 @@ export function engineOf(name: string, places: Places): Engine {
   const make = MAKERS[name];
   if (make === undefined) throw new Error(`There is no engine ${name}; there are: ${ENGINES.join(', ')}`);
   return make(name, places);
+}
+
+/** Lockstep and TLC both exit with 12 at a violated invariant. */
+function expectedExit({ violated }: Task): number {
+  return violated === true ? 12 : 0;
 }
 
 function failure(program: string, task: Task, { exit, stdout, stderr }: Ended): Error {
@@ -91,45 +90,49 @@ function embedded(name: string, { root, bin }: Places, flags: readonly string[])
     name,
     async run(task) {
       const ended = await runProcess(process.execPath, [bin, 'check', task.spec, '--config', task.cfg, '--json', ...flags], root);
-      if (ended.exit !== 0) throw failure('lockstep check', task, ended);
-      const found: Counts & { readonly memory: Readonly<Record<string, number>> } = JSON.parse(ended.stdout);
-      const { generated, distinct, depth } = found;
-      const tables = Object.values(found.memory).reduce((a, b) => a + b, 0);
-      return { cost: ended.cost, counts: { generated, distinct, depth }, tables };
+      if (ended.exit !== expectedExit(task)) throw failure('lockstep check', task, ended);
+      const { generated, distinct, depth }: Counts = JSON.parse(ended.stdout);
+      return { cost: ended.cost, counts: { generated, distinct, depth } };
     },
   };
 }
 
-/** Specification and code, on as many workers as `lockstep/1` has. Its transitions are counted otherwise than TLC counts what it generates. */
+/** Compares code with its specification, on one worker. `generated` is the number of compared transitions. */
 function conform(name: string, { root, bin }: Places): Engine {
   return {
     name,
     async run(task) {
-      const { conform: model = '' } = task;
+      const { name: model } = task;
       const [protocol = ''] = model.split('/');
       const ended = await runProcess(process.execPath, [bin, 'conform', protocol, '--model', model, '--workers', '1', '--json'], root);
       // One model need not take every action, which the exit code says of all models together; what counts is what is said of this one.
-      const found: { readonly models?: readonly { readonly verdict: string; readonly states: number; readonly depth: number }[] } =
-        JSON.parse(ended.stdout || '{}');
+      const found: {
+        readonly models?: readonly {
+          readonly verdict: string;
+          readonly states: number;
+          readonly transitions: number;
+          readonly depth: number;
+        }[];
+      } = JSON.parse(ended.stdout || '{}');
       const [only] = found.models ?? [];
       if (only?.verdict !== 'identical') throw failure('lockstep conform', task, ended);
-      return { cost: ended.cost, counts: { generated: undefined, distinct: only.states, depth: only.depth }, tables: undefined };
+      return { cost: ended.cost, counts: { generated: only.transitions, distinct: only.states, depth: only.depth } };
     },
   };
 }
 
-function tlc(name: string, { root, classPath, scratch }: Places, workers: number): Engine {
+function tlc(name: string, { root, classPath, scratch }: Places): Engine {
   return {
     name,
     async run(task) {
       const meta = mkdtempSync(join(scratch, 'states-'));
       const libraries = manifestLibraries(root, dirname(task.spec)).map((folder) => resolve(root, folder));
-      const options = ['-workers', String(workers), '-noGenerateSpecTE', '-metadir', meta, '-config', task.cfg, task.spec];
+      const options = ['-workers', '1', '-noGenerateSpecTE', '-metadir', meta, '-config', task.cfg, task.spec];
       const java = ['-XX:+UseParallelGC', `-DTLA-Library=${libraries.join(delimiter)}`, '-cp', classPath, 'tlc2.TLC'];
       try {
         const ended = await runProcess('java', [...java, ...options], dirname(task.spec));
-        if (ended.exit !== 0) throw failure('TLC', task, ended);
-        return { cost: ended.cost, counts: tlcCounts(ended.stdout, workers), tables: undefined };
+        if (ended.exit !== expectedExit(task)) throw failure('TLC', task, ended);
+        return { cost: ended.cost, counts: tlcCounts(ended.stdout) };
       } finally {
         rmSync(meta, { recursive: true, force: true });
       }
@@ -137,7 +140,7 @@ function tlc(name: string, { root, classPath, scratch }: Places, workers: number
   };
 }
 
-/** A model checker of which nothing is known but its command: it has to end with exit code 0, and to count as the others do, if it says what it counts. */
+/** A model checker of which nothing is known but its command: it must exit with 0 unless the model is violated, and any count that it prints must be right. */
 function other(name: string, { peer = '' }: Places): Engine {
   return {
     name,
@@ -145,8 +148,8 @@ function other(name: string, { peer = '' }: Places): Engine {
       const words = peer.split(/\s+/).filter((word) => word !== '');
       const [command = '', ...args] = words.map((word) => word.replaceAll('{spec}', task.spec).replaceAll('{config}', task.cfg));
       const ended = await runProcess(command, args, dirname(task.spec));
-      if (ended.exit !== 0) throw failure(peer, task, ended);
-      return { cost: ended.cost, counts: peerCounts(ended.stdout), tables: undefined };
+      if ((ended.exit !== 0) !== (task.violated === true)) throw failure(peer, task, ended);
+      return { cost: ended.cost, counts: peerCounts(ended.stdout) };
     },
   };
 }
@@ -157,18 +160,18 @@ export function peerCounts(printed: string): Counts {
   return { generated: undefined, distinct: found === undefined ? undefined : Number(found.replace(/[,_]/g, '')), depth: undefined };
 }
 
-/** Reads the counts from what TLC prints. With several workers its search is not strictly by levels, so its depth says nothing. */
-export function tlcCounts(printed: string, workers: number): Counts {
+/** Reads the counts from what TLC prints. */
+export function tlcCounts(printed: string): Counts {
   // Reports of progress have the same form: the last one is that of the end.
   const states = [...printed.matchAll(/(\d[\d,]*) states generated, (\d[\d,]*) distinct states found/g)].at(-1);
   const depth = /The depth of the complete state graph search is (\d+)/.exec(printed);
   const number = (text: string | undefined): number => Number(text?.replaceAll(',', '') ?? Number.NaN);
   if (states === undefined || depth === null) throw new Error(`TLC did not say what it found:\n${printed.slice(-1000)}`);
-  return { generated: number(states[1]), distinct: number(states[2]), depth: workers === 1 ? number(depth[1]) : undefined };
+  return { generated: number(states[1]), distinct: number(states[2]), depth: number(depth[1]) };
 }
 
 /** What TLC says of itself and of the memory that it takes, on a model of one state. @throws Error where there is no TLC */
-export async function tlcVersion({ classPath, scratch }: Places, idle: Task): Promise<string> {
+export async function tlcVersion({ classPath, scratch }: Places, idle: Pick<Task, 'spec' | 'cfg'>): Promise<string> {
   const args = ['-XX:+UseParallelGC', '-cp', classPath, 'tlc2.TLC', '-metadir', scratch, '-config', idle.cfg, idle.spec];
   const { stdout, stderr } = await runProcess('java', args, scratch);
   const memory = /with (\d+MB heap and \d+MB offheap) memory/.exec(stdout)?.[1];

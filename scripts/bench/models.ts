@@ -1,133 +1,111 @@
-/**
- * The models that are measured. Those of others are not part of this repository: they are read from a clone of
- * https://github.com/tlaplus/Examples. A configuration with larger constants than the clone has is ours: it stands beside this file and
- * says of which model it is.
- */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The models that are measured. Other people's models are read from clones, because they are not part of this repository. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { LONG, type PublicModel, SHORT } from './public-models.ts';
 
-/** What a model is measured for; each group is a table, in this order. */
-export const GROUPS = ['start-up', 'ours', 'large', 'public', 'growth', 'conform', 'memory'] as const;
+export const GROUPS = ['public', 'vanlightly', 'ours', 'workers', 'conform'] as const;
 export type Group = (typeof GROUPS)[number];
 
 export interface Task {
   readonly group: Group;
+  /** In the group `conform`, this is the argument of `lockstep conform --model`. */
   readonly name: string;
   /** Absolute paths. */
   readonly spec: string;
   readonly cfg: string;
-  /** What kind of model it is, in a few words. */
-  readonly about: string;
-  /** For the group `conform`: as `lockstep conform --model` names it. */
-  readonly conform?: string;
+  /** For the group `public`: the row of the summary that includes this model. */
+  readonly length?: 'short' | 'long';
+  /** The search ends at a violated invariant. */
+  readonly violated?: boolean;
+}
+
+/** The folders of the clones. Without a clone, its models are left out. */
+export interface Clones {
+  /** https://github.com/tlaplus/Examples */
+  readonly examples: string | undefined;
+  /** https://github.com/Vanlightly/raft-tlaplus */
+  readonly vanlightly: string | undefined;
 }
 
 const repository = fileURLToPath(new URL('../..', import.meta.url));
-const here = fileURLToPath(new URL('.', import.meta.url));
 
-function own(group: Group, name: string, module: string, config: string, about: string, conform?: string): Task {
+function own(group: Group, name: string, module: string, config: string): Task {
   const spec = join(repository, 'spec', `${module}.tla`);
-  return { group, name, spec, cfg: join(spec, '..', `${config}.cfg`), about, ...(conform === undefined ? {} : { conform }) };
+  return { group, name, spec, cfg: join(spec, '..', `${config}.cfg`) };
 }
 
 const OWN: readonly Task[] = [
-  own('ours', 'Paxos', 'paxos/MCPaxos', 'MCPaxos', 'a set of messages'),
-  own('ours', 'Raft', 'raft/MCRaft', 'models/MCRaft_reads', 'logs, messages, a refinement'),
-  own('ours', 'pull-Raft', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads', 'logs, messages, a refinement'),
-  own('large', 'Raft large', 'raft/MCRaft', 'models/MCRaft_replication_large', 'logs, messages, a refinement'),
-  own('large', 'Raft reads large', 'raft/MCRaft', 'models/MCRaft_reads_large', 'logs, messages, a refinement'),
-  own('large', 'pull-Raft large', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads_large', 'logs, messages, a refinement'),
-  own('conform', 'Paxos', 'paxos/MCPaxos', 'MCPaxos', '', 'paxos/default'),
-  own('conform', 'Raft', 'raft/MCRaft', 'models/MCRaft_reads', '', 'raft/reads'),
-  own('conform', 'pull-Raft', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads', '', 'pull-raft/reads'),
+  own('ours', 'Paxos', 'paxos/MCPaxos', 'MCPaxos'),
+  own('ours', 'Raft', 'raft/MCRaft', 'models/MCRaft_reads'),
+  own('ours', 'pull-Raft', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads'),
+  own('workers', 'Paxos large', 'paxos/MCPaxos', 'models/MCPaxos_large'),
+  own('conform', 'paxos/default', 'paxos/MCPaxos', 'MCPaxos'),
+  own('conform', 'raft/reads', 'raft/MCRaft', 'models/MCRaft_reads'),
+  own('conform', 'pull-raft/reads', 'pull-raft/MCPullRaft', 'models/MCPullRaft_reads'),
 ];
 
-/** Modules of the clone; the configuration is the clone's, or one of this folder if it has no folder in its name. */
-const PUBLIC: readonly (readonly [group: Group, name: string, module: string, config: string, about: string])[] = [
-  ['public', 'TCommit', 'transaction_commit/TCommit', 'transaction_commit/TCommit', 'a function; 34 states'],
-  ['public', 'ACP_SB', 'acp/ACP_SB_TLC', 'acp/ACP_SB_TLC', 'records of functions, liveness'],
-  ['public', 'Barriers', 'barriers/Barriers', 'barriers/Barriers', 'PlusCal, a refinement'],
-  ['public', 'SimpleRegular', 'TeachingConcurrency/SimpleRegular', 'TeachingConcurrency/SimpleRegular', 'functions of sets'],
-  ['public', 'VoteProof', 'byzpaxos/VoteProof', 'byzpaxos/VoteProof', 'functions, quantifiers over functions'],
-  ['public', 'Bakery', 'Bakery-Boulangerie/MCBakery', 'Bakery-Boulangerie/MCBakery', 'an inductive invariant; all states are initial'],
-  ['public', 'GameOfLife', 'GameOfLife/GameOfLife', 'GameOfLife/GameOfLife', 'a function on a grid'],
-  ['public', 'btree', 'btree/btree', 'btree/btree', 'functions, a tree'],
-  [
-    'public',
-    'CheckpointCoordination',
-    'CheckpointCoordination/MCCheckpointCoordination',
-    'CheckpointCoordination/MCCheckpointCoordination',
-    'functions, symmetry',
-  ],
-  ['public', 'CoffeeCan', 'CoffeeCan/CoffeeCan', 'CoffeeCan/CoffeeCan1000Beans', 'liveness; most states are initial'],
-  ['public', 'Disruptor', 'Disruptor/Disruptor_MPMC', 'Disruptor_MPMC_40', 'records of functions'],
-  ['public', 'EWD998PCal', 'ewd998/EWD998PCal', 'ewd998/EWD998PCal', 'PlusCal, bags, a refinement'],
-  ['public', 'LamportMutex', 'lamport_mutex/MCLamportMutex', 'lamport_mutex/MCLamportMutex', 'sequences as channels'],
-  ['public', 'MultiPaxos', 'MultiPaxos-SMR/MultiPaxos_MC', 'MultiPaxos-SMR/MultiPaxos_MC_small', 'PlusCal, sets of records, symmetry'],
-  ['public', 'PaxosCommit', 'transaction_commit/PaxosCommit', 'transaction_commit/PaxosCommit', 'a set of messages'],
-  ['public', 'Sailfish', 'dag-consensus/TLCSailfish1', 'dag-consensus/TLCSailfish1', 'PlusCal, a graph, recursive operators'],
-  [
-    'memory',
-    'DijkstraMutex',
-    'dijkstra-mutex/DijkstraMutex.toolbox/Safety-4-processors/MC',
-    'dijkstra-mutex/DijkstraMutex.toolbox/Safety-4-processors/MC',
-    'PlusCal, functions',
-  ],
-];
-
-/** Two-phase commit with so many resource managers: a family whose state spaces grow by a factor of 5 to 6. */
-const GROWTH = [5, 6, 7, 8] as const;
-/** This many have more than ten million states. */
-const MEMORY = 9;
-
-/** The models; `examples` is the clone, without which there are only ours. */
-export function tasks(examples: string | undefined, scratch: string): readonly Task[] {
-  return [idle(scratch), ...OWN, ...(examples === undefined ? [] : others(join(examples, 'specifications'), scratch))];
+/** All models, in the order of their groups. @param scratch the folder for derived configurations */
+export function tasks({ examples, vanlightly }: Clones, scratch: string): readonly Task[] {
+  const all = [
+    ...(examples === undefined ? [] : exampleTasks(join(examples, 'specifications'), scratch)),
+    ...(vanlightly === undefined ? [] : vanlightlyTasks(join(vanlightly, 'specifications'), scratch)),
+    ...OWN,
+  ];
+  return GROUPS.flatMap((group) => all.filter((task) => task.group === group));
 }
 
-function others(folder: string, scratch: string): readonly Task[] {
-  const twoPhase = (group: Group, managers: number): Task => ({
-    group,
-    name: `TwoPhase ${managers}`,
-    spec: join(folder, 'transaction_commit/TwoPhase.tla'),
-    cfg: twoPhaseConfig(scratch, managers),
-    about: 'a set of messages',
-  });
+function exampleTasks(folder: string, scratch: string): readonly Task[] {
+  const task = ({ name, module, config = basename(module), violated = false }: PublicModel, length: 'short' | 'long'): Task => {
+    const spec = join(folder, `${module}.tla`);
+    return { group: 'public', name, spec, cfg: join(spec, '..', `${config}.cfg`), length, violated };
+  };
+  // Nine resource managers give more than ten million states.
+  const cfg = join(scratch, 'TwoPhase9.cfg');
+  writeFileSync(cfg, 'CONSTANT RM = {r1, r2, r3, r4, r5, r6, r7, r8, r9}\nINVARIANT TPTypeOK\nSPECIFICATION TPSpec\n');
   return [
-    ...PUBLIC.map(([group, name, module, config, about]) => ({
-      group,
-      name,
-      spec: join(folder, `${module}.tla`),
-      cfg: join(config.includes('/') ? folder : here, `${config}.cfg`),
-      about,
-    })),
-    ...GROWTH.map((managers) => twoPhase('growth', managers)),
-    twoPhase('memory', MEMORY),
+    ...SHORT.map((model) => task(model, 'short')),
+    ...LONG.map((model) => task(model, 'long')),
+    { group: 'workers', name: 'TwoPhase 9', spec: join(folder, 'transaction_commit/TwoPhase.tla'), cfg },
   ];
 }
 
-function twoPhaseConfig(scratch: string, managers: number): string {
-  const path = join(scratch, `TwoPhase_${managers}.cfg`);
-  const names = Array.from({ length: managers }, (_, n) => `r${n + 1}`);
-  writeFileSync(path, `CONSTANT RM = {${names.join(', ')}}\nINVARIANT TPTypeOK\nSPECIFICATION TPSpec\n`);
-  return path;
+type Edit = readonly [pattern: RegExp, replacement: string];
+
+function vanlightlyTasks(folder: string, scratch: string): readonly Task[] {
+  const task = (name: string, module: string, edits: readonly Edit[]): Task => {
+    const source = join(folder, `${module}.cfg`);
+    const edited = edits.reduce(
+      (text, [pattern, replacement]) => {
+        if (!pattern.test(text)) throw new Error(`${source} has changed: it has no line that matches ${pattern}`);
+        return text.replace(pattern, replacement);
+      },
+      readFileSync(source, 'utf8'),
+    );
+    const cfg = join(scratch, `${name.replace(/\W+/g, '_')}.cfg`);
+    // The bounds on elections and restarts end every behaviour in a deadlock.
+    writeFileSync(cfg, `${edited}\nCHECK_DEADLOCK FALSE\n`);
+    return { group: 'vanlightly', name, spec: join(folder, `${module}.tla`), cfg };
+  };
+  const smaller: readonly Edit[] = [
+    [/(?<=MaxElections = )\d+/, '1'],
+    [/(?<=MaxRestarts = )\d+/, '1'],
+    [/^SYMMETRY .*/m, ''],
+  ];
+  const pull = task('Vanlightly PullRaft', 'pull-raft/PullRaft', []);
+  return [
+    task('Vanlightly Raft', 'standard-raft/Raft', [...smaller, [/^VIEW .*/m, '']]),
+    task('Vanlightly Raft with VIEW', 'standard-raft/Raft', smaller),
+    pull,
+    { ...pull, group: 'workers' },
+  ];
 }
 
-/** A model with one state, for the time that it takes to start. */
-function idle(scratch: string): Task {
-  mkdirSync(scratch, { recursive: true });
+/** A model with one state, on which TLC is asked for its version and memory. */
+export function idle(scratch: string): Pick<Task, 'spec' | 'cfg'> {
   const spec = join(scratch, 'Idle.tla');
   const cfg = join(scratch, 'Idle.cfg');
-  const module = [
-    '---- MODULE Idle ----',
-    'EXTENDS Integers, FiniteSets, Sequences, TLC',
-    'VARIABLE x',
-    'Init == x = 0',
-    "Next == x' = x",
-    '====',
-  ];
-  writeFileSync(spec, `${module.join('\n')}\n`);
+  writeFileSync(spec, "---- MODULE Idle ----\nVARIABLE x\nInit == x = 0\nNext == x' = x\n====\n");
   writeFileSync(cfg, 'INIT Init\nNEXT Next\n');
-  return { group: 'start-up', name: 'one state', spec, cfg, about: '' };
+  return { spec, cfg };
 }

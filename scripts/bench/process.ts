@@ -13,7 +13,7 @@ const TICKS_PER_SECOND = 100;
 export interface Cost {
   /** Seconds from start to end. */
   readonly wall: number;
-  /** Processor seconds of all threads, user and system. The last POLL_MS may be missing. */
+  /** Processor seconds of all threads and child processes, user and system. */
   readonly cpu: number | undefined;
   /** Bytes of memory at the peak (resident set). */
   readonly rss: number | undefined;
@@ -26,34 +26,41 @@ export interface Ended {
   readonly cost: Cost;
 }
 
-function sample(pid: number | undefined): { readonly cpu: number; readonly rss: number } | undefined {
+/** The processor seconds of all children that have ended. Sampling the running child would miss the end of a short run. */
+function childSeconds(): number | undefined {
+  // Fields 16 and 17 are their ticks in user and system mode. The name before them may contain spaces, but ends with a parenthesis.
+  const fields = readProc('self/stat')
+    ?.replace(/^.*\) /, '')
+    .split(' ');
+  return fields === undefined ? undefined : (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
+}
+
+function peakBytes(pid: number | undefined): number | undefined {
+  const peak = /VmHWM:\s+(\d+) kB/.exec(readProc(`${pid}/status`) ?? '');
+  return peak === null ? undefined : Number(peak[1]) * 1024;
+}
+
+function readProc(path: string): string | undefined {
   try {
-    // Fields 14 and 15 are the ticks in user and system mode; the name before them may contain spaces but ends with a parenthesis.
-    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
-      .replace(/^.*\) /, '')
-      .split(' ');
-    const peak = /VmHWM:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
-    return { cpu: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND, rss: Number(peak?.[1] ?? 0) * 1024 };
+    return readFileSync(`/proc/${path}`, 'utf8');
   } catch {
     return undefined;
   }
 }
 
-/** Runs a program to its end and collects what it prints. Rejects if it cannot be started. */
+/** Runs a program to its end and collects what it prints. Runs must not overlap. Rejects if the program cannot be started. */
 export function runProcess(command: string, args: readonly string[], cwd: string): Promise<Ended> {
   return new Promise((done, fail) => {
+    // Node would read these certificates at every start, although no measured program uses the network.
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+    const before = childSeconds();
     const started = performance.now();
-    const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(command, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     let stdout = '';
     let stderr = '';
-    let cpu: number | undefined;
     let rss: number | undefined;
     const timer = setInterval(() => {
-      const now = sample(child.pid);
-      if (now === undefined) return;
-      cpu = now.cpu;
-      // A process that has ended and was not yet waited for has no memory any more.
-      rss = Math.max(rss ?? 0, now.rss);
+      rss = peakBytes(child.pid) ?? rss;
     }, POLL_MS);
     child.stdout.on('data', (chunk: Buffer) => {
       stdout += chunk.toString();
@@ -67,7 +74,10 @@ export function runProcess(command: string, args: readonly string[], cwd: string
     });
     child.on('close', (exit) => {
       clearInterval(timer);
-      done({ exit, stdout, stderr, cost: { wall: (performance.now() - started) / 1000, cpu, rss } });
+      const wall = (performance.now() - started) / 1000;
+      const after = childSeconds();
+      const cpu = before === undefined || after === undefined ? undefined : after - before;
+      done({ exit, stdout, stderr, cost: { wall, cpu, rss } });
     });
   });
 }

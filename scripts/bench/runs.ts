@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { messageOf } from '../../conformance/text/message.ts';
 import { type Engine, enginesOf, type Outcome } from './engines.ts';
 import type { Group, Task } from './models.ts';
 
@@ -10,6 +11,8 @@ export interface Run extends Outcome {
   readonly task: string;
   readonly engine: string;
   readonly round: number;
+  /** The commit that was checked out. */
+  readonly commit: string;
 }
 
 export interface Measured {
@@ -18,10 +21,14 @@ export interface Measured {
   readonly runs: readonly Run[];
 }
 
+export function readMeasured(path: string): Measured {
+  return JSON.parse(readFileSync(path, 'utf8'));
+}
+
 /** The runs that an earlier call left. @throws Error if they were made under other conditions */
-export function readMeasured(path: string | undefined, conditions: readonly string[]): readonly Run[] {
+function earlierRuns(path: string | undefined, conditions: readonly string[]): readonly Run[] {
   if (path === undefined || !existsSync(path)) return [];
-  const before: Measured = JSON.parse(readFileSync(path, 'utf8'));
+  const before = readMeasured(path);
   const other = before.conditions.find((line) => !conditions.includes(line));
   if (other !== undefined) throw new Error(`${path} holds runs made under other conditions (${other}); name another file`);
   return before.runs;
@@ -46,6 +53,7 @@ export interface Plan {
   readonly tasks: readonly Task[];
   readonly engines: readonly Engine[];
   readonly rounds: number;
+  readonly commit: string;
   readonly conditions: readonly string[];
   /** Where runs are kept, if anywhere. */
   readonly path: string | undefined;
@@ -54,31 +62,35 @@ export interface Plan {
 }
 
 /**
- * Rounds: in each every engine runs every model that it is for once; who begins alternates.
- * @returns these runs and those that the file held @throws Error if two runs count a model differently
+ * In each round, every engine runs each of its models once, and the order of the engines alternates. A model that fails is dropped, and the others go on.
+ * @returns the new and the earlier runs, and a description of each failure
  */
-export async function measure({ tasks, engines, rounds, conditions, path, report }: Plan): Promise<readonly Run[]> {
-  const runs = [...readMeasured(path, conditions)];
+export async function measure(plan: Plan): Promise<Measured & { readonly failures: readonly string[] }> {
+  const { tasks, engines, rounds, commit, conditions, path, report } = plan;
+  const runs = [...earlierRuns(path, conditions)];
+  const failures = new Map<Task, string>();
+  const runOnce = async (task: Task, engine: Engine, round: number): Promise<void> => {
+    const same = runs.filter((run) => run.group === task.group && run.task === task.name);
+    if (same.some((run) => run.engine === engine.name && run.round === round)) return;
+    const run: Run = { group: task.group, task: task.name, engine: engine.name, round, commit, ...(await engine.run(task)) };
+    const wrong = same.map((other) => contradiction(run, other)).find((words) => words !== undefined);
+    if (wrong !== undefined) throw new Error(wrong);
+    runs.push(run);
+    if (path !== undefined) save(path, { conditions, runs });
+    report(`round ${round} of ${rounds}: ${task.name}, ${engine.name}: ${run.cost.wall.toFixed(2)} s`);
+  };
   for (let round = 1; round <= rounds; round++) {
-    for (const task of tasks) {
-      const names = enginesOf(
-        task.group,
-        engines.map((e) => e.name),
-      );
-      const fit = engines.filter((engine) => names.includes(engine.name));
-      for (const engine of round % 2 === 1 ? fit : fit.toReversed()) {
-        const same = runs.filter((run) => run.group === task.group && run.task === task.name);
-        if (same.some((run) => run.engine === engine.name && run.round === round)) continue;
-        const run: Run = { group: task.group, task: task.name, engine: engine.name, round, ...(await engine.run(task)) };
-        const wrong = same.map((other) => contradiction(run, other)).find((words) => words !== undefined);
-        if (wrong !== undefined) throw new Error(wrong);
-        runs.push(run);
-        if (path !== undefined) save(path, { conditions, runs });
-        report(`round ${round} of ${rounds}: ${task.name}, ${engine.name}: ${run.cost.wall.toFixed(2)} s`);
+    for (const task of tasks.filter((task) => !failures.has(task))) {
+      const fit = engines.filter((engine) => enginesOf(task.group).includes(engine.name));
+      try {
+        for (const engine of round % 2 === 1 ? fit : fit.toReversed()) await runOnce(task, engine, round);
+      } catch (error) {
+        failures.set(task, messageOf(error));
+        report(`FAILED: ${messageOf(error)}`);
       }
     }
   }
-  return runs;
+  return { conditions, runs, failures: [...failures.values()] };
 }
 
 /** From runs to figures: medians, ratios, bytes. */
@@ -90,8 +102,6 @@ export interface Figures {
   readonly cpu: number | undefined;
   /** Bytes at the peak. */
   readonly rss: number | undefined;
-  /** Bytes. */
-  readonly tables: number | undefined;
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
   /** How many runs these are the medians of. */
@@ -119,7 +129,6 @@ export function figuresOf(runs: readonly Run[]): Figures | undefined {
     wall: median(runs.map((r) => r.cost.wall)),
     cpu: medianOf(runs, (r) => r.cost.cpu),
     rss: medianOf(runs, (r) => r.cost.rss),
-    tables: medianOf(runs, (r) => r.tables),
     generated: first.counts.generated,
     distinct: first.counts.distinct,
     runs: runs.length,

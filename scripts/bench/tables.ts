@@ -1,7 +1,7 @@
 /** The tables of docs/benchmarks.md, made from the runs. */
-import { ENGINES, enginesOf, OURS, PEER, THEIRS } from './engines.ts';
+import { enginesOf, OURS, PEER, THEIRS, TWO_WORKERS } from './engines.ts';
 import type { Group, Task } from './models.ts';
-import { type Figures, figuresOf, type Run } from './runs.ts';
+import { type Figures, figuresOf, type Measured, median, type Run } from './runs.ts';
 
 /** One model's figures by engine. */
 interface Line {
@@ -23,54 +23,29 @@ export function replaceFigures(document: string, figures: string, script = 'benc
   return `${document.slice(0, from + line.length)}\n\n${figures.trim()}\n\n${document.slice(to)}`;
 }
 
-/** All tables that there are runs for. */
-export function figuresText(tasks: readonly Task[], runs: readonly Run[], conditions: readonly string[]): string {
+/** The tables of all models that have runs. */
+export function figuresText(tasks: readonly Task[], { runs, conditions }: Measured): string {
   const lines = tasks.map((task): Line => ({ task, by: byEngine(task, runs) })).filter(({ by }) => by.size > 0);
-  const of = (group: Group): readonly Line[] => lines.filter(({ task }) => task.group === group);
-  const speed = [...of('ours'), ...of('large'), ...of('public')];
-  const counts = lines.flatMap(({ by }) => [...by.values()].map((f) => f.runs));
+  const of = (...groups: readonly Group[]): readonly Line[] => lines.filter(({ task }) => groups.includes(task.group));
+  const commits = `Measured at commit ${[...new Set(runs.map(({ commit }) => commit))].join(', ')}`;
   const sections = [
-    ['Conditions', [...conditions, runsText(counts)].map((line) => `- ${line}`).join('\n')],
-    ['The models', modelsTable(speed)],
-    ['Seconds', secondsTable(speed)],
-    ['Bytes per state', bytesTable(speed)],
-    ['Start-up', costTable(of('start-up'))],
-    ['Growth', costTable(of('growth'))],
-    ['A large model', costTable(of('memory'))],
+    ['Conditions', [...conditions, commits].map((line) => `- ${line}`).join('\n')],
+    ['Summary of the public models', summaryTable(tasks, lines)],
+    ['Each model', speedTable(of('public', 'vanlightly', 'ours'))],
+    ['Two workers', workersTable(of('workers'))],
     ['Specification and code', conformTable(of('conform'))],
   ] as const;
   return sections.flatMap(([title, text]) => (text === '' ? [] : [`### ${title}`, text])).join('\n\n');
 }
 
-function runsText(counts: readonly number[]): string {
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  if (most === 1) return 'Each program ran once on each model.';
-  return `Medians of ${least === most ? least : `${least} to ${most}`} interleaved runs.`;
-}
-
 function byEngine(task: Task, runs: readonly Run[]): ReadonlyMap<string, Figures> {
   const own = runs.filter((run) => run.group === task.group && run.task === task.name);
   return new Map(
-    enginesOf(task.group, ENGINES).flatMap((engine) => {
+    enginesOf(task.group).flatMap((engine) => {
       const figures = figuresOf(own.filter((run) => run.engine === engine));
       return figures === undefined ? [] : [[engine, figures] as const];
     }),
   );
-}
-
-/** What is divided by what, by the clock or by processor time. */
-const RATIOS: readonly { readonly slow: string; readonly fast: string; readonly of: 'wall' | 'cpu' }[] = [
-  { slow: THEIRS, fast: OURS, of: 'wall' },
-  { slow: THEIRS, fast: OURS, of: 'cpu' },
-  { slow: 'TLC/2', fast: OURS, of: 'wall' },
-  { slow: 'TLC/2', fast: 'lockstep/2', of: 'wall' },
-  { slow: OURS, fast: 'lockstep/2', of: 'wall' },
-  { slow: PEER, fast: OURS, of: 'wall' },
-];
-
-/** The engines that were run on any of these models, in the order of the tables. */
-function present(lines: readonly Line[]): readonly string[] {
-  return ENGINES.filter((engine) => lines.some(({ by }) => by.has(engine)));
 }
 
 /** A table in Markdown: the first `words` columns are words, the others are numbers; nothing if there is no row. */
@@ -83,67 +58,88 @@ function table(words: number, heading: readonly string[], rows: readonly (readon
   return [text(heading), rule, ...rows.map(text)].join('\n');
 }
 
-function modelsTable(lines: readonly Line[]): string {
-  const rows = lines.map(({ task, by }) => {
-    const [any] = by.values();
-    return [task.name, task.about, whole(any?.generated), whole(any?.distinct)];
+function summaryTable(tasks: readonly Task[], lines: readonly Line[]): string {
+  const rows = (['short', 'long'] as const).flatMap((length) => {
+    const measured = lines.filter((line) => line.task.length === length && ratio(line, THEIRS, OURS) !== undefined);
+    if (measured.length === 0) return [];
+    const all = tasks.filter((task) => task.length === length).length;
+    const ratios = (of: 'wall' | 'cpu'): readonly number[] => measured.flatMap((line) => ratio(line, THEIRS, OURS, of) ?? []);
+    const least = Math.min(...ratios('wall'));
+    const slowest = measured.find((line) => ratio(line, THEIRS, OURS) === least)?.task.name;
+    const count = measured.length === all ? all : `${measured.length} of the ${all}`;
+    const medians = [median(ratios('wall')), median(ratios('cpu'))].map((n) => times(n));
+    return [[`${count} ${length} models`, ...medians, `${times(least)} (${slowest})`, rounds(measured)]];
   });
-  return table(2, ['model', 'contents', 'generated', 'distinct'], rows);
+  return table(1, ['models', 'median ratio', 'median CPU ratio', 'least ratio', 'rounds'], rows);
 }
 
-function secondsTable(lines: readonly Line[]): string {
-  const engines = present(lines);
-  const ratios = RATIOS.filter(({ slow, fast }) => engines.includes(slow) && engines.includes(fast));
-  const heading = ratios.map(({ slow, fast, of }) => `${slow} : ${fast}${of === 'cpu' ? ', CPU time' : ''}`);
-  const rows = lines.map(({ task, by }) => [
-    task.name,
-    ...engines.map((name) => fixed(by.get(name)?.wall)),
-    ...ratios.map(({ slow, fast, of }) => times(by.get(slow)?.[of], by.get(fast)?.[of])),
+function speedTable(lines: readonly Line[]): string {
+  const peer = lines.some(({ by }) => by.has(PEER)) ? [PEER] : [];
+  const engines = [OURS, THEIRS, ...peer];
+  const rows = lines.map((line) => [
+    line.task.name,
+    distinct(line),
+    ...engines.map((name) => seconds(line.by.get(name)?.wall)),
+    times(ratio(line, THEIRS, OURS)),
+    times(ratio(line, THEIRS, OURS, 'cpu')),
+    rounds([line]),
   ]);
-  return table(1, ['model', ...engines, ...heading], rows);
+  return table(1, ['model', 'distinct states', ...engines.map((name) => `${name}, s`), 'ratio', 'CPU ratio', 'rounds'], rows);
 }
 
-function bytesTable(lines: readonly Line[]): string {
-  const engines = present(lines);
-  const each = (bytes: number | undefined, f: Figures | undefined): string =>
-    whole(bytes === undefined || f?.distinct === undefined ? undefined : bytes / f.distinct);
-  return table(
-    1,
-    ['model', `${OURS}, state tables only`, ...engines],
-    lines.map(({ task, by }) => [
-      task.name,
-      each(by.get(OURS)?.tables, by.get(OURS)),
-      ...engines.map((name) => each(by.get(name)?.rss, by.get(name))),
-    ]),
-  );
-}
-
-/** Time and memory, a row for each engine and model. */
-function costTable(lines: readonly Line[]): string {
-  const rows = lines.flatMap(({ task, by }) =>
-    [...by].map(([engine, f]) => [task.name, engine, whole(f.distinct), fixed(f.wall), fixed(f.cpu), megabytes(f.rss)]),
-  );
-  return table(2, ['model', 'engine', 'distinct', 'seconds', 'CPU seconds', 'peak MB'], rows);
+function workersTable(lines: readonly Line[]): string {
+  const engines = [OURS, TWO_WORKERS];
+  const rows = lines.map((line) => [
+    line.task.name,
+    distinct(line),
+    ...engines.map((name) => seconds(line.by.get(name)?.wall)),
+    times(ratio(line, OURS, TWO_WORKERS), 2),
+    ...engines.map((name) => megabytes(line.by.get(name)?.rss)),
+    rounds([line]),
+  ]);
+  const heading = (unit: string): readonly string[] => engines.map((name) => `${name}, ${unit}`);
+  return table(1, ['model', 'distinct states', ...heading('s'), 'ratio', ...heading('MB'), 'rounds'], rows);
 }
 
 function conformTable(lines: readonly Line[]): string {
-  const rows = lines.map(({ task, by }) => {
-    const [check, conform] = [by.get(OURS), by.get('conform')];
-    return [task.name, times(conform?.wall, check?.wall)];
+  const rows = lines.map((line) => {
+    const { generated, wall, cpu } = line.by.get('conform') ?? {};
+    return [line.task.name, whole(generated), seconds(wall), whole(quotient(generated, cpu)), rounds([line])];
   });
-  return table(1, ['model', 'time of `conform` : time of `check`'], rows);
+  return table(1, ['model', 'transitions', '`conform`, s', 'transitions per CPU second', 'rounds'], rows);
+}
+
+/** How many times as long one engine took as another. */
+function ratio({ by }: Line, slow: string, fast: string, of: 'wall' | 'cpu' = 'wall'): number | undefined {
+  return quotient(by.get(slow)?.[of], by.get(fast)?.[of]);
+}
+
+function quotient(a: number | undefined, b: number | undefined): number | undefined {
+  return a === undefined || b === undefined ? undefined : a / b;
+}
+
+/** The number of runs behind each median, as a range if it varies. */
+function rounds(lines: readonly Line[]): string {
+  const counts = lines.flatMap(({ by }) => [...by.values()].map(({ runs }) => runs));
+  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  return least === most ? String(least) : `${least} to ${most}`;
+}
+
+function distinct({ by }: Line): string {
+  const [first] = by.values();
+  return whole(first?.distinct);
 }
 
 function whole(n: number | undefined): string {
   return n === undefined ? '-' : Math.round(n).toLocaleString('en');
 }
 
-function fixed(seconds: number | undefined): string {
-  return seconds === undefined ? '-' : seconds.toFixed(1);
+function seconds(n: number | undefined): string {
+  return n === undefined ? '-' : n.toFixed(2);
 }
 
-function times(a: number | undefined, b: number | undefined): string {
-  return a === undefined || b === undefined ? '-' : (a / b).toFixed(1);
+function times(n: number | undefined, digits = 1): string {
+  return n === undefined || Number.isNaN(n) ? '-' : n.toFixed(digits);
 }
 
 function megabytes(bytes: number | undefined): string {

@@ -1,16 +1,16 @@
-/** The benchmark measures what it says: its runs are interleaved and kept, counts that differ end it, and its tables follow from the runs. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/** The benchmark measures what it says: its runs are interleaved and kept, counts that differ fail it, and its tables follow from the runs. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Counts, type Engine, OURS, peerCounts, THEIRS, tlcCounts } from '../../scripts/bench/engines.ts';
-import type { Task } from '../../scripts/bench/models.ts';
+import { type Counts, type Engine, OURS, peerCounts, THEIRS, TWO_WORKERS, tlcCounts } from '../../scripts/bench/engines.ts';
+import { type Task, tasks } from '../../scripts/bench/models.ts';
 import { contradiction, figuresOf, measure, median, type Run } from '../../scripts/bench/runs.ts';
 import { figuresText, replaceFigures } from '../../scripts/bench/tables.ts';
 
 const counts: Counts = { generated: 4000, distinct: 1000, depth: 7 };
 
-const task = (name: string): Task => ({ group: 'public', name, spec: `${name}.tla`, cfg: `${name}.cfg`, about: 'a ring' });
+const task = (name: string): Task => ({ group: 'public', name, spec: `${name}.tla`, cfg: `${name}.cfg`, length: 'short' });
 
 const run = (engine: string, wall: number, change: Partial<Run> = {}): Run => ({
   group: 'public',
@@ -19,7 +19,7 @@ const run = (engine: string, wall: number, change: Partial<Run> = {}): Run => ({
   round: 1,
   cost: { wall, cpu: wall * 2, rss: wall * 1e6 },
   counts,
-  tables: 32_000,
+  commit: 'abc',
   ...change,
 });
 
@@ -30,7 +30,7 @@ describe('median', () => {
 
   it('is taken of each figure by itself, and of a figure that only some runs told', () => {
     const runs = [run(OURS, 3), run(OURS, 1), run(OURS, 2, { cost: { wall: 2, cpu: undefined, rss: 9e6 } })];
-    expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, tables: 32_000, generated: 4000, distinct: 1000, runs: 3 });
+    expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, generated: 4000, distinct: 1000, runs: 3 });
     expect(figuresOf([])).toBeUndefined();
   });
 });
@@ -44,16 +44,12 @@ describe('what TLC prints', () => {
   it('gives the counts at the end, not those on the way', () => {
     const early = '9 states generated, 8 distinct states found, 7 states left on queue.';
     const found = { generated: 2_808_396, distinct: 321_370, depth: 47 };
-    expect(tlcCounts([progress, early, end, depth].join('\n'), 1)).toEqual(found);
-  });
-
-  it('says no depth with two workers, whose search is not by levels', () => {
-    expect(tlcCounts(`${end}\n${depth}`, 2).depth).toBeUndefined();
+    expect(tlcCounts([progress, early, end, depth].join('\n'))).toEqual(found);
   });
 
   it('is refused where the search did not end', () => {
-    expect(() => tlcCounts(progress, 1)).toThrow('TLC did not say what it found');
-    expect(() => tlcCounts(end, 1)).toThrow('TLC did not say what it found');
+    expect(() => tlcCounts(progress)).toThrow('TLC did not say what it found');
+    expect(() => tlcCounts(end)).toThrow('TLC did not say what it found');
   });
 });
 
@@ -83,20 +79,21 @@ describe('measuring', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   const conditions = ['a machine'];
+  const commit = 'abc';
   const report = (): void => {};
   /** An engine that notes when it is called. */
   const engine = (name: string, calls: string[], found: Counts = counts): Engine => ({
     name,
     run: async ({ name: model }) => {
       calls.push(`${name} ${model}`);
-      return { cost: { wall: 1, cpu: 1, rss: 1 }, counts: found, tables: undefined };
+      return { cost: { wall: 1, cpu: 1, rss: 1 }, counts: found };
     },
   });
 
   it('interleaves the engines, and alternates who begins', async () => {
     const calls: string[] = [];
     const engines = [engine(OURS, calls), engine(THEIRS, calls), engine('conform', calls)];
-    await measure({ tasks: [task('A'), task('B')], engines, rounds: 2, conditions, path: undefined, report });
+    await measure({ tasks: [task('A'), task('B')], engines, rounds: 2, commit, conditions, path: undefined, report });
     const first = [`${OURS} A`, `${THEIRS} A`, `${OURS} B`, `${THEIRS} B`];
     expect(calls).toEqual([...first, `${THEIRS} A`, `${OURS} A`, `${THEIRS} B`, `${OURS} B`]);
   });
@@ -105,10 +102,10 @@ describe('measuring', () => {
     const path = join(folder, 'runs.json');
     const calls: string[] = [];
     const stopping: Engine = { name: THEIRS, run: () => Promise.reject(new Error('stopped')) };
-    const plan = { tasks: [task('A')], rounds: 2, conditions, path, report };
-    await expect(measure({ ...plan, engines: [engine(OURS, calls), stopping] })).rejects.toThrow('stopped');
+    const plan = { tasks: [task('A')], rounds: 2, commit, conditions, path, report };
+    expect((await measure({ ...plan, engines: [engine(OURS, calls), stopping] })).failures).toEqual(['stopped']);
     expect(existsSync(path)).toBe(true);
-    const runs = await measure({ ...plan, engines: [engine(OURS, calls), engine(THEIRS, calls)] });
+    const { runs } = await measure({ ...plan, engines: [engine(OURS, calls), engine(THEIRS, calls)] });
     expect(calls).toEqual([`${OURS} A`, `${THEIRS} A`, `${THEIRS} A`, `${OURS} A`]);
     expect(runs.map((r) => `${r.engine} ${r.round}`)).toEqual([`${OURS} 1`, `${THEIRS} 1`, `${THEIRS} 2`, `${OURS} 2`]);
     expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ conditions, runs: JSON.parse(JSON.stringify(runs)) });
@@ -116,40 +113,80 @@ describe('measuring', () => {
 
   it('does not mix machines', async () => {
     const path = join(folder, 'runs.json');
-    const plan = { tasks: [task('A')], engines: [engine(OURS, [])], rounds: 1, path, report };
+    const plan = { tasks: [task('A')], engines: [engine(OURS, [])], rounds: 1, commit, path, report };
     await measure({ ...plan, conditions });
     await expect(measure({ ...plan, conditions: ['another machine'] })).rejects.toThrow(
       'holds runs made under other conditions (a machine)',
     );
   });
 
-  it('ends where engines count differently', async () => {
-    const engines = [engine(OURS, []), engine(THEIRS, [], { ...counts, distinct: 999 })];
-    await expect(measure({ tasks: [task('A')], engines, rounds: 1, conditions, path: undefined, report })).rejects.toThrow(
-      `A: ${THEIRS} says distinct 999, ${OURS} says 1000`,
-    );
+  it('drops a model whose counts differ, and goes on with the others', async () => {
+    const [right, wrong] = [engine(THEIRS, []), engine(THEIRS, [], { ...counts, distinct: 999 })];
+    const engines = [engine(OURS, []), { name: THEIRS, run: (model: Task) => (model.name === 'A' ? wrong : right).run(model) }];
+    const { runs, failures } = await measure({
+      tasks: [task('A'), task('B')],
+      engines,
+      rounds: 2,
+      commit,
+      conditions,
+      path: undefined,
+      report,
+    });
+    expect(failures).toEqual([expect.stringContaining(`A: ${THEIRS} says distinct 999, ${OURS} says 1000`)]);
+    expect(runs.map((r) => r.task).join('')).toBe('ABBBB');
+  });
+
+  it('derives the configurations of raft-tlaplus, and notices if the originals have changed', () => {
+    const write = (module: string, text: string): void => {
+      const path = join(folder, 'specifications', `${module}.cfg`);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+    };
+    const original = 'MaxElections = 7\nMaxRestarts = 8\nVIEW V\nSYMMETRY S';
+    write('standard-raft/Raft', original);
+    write('pull-raft/PullRaft', original);
+    const derived = (): readonly string[] =>
+      tasks({ examples: undefined, vanlightly: folder }, folder)
+        .filter(({ group }) => group === 'vanlightly')
+        .map(({ cfg }) => readFileSync(cfg, 'utf8').trim().replace(/\s+/g, ' '));
+    expect(derived()).toEqual([
+      'MaxElections = 1 MaxRestarts = 1 CHECK_DEADLOCK FALSE',
+      'MaxElections = 1 MaxRestarts = 1 VIEW V CHECK_DEADLOCK FALSE',
+      'MaxElections = 7 MaxRestarts = 8 VIEW V SYMMETRY S CHECK_DEADLOCK FALSE',
+    ]);
+    write('standard-raft/Raft', 'MaxElections = 7');
+    expect(derived).toThrow('has changed');
   });
 });
 
 describe('the tables', () => {
-  const theirs = run(THEIRS, 30, { cost: { wall: 30, cpu: 90, rss: 30e6 } });
-  const runs = [run(OURS, 2), run(OURS, 4, { round: 2 }), theirs, run('TLC/2', 15), run('lockstep/2', 1.25)];
+  const pair = (name: string, ours: number, theirs: number): readonly Run[] => [
+    run(OURS, ours, { task: name }),
+    run(THEIRS, theirs, { task: name, cost: { wall: theirs, cpu: 3 * theirs, rss: 1 } }),
+  ];
+  const text = (models: readonly Task[], runs: readonly Run[]): string => figuresText(models, { runs, conditions: ['a machine'] });
 
-  it('divide what TLC takes by what is taken here', () => {
-    const text = figuresText([task('Ring')], runs, ['a machine']);
-    expect(rowOf(text, 'Seconds')).toEqual(['Ring', '3.0', '1.3', '30.0', '15.0', '10.0', '15.0', '5.0', '12.0', '2.4']);
-    expect(rowOf(text, 'Bytes per state')).toEqual(['Ring', '32', '3,000', '1,250', '30,000', '15,000']);
-    expect(rowOf(text, 'The models')).toEqual(['Ring', 'a ring', '4,000', '1,000']);
-    expect(text).toContain('- a machine\n- Medians of 1 to 2 interleaved runs.');
+  it("divide TLC's time by Lockstep's, and state the rounds of each model", () => {
+    const big = { group: 'workers', task: 'Big' } as const;
+    const runs = [...pair('Ring', 2, 30), run(OURS, 4, { round: 2, commit: 'def' }), run(OURS, 9, big), run(TWO_WORKERS, 5, big)];
+    const page = text([task('Ring'), { ...task('Big'), group: 'workers' }], runs);
+    expect(rowOf(page, 'Each model')).toEqual(['Ring', '1,000', '3.00', '30.00', '10.0', '15.0', '1 to 2']);
+    expect(rowOf(page, 'Two workers')).toEqual(['Big', '1,000', '9.00', '5.00', '1.80', '9', '5', '1']);
+    expect(page).toContain('- a machine\n- Measured at commit abc, def');
   });
 
-  it('leave out the engines and the groups that were not run', () => {
-    const text = figuresText([task('Ring'), task('Never')], runs.slice(0, 3), []);
-    expect(rowOf(text, 'Seconds')).toEqual(['Ring', '3.0', '30.0', '10.0', '15.0']);
-    expect(rowOf(figuresText([task('Ring')], runs.slice(0, 1), []), 'Seconds')).toEqual(['Ring', '2.0']);
-    expect(figuresText([task('Ring')], runs.slice(0, 1), [])).toContain('- Each program ran once on each model.');
-    expect(text).not.toContain('Never');
-    expect(text).not.toContain('### Growth');
+  it('summarise the short and the long models apart', () => {
+    const models: readonly Task[] = [task('A'), task('B'), task('C'), { ...task('D'), length: 'long' }];
+    const page = text(models, [...pair('A', 1, 20), ...pair('B', 1, 2), ...pair('C', 2, 8), ...pair('D', 1, 1)]);
+    expect(rowOf(page, 'Summary of the public models')).toEqual(['3 short models', '4.0', '6.0', '2.0 (B)', '1']);
+    expect(page).toContain('| 1 long models ');
+  });
+
+  it('say how many models were not compared, and leave out empty tables', () => {
+    const page = text([task('Ring'), task('Half'), task('Never')], [...pair('Ring', 1, 2), run(OURS, 1, { task: 'Half' })]);
+    expect(rowOf(page, 'Summary of the public models')[0]).toBe('1 of the 3 short models');
+    expect(page).not.toContain('Never');
+    expect(page).not.toContain('### Two workers');
   });
 
   it('replace those before them and nothing else', () => {
