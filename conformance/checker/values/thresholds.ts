@@ -86,6 +86,8 @@ export interface Thresholds {
   readonly firstCycleCheck: number;
   /** The words in a block of the shared queue. A larger state takes several blocks. */
   readonly queueBlock: number;
+  /** A thread shares its block with an idle thread if this many states are left in it. At least 2. */
+  readonly splitRows: number;
   /** The number of fingerprints that a thread reserves at once, and the fewest that go to disk at once. */
   readonly fingerprintChunk: number;
 }
@@ -130,5 +132,6 @@ export const THRESHOLDS: Thresholds = {
   repeatedStates: 4,
   firstCycleCheck: 100_000,
   queueBlock: 2 ** 13,
+  splitRows: 8,
   fingerprintChunk: 1024,
 };

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { type CheckOptions, type CheckResult, checkModel, type Model, TlaError, usesChance, usesRegisters } from '../../checker/index.ts';
 import { hasEffects } from '../../checker/internal.ts';
 import type { ModelSources } from '../engine.ts';
-import { ALONE } from '../threads.ts';
 import { type CheckpointHead, digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
 import { type Budget, ParallelSearch } from './search.ts';
 
@@ -21,11 +20,13 @@ export interface ParallelOptions extends CheckOptions {
   readonly resume?: boolean;
   /** Milliseconds between two checkpoints. Default: a minute. */
   readonly checkpointEvery?: number;
-  /** Milliseconds until helper threads are started. With 0, the search waits for them. Default: 300. */
+  /** Milliseconds until helper threads are started. With 0, the search waits for them. Default: 50. */
   readonly alone?: number;
 }
 
 const MINUTE = 60_000;
+/** Milliseconds until helper threads are started. They then need some hundred more to compile the model. */
+const ALONE = 50;
 /** The estimated memory overhead of the process and of each thread, in bytes. */
 const PROCESS = 120 * 2 ** 20;
 const THREAD = 60 * 2 ** 20;

@@ -1,10 +1,11 @@
 /**
  * The breadth-first queue that all threads share. States are rows in blocks of shared memory. A thread takes a block of the current level, and fills its
- * own blocks with new states. The next level starts when all blocks are done. Blocks beyond the memory budget go to a file.
+ * own blocks with new states. A thread that runs out of blocks gets half of another thread's block. The next level starts when all blocks are done.
+ * Blocks beyond the memory budget go to a file.
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, locked, type Program, reserve, type Waiting } from '../../checker/internal.ts';
+import { type Gate, type Layout, locked, type Program, reserve, type Waiting } from '../../checker/internal.ts';
 import { readAll, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */
@@ -44,6 +45,8 @@ const PEAK = 13;
 const DEPTH = 14;
 /** While this word is nonzero, no thread takes a block. */
 const PAUSED = 15;
+/** Nonzero if a thread waits because the current level has no block left. */
+const IDLE = 16;
 const CONTROL_WORDS = 17;
 
 /** The header of a block. */
@@ -242,6 +245,7 @@ export class WorkQueue implements Waiting {
         const taken = control[TAKEN] as number;
         if (taken >= (control[LENGTHS + which] as number)) {
           if (control[BUSY] === 0) this.advance();
+          else if (!this.busy) control[IDLE] = 1;
           return Number.NaN;
         }
         if (!this.busy) control[BUSY] = (control[BUSY] as number) + 1;
@@ -285,6 +289,35 @@ export class WorkQueue implements Waiting {
     words[at + NEXT] = (words[at + NEXT] as number) + LABEL + length;
   }
 
+  /** Whether another thread is waiting for work. */
+  get isWanted(): boolean {
+    return this.control[IDLE] !== 0;
+  }
+
+  /** The number of blocks in the current level. */
+  get blocks(): number {
+    return this.control[LENGTHS + (this.control[WHICH] as number)] as number;
+  }
+
+  /** Gives half of a block's unexpanded rows to the waiting threads, if it has at least `least` of them. */
+  split({ words, at }: Block, layout: Layout, least: number): void {
+    const { control } = this;
+    const end = at + (words[at + USED] as number);
+    const starts: number[] = [];
+    for (let row = at + (words[at + NEXT] as number); row < end; row = endOfRow(layout, words, row + LABEL)) starts.push(row);
+    if (starts.length < least) return;
+    const middle = starts[starts.length >> 1] as number;
+    const block = this.fresh(1);
+    this.words.set(words.subarray(middle, end), block * this.blockWords + HEAD);
+    this.words[block * this.blockWords + USED] = HEAD + end - middle;
+    words[at + USED] = middle - at;
+    locked(control, LOCK, () => {
+      this.list(block, control[WHICH] as number);
+      control[IDLE] = 0;
+    });
+    this.wakeAll();
+  }
+
   /** Frees a block whose rows are all expanded. */
   done(block: Block): void {
     if (block.count > 0) locked(this.control, LOCK, () => this.release(block.at / this.blockWords, block.count));
@@ -307,6 +340,7 @@ export class WorkQueue implements Waiting {
     const next = 1 - (control[WHICH] as number);
     control[LENGTHS + (control[WHICH] as number)] = 0;
     control[TAKEN] = 0;
+    control[IDLE] = 0;
     control[WHICH] = next;
     if (control[LENGTHS + next] === 0) control[ENDED] = 1;
     else control[DEPTH] = (control[DEPTH] as number) + 1;
@@ -436,4 +470,11 @@ export class WorkQueue implements Waiting {
     if (this.file !== undefined) closeSync(this.file);
     this.file = undefined;
   }
+}
+
+/** A row has its slots, and then the length and the elements of each segment. */
+function endOfRow({ slots, sets }: Layout, words: Int32Array, start: number): number {
+  let at = start + slots;
+  for (let i = 0; i < sets.length; i++) at += 1 + (words[at] as number);
+  return at;
 }

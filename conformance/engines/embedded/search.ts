@@ -24,6 +24,7 @@ import {
   CONTROL_BYTES,
   JOINED,
   LEFT,
+  OVER,
   READY,
   SearchWorker,
   type SharedSearch,
@@ -155,9 +156,9 @@ export class ParallelSearch implements Explored {
   /** Does the periodic work: starts helpers, reads their messages, saves and reports progress. */
   private look(): void {
     const now = performance.now();
+    if (this.helpers.length < this.setup.workers - 1 && now - this.started > this.setup.alone) this.callHelpers();
     if (now - this.spoken < REPORT) return;
     this.spoken = now;
-    if (this.helpers.length === 0 && now - this.started > this.setup.alone) this.callHelpers();
     this.hear();
     if (this.setup.checkpoint !== undefined && now - this.saved > this.setup.checkpoint.every) this.save();
     try {
@@ -227,6 +228,7 @@ export class ParallelSearch implements Explored {
   /** Waits for the helpers that have joined, and terminates all helpers. */
   private collect(): void {
     const { control, gate } = this;
+    Atomics.store(control, OVER, 1);
     gate.leave();
     while (Atomics.load(control, JOINED) !== Atomics.load(control, LEFT)) Atomics.wait(control, LEFT, Atomics.load(control, LEFT), REPORT);
     gate.enter();

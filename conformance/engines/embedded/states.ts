@@ -10,7 +10,10 @@ import { readAll, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedStates {
-  /** Space for hash tables of all sizes. The table with 2^k entries starts at word 2^k. An entry is a state's place plus 1. */
+  /**
+   * Space for hash tables of all sizes. The table with 2^k entries starts at word 2^k. The low k bits of an entry are a state's
+   * place plus 1. The others are bits of its fingerprint, so that a lookup rarely reads the words of another state.
+   */
   readonly table: SharedArrayBuffer;
   /** Three words per place: both halves of the fingerprint, and the parent's number plus 2, or 0 if the place is unused. */
   readonly words: SharedArrayBuffer;
@@ -96,21 +99,18 @@ export class KnownStates implements Known, Reached {
 
   private useTable(bits: number): void {
     this.table = new Int32Array(this.shared.table, 2 ** bits * 4, 2 ** bits);
-    this.mask = 2 ** bits - 1;
+    this.mask = (1 << bits) - 1;
   }
 
   add(a: number, b: number, parent: number): number {
-    const { table, words, mask } = this;
-    let s = (a ^ (b << 7)) & mask;
-    for (;;) {
-      const entry = table[s] as number;
-      if (entry === 0) break;
-      const o = (entry - 1) * WORDS;
-      if (words[o] === a && words[o + 1] === b) return -1;
-      s = (s + 1) & mask;
-    }
-    if (this.archive.has(a, b)) return -1;
-    return this.insert(a, b, parent);
+    return this.find(a, b) >= 0 || this.archive.has(a, b) ? -1 : this.insert(a, b, parent);
+  }
+
+  /** Whether a nonzero entry of the table stands for this fingerprint. */
+  private matches(entry: number, a: number, b: number): boolean {
+    const { words, mask } = this;
+    const o = ((entry & mask) - 1) * WORDS;
+    return ((entry ^ b) & ~mask) === 0 && words[o] === a && words[o + 1] === b;
   }
 
   private insert(a: number, b: number, parent: number): number {
@@ -124,13 +124,12 @@ export class KnownStates implements Known, Reached {
     words[at + 2] = parent + 2;
     let s = (a ^ (b << 7)) & mask;
     for (;;) {
-      const entry = Atomics.compareExchange(table, s, 0, next + 1);
+      const entry = Atomics.compareExchange(table, s, 0, (b & ~mask) | (next + 1));
       if (entry === 0) {
         this.next += 1;
         return this.base + next;
       }
-      const o = (entry - 1) * WORDS;
-      if (words[o] === a && words[o + 1] === b) break;
+      if (this.matches(entry, a, b)) break;
       s = (s + 1) & mask;
     }
     words[at + 2] = 0;
@@ -168,9 +167,10 @@ export class KnownStates implements Known, Reached {
     for (let place = 0; place < end; place++) {
       const o = place * WORDS;
       if (words[o + 2] === 0) continue;
-      let s = ((words[o] as number) ^ ((words[o + 1] as number) << 7)) & mask;
+      const b = words[o + 1] as number;
+      let s = ((words[o] as number) ^ (b << 7)) & mask;
       while (table[s] !== 0) s = (s + 1) & mask;
-      table[s] = place + 1;
+      table[s] = (b & ~mask) | (place + 1);
     }
   }
 
@@ -197,13 +197,11 @@ export class KnownStates implements Known, Reached {
 
   /** Searches only the states in memory. */
   find(a: number, b: number): number {
-    const { table, words, mask } = this;
-    let s = (a ^ (b << 7)) & mask;
-    for (;;) {
-      const place = (table[s] as number) - 1;
-      if (place < 0) return -1;
-      if (words[place * WORDS] === a && words[place * WORDS + 1] === b) return this.base + place;
-      s = (s + 1) & mask;
+    const { table, mask } = this;
+    for (let s = (a ^ (b << 7)) & mask; ; s = (s + 1) & mask) {
+      const entry = table[s] as number;
+      if (entry === 0) return -1;
+      if (this.matches(entry, a, b)) return this.base + (entry & mask) - 1;
     }
   }
 

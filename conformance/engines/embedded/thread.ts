@@ -1,35 +1,78 @@
 /** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { Heap } from '../../checker/index.ts';
-import { compileProgram, LayoutMismatch, type Program, permutationsOf } from '../../checker/internal.ts';
+import { compileProgram, type Gate, LayoutMismatch, type Program, permutationsOf } from '../../checker/internal.ts';
 import { packError } from '../threads.ts';
 import { modelAgain } from './load.ts';
-import { JOINED, LEFT, packStop, READY, SearchWorker, STOPPED, type WorkerMessage, type WorkerReport, type WorkerStart } from './worker.ts';
+import {
+  JOINED,
+  LEFT,
+  OVER,
+  packStop,
+  READY,
+  SearchWorker,
+  STOPPED,
+  type WorkerMessage,
+  type WorkerReport,
+  type WorkerStart,
+} from './worker.ts';
 
 const { start, port }: { readonly start: WorkerStart; readonly port: MessagePort } = workerData;
 const { sources, shared } = start;
 const control = new Int32Array(shared.control);
 const say = (message: WorkerMessage): void => port.postMessage(message);
 
-const heap = new Heap(shared.values, start.thresholds);
-Atomics.add(control, JOINED, 1);
-heap.gate?.enter();
+/** Thrown if the search ended before this thread joined it. */
+class TooLate extends Error {}
+
+let isCounted = false;
+let isInside = false;
+
+/**
+ * Joins the search only when it has to create a value. Until then it only reads values, so other threads need not wait for its compilation before
+ * they grow a table.
+ */
+class HelperHeap extends Heap {
+  protected override createShared(buffers: NonNullable<HelperHeap['shared']>, header: number, base: number, hash: number): number {
+    if (!isInside) join(buffers.gate);
+    return super.createShared(buffers, header, base, hash);
+  }
+}
+
+const heap = new HelperHeap(shared.values, start.thresholds);
 try {
   const model = modelAgain(sources, heap);
   const program = compileProgram(model, start.layout, { coverage: start.coverage, onPrint: (text) => say({ k: 'print', text }) });
   say(work(program));
 } catch (error) {
-  say(error instanceof LayoutMismatch ? { k: 'mismatch', variable: error.variable } : { k: 'failed', error: packError(error) });
+  if (error instanceof LayoutMismatch) say({ k: 'mismatch', variable: error.variable });
+  else if (!(error instanceof TooLate)) say({ k: 'failed', error: packError(error) });
 } finally {
-  heap.gate?.leave();
+  if (isInside) heap.gate?.leave();
+  count();
   Atomics.add(control, LEFT, 1);
   Atomics.notify(control, LEFT);
   port.close();
 }
 
+/** Makes the first thread wait for this one at the end. */
+function count(): void {
+  if (!isCounted) Atomics.add(control, JOINED, 1);
+  isCounted = true;
+}
+
+function join(gate: Gate): void {
+  count();
+  // The first thread may terminate a latecomer at any time, and the gate would then stay occupied.
+  if (Atomics.load(control, OVER) !== 0) throw new TooLate();
+  gate.enter();
+  isInside = true;
+}
+
 function work(program: Program): WorkerMessage {
   if (heap.gate === undefined) throw new Error('internal: the values are not shared');
   const options = { ...start, permutations: permutationsOf(program.model), onProgress: undefined };
+  if (!isInside) join(heap.gate);
   const worker = new SearchWorker(program, options, shared, heap.gate, start.index);
   Atomics.add(control, READY, 1);
   Atomics.notify(control, READY);

@@ -1,7 +1,7 @@
 /** The work of each thread in a parallel search: take a block of states, expand them, and queue the new ones. */
 
 import { TlaError } from '../../checker/common/errors.ts';
-import type { ActionCoverage } from '../../checker/index.ts';
+import { type ActionCoverage, Heap } from '../../checker/index.ts';
 import {
   type Counted,
   Expander,
@@ -25,7 +25,7 @@ export interface SharedSearch {
   readonly values: SharedValues;
   readonly states: SharedStates;
   readonly queue: SharedQueue;
-  /** Shared words, indexed by `STOPPED`, `JOINED`, `READY` and `LEFT`. */
+  /** Shared words, indexed by `STOPPED`, `JOINED`, `READY`, `LEFT` and `OVER`. */
   readonly control: SharedArrayBuffer;
   /** Each thread's counts of generated, found and expanded states, followed by its generated and found states per action instance. */
   readonly tallies: SharedArrayBuffer;
@@ -36,8 +36,10 @@ export const STOPPED = 0;
 export const JOINED = 1;
 export const READY = 2;
 export const LEFT = 3;
+/** Nonzero once no more helpers may join. */
+export const OVER = 4;
 /** Bytes of the control buffer. */
-export const CONTROL_BYTES = 16;
+export const CONTROL_BYTES = 20;
 /** The number of counts per thread before the counts per action instance. */
 const TALLY = 3;
 
@@ -55,6 +57,8 @@ export class SearchWorker {
   stop: Stop | undefined;
   private readonly index: number;
   private readonly maxStates: number;
+  private readonly layout: Layout;
+  private readonly splitRows: number;
   private readonly control: Int32Array;
   private readonly tallies: Float64Array;
   private readonly stride: number;
@@ -63,6 +67,8 @@ export class SearchWorker {
   constructor(program: Program, options: SearchOptions, shared: SharedSearch, gate: Gate, index: number) {
     this.index = index;
     this.maxStates = options.maxStates;
+    this.layout = program.layout;
+    this.splitRows = Heap.thresholdsOf(program.model.heap).splitRows;
     this.control = new Int32Array(shared.control);
     this.tallies = new Float64Array(shared.tallies);
     this.stride = TALLY + 2 * program.instances.length;
@@ -95,6 +101,8 @@ export class SearchWorker {
     const { queue, expander } = this;
     for (let row = queue.nextRow(block); row >= 0; row = queue.nextRow(block)) {
       const { words } = block;
+      // Under a VIEW, the counts can depend on the order of states. A level of one block keeps the order of a single thread.
+      if (queue.isWanted && (expander.canonical === undefined || queue.blocks > 1)) queue.split(block, this.layout, this.splitRows);
       const stop = expander.expand(words, row + 3, words[row] as number, words[row + 1] as number, words[row + 2] as number, queue.depth);
       this.expanded += 1;
       if (stop !== undefined) return this.declare(stop);

@@ -67,12 +67,12 @@ export const beyondLimits: Mode = (trial) => {
 
 /**
  * Small blocks change the order of the states within a level. The counts depend on that order if the search stops early, or if a state stands for
- * others that a random VIEW or SYMMETRY wrongly calls equal. Then each level gets one block.
+ * others that a random VIEW or SYMMETRY wrongly calls equal. Then each level gets one block, which is never split.
  */
 function sharedThresholds({ subject, thresholds, answers }: Trial): Thresholds {
   const { view, symmetry } = subject.spec.question;
   const isAnyOrder = view === undefined && symmetry === undefined && answers.every((answer) => answer.startsWith('ok'));
-  return isAnyOrder ? thresholds : { ...thresholds, queueBlock: 2 ** 16 };
+  return isAnyOrder ? thresholds : { ...thresholds, queueBlock: 2 ** 16, splitRows: Infinity };
 }
 
 function searchShared(trial: Trial, options: ParallelOptions): CheckResult {

@@ -49,6 +49,7 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   repeatedStates: low('repeatedStates', 0, 2),
   firstCycleCheck: low('firstCycleCheck', 1, 3),
   queueBlock: fc.constantFrom(8, 32),
+  splitRows: low('splitRows', 2),
   fingerprintChunk: fc.constantFrom(1, 4),
 };
 
