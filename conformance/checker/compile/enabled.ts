@@ -59,11 +59,13 @@ export function genOwnEnabled(g: Gen, own: OwnAction, ctx: Ctx, loc: Loc): Code 
     const model = { ...g.model, module: { ...g.model.module, variables } };
     const { load, find } = finderOf(g.fork(model, plainLayout({ variables })), action, symbols);
     const row = new Int32Array(variables.length);
-    name = g.ref('enabled', (...all: readonly number[]): boolean => {
-      row.set(all.slice(0, row.length));
-      load(row, 0, 0, 0);
-      return find(...all.slice(row.length));
-    });
+    const [r, l, f] = [g.ref('N', row), g.ref('N', load), g.ref('N', find)];
+    const parameters = values.map((_, i) => `p${i}`);
+    const slots = variables.map((_, i) => `v${i}`);
+    name = g.name('enabled');
+    g.link.globals.line(
+      `function ${name}(${[...slots, ...parameters].join(', ')}) { ${slots.map((v, i) => `${r}[${i}] = ${v};`).join(' ')} ${l}(${r}, 0, 0, 0); return ${f}(${parameters.join(', ')}); }`,
+    );
     g.functions.set(key, name);
   }
   const state = own.values.map((v) => g.tmpJs(ctx, g.id(v, ctx)));
@@ -80,29 +82,23 @@ function finderOf(inner: Gen, action: X, symbols: ReturnType<Gen['analysis']['fr
     action.k === 'angleAction' ? action.sub : undefined,
     ctx,
   );
-  const body = `return { load: (r, o, a, b) => Z.load(r, o, a, b), find: (${names.join(', ')}) => {\n${ctx.block.out}\nreturn ${flag};\n} };`;
-  const { load, find } = linked<() => Finder>(link(inner, body, () => {}).run)();
-  return { load, find: (...parameters) => orRefused(() => find(...parameters), action.loc) };
+  const refuse = inner.ref('N', (e: unknown) => refusal(e, action.loc));
+  const body = `return { load: (r, o, a, b) => Z.load(r, o, a, b), find: (${names.join(', ')}) => { try {\n${ctx.block.out}\nreturn ${flag};\n} catch (e) { throw ${refuse}(e); } } };`;
+  return linked<() => Finder>(link(inner, body, () => {}).run)();
 }
 
 /**
- * Runs the search for an ENABLED step, and refuses an action that reads a primed variable before assigning it. Such a step may exist, but
- * the engine cannot find it.
- * @throws TlaError `unsupported`
+ * The error to throw if the search for an ENABLED step fails with `e`. An action that reads a primed variable before assigning it is refused. Such a
+ * step may exist, but the engine cannot find it.
  */
-export function orRefused(find: () => boolean, loc: Loc): boolean {
-  try {
-    return find();
-  } catch (e) {
-    if (e instanceof TlaError && e.message.includes(NO_VALUE_YET))
-      throw new TlaError(
-        'unsupported',
-        `ENABLED of an action that reads the next value of what it does not assign: ${e.message}`,
-        loc,
-        'ENABLED',
-      );
-    throw e;
-  }
+export function refusal(e: unknown, loc: Loc): unknown {
+  if (!(e instanceof TlaError && e.message.includes(NO_VALUE_YET))) return e;
+  return new TlaError(
+    'unsupported',
+    `ENABLED of an action that reads the next value of what it does not assign: ${e.message}`,
+    loc,
+    'ENABLED',
+  );
 }
 
 /**

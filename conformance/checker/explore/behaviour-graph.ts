@@ -1,10 +1,12 @@
 /**
  * The graph of all behaviours: states by number, the steps between them, and which atoms of the temporal formulas are true of each.
- * A step that changes nothing is always possible, and is in no list.
+ * A step that changes nothing is always possible, so it is the first edge of every state.
  */
 
+import { nth } from '../common/cast.ts';
 import { Analysis } from '../compile/analysis.ts';
-import type { Formula, TemporalAtom } from '../compile/temporal.ts';
+import type { Formula } from '../compile/temporal.ts';
+import type { Atoms, Test } from '../compile/temporal-atoms.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Automaton, Node } from './automaton.ts';
 
@@ -16,30 +18,60 @@ export function cutsStepsToKnown(model: Model): boolean {
   return actionConstraints.length + possible.length > 0 || constraints.some(({ x }) => new Analysis(model).dependsOnRun(x));
 }
 
-/** The state graph. Steps are stored in the order in which states are expanded, starting with state 0. */
+/** A set of edges of the graph, with one bit for each edge. Bits beyond the last edge have no meaning. */
+export type EdgeSet = Int32Array;
+
+/** The state graph. Edges are stored in the order in which states are expanded, starting with state 0. */
 export class BehaviourGraph {
-  /** Where the steps of each state begin; those of state n end where those of n + 1 begin. */
-  private first = new Int32Array(MIN_CAPACITY);
-  private to = new Int32Array(MIN_CAPACITY);
-  /** Bits of the atoms, `words` of 32 for each state and for each step. */
-  private stateBits = new Int32Array(MIN_CAPACITY);
-  private stepBits = new Int32Array(MIN_CAPACITY);
-  private readonly words: number;
-  private readonly atoms: readonly TemporalAtom[];
-  private readonly ofStates: readonly number[];
-  private readonly ofSteps: readonly number[];
-  private readonly shown: readonly TemporalAtom[];
+  /** Where the edges of each state begin; those of state n end where those of n + 1 begin. */
+  first: Int32Array = new Int32Array(MIN_CAPACITY);
+  /** The target of each edge. */
+  to: Int32Array = new Int32Array(MIN_CAPACITY);
   /** The number of expanded states. */
   states = 0;
-  steps = 0;
+  /** One more than the largest state that an edge leads to. */
+  found = 0;
+  edges = 0;
+  /** For every 32 edges, one word for each test. A test of a state has the same bit on all edges from that state. */
+  private bits = new Int32Array(MIN_CAPACITY);
+  private readonly tests: readonly Test[];
+  private readonly testOf: readonly number[];
+  private readonly isExact: boolean;
+  /** The tests that are evaluated for states and for steps, that hold for stuttering, and that follow from the steps of each action instance. */
+  private readonly ofStates: Test[] = [];
+  private readonly ofSteps: Test[] = [];
+  private readonly ofStutter: number[] = [];
+  private readonly ofInstance: Test[][] = [];
+  /** The action instances for which a test needs to know which variables changed. */
+  private readonly asksChanges: Set<number> = new Set();
+  private readonly shown: readonly Test[];
+  /** For each test of a state, the value of `states` when it last held. The tests that hold for the current state are also listed. */
+  private readonly heldAt: Int32Array;
+  private readonly held: Int32Array;
+  private heldCount = 0;
+  /** The tests of steps whose guards hold for the current state. */
+  private readonly open: Test[];
+  private openCount = 0;
+  private isStateTested = false;
 
-  constructor(atoms: readonly TemporalAtom[]) {
-    this.atoms = atoms;
-    this.words = Math.ceil(atoms.length / 32);
-    const of = (kind: TemporalAtom['kind']): number[] => atoms.flatMap((a, n) => (a.kind === kind ? [n] : []));
-    this.ofStates = of('state');
-    this.ofSteps = of('step');
-    this.shown = atoms.filter((a) => a.shows === true);
+  constructor({ tests, testOf, isExact }: Atoms) {
+    this.tests = tests;
+    this.testOf = testOf;
+    this.isExact = isExact;
+    for (const test of tests) {
+      const { number, kind, instances, ofStutter, seesAll } = test;
+      if (ofStutter) this.ofStutter.push(number);
+      if (instances === undefined) (kind === 'state' ? this.ofStates : this.ofSteps).push(test);
+      for (const i of instances ?? []) {
+        while (this.ofInstance.length <= i) this.ofInstance.push([]);
+        this.ofInstance[i]?.push(test);
+        if (!seesAll) this.asksChanges.add(i);
+      }
+    }
+    this.shown = tests.filter(({ shows }) => shows);
+    this.heldAt = new Int32Array(tests.length);
+    this.held = new Int32Array(tests.length);
+    this.open = [...this.ofSteps];
   }
 
   /** Starts recording the steps of the program's current state. */
@@ -47,54 +79,161 @@ export class BehaviourGraph {
     const n = this.states;
     this.states += 1;
     if (n + 2 > this.first.length) this.first = grown(this.first);
-    while ((n + 1) * this.words > this.stateBits.length) this.stateBits = grown(this.stateBits);
-    this.first[n] = this.steps;
-    this.first[n + 1] = this.steps;
+    this.add(n);
+    this.heldCount = 0;
+    this.isStateTested = this.isExact && this.tryStateTests();
+    const { ofSteps, open } = this;
+    let count = 0;
+    for (let i = 0; i < ofSteps.length; i++) {
+      const test = ofSteps[i];
+      if (test !== undefined && (!this.isStateTested || this.admits(test))) open[count++] = test;
+    }
+    this.openCount = count;
+  }
+
+  /** An error is left for `end` to raise again, because an error in one of the state's steps comes first. */
+  private tryStateTests(): boolean {
+    try {
+      this.testState();
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  private testState(): void {
+    const { ofStates } = this;
+    for (let i = 0; i < ofStates.length; i++) {
+      const test = ofStates[i];
+      if (test?.holds(test.index)) this.hold(test.number);
+    }
+  }
+
+  private hold(k: number): void {
+    if (this.heldAt[k] === this.states) return;
+    this.heldAt[k] = this.states;
+    this.held[this.heldCount++] = k;
+  }
+
+  private admits({ guard }: Test): boolean {
+    return guard < 0 || this.heldAt[guard] === this.states;
   }
 
   /**
-   * Evaluates the atoms of the current state, after all of its steps were taken. TLC has the same order, and trace specifications rely on it: they ask
-   * whether a state without successors has left the queue empty (`TLCGet("queue")`).
+   * Finishes the current state, after all of its steps were taken. TLC evaluates the tests of a state at this point, and trace specifications rely on
+   * it: they ask whether a state without successors has left the queue empty (`TLCGet("queue")`).
    */
   end(): void {
+    if (!this.isStateTested) this.testState();
+    const { bits, held, heldCount, edges } = this;
     const n = this.states - 1;
-    for (const k of this.ofStates) if (this.atoms[k]?.holds() === true) set(this.stateBits, n * this.words, k);
+    const begin = this.first[n] ?? 0;
+    for (let edge = begin; edge < edges; edge = (edge | 31) + 1) {
+      const mask = (-1 >>> (32 - Math.min(32, edges - edge))) << (edge & 31);
+      const at = (edge >> 5) * held.length;
+      for (let i = 0; i < heldCount; i++) {
+        const word = at + (held[i] ?? 0);
+        bits[word] = (bits[word] ?? 0) | mask;
+      }
+    }
     if (this.shown.length === 0) return;
-    const others = new Set(this.to.subarray(this.first[n], this.steps));
-    others.delete(n);
-    for (const { holds } of this.shown) for (let i = 0; i < others.size; i++) holds();
+    const others = new Set(this.to.subarray(begin, edges)).size - 1;
+    for (const { holds, index } of this.shown) for (let i = 0; i < others; i++) holds(index);
   }
 
   /** Records a step to a known state, if that is possible before the program has completed the state. @returns whether it was */
-  stepToKnown(_target: number, _action: number): boolean {
-    return false;
-  }
-
-  /** Notes a step that the constraints cut off. The program's next state is complete. */
-  cutOff(_action: number): void {}
-
-  /** Records the step by an action instance to the program's next state, which has the number `target`. */
-  step(target: number, _action: number = -1): void {
-    const m = this.steps;
-    if (m + 1 > this.to.length) this.to = grown(this.to);
-    while ((m + 1) * this.words > this.stepBits.length) this.stepBits = grown(this.stepBits);
-    this.to[m] = target;
-    for (let w = 0; w < this.words; w++) this.stepBits[m * this.words + w] = 0;
-    for (const k of this.ofSteps) if (this.atoms[k]?.holds() === true) set(this.stepBits, m * this.words, k);
-    // Several actions may take the same step.
-    for (let other = this.first[this.states - 1] ?? 0; other < m; other++) if (this.to[other] === target && this.isSame(other, m)) return;
-    this.steps = m + 1;
-    this.first[this.states] = this.steps;
-  }
-
-  private isSame(m: number, n: number): boolean {
-    for (let w = 0; w < this.words; w++) if (this.stepBits[m * this.words + w] !== this.stepBits[n * this.words + w]) return false;
+  stepToKnown(target: number, action: number): boolean {
+    if (!this.isExact || (this.asksChanges.size > 0 && this.asksChanges.has(action))) return false;
+    if (this.openCount > 0 && target !== this.states - 1 && this.edgeTo(target, this.edges) < 0) return false;
+    this.step(target, action);
     return true;
   }
 
-  /** The steps of a state have the numbers from `begins(state)` up to `ends(state)`, exclusive. The stuttering step has the number -1. */
+  /** Notes a step that the constraints cut off, because its action is still enabled. The program's next state is complete. */
+  cutOff(action: number): void {
+    for (const test of this.ofInstance[action] ?? [])
+      if (test.kind === 'state' && this.admits(test) && test.holds(test.index)) this.hold(test.number);
+  }
+
+  /** Records the step by an action instance to the program's next state, which has the number `target`. */
+  step(target: number, action = -1): void {
+    if (!this.isExact) return this.inexactStep(target);
+    const isStutter = target === this.states - 1;
+    // Several actions may take the same step.
+    let edge = this.edgeTo(target, this.edges);
+    if (edge < 0) {
+      edge = this.add(target);
+      if (!isStutter) this.testStep(edge);
+    }
+    const derived = isStutter || action >= this.ofInstance.length ? undefined : this.ofInstance[action];
+    if (derived === undefined) return;
+    for (let i = 0; i < derived.length; i++) {
+      const test = derived[i];
+      if (test === undefined || !this.admits(test) || !(test.seesAll || test.holds(test.index))) continue;
+      if (test.kind === 'state') this.hold(test.number);
+      else this.mark(test.number, edge);
+    }
+  }
+
+  /** Two steps to the same target may differ here, so each is tested. */
+  private inexactStep(target: number): void {
+    const edge = this.add(target);
+    this.unmark(edge);
+    this.testStep(edge);
+    for (let other = this.edgeTo(target, edge); other >= 0; other = this.edgeTo(target, other)) {
+      if (this.ofSteps.some(({ number: k }) => this.isMarked(k, other) !== this.isMarked(k, edge))) continue;
+      this.unmark(edge);
+      this.edges = edge;
+      this.first[this.states] = edge;
+      return;
+    }
+  }
+
+  private testStep(edge: number): void {
+    const { open, openCount } = this;
+    for (let i = 0; i < openCount; i++) {
+      const test = open[i];
+      if (test?.holds(test.index)) this.mark(test.number, edge);
+    }
+  }
+
+  /** The last recorded step of the current state to a target that comes before the edge `before`, or -1. */
+  private edgeTo(target: number, before: number): number {
+    const { to } = this;
+    const stutter = this.first[this.states - 1] ?? 0;
+    for (let edge = before - 1; edge > stutter; edge--) if (to[edge] === target) return edge;
+    return -1;
+  }
+
+  /** Adds an edge from the current state. If it leads to the same state, it gets the bits of stuttering. */
+  private add(target: number): number {
+    const edge = this.edges;
+    if (edge === this.to.length) this.to = grown(this.to);
+    while (((edge >> 5) + 1) * this.tests.length > this.bits.length) this.bits = grown(this.bits);
+    this.to[edge] = target;
+    if (target >= this.found) this.found = target + 1;
+    this.edges = edge + 1;
+    this.first[this.states] = edge + 1;
+    if (target === this.states - 1) for (let i = 0; i < this.ofStutter.length; i++) this.mark(this.ofStutter[i] ?? 0, edge);
+    return edge;
+  }
+
+  private mark(test: number, edge: number): void {
+    set(this.bits, (edge >> 5) * this.tests.length + test, edge & 31);
+  }
+
+  private unmark(edge: number): void {
+    const at = (edge >> 5) * this.tests.length;
+    for (const { number: k } of this.ofSteps) this.bits[at + k] = (this.bits[at + k] ?? 0) & ~(1 << (edge & 31));
+  }
+
+  private isMarked(test: number, edge: number): boolean {
+    return get(this.bits, (edge >> 5) * this.tests.length + test, edge & 31);
+  }
+
+  /** The steps that actions take from a state are the edges from `begins(state)` up to `ends(state)`, exclusive. Step -1 means stuttering. */
   begins(state: number): number {
-    return this.first[state] ?? 0;
+    return (this.first[state] ?? 0) + 1;
   }
 
   ends(state: number): number {
@@ -108,9 +247,30 @@ export class BehaviourGraph {
 
   /** Is the atom true of the step, or of the state that it is taken in? */
   private isTrue(atom: number, state: number, step: number): boolean {
-    const a = this.atoms[atom];
-    if (a?.kind === 'state') return get(this.stateBits, state * this.words, atom);
-    return step < 0 ? a?.ofStutter === true : get(this.stepBits, step * this.words, atom);
+    const test = this.testOf[atom] ?? 0;
+    if (state >= this.states) return nth(this.tests, test).ofStutter;
+    return this.isMarked(test, step < 0 ? (this.first[state] ?? 0) : step);
+  }
+
+  /** The edges for which a formula without temporal operators holds. It is evaluated for 32 edges at a time. */
+  where(f: Formula): EdgeSet {
+    const words = new Int32Array((this.edges + 31) >> 5);
+    this.join(words, f, false);
+    return words;
+  }
+
+  /** Intersects or unites a set with the edges of a formula. */
+  private join(words: EdgeSet, f: Formula, intersects: boolean): void {
+    if (f.k === 'atom') joinWords(words, this.bits, this.testOf[f.atom] ?? 0, this.tests.length, f.negated ? -1 : 0, intersects);
+    else if (f.k === 'const') {
+      if (f.value !== intersects) words.fill(f.value ? -1 : 0);
+    } else if (!('parts' in f)) throw new Error('internal: a temporal operator in what is to hold of one step');
+    else {
+      const isAnd = f.k === 'and';
+      const inner = isAnd === intersects ? words : new Int32Array(words.length).fill(isAnd ? -1 : 0);
+      for (const part of f.parts) this.join(inner, part, isAnd);
+      if (inner !== words) joinWords(words, inner, 0, 1, 0, intersects);
+    }
   }
 
   /** Whether a formula without temporal operators holds for a step. */
@@ -123,33 +283,31 @@ export class BehaviourGraph {
       case 'and':
         return this.satisfiesAll(f.parts, state, step);
       case 'or':
-        return this.satisfiesAny(f.parts, state, step);
+        return f.parts.some((part) => this.satisfies(part, state, step));
       case 'always':
       case 'eventually':
         throw new Error('internal: a temporal operator in what is to hold of one step');
     }
   }
 
-  // Loops, as these are asked of each step again and again.
-
   satisfiesAll(formulas: readonly Formula[], state: number, step: number): boolean {
     for (const f of formulas) if (!this.satisfies(f, state, step)) return false;
     return true;
   }
 
-  satisfiesAny(formulas: readonly Formula[], state: number, step: number): boolean {
-    for (const f of formulas) if (this.satisfies(f, state, step)) return true;
-    return false;
-  }
-
   /** Whether a formula without temporal operators depends only on the state, not on the step. */
   isOfState(f: Formula): boolean {
-    if (f.k === 'atom') return this.atoms[f.atom]?.kind === 'state';
+    if (f.k === 'atom') return this.tests[this.testOf[f.atom] ?? 0]?.kind === 'state';
     return f.k === 'const' || ('parts' in f && f.parts.every((part) => this.isOfState(part)));
   }
+}
 
-  bytes(): number {
-    return this.first.byteLength + this.to.byteLength + this.stateBits.byteLength + this.stepBits.byteLength;
+/** Intersects or unites `words` with every `stride`th word of `other`, whose bits in `flip` are inverted. */
+export function joinWords(words: EdgeSet, other: Int32Array, offset: number, stride: number, flip: number, intersects: boolean): void {
+  for (let i = 0, at = offset; i < words.length; i++, at += stride) {
+    const mine = words[i] ?? 0;
+    const theirs = (other[at] ?? 0) ^ flip;
+    words[i] = intersects ? mine & theirs : mine | theirs;
   }
 }
 
@@ -213,12 +371,12 @@ export class GrowingRuns {
   }
 }
 
-function set(bits: Int32Array, offset: number, n: number): void {
+export function set(bits: Int32Array, offset: number, n: number): void {
   const at = offset + (n >> 5);
   bits[at] = (bits[at] ?? 0) | (1 << (n & 31));
 }
 
-function get(bits: Int32Array, offset: number, n: number): boolean {
+export function get(bits: Int32Array, offset: number, n: number): boolean {
   return (((bits[offset + (n >> 5)] ?? 0) >> (n & 31)) & 1) === 1;
 }
 

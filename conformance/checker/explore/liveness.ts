@@ -8,25 +8,124 @@ import { compileProgram } from '../compile/program.ts';
 import type { Formula } from '../compile/temporal.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
 import { automatonOf, branchesIn, decidedEarly, isImmediate } from './automaton.ts';
-import type { BehaviourGraph } from './behaviour-graph.ts';
-import { type InParts, whole } from './parts.ts';
-import { type Condition, type Lasso, Product, type Question, TRUE } from './product.ts';
+import { type BehaviourGraph, type EdgeSet, get, joinWords, set } from './behaviour-graph.ts';
+import { type Demands, type Digraph, fairComponents } from './fair-components.ts';
+import type { InParts } from './parts.ts';
+import { type Lasso, Product } from './product.ts';
 
 export type { Lasso };
 
-/** Looks for a behaviour that starts in one of the first `initial` states and satisfies both `assumed` and `negated`. */
-export function findLasso(graph: BehaviourGraph, initial: number, assumed: readonly Formula[], negated: Formula): Lasso | undefined {
-  return whole(lassoInParts(graph, initial, assumed, negated));
+export const TRUE: Formula = { k: 'const', value: true };
+
+/** If `often` is true of infinitely many steps, `then` must be. */
+interface Condition {
+  readonly often: Formula;
+  readonly then: Formula;
 }
 
-/** Like `findLasso`, but pauses regularly (see `InParts`). */
-export function lassoInParts(
-  graph: BehaviourGraph,
-  initial: number,
-  assumed: readonly Formula[],
-  negated: Formula,
-): InParts<Lasso | undefined> {
-  return new Product(graph, questionOf([...assumed, negated])).search(initial);
+/** A conjunction, split into conditions on cycles and the formulas that need an automaton. */
+interface Question {
+  readonly conditions: readonly Condition[];
+  readonly others: readonly Formula[];
+}
+
+/** The fair behaviours of a graph, as far as it has been recorded. Its fair components are found once, for all properties. */
+export class FairBehaviours {
+  private readonly graph: BehaviourGraph;
+  private readonly initial: number;
+  private readonly assumed: Question;
+  private readonly fairness: Demands;
+  /** The edges that lie on a fair cycle. */
+  private fairEdges: EdgeSet | undefined;
+
+  /** @param initial behaviours start in this many first states */
+  constructor(graph: BehaviourGraph, initial: number, assumed: readonly Formula[]) {
+    this.graph = graph;
+    this.initial = initial;
+    this.assumed = questionOf(assumed);
+    this.fairness = this.with({ each: [], alone: graph.where(TRUE) }, this.assumed.conditions);
+  }
+
+  /** Whether a fair behaviour satisfies the formula. Each disjunct is asked on its own, which keeps the automata small. */
+  *allow(formula: Formula): InParts<boolean> {
+    for (const one of disjuncts(formula)) if (yield* this.answer(questionOf([one]))) return true;
+    return false;
+  }
+
+  /** A fair behaviour that satisfies the formula, with the shortest way to its cycle. */
+  *lasso(formula: Formula): InParts<Lasso | undefined> {
+    if (!(yield* this.allow(formula))) return undefined;
+    const { conditions, others } = questionOf([formula]);
+    const product = new Product(this.graph, automatonOf(conjunction([...this.assumed.others, ...others])), yield* this.usable(conditions));
+    return yield* product.nearestLasso(this.initial, this.with(this.fairness, conditions));
+  }
+
+  private *answer({ conditions, others }: Question): InParts<boolean> {
+    const { graph } = this;
+    const usable = yield* this.usable(conditions);
+    if (usable.every((word) => word === 0)) return false;
+    const rest = [...this.assumed.others, ...others];
+    const demands = this.with(this.fairness, conditions);
+    if (rest.length === 0) return yield* fairComponents(subgraph(graph, usable), demands, () => true);
+    // Every state is reachable, so <>F holds of a behaviour if F holds of one that starts anywhere.
+    const formula = conjunction(rest);
+    const product = new Product(graph, automatonOf(formula.k === 'eventually' ? formula.body : formula), usable);
+    if (!product.mayAccept()) return false;
+    return yield* fairComponents(yield* product.explore(formula.k === 'eventually' ? graph.states : this.initial), demands, () => true);
+  }
+
+  /** The edges that a fair cycle may use if it is to meet these conditions, too. */
+  private *usable(conditions: readonly Condition[]): InParts<EdgeSet> {
+    const { graph } = this;
+    this.fairEdges ??= yield* this.onFairCycles();
+    const usable = graph.where({
+      k: 'and',
+      parts: conditions.flatMap(({ often, then }) => (isConstant(then, false) ? [negation(often)] : [])),
+    });
+    joinWords(usable, this.fairEdges, 0, 1, 0, true);
+    return usable;
+  }
+
+  private *onFairCycles(): InParts<EdgeSet> {
+    const all = subgraph(this.graph, this.graph.where(TRUE));
+    const fair = this.graph.where(negation(TRUE));
+    yield* fairComponents(all, this.fairness, (_, edges) => {
+      for (let i = 0; i < edges.length; i++) set(fair, 0, all.over[edges[i] ?? 0] ?? 0);
+      return false;
+    });
+    return fair;
+  }
+
+  private with(demands: Demands, conditions: readonly Condition[]): Demands {
+    const { graph } = this;
+    const alone = graph.where({ k: 'and', parts: conditions.map(({ often, then }) => ({ k: 'or', parts: [negation(often), then] })) });
+    joinWords(alone, demands.alone, 0, 1, 0, true);
+    const more = conditions.map(({ often, then }) => ({
+      often: isConstant(often, true) ? undefined : graph.where(often),
+      then: graph.where(then),
+    }));
+    return { each: [...demands.each, ...more], alone };
+  }
+}
+
+/** The expanded states, with the edges of a set between them. */
+function subgraph(graph: BehaviourGraph, edges: EdgeSet): Digraph {
+  const count = graph.states;
+  const [first, to, over] = [new Int32Array(count + 1), new Int32Array(graph.edges), new Int32Array(graph.edges)];
+  const digraph = { count, first, to, over, places: new Int32Array(0), accepting: [] };
+  for (let state = 0; state < count; state++) copyEdges(graph, state, edges, digraph);
+  return digraph;
+}
+
+function copyEdges(graph: BehaviourGraph, state: number, edges: EdgeSet, { count, first, to, over }: Digraph): void {
+  let n = first[state] ?? 0;
+  for (let edge = graph.first[state] ?? 0; edge < (graph.first[state + 1] ?? 0); edge++) {
+    const target = graph.to[edge] ?? 0;
+    if (target >= count || !get(edges, 0, edge)) continue;
+    to[n] = target;
+    over[n++] = edge;
+  }
+  first[state + 1] = n;
 }
 
 /**
@@ -40,7 +139,7 @@ export function violationWithin(
   negated: Formula,
 ): readonly number[] | undefined {
   const paths = decidedEarly([...assumed, negated]).flatMap((automaton) => {
-    const path = new Product(graph, { automaton, conditions: [] }).pathToFree(initial);
+    const path = new Product(graph, automaton, graph.where(negation(TRUE))).pathToFree(initial);
     return path === undefined ? [] : [path];
   });
   return paths.sort((a, b) => a.length - b.length)[0];
@@ -81,7 +180,19 @@ function questionOf(formulas: readonly Formula[]): Question {
     if (condition === undefined) others.push(f);
     else conditions.push(condition);
   }
-  return { automaton: automatonOf(others.length === 1 && others[0] !== undefined ? others[0] : { k: 'and', parts: others }), conditions };
+  return { conditions, others };
+}
+
+function conjunction(parts: readonly Formula[]): Formula {
+  return parts.length === 1 && parts[0] !== undefined ? parts[0] : { k: 'and', parts };
+}
+
+function isConstant(f: Formula, value: boolean): boolean {
+  return f.k === 'const' && f.value === value;
+}
+
+function disjuncts(f: Formula): readonly Formula[] {
+  return f.k === 'or' ? f.parts.flatMap(disjuncts) : [f];
 }
 
 function conjuncts(f: Formula): readonly Formula[] {

@@ -10,10 +10,9 @@ import { decidedEarly } from './automaton.ts';
 import { BehaviourGraph, GrowingRuns } from './behaviour-graph.ts';
 import { Search, type SearchOptions } from './bfs.ts';
 import type { Stop } from './expand.ts';
-import { isTrueOf, type Lasso, lassoInParts, violationWithin } from './liveness.ts';
+import { FairBehaviours, isTrueOf, type Lasso, TRUE, violationWithin } from './liveness.ts';
 import { type InParts, whole } from './parts.ts';
 import { lassoTrace } from './paths.ts';
-import { TRUE } from './product.ts';
 import type { CheckResult } from './result.ts';
 import { counterexampleOfTlc } from './tlc-counterexample.ts';
 
@@ -46,7 +45,7 @@ export function* withLiveness(
   yield* search.parts();
   const result = resultOf(search);
   // A search that was ended early may already contain a cycle that violates a property.
-  if (result.verdict === 'ok' && options.cycles !== 'never') yield* judge.judge(search.roots);
+  const fair = result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(search.roots) : undefined;
   const { found } = judge;
   if (found !== undefined) {
     const { name } = found;
@@ -68,10 +67,10 @@ export function* withLiveness(
     const violation = { ...violationOf(alike[0] ?? name, 'prefix' in behaviour), ...more, trace };
     return { ...result, ...(result.verdict === 'deadlock' ? { besides: violation } : violation) };
   }
-  if (!result.complete || options.cycles === 'never') return result;
+  if (!result.complete || fair === undefined) return result;
   const { constraints, actionConstraints, liveness } = program.model;
   const isCut = constraints.length + actionConstraints.length > 0;
-  const isVacuous = isCut && (yield* lassoInParts(graph, search.roots, temporal.fairness, TRUE)) === undefined;
+  const isVacuous = isCut && !(yield* fair.allow(TRUE));
   return { ...result, ...(isVacuous ? { vacuous: liveness.map(({ name }) => name) } : {}) };
 }
 
@@ -123,13 +122,15 @@ class TemporalJudge {
   }
 
   /** Looks for a cycle that violates a property. */
-  *judge(roots: number): InParts<void> {
+  *judge(roots: number): InParts<FairBehaviours> {
+    const fair = new FairBehaviours(this.graph, roots, this.temporal.fairness);
     for (const { name, formula } of this.temporal.negated) {
-      const lasso = yield* lassoInParts(this.graph, roots, this.temporal.fairness, formula);
+      const lasso = yield* fair.lasso(formula);
       if (lasso !== undefined) {
         this.found = { name, behaviour: lasso };
-        return;
+        break;
       }
     }
+    return fair;
   }
 }

@@ -7,7 +7,8 @@ import type { Temporal } from '../compile/temporal.ts';
 import type { StepTaken } from '../semantics/run.ts';
 import { Random } from '../values/chance.ts';
 import { BehaviourGraph } from './behaviour-graph.ts';
-import { findLasso, violationWithin } from './liveness.ts';
+import { FairBehaviours, violationWithin } from './liveness.ts';
+import { whole } from './parts.ts';
 import { lassoTrace } from './paths.ts';
 import type { Trace, Verdict } from './result.ts';
 import { labelOf, loadValues } from './stepper.ts';
@@ -382,8 +383,9 @@ type States = Trace['states'];
 function failsOn(program: Program, temporal: Temporal, path: States): { name: string; trace: Trace } | undefined {
   const walk = new Walk(path);
   const graph = walk.graph(program, temporal);
+  const fair = new FairBehaviours(graph, 1, temporal.fairness);
   for (const { name, formula } of temporal.negated) {
-    const lasso = findLasso(graph, 1, temporal.fairness, formula);
+    const lasso = whole(fair.lasso(formula));
     if (lasso === undefined) continue;
     const violation = violationWithin(graph, 1, temporal.fairness, formula) ?? lasso;
     return { name, trace: lassoTrace(program, violation, (numbers) => walk.states(numbers)) };
