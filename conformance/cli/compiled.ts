@@ -8,9 +8,12 @@ import { Script } from 'node:vm';
 
 export interface Compiled<M> {
   readonly module: M;
-  /** Saves V8's code cache, including the functions that have run, unless a valid cache exists. */
+  /** Saves V8's code cache, including the functions that have run, unless enough runs have added theirs. */
   keep(): void;
 }
+
+/** The cache holds only functions that have run. Models use different functions, so this many runs add to it. */
+export const CACHED_RUNS = 12;
 
 const dist = new URL('../..', import.meta.url);
 
@@ -27,15 +30,23 @@ export function loadCompiled<M>(
   const code = readFileSync(file, 'latin1');
   // V8 checks only the script's length against the cache, so the file name includes the digest at the start of the script.
   const kept = join(folder, `${code.slice(2, 18)}-${process.arch}-${process.versions.v8}`);
-  const cachedData = contentOf(kept);
+  // The last byte counts the runs that have added to the cache.
+  const content = contentOf(kept);
+  const cachedData = content?.subarray(0, -1);
   const script = new Script(`(function (require, __dist) { const exports = {}; ${code}\nreturn exports; })`, {
     filename: fileURLToPath(file),
     ...(cachedData === undefined ? {} : { cachedData }),
   });
   const load: (require: Require, dist: string) => M = script.runInThisContext();
   const module = load(lazily(createRequire(file)), dist.href);
-  const isKept = cachedData !== undefined && script.cachedDataRejected !== true;
-  return { module, keep: () => (isKept ? undefined : keep(folder, kept, script)) };
+  const valid = script.cachedDataRejected === true ? undefined : cachedData;
+  const runs = valid === undefined ? 0 : (content?.at(-1) ?? 0);
+  const grown = (): Buffer => {
+    // During a long run, V8 drops the code of functions that are no longer called.
+    const data = script.createCachedData();
+    return Buffer.concat([valid !== undefined && valid.length > data.length ? valid : data, Buffer.of(runs + 1)]);
+  };
+  return { module, keep: () => (runs < CACHED_RUNS ? keep(folder, kept, grown) : undefined) };
 }
 
 type Require = (name: string) => object;
@@ -57,14 +68,14 @@ function contentOf(path: string): Buffer | undefined {
   }
 }
 
-function keep(folder: string, path: string, script: Script): void {
+function keep(folder: string, path: string, content: () => Buffer): void {
   try {
     mkdirSync(folder, { recursive: true });
     accessSync(folder, constants.W_OK);
     // The caches of other versions are obsolete.
-    for (const name of readdirSync(folder)) rmSync(join(folder, name), { force: true });
+    for (const name of readdirSync(folder)) if (!join(folder, name).startsWith(path)) rmSync(join(folder, name), { force: true });
     // The rename is atomic, because another process may be writing the same cache.
-    writeFileSync(`${path}.${process.pid}`, script.createCachedData());
+    writeFileSync(`${path}.${process.pid}`, content());
     renameSync(`${path}.${process.pid}`, path);
   } catch {
     // The cache is optional.

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
-import { loadCompiled } from '../../../conformance/cli/compiled.ts';
+import { CACHED_RUNS, loadCompiled } from '../../../conformance/cli/compiled.ts';
 
 const place = mkdtempSync(join(tmpdir(), 'lockstep-compiled-'));
 afterAll(() => rmSync(place, { recursive: true, force: true }));
@@ -31,7 +31,9 @@ it('a script is loaded as it was compiled, until it is another one', () => {
   write(1);
   expect(answer()).toEqual({ n: 1, sep: expect.any(String), dist: expect.stringMatching(/^file:.*\/$/) });
   const [kept = ''] = readdirSync(folder);
+  for (let run = 1; run < CACHED_RUNS; run++) answer();
   const compiled = readFileSync(join(folder, kept));
+  expect(compiled.at(-1)).toBe(CACHED_RUNS);
   expect(answer()).toMatchObject({ n: 1 });
   expect(readFileSync(join(folder, kept)).equals(compiled)).toBe(true);
   write(2);
