@@ -97,11 +97,11 @@ export function findModel(cwd: string, argv: readonly string[], spec: string, op
   const beside = files.spec.path.replace(/(\.tla)?$/, '.cfg');
   const isThere = options.config !== undefined || isFile(cwd, beside) || configWithin(cwd, files.spec.path) !== undefined;
   if (!isThere && !hasOverrides(options) && options.configOptional !== true) throw noConfiguration(cwd, argv, files, beside);
-  const found = findSpec(cwd, spec, { ...options, configOptional: true });
+  const config = findConfig(cwd, files.spec.path, { ...options, configOptional: true });
   // If the specification does not parse, the engine reports that later.
   const module = options.constant === undefined ? undefined : orUndefined(() => loadModule(files.spec, files.read));
   if (module !== undefined) for (const given of options.constant ?? []) refuseUnknownConstant(module, constantOf(given).text);
-  return { ...found, config: withOverrides(found.config, options, isThere) };
+  return { ...files, config: withOverrides(config, options, isThere) };
 }
 
 /** Rejects a pipe, because TLC and Apalache would open it again and find it empty. @throws TlaError `usage` */

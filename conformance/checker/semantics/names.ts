@@ -121,7 +121,8 @@ export function namesInOrder(root: Module, find: (name: string) => Module | unde
   return [...names];
 }
 
-const TOKEN = /\(\*|\\\*[^\n]*|"(?:[^"\\]|\\.)*"|={4,}|-{4,}\s*(?=MODULE)|\\[A-Za-z]+|\w+|\s+|[\s\S]/gy;
+const COMMENT_OR_STRING = /\(\*|\\\*[^\n]*|"(?:[^"\\]|\\.)*"/g;
+const TOKEN = /={4,}|-{4,}\s*(?=MODULE)|\\[A-Za-z]+|\w+|\S/g;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f' };
 
 /** Modules whose words were looked for: the models of a specification have theirs in common. */
@@ -141,26 +142,32 @@ function scan(found: readonly string[]): Words {
   const strings: string[] = [];
   let depth = 0;
   for (const token of found) {
-    if (token.startsWith('----')) depth++;
+    const first = token.charAt(0);
+    if (first === '-' && token.length > 1) depth++;
     else if (depth === 0) continue;
-    else if (token.startsWith('====')) {
+    else if (first === '=' && token.length > 1) {
       depth--;
       if (depth === 0) break;
-    } else if (token.startsWith('"')) strings.push(token.slice(1, -1).replace(/\\(.)/gs, (_, c: string) => ESCAPES[c] ?? c));
-    else if (/^\w/.test(token)) words.push(...(/^(?:WF|SF)_./.test(token) ? [token.slice(0, 3), token.slice(3)] : [token]));
+    } else if (first === '"') strings.push(token.slice(1, -1).replace(/\\(.)/gs, (_, c: string) => ESCAPES[c] ?? c));
+    else if (token.charAt(2) === '_' && /^(?:WF|SF)_./.test(token)) words.push(token.slice(0, 3), token.slice(3));
+    else if (/\w/.test(first)) words.push(token);
   }
   return { imports: importsOf(found), words, strings };
 }
 
 /** The tokens of a text, without comments and spaces. */
 function tokens(text: string): readonly string[] {
-  TOKEN.lastIndex = 0;
-  const found: string[] = [];
-  for (let m = TOKEN.exec(text); m !== null; m = TOKEN.exec(text)) {
-    if (m[0] === '(*') TOKEN.lastIndex = endOfComment(text, TOKEN.lastIndex);
-    else if (!m[0].startsWith('\\*') && !/^\s/.test(m[0])) found.push(m[0]);
+  // One `match` for all tokens between two comments or strings is much faster than a loop.
+  const parts: (readonly string[])[] = [];
+  for (let at = 0; ; ) {
+    COMMENT_OR_STRING.lastIndex = at;
+    const found = COMMENT_OR_STRING.exec(text);
+    parts.push(text.slice(at, found?.index).match(TOKEN) ?? []);
+    if (found === null) return parts.flat();
+    at = COMMENT_OR_STRING.lastIndex;
+    if (found[0] === '(*') at = endOfComment(text, at);
+    else if (found[0].startsWith('"')) parts.push([found[0]]);
   }
-  return found;
 }
 
 /** Where a comment ends that was opened just before `from`. */

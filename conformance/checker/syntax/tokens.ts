@@ -104,6 +104,11 @@ function skipBlank(lexer: Lexer): void {
 function skipComment(lexer: Lexer): void {
   const end = endOfComment(lexer.text, lexer.at);
   if (end === undefined) throw new TlaError('parse', 'this comment is never closed', placeOf(lexer, 2));
+  // Only the tabs on its last line matter.
+  for (let at = lexer.text.indexOf('\n', lexer.at); at >= 0 && at < end; at = lexer.text.indexOf('\n', lexer.at)) {
+    lexer.at = at;
+    skipCharacter(lexer);
+  }
   while (lexer.at < end) skipCharacter(lexer);
 }
 
