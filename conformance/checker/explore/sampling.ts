@@ -154,15 +154,15 @@ export function learnLayout(model: Model): Layout {
   return samples.layout();
 }
 
-/** Learns a layout without compiling the properties. Returns undefined if they are cheap to compile, or if the model may have few states. */
+/** Learns a layout without compiling the properties. Returns undefined for a small specification, or if the model may have few states. */
 export function layoutWithoutProperties(model: Model): Layout | undefined {
   const weights = weightsOf(analysisOf(model));
-  const properties: readonly X[] = [
-    ...[...model.invariants, ...model.liveness].map(({ x }) => x),
+  const formulas: readonly X[] = [
+    ...[...(model.next === undefined ? [] : [model.next]), ...model.invariants, ...model.liveness].map(({ x }) => x),
     ...model.impliedActions.map(({ action }) => action),
     ...(model.liveness.length > 0 ? model.fairness : []),
   ];
-  if (properties.reduce((sum, x) => sum + weights.of(x), 0) <= Heap.thresholdsOf(model.heap).sampledProperties) return undefined;
+  if (formulas.reduce((sum, x) => sum + weights.of(x), 0) <= Heap.thresholdsOf(model.heap).smallSpecification) return undefined;
   const samples = new Samples(model);
   return samples.walk(compileProgram(withoutProperties(model), samples.plain)) === 'enough' ? samples.layout() : undefined;
 }

@@ -35,8 +35,8 @@ export interface Thresholds {
   readonly sampledStates: number;
   /** The walk that samples states for the layout expands this many states. */
   readonly sampledSteps: number;
-  /** Properties with more nodes after inlining are not compiled until the layout is known. */
-  readonly sampledProperties: number;
+  /** If the actions and properties have more nodes after inlining, the search does not start before the layout is known. */
+  readonly smallSpecification: number;
   /** A variable that needs more slots gets only one, because copying them would cost more than interning. */
   readonly maxSlots: number;
   /** A set variable with more different samples gets a segment. */
@@ -108,7 +108,7 @@ export const THRESHOLDS: Thresholds = {
   maxUnionWalk: 2 ** 22,
   sampledStates: 200,
   sampledSteps: 100,
-  sampledProperties: 500,
+  smallSpecification: 500,
   maxSlots: 64,
   segmentSamples: 16,
   segmentChanges: 32,

@@ -5,7 +5,7 @@ import { checkModel, Heap, loadModel, type Model } from '../../../../conformance
 import { THRESHOLDS } from '../../../../conformance/checker/values/thresholds.ts';
 
 /** A model with the variables x, y and n. Each step changes n, which counts up, or y, which makes the levels wide. */
-function model(init: string, step: string, invariant = 'TRUE', sampledProperties = THRESHOLDS.sampledProperties): Model {
+function model(init: string, step: string, invariant = 'TRUE', smallSpecification = THRESHOLDS.smallSpecification): Model {
   const text = `---- MODULE M ----
 EXTENDS Integers, Sequences, TLC
 VARIABLES x, y, n
@@ -16,7 +16,7 @@ Next == Wide \\/ Deep
 Inv == ${invariant}
 ====`;
   const config = { path: 'M.cfg', text: 'INIT Init\nNEXT Next\nINVARIANT Inv' };
-  return loadModel({ path: 'M.tla', text }, config, () => undefined, new Heap(undefined, { ...THRESHOLDS, sampledProperties }));
+  return loadModel({ path: 'M.tla', text }, config, () => undefined, new Heap(undefined, { ...THRESHOLDS, smallSpecification }));
 }
 
 function outcome(m: Model, layout: 'plain' | 'learned'): unknown {
@@ -30,7 +30,7 @@ it('sees a shape that changes only in deep states', () => {
   expect(learnLayout(model('<<0, 0>>', 'IF n < 29 THEN <<n, n>> ELSE <<n>>')).shapes[0]?.k).toBe('atom');
 });
 
-it('leaves out the properties only if they are large', () => {
+it('samples without the properties only if the specification is large', () => {
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40'))).toBeUndefined();
   expect(layoutWithoutProperties(model('<<0, 0>>', 'x', 'n < 40', 0))?.slots).toBe(4);
 });
@@ -41,7 +41,7 @@ it('gives up when values grow exponentially', () => {
   expect(m.heap.bytes()).toBeLessThan(2 ** 26);
 });
 
-describe.each([0, THRESHOLDS.sampledProperties])('with sampledProperties = %i, the search is the same as without a walk', (limit) => {
+describe.each([0, THRESHOLDS.smallSpecification])('with smallSpecification = %i, the search is the same as without a walk', (limit) => {
   it.each([
     ['an error beyond the violation', '0', 'IF n < 20 THEN x ELSE 1 \\div (n - n)', 'n < 12'],
     ['a warning beyond the violation', '<<0>>', '[x EXCEPT ![IF n < 20 THEN 1 ELSE 2] = n]', 'n < 12'],

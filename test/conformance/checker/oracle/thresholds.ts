@@ -25,7 +25,7 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   maxUnionWalk: fc.constant(THRESHOLDS.maxUnionWalk),
   sampledStates: low('sampledStates', 1, 3, 8),
   sampledSteps: low('sampledSteps', 0, 2),
-  sampledProperties: low('sampledProperties', 0),
+  smallSpecification: low('smallSpecification', 0),
   maxSlots: fc.constantFrom(THRESHOLDS.maxSlots, THRESHOLDS.maxSlots, 3),
   segmentSamples: low('segmentSamples', 0, 2),
   segmentChanges: low('segmentChanges', 0, 1),
