@@ -89,8 +89,8 @@ export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): C
     return undefined;
   const work = workOf(g, x);
   if (work < 1 || !isApart(ctx, work) || analysis.shows(x)) return undefined;
-  // While the next state is being built, only the current one is a fixed thing to read.
-  if (!ctx.frozen && (ctx.mode === 'T' || primed(analysis, x, ctx.env))) return undefined;
+  // An action has the cache of steps, and the next state is no fixed thing to read while the action builds it.
+  if (!ctx.frozen && (ctx.mode === 'T' || primed(analysis, x, ctx.env) || !(analysis.recurses(x) || g.isLarge(x)))) return undefined;
   if (analysis.parameters(x).length === 0 && !readsState(analysis, x, ctx.env)) return undefined;
   const part = outline(g, x, ctx);
   if (part === undefined || part.names.length > MAX_ARGUMENTS || part.borrowed.some((y) => analysis.shows(y))) return undefined;

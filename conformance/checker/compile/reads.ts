@@ -4,6 +4,7 @@
  *
  * Each read is a numbered question. The first numbers are the slots of the current and the next state, and the others belong to a `Source`.
  */
+import { withRoom } from '../values/storage.ts';
 
 /** In a recorded step, a slot of the next state that keeps its current value, whatever that is. It is no value's id. */
 export const KEPT = -6;
@@ -147,11 +148,7 @@ export class Reads {
     const question = this.count;
     this.others.push({ source, argument });
     source.numbers.set(argument, question);
-    if (question === this.positions.length) {
-      const larger = new Int32Array(question * 2);
-      larger.set(this.positions);
-      this.positions = larger;
-    }
+    this.positions = withRoom(this.positions, question);
     return question;
   }
 }

@@ -6,6 +6,7 @@
  */
 import { TlaError } from '../common/errors.ts';
 import { FALSE, Heap, K_SET, NONE, TRUE } from '../values/heap.ts';
+import { withRoom } from '../values/storage.ts';
 import { LayoutMismatch } from './layout.ts';
 import { type Reads, Source } from './reads.ts';
 
@@ -161,7 +162,7 @@ export class Segment {
   /** A small number for each key that was ever asked for, or -1 for an integer. Tables by key stay small that way. */
   ordinal(key: number): number {
     if ((key & 1) !== 0) return -1;
-    if (key >> 1 >= this.ordinals.length) this.ordinals = grown(this.ordinals, key >> 1);
+    this.ordinals = withRoom(this.ordinals, key >> 1);
     if (this.ordinals[key >> 1] === 0) this.ordinals[key >> 1] = ++this.numbered;
     return (this.ordinals[key >> 1] as number) - 1;
   }
@@ -342,7 +343,7 @@ export class Segment {
     for (let i = 0; i < this.sn; i++) {
       const key = this.keyOf(this.s[i] as number);
       if ((key & 1) !== 0) continue;
-      if (key >> 1 >= this.positions.length) this.positions = grown(this.positions, key >> 1);
+      if (key >> 1 >= this.positions.length) this.positions = withRoom(this.positions, key >> 1);
       this.positions[key >> 1] = i;
     }
   }
@@ -401,11 +402,4 @@ export class Segment {
 /** Whether an id is a small positive integer. */
 function isCount(id: number): boolean {
   return (id & 1) === 1 && id > 1;
-}
-
-/** A copy with room for this index. */
-function grown(words: Int32Array, index: number): Int32Array {
-  const larger = new Int32Array(2 * index + 1024);
-  larger.set(words);
-  return larger;
 }

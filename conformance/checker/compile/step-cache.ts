@@ -6,14 +6,16 @@
  */
 import { nth } from '../common/cast.ts';
 import { Heap } from '../values/heap.ts';
+import { withRoom } from '../values/storage.ts';
+import { Ignored } from './ignored.ts';
 import type { Buffers } from './buffers.ts';
 import { Credit, DecisionTrees, MISS, MISS_COST, UNCACHED } from './decision-trees.ts';
 
 /** A leaf is a position in `code`, where steps (see buffers.ts) and loops follow each other until `END`. */
 const END = 0;
-/** A loop is followed by its segment, the root of its messages' trees, and its number among the loops that the action enters. */
+/** A loop is followed by its segment, the root of its messages' trees, its number among the loops that the action enters, and its bit in `Ignored`. */
 const LOOP = -1;
-const LOOP_WORDS = 4;
+const LOOP_WORDS = 5;
 /** The leaf without steps. */
 const DISABLED = 0;
 /** What a replayed step gains, compared with a guard that was not evaluated. */
@@ -33,10 +35,6 @@ interface Instance {
   /** 0 if its evaluation has visible effects. */
   readonly root: number;
   readonly credit: Credit;
-  /** The leaf for the state with the number `state`, and the slots that led to it. */
-  leaf: number;
-  state: number;
-  slotsRead: number;
 }
 
 export class StepCache {
@@ -44,6 +42,11 @@ export class StepCache {
   private readonly heap: Heap;
   private readonly buffers: Buffers;
   private instances: readonly Instance[] = [];
+  private readonly ignored: readonly Ignored[];
+  /** The leaf of each instance in the state with the number `state`, and the slots that led to it. */
+  private leaves: Int32Array = new Int32Array(0);
+  private slotsRead: Int32Array = new Int32Array(0);
+  private state = -1;
   private run: (instance: number) => void = () => {};
   /** The step of an action that is running without being recorded. */
   private readonly step: Int32Array;
@@ -66,6 +69,7 @@ export class StepCache {
     this.heap = heap;
     this.buffers = buffers;
     this.trees = new DecisionTrees(buffers.reads, cachedEdges);
+    this.ignored = buffers.segments.map((segment) => new Ignored(segment));
     this.step = new Int32Array(buffers.maxStep);
     this.maxRecord = WORDS_A_READ * cachedReads;
   }
@@ -74,53 +78,60 @@ export class StepCache {
   link(run: (instance: number) => void, isCached: readonly boolean[]): void {
     const { cacheMisses } = Heap.thresholdsOf(this.heap);
     this.run = run;
-    this.instances = isCached.map((is, number) => {
-      return { number, root: is ? this.trees.root() : 0, credit: new Credit(cacheMisses), leaf: MISS, state: -1, slotsRead: 0 };
-    });
+    this.instances = isCached.map((is, number) => ({ number, root: is ? this.trees.root() : 0, credit: new Credit(cacheMisses) }));
+    this.leaves = new Int32Array(isCached.length);
+    this.slotsRead = new Int32Array(isCached.length);
   }
 
   /** Starts again if the cache is full. Call it between evaluations. */
   makeRoom(): void {
     if (!this.isFull()) return;
     this.trees.clear();
+    for (const ignored of this.ignored) ignored.clear();
     this.top = 1;
-    for (const instance of this.instances) instance.state = -1;
+    this.state = -1;
   }
 
   /** Generates all successors of the current state. */
   next(): void {
-    const { instances } = this;
-    for (let i = 0; i < instances.length; i++) this.generate(nth(instances, i));
+    const { instances, leaves, slotsRead, buffers } = this;
+    // Neighbours in the queue differ in few slots, so most leaves of the last state still apply.
+    const isNeighbour = this.state === buffers.es - 1;
+    const differed = buffers.differed === 0 ? 1 : buffers.differed;
+    this.state = -1;
+    for (let i = 0; i < leaves.length; i++) {
+      if (!isNeighbour || ((slotsRead[i] as number) & differed) !== 0) {
+        leaves[i] = this.leafOf(nth(instances, i));
+        slotsRead[i] = leaves[i] === UNCACHED ? -1 : this.trees.slotsRead;
+      }
+      if (leaves[i] !== DISABLED) this.generate(nth(instances, i), leaves[i] as number);
+    }
+    this.state = buffers.es;
   }
 
   /** Generates the successors by one action instance. */
   one(number: number): void {
     const instance = this.instances[number];
-    if (instance !== undefined) this.generate(instance);
+    if (instance !== undefined) this.generate(instance, this.leafOf(instance));
   }
 
-  private generate(instance: Instance): void {
-    const { buffers } = this;
-    buffers.sink.action = instance.number;
-    // Neighbours in the queue differ in few slots, so the last state's leaf often still applies.
-    if (instance.state !== buffers.es - 1 || (instance.slotsRead & buffers.differed) !== 0) {
-      instance.state = -1;
-      if (instance.root === 0 || instance.credit.isPaused()) return this.run(instance.number);
-      instance.leaf = this.leafOf(instance, instance.root, 0, NO_LOOPS, 0);
-      instance.slotsRead = this.trees.slotsRead;
-      if (instance.leaf === UNCACHED) return this.run(instance.number);
-    }
-    instance.state = instance.slotsRead === -1 ? -1 : buffers.es;
-    if (instance.leaf !== DISABLED) this.replay(instance, instance.leaf);
+  private generate(instance: Instance, leaf: number): void {
+    this.buffers.sink.action = instance.number;
+    if (leaf === UNCACHED) this.run(instance.number);
+    else this.replay(instance, leaf);
   }
 
-  private leafOf(instance: Instance, root: number, key: number, loop: number, position: number): number {
+  private leafOf(instance: Instance): number {
+    return instance.root === 0 || instance.credit.isPaused() ? UNCACHED : this.find(instance, instance.root, 0, NO_LOOPS, 0);
+  }
+
+  private find(instance: Instance, root: number, key: number, loop: number, position: number): number {
     const { trees } = this;
     const leaf = trees.find(root, key);
     if (leaf > DISABLED) instance.credit.earn(STEP_GAIN);
     else if (leaf === UNCACHED) instance.credit.spend(1);
     else if (leaf === MISS) return this.record(instance, root, key, loop, position);
-    else if (trees.slotsRead !== 0) instance.credit.earn(1);
+    else instance.credit.earn(1);
     return leaf;
   }
 
@@ -129,18 +140,24 @@ export class StepCache {
     const { code, buffers } = this;
     for (let at = leaf; code[at] !== END; ) {
       const length = code[at] as number;
-      if (length === LOOP) this.replayLoop(instance, code[at + 1] as number, code[at + 2] as number, code[at + 3] as number);
+      if (length === LOOP) this.replayLoop(instance, code, at);
       else buffers.offer(code, at);
       at += length === LOOP ? LOOP_WORDS : length;
     }
   }
 
-  private replayLoop(instance: Instance, segment: number, root: number, loop: number): void {
-    const { s, sn } = nth(this.buffers.segments, segment);
+  private replayLoop(instance: Instance, code: Int32Array, at: number): void {
+    const ignored = nth(this.ignored, code[at + 1] as number);
+    const bit = code[at + 4] as number;
+    if (ignored.ignoresAll(bit, this.buffers.es)) return;
+    const { s, sn } = nth(this.buffers.segments, code[at + 1] as number);
+    const loop = code[at + 3] as number;
     for (let i = 0; i < sn; i++) {
-      const leaf = this.leafOf(instance, root, s[i] as number, loop, i);
+      if (ignored.ignores(bit, i)) continue;
+      const leaf = this.find(instance, code[at + 2] as number, s[i] as number, loop, i);
       if (leaf === UNCACHED) this.runPart(instance, loop, i);
       else if (leaf !== DISABLED) this.replay(instance, leaf);
+      else if (this.trees.slotsRead === 0) ignored.ignore(bit, i);
     }
   }
 
@@ -207,11 +224,7 @@ export class StepCache {
   /** Makes room in the record for a step or a loop. */
   private reserve(): void {
     if (this.end - this.top > this.maxRecord) throw TOO_LONG;
-    const needed = this.end + this.step.length + 1;
-    if (needed <= this.code.length) return;
-    const larger = new Int32Array(2 * needed + 1024);
-    larger.set(this.code);
-    this.code = larger;
+    this.code = withRoom(this.code, this.end + this.step.length + LOOP_WORDS);
   }
 
   // ---- for generated code -----------------------------------------------------------------------------------------------
@@ -243,7 +256,7 @@ export class StepCache {
     const loop = this.loops++;
     if (this.wanted === NO_LOOPS) {
       this.reserve();
-      this.code.set([LOOP, segment, this.trees.node(), loop], this.end);
+      this.code.set([LOOP, segment, this.trees.node(), loop, nth(this.ignored, segment).loop()], this.end);
       this.end += LOOP_WORDS;
     }
     if (loop !== this.wanted) return -1;

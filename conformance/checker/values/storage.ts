@@ -52,6 +52,14 @@ export function doubled(a: Int32Array): Int32Array {
   return b;
 }
 
+/** The array itself if it has this index, and otherwise a copy with room to spare. */
+export function withRoom(words: Int32Array, index: number): Int32Array {
+  if (index < words.length) return words;
+  const larger = new Int32Array(2 * index + 64);
+  larger.set(words);
+  return larger;
+}
+
 /** Throws an evaluation error. The caller of the heap adds the location. */
 export function fail(message: string): never {
   throw new TlaError('evaluation', message);
