@@ -2,7 +2,7 @@
  * The current state (S) and the next state (T) of a program. A step is a list of changes to the current state. Its fingerprint follows from
  * these changes, so the next state is built only if the search asks for it.
  */
-import { nth } from '../common/cast.ts';
+import { nth, objectAt } from '../common/cast.ts';
 import { FALSE, Heap, NONE, TRUE } from '../values/heap.ts';
 import type { Layout } from './layout.ts';
 import { KEPT, Reads, Source } from './reads.ts';
@@ -111,6 +111,8 @@ export class Buffers {
   private readonly layout: Layout;
   private readonly current: HashedSlots;
   private readonly given: HashedSlots;
+  /** The first slot of each variable, and then the number of slots. */
+  private readonly starts: Int32Array;
   private readonly variableOf: Int32Array;
   /** The position of each variable in `segments`, or -1. */
   private readonly segmentOf: Int32Array;
@@ -132,6 +134,7 @@ export class Buffers {
     this.changed = new Uint8Array(shapes.length).fill(1);
     this.segmentOf = new Int32Array(shapes.length).fill(-1);
     sets.forEach((v, i) => this.segmentOf.fill(i, v, v + 1));
+    this.starts = Int32Array.from([...base, slots]);
     this.variableOf = new Int32Array(slots);
     shapes.forEach(({ size }, v) => this.variableOf.fill(v, nth(base, v), nth(base, v) + size));
     this.sameRanges = new Source((range) => (this.isUnchanged(range % slots, Math.floor(range / slots)) ? TRUE : FALSE));
@@ -152,7 +155,7 @@ export class Buffers {
     this.b = fpB;
     this.differed = this.current.copy(rows, offset);
     let at = offset + this.S.length;
-    for (let i = 0; i < segments.length; i++) at = nth(segments, i).load(rows, at);
+    for (let i = 0; i < segments.length; i++) at = objectAt(segments, i).load(rows, at);
     return at - offset;
   }
 
@@ -160,7 +163,7 @@ export class Buffers {
   length(buffer: 'S' | 'T'): number {
     const { segments } = this;
     let n = this.S.length;
-    for (let i = 0; i < segments.length; i++) n += 1 + (buffer === 'S' ? nth(segments, i).sn : nth(segments, i).list());
+    for (let i = 0; i < segments.length; i++) n += 1 + (buffer === 'S' ? objectAt(segments, i).sn : objectAt(segments, i).list());
     return n;
   }
 
@@ -171,7 +174,7 @@ export class Buffers {
     rows.set(buffer === 'S' ? this.S : this.T, offset);
     let at = offset + this.S.length;
     for (let i = 0; i < segments.length; i++) {
-      const segment = nth(segments, i);
+      const segment = objectAt(segments, i);
       const n = buffer === 'S' ? segment.sn : segment.list();
       const elements = buffer === 'S' ? segment.s : segment.t;
       rows[at++] = n;
@@ -265,15 +268,14 @@ export class Buffers {
 
   /** Writes down the step that an action has built by assigning these variables. @returns where it ends */
   describe(variables: Int32Array, step: Int32Array, start: number): number {
-    const { S, T, segmentOf } = this;
-    const { shapes, base } = this.layout;
+    const { S, T, segmentOf, starts } = this;
     const { isBuilding } = this.reads;
     let at = start + HEAD;
     this.hashA = 0;
     this.hashB = 0;
     for (let i = 0; i < variables.length; i++) {
       const v = variables[i] as number;
-      for (let k = base[v] as number, end = k + nth(shapes, v).size; k < end; k++) {
+      for (let k = starts[v] as number, end = starts[v + 1] as number; k < end; k++) {
         const value = T[k] as number;
         if (value === (isBuilding ? KEPT : S[k])) continue;
         step[at++] = k;
@@ -293,7 +295,7 @@ export class Buffers {
   }
 
   private describeSegment(n: number, step: Int32Array, start: number): number {
-    const segment = nth(this.segments, n);
+    const segment = objectAt(this.segments, n);
     const { whole, changes } = segment;
     let at = start;
     if (whole !== NONE) {
@@ -339,7 +341,7 @@ export class Buffers {
     this.hashA = 0;
     this.hashB = 0;
     for (let at = from; at < end; at += 3) {
-      const segment = nth(this.segments, step[at] as number);
+      const segment = objectAt(this.segments, step[at] as number);
       const key = step[at + 1] as number;
       const old = key === NONE ? NONE : segment.element(key);
       if (key === NONE) this.addTerms(segment, segment.s, segment.sn);
@@ -359,9 +361,9 @@ export class Buffers {
       if (value !== S[k]) changed[variableOf[k] as number] = 1;
       T[k] = value;
     }
-    for (let i = 0; i < segments.length; i++) nth(segments, i).keep();
+    for (let i = 0; i < segments.length; i++) objectAt(segments, i).keep();
     for (let at = slotsEnd; at < end; at += 3) {
-      const segment = nth(segments, step[at] as number);
+      const segment = objectAt(segments, step[at] as number);
       const key = step[at + 1] as number;
       const element = step[at + 2] as number;
       if (key === NONE) segment.replace(element);

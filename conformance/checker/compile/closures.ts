@@ -1,7 +1,7 @@
 /** Arguments and LET definitions without parameters: each is evaluated where it is first used, and its value is kept. */
 import { TRUE } from '../values/heap.ts';
 import { primed } from './arguments.ts';
-import type { Block, Closure, Code, Ctx } from './code.ts';
+import { type Closure, type Code, type Ctx, forced } from './code.ts';
 import type { Gen } from './gen.ts';
 import { forceLarge } from './large.ts';
 
@@ -17,15 +17,6 @@ export function force(g: Gen, c: Closure, ctx: Ctx): Code {
   memo.set(ctx.mode, code);
   ctx.block.memo.set(c, memo);
   return code;
-}
-
-/** The value of a closure, if it has been evaluated on the way here. */
-export function forced(c: Closure, ctx: Ctx): Code | undefined {
-  for (let b: Block | undefined = ctx.block; b !== undefined; b = b.parent) {
-    const known = b.memo.get(c)?.get(ctx.mode);
-    if (known !== undefined) return known;
-  }
-  return undefined;
 }
 
 function compute(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {

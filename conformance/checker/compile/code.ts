@@ -173,15 +173,15 @@ export interface GuardPath {
   readonly whole: boolean;
 }
 
-/** A cached expression: how much work it is, the region of its code, and how many caches are around it, including its own. */
+/** A cached expression: its cost, the region of its code, and how many caches are around it, including its own. */
 export interface Cached {
-  readonly work: number;
+  readonly cost: number;
   readonly region: number;
   readonly depth: number;
 }
 
 /** For code that keeps its own results, and gets no caches inside. */
-export const NO_CACHES: Cached = { work: 0, region: 0, depth: Infinity };
+export const NO_CACHES: Cached = { cost: 0, region: 0, depth: Infinity };
 
 /** Everything that the compilation of an expression depends on. */
 export interface Ctx {
@@ -206,6 +206,15 @@ export interface Ctx {
   readonly unrecorded?: boolean | undefined;
   /** Set only if guards are counted. */
   readonly path?: GuardPath | undefined;
+}
+
+/** The value of a closure, if it has been evaluated on the way here. */
+export function forced(c: Closure, ctx: Ctx): Code | undefined {
+  for (let b: Block | undefined = ctx.block; b !== undefined; b = b.parent) {
+    const known = b.memo.get(c)?.get(ctx.mode);
+    if (known !== undefined) return known;
+  }
+  return undefined;
 }
 
 /** A literal of a known value. */

@@ -2,6 +2,7 @@
  * Remembers evaluations as decision trees. A node asks a question about the state (reads.ts), an edge is an answer, and a leaf is the result
  * of every evaluation that got these answers. Keys are compared exactly, so a cached result is never wrong.
  */
+import { withRoom } from '../values/storage.ts';
 import type { Reads } from './reads.ts';
 
 /** The state is not in the tree. Like `UNCACHED`, it is no value's id. */
@@ -9,185 +10,171 @@ export const MISS = -2;
 /** The leaf of evaluations that read too much, and must be repeated each time. */
 export const UNCACHED = -4;
 
-/** An edge has four words: its parent, its answer, its child, and the child's question. For a leaf they end with the result and `LEAF`. */
+/**
+ * An edge has four words: its answer, and then the node that it leads to. That is a question, the position of a hash table with the node's edges,
+ * and that table's size. Most tables hold one edge and follow their parent, so a lookup touches little memory.
+ */
 const EDGE = 4;
-const LEAF = -1;
-const FIRST_BITS = 10;
+const QUESTION = 1;
+const TABLE = 2;
+const SIZE = 3;
+/** Questions are stored with this offset, to make room for two marks. A leaf has its result in place of a table. */
+const FIRST_QUESTION = 2;
+const UNUSED = 0;
+const LEAF = 1;
+/** The size of a table is the logarithm of its length, plus this much for each edge in it. */
+const ONE_EDGE = 32;
 
-/** All trees of a program, in one hash table of edges. */
+/** All trees of a program. */
 export class DecisionTrees {
   /** After `find`: a bit for each slot that it read, modulo 32, or -1 if it asked other questions. */
   slotsRead = 0;
-  private readonly reads: Reads;
+  /** After `find`: the number of questions. */
+  depth = 0;
+  /** The number of edges at which the trees are full. */
   readonly most: number;
-  private table: Int32Array = new Int32Array(0);
-  private shift: number = 32 - FIRST_BITS;
-  private edges = 0;
-  private roots = 0;
-  private nodes = 0;
+  readonly reads: Reads;
+  /** The first edge stays unused. It is the table of every node without edges. */
+  private edges: Int32Array = new Int32Array(EDGE);
+  private top: number = EDGE;
+  private rootsEnd: number = EDGE;
   /** The latest insertion that has each question on its path. */
   private asked: Int32Array = new Int32Array(0);
   private insertions = 0;
 
-  /** @param most the number of edges at which the trees are full */
   constructor(reads: Reads, most: number) {
     this.reads = reads;
     this.most = most;
   }
 
   get isFull(): boolean {
-    return this.edges >= this.most || this.reads.count >= this.most + this.reads.words.length;
+    return this.top - this.rootsEnd >= this.most * EDGE || this.reads.count >= this.most + this.reads.words.length;
   }
 
-  /** A root that outlives `clear`. */
+  /** A root that outlives `clear`. All of them must be made before anything is inserted. */
   root(): number {
-    if (this.table.length === 0) this.table = new Int32Array(EDGE << FIRST_BITS);
-    return --this.roots;
+    const root = this.node();
+    this.rootsEnd = this.top;
+    return root;
   }
 
   /** A root for a tree that belongs to a leaf. */
   node(): number {
-    return ++this.nodes;
+    return this.allot(1);
   }
 
   clear(): void {
-    this.table.fill(0);
-    this.edges = 0;
-    this.nodes = 0;
+    this.edges.fill(0, 0, this.top);
+    this.top = this.rootsEnd;
     this.reads.clear();
-  }
-
-  bytes(): number {
-    return this.table.byteLength;
   }
 
   /** Follows the edge `key` from a root, and then the answers of the state. @returns the leaf, or `MISS` */
   find(root: number, key: number): number {
     const { reads } = this;
-    const { words, isOn } = reads;
-    let node = root;
+    const { words } = reads;
+    const plain = reads.isOn ? 0 : words.length;
+    let { edges } = this;
+    let at = root;
     let answer = key;
     let slotsRead = 0;
-    for (;;) {
-      const { table } = this;
-      const at = this.place(node, answer);
-      if (table[at] === 0) return MISS;
-      node = table[at + 2] as number;
-      const question = table[at + 3] as number;
-      if (question === LEAF) break;
-      if (question < words.length && !isOn) {
+    for (let depth = 0; ; depth++) {
+      at = follow(edges, at, answer);
+      const question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
+      if (question < 0) {
+        this.slotsRead = slotsRead;
+        this.depth = depth;
+        return question === LEAF - FIRST_QUESTION ? (edges[at + TABLE] as number) : MISS;
+      }
+      if (question < plain) {
         answer = words[question] as number;
         slotsRead |= 1 << question;
       } else {
         answer = reads.answer(question);
         slotsRead = -1;
+        edges = this.edges;
       }
     }
-    this.slotsRead = slotsRead;
-    return node;
   }
 
   /** The root for one more key, such as an argument. It is made if there is none, or is 0 if the trees are full. */
   below(root: number, key: number): number {
-    const at = this.place(root, key);
-    if (this.table[at] !== 0) return this.table[at + 2] as number;
-    return this.isFull ? 0 : this.add(root, key, this.node(), LEAF);
+    const at = follow(this.edges, root, key);
+    if (this.edges[at + QUESTION] !== UNUSED) return at;
+    return this.isFull ? 0 : this.add(root, key, FIRST_QUESTION);
   }
 
   /** Adds the evaluation whose reads are at these positions of the log. The state must still be the one that it read. */
   insert(root: number, key: number, from: number, to: number, leaf: number): void {
     const { reads } = this;
-    if (this.asked.length < reads.count) this.asked = new Int32Array(reads.count * 2);
+    this.asked = withRoom(this.asked, reads.count);
     const { asked } = this;
     const insertion = ++this.insertions;
     let node = root;
     let answer = key;
     // The tree may ask in another order than the log has, because other caches hide repeated reads.
-    for (let at = this.place(node, answer); this.table[at] !== 0; at = this.place(node, answer)) {
-      const question = this.table[at + 3] as number;
-      if (question === LEAF) return;
+    for (let at = follow(this.edges, node, answer); this.edges[at + QUESTION] !== UNUSED; at = follow(this.edges, node, answer)) {
+      if (this.edges[at + QUESTION] === LEAF) return;
+      const question = (this.edges[at + QUESTION] as number) - FIRST_QUESTION;
       asked[question] = insertion;
-      node = this.table[at + 2] as number;
+      node = at;
       answer = reads.answer(question);
     }
     for (let at = from; at < to; at++) {
       const question = reads.questions[at] as number;
       if (asked[question] === insertion) continue;
       asked[question] = insertion;
-      node = this.add(node, answer, this.node(), question);
+      node = this.add(node, answer, question + FIRST_QUESTION);
       answer = reads.answers[at] as number;
     }
-    this.add(node, answer, leaf, LEAF);
+    const last = this.add(node, answer, LEAF);
+    this.edges[last + TABLE] = leaf;
   }
 
-  /** Where an edge is, or where it would be added. */
-  private place(node: number, answer: number): number {
-    const { table } = this;
-    let at = (Math.imul(Math.imul(node, 0x2c1b3c6d) + answer, 0x9e3779b1) >>> this.shift) << 2;
-    while ((table[at] !== node || table[at + 1] !== answer) && table[at] !== 0) at = (at + EDGE) & (table.length - 1);
+  /** Adds an edge that the node does not have. @returns its position */
+  private add(node: number, answer: number, question: number): number {
+    const size = (this.edges[node + SIZE] as number) + ONE_EDGE;
+    this.edges[node + SIZE] = size;
+    if (size === ONE_EDGE) this.move(node, 0);
+    else if (2 * Math.floor(size / ONE_EDGE) > 1 << size) this.move(node, Math.max(2, (size % ONE_EDGE) + 1));
+    const at = follow(this.edges, node, answer);
+    this.edges[at] = answer;
+    this.edges[at + QUESTION] = question;
     return at;
   }
 
-  /** @returns `child` */
-  private add(node: number, answer: number, child: number, question: number): number {
-    if (++this.edges * 2 * EDGE > this.table.length) this.grow();
-    this.write(node, answer, child, question);
-    return child;
+  /** Gives a node a new table of `2 ** bits` edges. */
+  private move(node: number, bits: number): void {
+    const table = this.allot(1 << bits);
+    const { edges } = this;
+    const old = edges[node + TABLE] as number;
+    const size = edges[node + SIZE] as number;
+    edges[node + TABLE] = table;
+    edges[node + SIZE] = size - (size % ONE_EDGE) + bits;
+    for (let from = old; from < old + (EDGE << size); from += EDGE) {
+      if (edges[from + QUESTION] === UNUSED) continue;
+      const to = follow(edges, node, edges[from] as number);
+      for (let i = 0; i < EDGE; i++) edges[to + i] = edges[from + i] as number;
+    }
   }
 
-  private write(node: number, answer: number, child: number, question: number): void {
-    const { table } = this;
-    const at = this.place(node, answer);
-    table[at] = node;
-    table[at + 1] = answer;
-    table[at + 2] = child;
-    table[at + 3] = question;
-  }
-
-  private grow(): void {
-    const old = this.table;
-    this.table = new Int32Array(old.length * 2);
-    this.shift -= 1;
-    for (let at = 0; at < old.length; at += EDGE)
-      if (old[at] !== 0) this.write(old[at] as number, old[at + 1] as number, old[at + 2] as number, old[at + 3] as number);
+  private allot(edges: number): number {
+    const at = this.top;
+    this.top += edges * EDGE;
+    this.edges = withRoom(this.edges, this.top);
+    return at;
   }
 }
 
-/** What a miss costs, in units of the smallest gain from a hit. */
-export const MISS_COST = 4;
-/** Past hits pay for at most this many times the first misses. */
-const MAX_SAVINGS = 8;
-
-/** Decides whether a cache is worth using. A cache that misses too often is bypassed for a while, and each time for twice as long. */
-export class Credit {
-  private readonly first: number;
-  private balance: number;
-  private pause = 0;
-  private nextPause: number;
-
-  /** @param misses the misses that a cache may have before its first hit */
-  constructor(misses: number) {
-    this.first = misses * MISS_COST;
-    this.balance = this.first;
-    this.nextPause = this.first;
+/** The edge of a node for an answer. If there is none, the result is an unused edge. */
+function follow(edges: Int32Array, node: number, answer: number): number {
+  const table = edges[node + TABLE] as number;
+  // A shift takes only the lowest five bits of the size.
+  const mask = (EDGE << (edges[node + SIZE] as number)) - EDGE;
+  let offset = (Math.imul(answer, 0x9e3779b1) >>> 9) & mask;
+  while (edges[table + offset] !== answer && edges[table + offset + QUESTION] !== UNUSED) {
+    if (mask === 0) return 0;
+    offset = (offset + EDGE) & mask;
   }
-
-  /** Counts an evaluation. @returns whether it should bypass the cache */
-  isPaused(): boolean {
-    if (this.pause === 0) return false;
-    this.pause -= 1;
-    return true;
-  }
-
-  earn(gain: number): void {
-    if (this.balance < MAX_SAVINGS * this.first) this.balance += gain;
-  }
-
-  spend(cost: number): void {
-    this.balance -= cost;
-    if (this.balance >= 0) return;
-    this.balance = this.first >> 1;
-    this.pause = this.nextPause;
-    this.nextPause = Math.min(2 * this.nextPause, 2 ** 29);
-  }
+  return table + offset;
 }

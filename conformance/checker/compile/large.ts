@@ -10,6 +10,7 @@ import { type Arg, bodyOf, type OpSym, type ParamSym, type X } from '../semantic
 import { branches, primed, readsState, variablesRead } from './arguments.ts';
 import { assignedKey, type Binding, type Closure, type Code, type Ctx, type Env, type Home, NO_CACHES, Out } from './code.ts';
 import type { Gen } from './gen.ts';
+import { memoizedFunction } from './memo.ts';
 import { closureOf, operatorBinding, variableOf } from './names.ts';
 import { readsAll } from './state.ts';
 
@@ -138,8 +139,8 @@ function declare(g: Gen, call: LargeCall, stamp: string | undefined, ctx: Ctx): 
   const { js, rep, lazy = false } = g.gen(call.body, inner);
   const out = new Out();
   out.line(`let ${f}e = -1, ${f}v;\nfunction ${f}(${names.join(', ')}) {`);
-  if (call.home === undefined && stamp?.startsWith('Z.') === true)
-    out.line(readsAll(g, variablesRead(g.analysis, call.body, inner.env), stamp !== 'Z.es'));
+  const isPerState = call.home === undefined && stamp?.startsWith('Z.') === true;
+  if (isPerState) out.line(readsAll(g, variablesRead(g.analysis, call.body, inner.env), stamp !== 'Z.es'));
   let result = js;
   if (stamp !== undefined && names.length === 0) {
     out.line(`if (${f}e === ${stamp}) return ${f}v;`);
@@ -153,5 +154,6 @@ function declare(g: Gen, call: LargeCall, stamp: string | undefined, ctx: Ctx): 
   out.line(`return ${result};\n}`);
   if (call.home === undefined) g.link.globals.parts.push(out);
   else call.home.slot.text += `${out}\n`;
-  return { js: f, rep, ...(lazy ? { lazy } : {}) };
+  const declared = { js: f, rep, ...(lazy ? { lazy } : {}) };
+  return isPerState ? memoizedFunction(g, declared, names, call.body) : declared;
 }

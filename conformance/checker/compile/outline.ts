@@ -1,8 +1,7 @@
 /** Compiles an expression as a top-level function, which gets the values from around it as arguments. */
 import type { OpSym, ParamSym, X } from '../semantics/ir.ts';
 import { primed } from './arguments.ts';
-import { forced } from './closures.ts';
-import { type Binding, type Closure, type Code, type Ctx, type Env, isSimple, lookup } from './code.ts';
+import { type Binding, type Closure, type Code, type Ctx, type Env, forced, isSimple, lookup } from './code.ts';
 import type { Gen } from './gen.ts';
 
 /** A function whose body is still to be compiled. */

@@ -90,6 +90,8 @@ export interface ProgramOptions {
   readonly temporal?: TemporalUse | false | undefined;
   /** Definitions that are to be called with arguments. */
   readonly calls?: Calls | undefined;
+  /** Set it to false for a program that evaluates too few states to gain from a cache. */
+  readonly cached?: boolean | undefined;
   /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
   readonly heavy?: number | undefined;
 }
@@ -101,7 +103,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   const parts = new Map<string, string>();
   const buffers = stateCode(g);
   const cache = new StepCache(g.heap, buffers);
-  if (g.thresholds.cachedEdges > 0) g.cache = cache;
+  if (g.thresholds.cachedEdges > 0 && options.cached !== false) g.cache = cache;
   g.link.globals.line(`var W = ${g.ref('W', cache)};`);
   valuesCode(g);
   initCode(g);

@@ -4,12 +4,13 @@
  *
  * A loop over messages (`\E m \in msgs`) is not part of that record. Each message has a tree of its own, because the others do not matter to it.
  */
-import { nth } from '../common/cast.ts';
+import { objectAt } from '../common/cast.ts';
 import { Heap } from '../values/heap.ts';
 import { withRoom } from '../values/storage.ts';
-import { Ignored } from './ignored.ts';
 import type { Buffers } from './buffers.ts';
-import { Credit, DecisionTrees, MISS, MISS_COST, UNCACHED } from './decision-trees.ts';
+import { Credit, EDGE_COST, MISS_COST } from './credit.ts';
+import { DecisionTrees, MISS, UNCACHED } from './decision-trees.ts';
+import { Ignored } from './ignored.ts';
 
 /** A leaf is a position in `code`, where steps (see buffers.ts) and loops follow each other until `END`. */
 const END = 0;
@@ -18,8 +19,9 @@ const LOOP = -1;
 const LOOP_WORDS = 5;
 /** The leaf without steps. */
 const DISABLED = 0;
-/** What a replayed step gains, compared with a guard that was not evaluated. */
-const STEP_GAIN = 6;
+/** What a hit saves (see credit.ts) if the action is enabled, and if it is not. */
+const STEP_GAIN = 300;
+const GUARD_GAIN = 30;
 /** A record may take this many words for each read that it may have. */
 const WORDS_A_READ = 4;
 
@@ -101,10 +103,10 @@ export class StepCache {
     this.state = -1;
     for (let i = 0; i < leaves.length; i++) {
       if (!isNeighbour || ((slotsRead[i] as number) & differed) !== 0) {
-        leaves[i] = this.leafOf(nth(instances, i));
+        leaves[i] = this.leafOf(objectAt(instances, i));
         slotsRead[i] = leaves[i] === UNCACHED ? -1 : this.trees.slotsRead;
       }
-      if (leaves[i] !== DISABLED) this.generate(nth(instances, i), leaves[i] as number);
+      if (leaves[i] !== DISABLED) this.generate(objectAt(instances, i), leaves[i] as number);
     }
     this.state = buffers.es;
   }
@@ -129,9 +131,9 @@ export class StepCache {
     const { trees } = this;
     const leaf = trees.find(root, key);
     if (leaf > DISABLED) instance.credit.earn(STEP_GAIN);
-    else if (leaf === UNCACHED) instance.credit.spend(1);
+    else if (leaf === UNCACHED) instance.credit.spend(EDGE_COST * (1 + trees.depth));
     else if (leaf === MISS) return this.record(instance, root, key, loop, position);
-    else instance.credit.earn(1);
+    else instance.credit.earn(GUARD_GAIN);
     return leaf;
   }
 
@@ -147,10 +149,10 @@ export class StepCache {
   }
 
   private replayLoop(instance: Instance, code: Int32Array, at: number): void {
-    const ignored = nth(this.ignored, code[at + 1] as number);
+    const ignored = objectAt(this.ignored, code[at + 1] as number);
     const bit = code[at + 4] as number;
     if (ignored.ignoresAll(bit, this.buffers.es)) return;
-    const { s, sn } = nth(this.buffers.segments, code[at + 1] as number);
+    const { s, sn } = objectAt(this.buffers.segments, code[at + 1] as number);
     const loop = code[at + 3] as number;
     for (let i = 0; i < sn; i++) {
       if (ignored.ignores(bit, i)) continue;
@@ -256,12 +258,12 @@ export class StepCache {
     const loop = this.loops++;
     if (this.wanted === NO_LOOPS) {
       this.reserve();
-      this.code.set([LOOP, segment, this.trees.node(), loop, nth(this.ignored, segment).loop()], this.end);
+      this.code.set([LOOP, segment, this.trees.node(), loop, objectAt(this.ignored, segment).loop()], this.end);
       this.end += LOOP_WORDS;
     }
     if (loop !== this.wanted) return -1;
     // The element is the key of its tree, so reading it again needs no question.
-    const messages = nth(segments, segment);
+    const messages = objectAt(segments, segment);
     if (reads.isOn) messages.get(messages.keyOf(messages.s[this.position] as number));
     this.loopStart = reads.length;
     this.isMuted = false;

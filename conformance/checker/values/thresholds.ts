@@ -48,8 +48,8 @@ export interface Thresholds {
   readonly cachedEdges: number;
   /** An evaluation that reads more is not cached. */
   readonly cachedReads: number;
-  /** A smaller expression with loops gets no cache. */
-  readonly cachedWeight: number;
+  /** An expression that is estimated to take fewer nanoseconds gets no cache. */
+  readonly cachedCost: number;
   /** An action or expression may miss its cache this often before the misses must be paid for by hits. */
   readonly cacheMisses: number;
 
@@ -112,9 +112,9 @@ export const THRESHOLDS: Thresholds = {
   maxSlots: 64,
   segmentSamples: 16,
   segmentChanges: 32,
-  cachedEdges: 2 ** 19,
+  cachedEdges: 2 ** 20,
   cachedReads: 1024,
-  cachedWeight: 14,
+  cachedCost: 120,
   cacheMisses: 500,
   listedConstant: 4096,
   unrolled: 8,

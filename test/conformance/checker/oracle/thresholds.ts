@@ -31,7 +31,7 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   segmentChanges: low('segmentChanges', 0, 1),
   cachedEdges: fc.constantFrom(0, 8, 60, THRESHOLDS.cachedEdges, THRESHOLDS.cachedEdges),
   cachedReads: fc.constantFrom(1, 4, THRESHOLDS.cachedReads, THRESHOLDS.cachedReads),
-  cachedWeight: low('cachedWeight', 0, 2),
+  cachedCost: low('cachedCost', 0, 10),
   cacheMisses: fc.constantFrom(2, THRESHOLDS.cacheMisses, THRESHOLDS.cacheMisses),
   listedConstant: low('listedConstant', 0, 2),
   unrolled: low('unrolled', 0, 2),

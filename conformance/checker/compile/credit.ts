@@ -1,0 +1,46 @@
+/**
+ * Decides whether a cache is worth using. Hits earn what they save, and misses spend what they cost. A cache without credit is bypassed for a while,
+ * and each time for twice as long. The amounts are estimates in nanoseconds, so that no run depends on a clock.
+ */
+
+/** What it takes to follow one edge of a decision tree. */
+export const EDGE_COST = 6;
+/** What a miss adds to an evaluation with about ten reads. */
+export const MISS_COST = 400;
+/** Past hits pay for at most this many times the first misses. */
+const MAX_SAVINGS = 8;
+/** The first pause has this many evaluations for each of the first misses. */
+const PAUSE = 4;
+
+export class Credit {
+  private readonly first: number;
+  private balance: number;
+  private pause = 0;
+  private nextPause: number;
+
+  /** @param misses the misses that a cache may have before its first hit */
+  constructor(misses: number) {
+    this.first = misses * MISS_COST;
+    this.balance = this.first;
+    this.nextPause = misses * PAUSE;
+  }
+
+  /** Counts an evaluation. @returns whether it should bypass the cache */
+  isPaused(): boolean {
+    if (this.pause === 0) return false;
+    this.pause -= 1;
+    return true;
+  }
+
+  earn(gain: number): void {
+    if (this.balance < MAX_SAVINGS * this.first) this.balance += gain;
+  }
+
+  spend(cost: number): void {
+    this.balance -= cost;
+    if (this.balance >= 0) return;
+    this.balance = this.first >> 1;
+    this.pause = this.nextPause;
+    this.nextPause = Math.min(2 * this.nextPause, 2 ** 29);
+  }
+}
