@@ -63,11 +63,19 @@ class HashedSlots {
   copy(row: Int32Array, offset: number): number {
     const { slots } = this;
     let differed = 0;
-    for (let k = 0; k < slots.length; k++) {
-      const value = row[offset + k] as number;
-      if (value === slots[k]) continue;
-      this.set(k, value);
-      differed |= 1 << k;
+    for (let first = 0; first < slots.length; first += 32) {
+      // This loop has no branch on the values, because the processor could not predict it.
+      let bits = 0;
+      for (let k = first, end = Math.min(first + 32, slots.length); k < end; k++) {
+        const x = (row[offset + k] as number) ^ (slots[k] as number);
+        bits |= ((x | (~x + 1)) >>> 31) << k;
+      }
+      differed |= bits;
+      while (bits !== 0) {
+        const k = first + 31 - Math.clz32(bits);
+        this.set(k, row[offset + k] as number);
+        bits ^= 1 << k;
+      }
     }
     return differed;
   }
@@ -103,7 +111,9 @@ export class Buffers {
   es = 1;
   et = 0;
   /** A bit for each slot in which the current state differs from the one before, modulo 32. */
-  differed = -1;
+  slotsDiffered = -1;
+  /** The same for the keys of segments. */
+  keysDiffered = -1;
   /** The result of `hash`. */
   hashA = 0;
   hashB = 0;
@@ -153,9 +163,14 @@ export class Buffers {
     this.es += 1;
     this.a = fpA;
     this.b = fpB;
-    this.differed = this.current.copy(rows, offset);
+    this.slotsDiffered = this.current.copy(rows, offset);
+    this.keysDiffered = 0;
     let at = offset + this.S.length;
-    for (let i = 0; i < segments.length; i++) at = objectAt(segments, i).load(rows, at);
+    for (let i = 0; i < segments.length; i++) {
+      const segment = objectAt(segments, i);
+      at = segment.load(rows, at);
+      this.keysDiffered |= segment.differed;
+    }
     return at - offset;
   }
 
@@ -354,7 +369,7 @@ export class Buffers {
     this.et += 1;
     this.isGiven = false;
     for (let v = 0; v < changed.length; v++) changed[v] = 0;
-    for (let k = 0; k < S.length; k++) T[k] = S[k] as number;
+    T.set(S);
     for (let at = from; at < slotsEnd; at += 2) {
       const k = step[at] as number;
       const value = step[at + 1] as number;

@@ -27,8 +27,9 @@ const ONE_EDGE = 32;
 
 /** All trees of a program. */
 export class DecisionTrees {
-  /** After `find`: a bit for each slot that it read, modulo 32, or -1 if it asked other questions. */
+  /** After `find`: a bit for each slot that it read, modulo 32, and the `Reads.bitsOf` its other questions. */
   slotsRead = 0;
+  keysRead = 0;
   /** After `find`: the number of questions. */
   depth = 0;
   /** The number of edges at which the trees are full. */
@@ -78,11 +79,13 @@ export class DecisionTrees {
     let at = root;
     let answer = key;
     let slotsRead = 0;
+    let keysRead = 0;
     for (let depth = 0; ; depth++) {
       at = follow(edges, at, answer);
       const question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
       if (question < 0) {
         this.slotsRead = slotsRead;
+        this.keysRead = keysRead;
         this.depth = depth;
         return question === LEAF - FIRST_QUESTION ? (edges[at + TABLE] as number) : MISS;
       }
@@ -91,7 +94,7 @@ export class DecisionTrees {
         slotsRead |= 1 << question;
       } else {
         answer = reads.answer(question);
-        slotsRead = -1;
+        keysRead |= reads.bitsOf(question);
         edges = this.edges;
       }
     }

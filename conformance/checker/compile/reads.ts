@@ -14,15 +14,24 @@ export class Source {
   /** The number of the question for each argument. */
   readonly numbers: Map<number, number> = new Map();
   readonly answer: (argument: number) => number;
+  /** Whether the argument is a key of a segment, and the answer changes only with that key's element. */
+  readonly isByKey: boolean;
 
-  constructor(answer: (argument: number) => number) {
+  constructor(answer: (argument: number) => number, isByKey = false) {
     this.answer = answer;
+    this.isByKey = isByKey;
   }
 }
 
 interface Question {
   readonly source: Source;
   readonly argument: number;
+  readonly bits: number;
+}
+
+/** One of 32 bits for a key of a segment. */
+export function keyBit(key: number): number {
+  return 1 << (Math.imul(key, 0x9e3779b1) >>> 27);
 }
 
 export class Reads {
@@ -139,6 +148,11 @@ export class Reads {
     return answer;
   }
 
+  /** The bit of the key that a question is about, or -1 if any change may affect its answer. */
+  bitsOf(question: number): number {
+    return question > this.everything ? (this.others[question - this.everything - 1]?.bits ?? -1) : -1;
+  }
+
   /** Forgets the numbers of questions. Nothing may refer to them any more. */
   clear(): void {
     for (const { source, argument } of this.others.splice(0)) source.numbers.delete(argument);
@@ -146,7 +160,7 @@ export class Reads {
 
   private add(source: Source, argument: number): number {
     const question = this.count;
-    this.others.push({ source, argument });
+    this.others.push({ source, argument, bits: source.isByKey ? keyBit(argument) : -1 });
     source.numbers.set(argument, question);
     this.positions = withRoom(this.positions, question);
     return question;

@@ -8,7 +8,7 @@ import { TlaError } from '../common/errors.ts';
 import { FALSE, Heap, K_SET, NONE, TRUE } from '../values/heap.ts';
 import { withRoom } from '../values/storage.ts';
 import { LayoutMismatch } from './layout.ts';
-import { type Reads, Source } from './reads.ts';
+import { keyBit, type Reads, Source } from './reads.ts';
 
 const ORDER_BITS = 13;
 
@@ -24,11 +24,13 @@ export class Segment {
   changed = 0;
   /** The next value, if it was given as a whole. */
   whole: number = NONE;
+  /** The `keyBit` of each key in which the current state differs from the one before. */
+  differed = 0;
   readonly variable: number;
   readonly isFunction: boolean;
   private readonly heap: Heap;
   private readonly reads: Reads;
-  private readonly inCurrent: Source = new Source((key) => this.get(key));
+  private readonly inCurrent: Source = new Source((key) => this.get(key), true);
   private readonly inNext: Source = new Source((key) => this.getNext(key));
   private readonly same: Source = new Source(() => (this.isUnchanged() ? TRUE : FALSE));
   private readonly counts: Source = new Source(() => (this.hasCounts() ? TRUE : FALSE));
@@ -56,6 +58,7 @@ export class Segment {
   /** Reads the current state from a row. @returns where the segment ends */
   load(rows: Int32Array, at: number): number {
     const n = rows[at] as number;
+    this.differed = this.differences(rows, at + 1, n);
     // The next state stays readable.
     if (this.t === this.s) {
       this.s = this.spare;
@@ -336,6 +339,23 @@ export class Segment {
     if (this.reads.isOn) return this.reads.ask(this.counts, 0) === TRUE;
     for (let i = 0; i < this.sn; i++) if (!isCount(this.valueOf(this.s[i] as number))) return false;
     return true;
+  }
+
+  private differences(rows: Int32Array, from: number, n: number): number {
+    if (this.inCurrent.numbers.size === 0) return 0;
+    // Building an index for this would cost more than it saves.
+    if (!this.isIndexed) return -1;
+    const { s, sn } = this;
+    let bits = 0;
+    let i = 0;
+    for (let at = from; at < from + n; at++) {
+      const element = rows[at] as number;
+      if (i < sn && s[i] === element) i++;
+      else if (this.element(this.keyOf(element)) !== element) bits |= keyBit(this.keyOf(element));
+      else while (s[i++] !== element) bits |= keyBit(this.keyOf(s[i - 1] as number));
+    }
+    for (; i < sn; i++) bits |= keyBit(this.keyOf(s[i] as number));
+    return bits;
   }
 
   private index(): void {

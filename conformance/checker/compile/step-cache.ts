@@ -45,9 +45,10 @@ export class StepCache {
   private readonly buffers: Buffers;
   private instances: readonly Instance[] = [];
   private readonly ignored: readonly Ignored[];
-  /** The leaf of each instance in the state with the number `state`, and the slots that led to it. */
+  /** The leaf of each instance in the state with the number `state`, and the slots and keys that led to it. */
   private leaves: Int32Array = new Int32Array(0);
   private slotsRead: Int32Array = new Int32Array(0);
+  private keysRead: Int32Array = new Int32Array(0);
   private state = -1;
   private run: (instance: number) => void = () => {};
   /** The step of an action that is running without being recorded. */
@@ -83,6 +84,7 @@ export class StepCache {
     this.instances = isCached.map((is, number) => ({ number, root: is ? this.trees.root() : 0, credit: new Credit(cacheMisses) }));
     this.leaves = new Int32Array(isCached.length);
     this.slotsRead = new Int32Array(isCached.length);
+    this.keysRead = new Int32Array(isCached.length);
   }
 
   /** Starts again if the cache is full. Call it between evaluations. */
@@ -96,15 +98,18 @@ export class StepCache {
 
   /** Generates all successors of the current state. */
   next(): void {
-    const { instances, leaves, slotsRead, buffers } = this;
+    const { instances, leaves, slotsRead, keysRead, buffers, trees } = this;
     // Neighbours in the queue differ in few slots, so most leaves of the last state still apply.
     const isNeighbour = this.state === buffers.es - 1;
-    const differed = buffers.differed === 0 ? 1 : buffers.differed;
+    const slots = buffers.slotsDiffered;
+    // A leaf with all bits must be looked up in any case.
+    const keys = buffers.keysDiffered === 0 ? 1 : buffers.keysDiffered;
     this.state = -1;
     for (let i = 0; i < leaves.length; i++) {
-      if (!isNeighbour || ((slotsRead[i] as number) & differed) !== 0) {
+      if (!isNeighbour || (((slotsRead[i] as number) & slots) | ((keysRead[i] as number) & keys)) !== 0) {
         leaves[i] = this.leafOf(objectAt(instances, i));
-        slotsRead[i] = leaves[i] === UNCACHED ? -1 : this.trees.slotsRead;
+        slotsRead[i] = trees.slotsRead;
+        keysRead[i] = leaves[i] === UNCACHED ? -1 : trees.keysRead;
       }
       if (leaves[i] !== DISABLED) this.generate(objectAt(instances, i), leaves[i] as number);
     }
@@ -159,7 +164,7 @@ export class StepCache {
       const leaf = this.find(instance, code[at + 2] as number, s[i] as number, loop, i);
       if (leaf === UNCACHED) this.runPart(instance, loop, i);
       else if (leaf !== DISABLED) this.replay(instance, leaf);
-      else if (this.trees.slotsRead === 0) ignored.ignore(bit, i);
+      else if (this.trees.depth === 0) ignored.ignore(bit, i);
     }
   }
 
@@ -207,7 +212,8 @@ export class StepCache {
     } finally {
       reads.close(outer);
     }
-    trees.slotsRead = -1;
+    trees.keysRead = -1;
+    trees.depth = to - this.loopStart;
     return leaf;
   }
 

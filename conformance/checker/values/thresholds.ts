@@ -115,7 +115,7 @@ export const THRESHOLDS: Thresholds = {
   cachedEdges: 2 ** 20,
   cachedReads: 1024,
   cachedCost: 120,
-  cacheMisses: 500,
+  cacheMisses: 160,
   listedConstant: 4096,
   unrolled: 8,
   sharedDefinition: 6,
