@@ -5,7 +5,7 @@ import type { Layout, Shape } from '../compile/layout.ts';
 import type { Program } from '../compile/program.ts';
 import { elementsOf } from '../compile/state.ts';
 import type { Heap, Permutation } from '../values/heap.ts';
-import { segmentOf, type Terms } from './row-sums.ts';
+import type { Terms } from './row-sums.ts';
 
 /** Permutations are named by their numbers. Number 0 is the identity. */
 export class RowGroup {
@@ -88,7 +88,7 @@ export class RowGroup {
     for (const v of variables) {
       if (tied.length === 1) break;
       const shape = nth(shapes, v);
-      if (shape.k === 'set') tied = this.bySegment(tied, segmentOf(this.layout, row, v), 'pairs' in shape && shape.pairs === true);
+      if (shape.k === 'set') tied = this.bySegment(tied, segmentOf(this.layout, row, v), shape.pairs === true);
       for (let slot = nth(base, v); slot < nth(base, v) + shape.size && tied.length > 1; slot++)
         tied = this.keepLeast(tied, (p) => this.image(row[this.sourcesOf(p)[slot] as number] as number, p));
     }
@@ -156,4 +156,11 @@ export class RowGroup {
     this.sources[p] = sources;
     return sources;
   }
+}
+
+/** The elements of a variable's segment in a row. */
+function segmentOf(layout: Layout, row: Int32Array, variable: number): Int32Array {
+  let at = layout.slots;
+  for (let i = 0; layout.sets[i] !== variable; i++) at += 1 + (row[at] as number);
+  return row.subarray(at + 1, at + 1 + (row[at] as number));
 }

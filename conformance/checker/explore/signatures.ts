@@ -38,6 +38,8 @@ export class Signatures {
   private readonly twins: Int32Array;
   private readonly plain: Int32Array = new Int32Array(2);
   private readonly permuted: Int32Array = new Int32Array(2);
+  /** The signatures in the state at hand. */
+  private sums: Int32Array = new Int32Array(0);
   private isFirst = true;
 
   constructor(program: Program, group: RowGroup, variables: readonly number[]) {
@@ -60,9 +62,9 @@ export class Signatures {
     });
   }
 
-  /** Writes to `out` a fingerprint that exactly the permutations of this row share. */
+  /** Writes to `out` a fingerprint that exactly the permutations of the next state share. `row` is that state's row. */
   fingerprint(row: Int32Array, out: Int32Array): void {
-    this.signatures.update(row);
+    this.sums = this.signatures.ofNext();
     this.findTwins(row);
     this.isFirst = true;
     this.descend(this.root, row, out);
@@ -71,7 +73,7 @@ export class Signatures {
   /** Without this, k values in the same role would need k! permutations. */
   private findTwins(row: Int32Array): void {
     const { twins, swaps, group, plain, permuted, variables } = this;
-    const { sums } = this.signatures;
+    const { sums } = this;
     let isHashed = false;
     for (let j = 0; j < twins.length; j++) {
       twins[j] = j;
@@ -89,7 +91,7 @@ export class Signatures {
   /** Moves a value with the least signature to the next place, in each way that can give a different state. */
   private descend(branch: Branch, row: Int32Array, out: Int32Array): void {
     if (branch.permutations.length === 1) return this.offer(row, nth(branch.permutations, 0), out);
-    const { sums } = this.signatures;
+    const { sums } = this;
     const children = this.childrenOf(branch);
     let least = Infinity;
     for (const { value } of children) least = Math.min(least, sums[value] as number);

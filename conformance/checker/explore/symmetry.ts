@@ -1,7 +1,7 @@
 /** SYMMETRY and VIEW: gives the same fingerprint to the states that TLC counts as one. */
 import { nth } from '../common/cast.ts';
 import { TlaError } from '../common/errors.ts';
-import { Analysis } from '../compile/analysis.ts';
+import { type Analysis, analysisOf } from '../compile/analysis.ts';
 import { createGen, evaluateConstant } from '../compile/evaluate.ts';
 import { ATOM, type Layout, layoutOf, plainLayout, type Shape } from '../compile/layout.ts';
 import type { Program } from '../compile/program.ts';
@@ -109,7 +109,7 @@ export class Canonical {
     const { model } = program;
     const group = new RowGroup(program, permutations);
     const view = program.view && model.view;
-    const listed = view === undefined || isExhaustive ? undefined : variablesListed(new Analysis(model), view.x);
+    const listed = view === undefined || isExhaustive ? undefined : variablesListed(analysisOf(model), view.x);
     this.program = program;
     this.group = group;
     this.view = listed === undefined ? program.view : undefined;
@@ -134,13 +134,10 @@ export class Canonical {
   compute(): void {
     const { orbit, out } = this;
     if (orbit === undefined) return this.evaluateView();
-    const row = this.nextRow();
-    if (this.hidden !== undefined && !isSymmetric(this.hidden, row) && this.takeDisplacedView(row)) return;
-    if (orbit instanceof RowSums) {
-      orbit.update(row);
-      this.takeLeast(orbit.sums);
-    } else {
-      orbit.fingerprint(row, out);
+    if (this.hidden !== undefined && !areEqual(this.hidden.ofNext()) && this.takeDisplacedView(this.nextRow())) return;
+    if (orbit instanceof RowSums) this.takeLeast(orbit.ofNext());
+    else {
+      orbit.fingerprint(this.nextRow(), out);
       this.takeLeast(out);
     }
   }
@@ -190,10 +187,8 @@ export class Canonical {
   }
 }
 
-/** Whether all fingerprints of the row are the same. */
-function isSymmetric(fingerprints: RowSums, row: Int32Array): boolean {
-  fingerprints.update(row);
-  const { sums } = fingerprints;
+/** Whether all these fingerprints are the same. */
+function areEqual(sums: Int32Array): boolean {
   for (let i = 2; i < sums.length; i++) if (sums[i] !== sums[i - 2]) return false;
   return true;
 }

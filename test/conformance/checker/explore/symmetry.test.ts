@@ -1,11 +1,15 @@
 /** Compares the fingerprints under SYMMETRY and VIEW with their definition: permute all values, choose the least state, and take its view. */
 import { describe, expect, it } from 'vitest';
+import type { Shape } from '../../../../conformance/checker/compile/layout.ts';
 import { Search } from '../../../../conformance/checker/explore/bfs.ts';
-import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
+import type { Witness } from '../../../../conformance/checker/explore/expand.ts';
 import { Canonical } from '../../../../conformance/checker/explore/symmetry.ts';
 import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/index.ts';
 import {
+  ATOM,
   compileProgram,
+  type Layout,
+  layoutOf,
   type Permutation,
   type Program,
   permutationsOf,
@@ -22,7 +26,7 @@ VARIABLES asked, bag, last, votes, link, log, steps
 P == {a, b, c, d}
 Init == /\ asked = {} /\ bag = <<>> /\ last = "none" /\ votes = [p \in P |-> 0]
         /\ link = [p \in P |-> [to |-> p, seen |-> {}]] /\ log = <<>> /\ steps = 0
-Send(m) == bag' = IF m \in DOMAIN bag THEN [bag EXCEPT ![m] = @ + 1] ELSE bag @@ (m :> 1)
+Send(m) == bag' = IF m \in DOMAIN bag THEN [bag EXCEPT ![m] = @ + 1] ELSE bag @@ (m :> 1 + Cardinality(DOMAIN bag))
 Step(p) == \/ \E x \in {u, v} : asked' = asked \cup {[by |-> p, for |-> x]} /\ UNCHANGED <<bag, last, votes, link, log>>
            \/ Send([from |-> p]) /\ UNCHANGED <<asked, last, votes, link, log>>
            \/ votes' = [votes EXCEPT ![p] = 1 - @] /\ UNCHANGED <<asked, bag, last, link, log>>
@@ -47,6 +51,20 @@ function modelOf(lines: string, thresholds: Partial<Thresholds> = {}): Model {
   return loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text }, () => undefined, heap);
 }
 
+/** Segments for `asked` and `bag`, and a slot for each part of `votes` and `link`. */
+function flatLayout({ heap }: Model): Layout {
+  const keys = ['a', 'b', 'c', 'd'].map((name) => heap.model(name));
+  const fields = ['to', 'seen'].map((name) => heap.str(name)).sort((x, y) => heap.cmp(x, y));
+  const setOf = (elements: readonly number[]): number => {
+    const mark = heap.begin();
+    for (const element of elements) heap.push(element);
+    return heap.setFrom(mark);
+  };
+  const each = (elem: Shape): Shape => ({ k: 'fn', size: 4 * elem.size, dom: setOf(keys), keys: heap.shapeFields(setOf(keys)), elem });
+  const link: Shape = { k: 'rec', size: 2, shape: setOf(fields), fields, elems: [ATOM, ATOM] };
+  return layoutOf([{ k: 'set', size: 0 }, { k: 'set', size: 0, pairs: true }, ATOM, each(ATOM), each(link), ATOM, ATOM]);
+}
+
 /** What TLC fingerprints for the program's next state. */
 function representative(program: Program, permutations: readonly Permutation[]): string {
   const { heap } = program.model;
@@ -64,7 +82,7 @@ function representative(program: Program, permutations: readonly Permutation[]):
 const CASES = [
   ...['Full', 'Part', 'Ring', 'Coupled'].map((group) => `SYMMETRY ${group}`),
   ...['NoCounter', 'NoSet', 'NoBag', 'NoVotes', 'Computed'].map((view) => `SYMMETRY Part VIEW ${view}`),
-  'SYMMETRY Ring VIEW NoSet',
+  'SYMMETRY Ring VIEW NoBag',
   'SYMMETRY Coupled VIEW NoVotes',
   'VIEW NoSet',
 ];
@@ -73,33 +91,26 @@ const CASES = [
 const PLAIN = ['SYMMETRY Ring', 'SYMMETRY Part VIEW NoVotes'];
 
 describe.each(CASES)('%s', (lines) => {
-  it.each(PLAIN.includes(lines) ? ['learned', 'plain'] : ['learned'])(
+  it.each(PLAIN.includes(lines) ? ['flat', 'plain'] : ['flat'])(
     'gives two states the same fingerprint exactly if TLC does, in the %s layout',
     (kind) => {
       const model = modelOf(lines);
       const permutations = permutationsOf(model);
-      const apart = { ...model, symmetry: undefined, view: undefined };
-      const layout = symmetricLayout(model, kind === 'plain' ? plainLayout(model.module) : learnLayout(apart), permutations);
-      const states: (readonly number[])[] = [];
-      const onState = (values: readonly number[]): void => void states.push(values);
-      const limits = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, permutations: [], onProgress: undefined };
-      new Search(compileProgram(apart, layout), { ...limits, onState }).run();
-
+      const layout = symmetricLayout(model, kind === 'plain' ? plainLayout(model.module) : flatLayout(model), permutations);
       const program = compileProgram(model, layout);
       const ways = [new Canonical(program, permutations), new Canonical(program, permutations, true)];
       Object.assign(Heap.thresholdsOf(model.heap), { summedPermutations: 0, cachedTerms: 2 ** 10 });
       ways.push(new Canonical(program, permutations));
-      const seen = states.map((values) => {
-        program.assign(values);
-        program.hash();
-        const found = ways.map((way) => {
-          way.compute();
-          return `${way.a} ${way.b}`;
-        });
-        return { expected: representative(program, permutations), found };
-      });
+      const seen: { readonly expected: string; readonly found: readonly string[] }[] = [];
+      const step: Witness['step'] = (_, { isNew }) => {
+        if (!isNew) return;
+        for (const way of ways) way.compute();
+        seen.push({ expected: representative(program, permutations), found: ways.map(({ a, b }) => `${a} ${b}`) });
+      };
+      const limits = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, onProgress: undefined };
+      new Search({ ...program, view: undefined }, { ...limits, permutations: [], witness: { step } }).run();
       const classes = new Set(seen.map(({ expected }) => expected)).size;
-      expect(classes).toBeLessThan(states.length);
+      expect(classes).toBeLessThan(seen.length);
       for (const i of ways.keys()) {
         expect(new Set(seen.map(({ found }) => found[i])).size).toBe(classes);
         expect(new Set(seen.map(({ expected, found }) => `${expected}/${found[i]}`)).size).toBe(classes);
