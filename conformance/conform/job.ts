@@ -12,6 +12,7 @@ import { type Catalogue, expectedStates, pathsOf, type Selected, selectModels, s
 import { refuseMisspelledOverrides } from '../project/overrides.ts';
 import { loadSpec } from '../project/spec-files.ts';
 import { catalogueFor } from './load.ts';
+import { loadSharedModel } from './modules.ts';
 import { replayFiles } from './replay-job.ts';
 import type { ModelReport, Search, Task, Walking } from './result.ts';
 import {
@@ -92,7 +93,7 @@ export async function compare(
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
   const task = walked ?? asked;
   const paths = pathsOf(catalogue, selected, cwd);
-  const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config });
+  const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config }, loadSharedModel);
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.
   const spec = shownPath(catalogue, selected.binding.spec, cwd);
   refuseMisspelledOverrides(model, files.config);

@@ -1,7 +1,7 @@
 /** Runs jobs in this thread or in a pool of threads. */
 
 import type { Worker } from 'node:worker_threads';
-import { Interrupted, type PackedError, type PoolStart, startThread, unpackError } from '../engines/threads.ts';
+import { CONFORM_LIMITS, Interrupted, type PackedError, type PoolStart, startThread, unpackError } from '../engines/threads.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
 import type { ModelReport } from './result.ts';
@@ -113,9 +113,7 @@ class Pool {
   }
 
   private thread(): Worker {
-    const thread = startThread(new URL('./thread.ts', import.meta.url), { stop: this.stop } satisfies PoolStart, {
-      maxYoungGenerationSizeMb: YOUNG_MB,
-    });
+    const thread = startThread(new URL('./thread.ts', import.meta.url), { stop: this.stop } satisfies PoolStart, CONFORM_LIMITS);
     thread.on('message', (message: ThreadMessage) => {
       const job = this.threads.get(thread);
       if (job !== undefined) this.onMessage(thread, job, message);
@@ -183,12 +181,6 @@ class Pool {
 function isOutOfMemory(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
 }
-
-/**
- * The size of the young generation. States of the code live for two levels of the search, so with the default of 16 MB the garbage collector
- * copies most of them, which takes a tenth of the time.
- */
-const YOUNG_MB = 192;
 
 export type ThreadMessage =
   | { readonly k: 'warning'; readonly text: string }

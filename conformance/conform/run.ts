@@ -54,7 +54,8 @@ interface Listener {
 
 /**
  * Above this many states, it is faster to split the specification's values into slots. Splitting needs a trial search to learn the layout and
- * a conversion of every state of the code, which small models do not repay.
+ * a conversion of every state of the code, which small models do not repay. Nor does the relation `refines`, which reads the values
+ * back after each step.
  */
 const MANY_STATES = 30_000;
 
@@ -117,7 +118,9 @@ export function runModel<S, A extends Tagged, V extends string>(
   const run = new Run(task, listener, rare);
   const checked = withoutProperties(model);
   const kept = (): KeptProgram =>
-    states > MANY_STATES ? new KeptProgram(checked, { coverage }) : KeptProgram.ofValues(checked, { coverage });
+    states > MANY_STATES && binding.relation !== 'refines'
+      ? new KeptProgram(checked, { coverage })
+      : KeptProgram.ofValues(checked, { coverage });
   return run.withCoverage(
     withinLimits(
       () => kept().run((program) => atOnce(run.search(program, binding))),

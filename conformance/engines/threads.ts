@@ -15,6 +15,12 @@ export const STACK_MB = 64;
 export const OPTIMIZE_LATER: string =
   Number.parseInt(process.versions.v8, 10) < 12 ? '--interrupt-budget=200000' : '--invocation-count-for-turbofan=9000';
 
+/**
+ * The limits of a thread that compares code with a specification. States of the code live for two levels of the search, so with the default
+ * young generation the garbage collector copies most of them.
+ */
+export const CONFORM_LIMITS: ResourceLimits = { maxYoungGenerationSizeMb: 192 };
+
 /** An error as plain data. */
 export type PackedError =
   | { readonly k: 'tla'; readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature'> }

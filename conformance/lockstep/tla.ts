@@ -4,6 +4,7 @@ import { K_FN, K_REC, K_SEQ, K_SET } from '../checker/internal.ts';
 import { functionOf, pushed, scalarOf, sequenceOf, setOf } from '../itf/values.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { Recent } from './recent.ts';
+import { setBuilder } from './set-builder.ts';
 
 export type { TlaValue } from './cast.ts';
 
@@ -40,6 +41,7 @@ interface Domain {
 /** Creates the value builder for a heap. */
 export function createTla(heap: Heap): Tla {
   const model = modelValues(heap);
+  const set = setBuilder(heap);
   const domainOf = memoized((keys: readonly string[]): Domain => {
     const domain = setOf(heap, keys.map(model));
     const order = Array.from({ length: heap.size(domain) }, (_, i) => keys.indexOf(heap.modelName(heap.elem(domain, i))));
@@ -50,7 +52,7 @@ export function createTla(heap: Heap): Tla {
     str: (s) => tlaValue(heap.str(s)),
     bool: (b) => tlaValue(b ? 2 : 0),
     model,
-    set: (elements) => tlaValue(setOf(heap, elements)),
+    set: (elements) => tlaValue(set(elements)),
     seq: (elements) => tlaValue(sequenceOf(heap, elements)),
     record: recordBuilder(heap),
     fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => {

@@ -42,9 +42,14 @@ export function manifestLibraries(cwd: string, folder: string): readonly string[
   });
 }
 
+/** The last manifest, because `conform` looks up each of its models in turn. */
+let last: { readonly text: string; readonly root: JsonNode } | undefined;
+
 export function manifestOf(folder: string): JsonNode {
   const path = join(folder, 'manifest.json');
-  return parseJson(readText(folder, path, 'The manifest'), path);
+  const text = readText(folder, path, 'The manifest');
+  if (last?.text !== text) last = { text, root: parseJson(text, path) };
+  return last.root;
 }
 
 interface Entry {

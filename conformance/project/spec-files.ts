@@ -7,7 +7,7 @@ import { orUndefined, TlaError, usageError } from '../checker/common/errors.ts';
 import { type Loc, loadModule, type Model, type ModuleReader, type Source } from '../checker/index.ts';
 import { configInModuleFile, levelOfOperator, type OpSym, type ResolvedModule } from '../checker/internal.ts';
 import { configsIn, movedConfig } from '../engines/config-files.ts';
-import { makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
+import { type ModelLoader, makeModel, moduleReader, untranslatedHint } from '../engines/embedded/load.ts';
 import type { ModelSources } from '../engines/engine.ts';
 import { isFile, isFolder } from '../engines/files.ts';
 import { isPipe, readText } from '../engines/read.ts';
@@ -86,9 +86,10 @@ export async function loadSpec(
   cwd: string,
   path: string,
   options: SpecOptions,
+  load?: ModelLoader,
 ): Promise<{ readonly model: Model; readonly files: SpecFiles; readonly sources: ModelSources }> {
   const files = findSpec(cwd, path, options);
-  return { files, ...(await makeModel(cwd, files.spec, files.config, files.read)) };
+  return { files, ...(await makeModel(cwd, files.spec, files.config, files.read, 0, false, load)) };
 }
 
 /** Finds a specification and its configuration, and applies the overrides from the command line. @throws TlaError `usage` */

@@ -21,6 +21,9 @@ export function moduleReader(cwd: string, folders: readonly string[]): ModuleRea
   };
 }
 
+/** Resolves a specification and applies a configuration to it. @throws TlaError */
+export type ModelLoader = (spec: Source, config: Source, read: ModuleReader) => Model;
+
 /** Reads and resolves a specification with its configuration. @throws TlaError */
 export async function makeModel(
   cwd: string,
@@ -29,9 +32,10 @@ export async function makeModel(
   reader: ModuleReader,
   polynomial = 0,
   skipJava = false,
+  load: ModelLoader = loadModel,
 ): Promise<{ readonly model: Model; readonly sources: ModelSources }> {
   const { sources, read } = remembering(spec, config, reader);
-  const loaded = loadOrHint(spec, config, read, sources.modules);
+  const loaded = loadOrHint(load, spec, config, read, sources.modules);
   const classes = javaClasses(cwd, [spec, ...sources.modules.values()]);
   const skipped = classes.map((path) => `${path} is beside its module but does not run: the TLA+ definitions apply`);
   const model: Model = {
@@ -61,9 +65,9 @@ function refuseJava([compiled]: readonly string[]): void {
 }
 
 /** Loads a model. If that fails, the error points to a PlusCal algorithm that is untranslated or faulty, if there is one. @throws TlaError */
-function loadOrHint(spec: Source, config: Source, read: ModuleReader, modules: ModelSources['modules']): Model {
+function loadOrHint(load: ModelLoader, spec: Source, config: Source, read: ModuleReader, modules: ModelSources['modules']): Model {
   try {
-    return loadModel(spec, config, read);
+    return load(spec, config, read);
   } catch (error) {
     if (!(error instanceof TlaError) || !['parse', 'config'].includes(error.errorClass)) throw error;
     const hint = untranslatedHint(spec);
