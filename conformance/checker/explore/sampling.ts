@@ -146,7 +146,7 @@ class Walk implements Waiting {
 export function learnLayout(model: Model): Layout {
   if (hasEffects(model)) return plainLayout(model.module);
   const samples = new Samples(model);
-  const program = compileProgram(withoutProperties(model), samples.plain);
+  const program = compileProgram(withoutProperties(model), samples.plain, { cached: false });
   if (samples.walk(program) === 'stopped') {
     new Search(program, { ...UNLIMITED, ...samples.options }).run();
     model.run.restore();
@@ -164,5 +164,7 @@ export function layoutWithoutProperties(model: Model): Layout | undefined {
   ];
   if (formulas.reduce((sum, x) => sum + weights.of(x), 0) <= Heap.thresholdsOf(model.heap).smallSpecification) return undefined;
   const samples = new Samples(model);
-  return samples.walk(compileProgram(withoutProperties(model), samples.plain)) === 'enough' ? samples.layout() : undefined;
+  return samples.walk(compileProgram(withoutProperties(model), samples.plain, { cached: false })) === 'enough'
+    ? samples.layout()
+    : undefined;
 }

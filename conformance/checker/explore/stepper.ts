@@ -34,7 +34,7 @@ export class KeptProgram {
   private layout: Layout;
   private program: Program | undefined;
 
-  /** @param layout by default it is learned from the first states @throws TlaError */
+  /** @param layout by default it is learned from a sample of the states @throws TlaError */
   constructor(model: Model, options: ProgramOptions = {}, layout: Layout = learnLayout(model)) {
     this.model = model;
     this.options = options;
