@@ -7,7 +7,7 @@ import type { Loc } from '../common/errors.ts';
 import type { X, XOf } from '../semantics/ir.ts';
 import { K_LAZY } from '../values/heap.ts';
 import { anyChanged } from './arguments.ts';
-import type { Code, Ctx } from './code.ts';
+import { type Code, type Ctx, NO_CACHES } from './code.ts';
 import { compileEnabled, genOwnEnabled, refusal } from './enabled.ts';
 import { NextParts, variablesOfSubscript } from './fair-actions.ts';
 import type { Gen } from './gen.ts';
@@ -135,7 +135,8 @@ export class AtomCompiler {
       const changed: X = { k: 'prim', op: '~', args: [same], loc: x.loc };
       if (this.isExact) {
         ctx.block.out.line(`if (!(${anyChanged(g, x.sub, ctx.env)})) return ${isBox};`);
-        if (variablesOfSubscript(g, x.sub, ctx) !== undefined) return g.bool(x.action, ctx);
+        // Without a refinement mapping, evaluating the action is faster than looking up two states in a cache.
+        if (variablesOfSubscript(g, x.sub, ctx) !== undefined) return g.bool(x.action, { ...ctx, cached: NO_CACHES });
       }
       return g.bool({ k: 'prim', op: isBox ? '\\/' : '/\\', args: [isBox ? same : changed, x.action], loc: x.loc }, ctx);
     };

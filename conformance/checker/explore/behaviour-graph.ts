@@ -4,7 +4,7 @@
  */
 
 import { nth } from '../common/cast.ts';
-import { Analysis } from '../compile/analysis.ts';
+import { analysisOf } from '../compile/analysis.ts';
 import type { Formula } from '../compile/temporal.ts';
 import type { Atoms, Test } from '../compile/temporal-atoms.ts';
 import type { Model } from '../semantics/model.ts';
@@ -15,7 +15,7 @@ const MIN_CAPACITY = 1 << 12;
 /** Whether the constraints may cut off a step to a state that satisfied them before. */
 export function cutsStepsToKnown(model: Model): boolean {
   const { constraints, actionConstraints, possible = [] } = model;
-  return actionConstraints.length + possible.length > 0 || constraints.some(({ x }) => new Analysis(model).dependsOnRun(x));
+  return actionConstraints.length + possible.length > 0 || constraints.some(({ x }) => analysisOf(model).dependsOnRun(x));
 }
 
 /** A set of edges of the graph, with one bit for each edge. Bits beyond the last edge have no meaning. */

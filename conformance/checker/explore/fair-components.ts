@@ -142,8 +142,22 @@ class Finder {
 
   /** Takes the component that begins at a position of the stack. */
   private close(base: number): void {
+    const { stack, inner, top } = this;
+    const { over } = this.graph;
+    const count = this.innerEdges(base);
+    this.finish(base);
+    this.top = base;
+    // Most components are one state that stutters.
+    if (count > 1 || (count === 1 && get(this.demands.alone, 0, over[inner[0] ?? 0] ?? 0)))
+      this.judge(stack.subarray(base, top), inner.subarray(0, count));
+  }
+
+  // Each long loop ends its function. V8 optimizes a loop while it runs, and would leave that code again and again at whatever follows.
+
+  /** Lists the edges within the component in `inner`. @returns their number */
+  private innerEdges(base: number): number {
     const { stack, index, inner, top } = this;
-    const { first, to, over } = this.graph;
+    const { first, to } = this.graph;
     let count = 0;
     for (let i = base; i < top; i++) {
       const node = stack[i] ?? 0;
@@ -153,23 +167,24 @@ class Finder {
         if (target >= 0 && index[target] !== DONE) inner[count++] = edge;
       }
     }
+    return count;
+  }
+
+  private finish(base: number): void {
+    const { stack, index, top } = this;
     for (let i = base; i < top; i++) index[stack[i] ?? 0] = DONE;
-    this.top = base;
-    // Most components are one state that stutters.
-    if (count > 1 || (count === 1 && get(this.demands.alone, 0, over[inner[0] ?? 0] ?? 0)))
-      this.judge(stack.subarray(base, top), inner.subarray(0, count));
   }
 
   private judge(nodes: Int32Array, edges: Int32Array): void {
-    const { to, over, places, accepting } = this.graph;
-    for (const set of accepting) if (!nodes.some((node) => set[places[node] ?? 0])) return;
+    const { over, places, accepting } = this.graph;
+    for (const set of accepting) if (!visits(nodes, places, set)) return;
     const obliging: EdgeSet[] = [];
     for (const { often, then } of this.demands.each) {
       if (meets(edges, over, then)) continue;
       if (often === undefined) return;
       if (meets(edges, over, often)) obliging.push(often);
     }
-    for (const often of obliging) for (const edge of edges) if (get(often, 0, over[edge] ?? 0)) to[edge] = -1;
+    for (const often of obliging) remove(edges, this.graph, often);
     if (obliging.length > 0) this.again.push(nodes.slice());
     else this.isStopped = this.onFair(nodes, edges);
   }
@@ -179,4 +194,17 @@ class Finder {
 export function meets(edges: Int32Array, over: Int32Array, set: EdgeSet): boolean {
   for (let i = 0; i < edges.length; i++) if (get(set, 0, over[edges[i] ?? 0] ?? 0)) return true;
   return false;
+}
+
+function visits(nodes: Int32Array, places: Int32Array, set: readonly boolean[]): boolean {
+  for (let i = 0; i < nodes.length; i++) if (set[places[nodes[i] ?? 0] ?? 0] === true) return true;
+  return false;
+}
+
+/** Removes the edges that go over an edge of the set. */
+function remove(edges: Int32Array, { to, over }: Digraph, set: EdgeSet): void {
+  for (let i = 0; i < edges.length; i++) {
+    const edge = edges[i] ?? 0;
+    if (get(set, 0, over[edge] ?? 0)) to[edge] = -1;
+  }
 }

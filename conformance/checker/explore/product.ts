@@ -94,10 +94,26 @@ export class Product {
   }
 
   private begin(initial: number): void {
-    const { nodes, initial: places } = this.automaton;
     // An initial state that the graph has not seen yet leads nowhere.
-    for (let state = 0; state < Math.min(initial, this.graph.found); state++)
-      for (let i = 0; i < places.length; i++) this.add(state * nodes.length + (places[i] ?? 0), state, places[i] ?? 0, -1);
+    const count = Math.min(initial, this.graph.found);
+    for (let state = 0; state < count; state++) this.beginIn(state);
+  }
+
+  private beginIn(state: number): void {
+    const { nodes, initial } = this.automaton;
+    for (let i = 0; i < initial.length; i++) {
+      const place = initial[i] ?? 0;
+      if (!this.isStuck(state, place)) this.add(state * nodes.length + place, state, place, -1);
+    }
+  }
+
+  /** Whether an automaton node allows no edge from an expanded state. */
+  private isStuck(state: number, place: number): boolean {
+    const { first, states } = this.graph;
+    const allowed = this.allowed[place];
+    if (allowed === undefined || state >= states) return false;
+    for (let edge = first[state] ?? 0; edge < (first[state + 1] ?? 0); edge++) if (get(allowed, 0, edge)) return false;
+    return true;
   }
 
   private add(pair: number, state: number, place: number, parent: number): number {

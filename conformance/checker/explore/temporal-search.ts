@@ -1,6 +1,6 @@
 /** The search of a model with temporal properties: it records the graph of states and judges the properties on it. */
 
-import { Analysis } from '../compile/analysis.ts';
+import { analysisOf } from '../compile/analysis.ts';
 import type { Program } from '../compile/program.ts';
 import type { Formula, Temporal } from '../compile/temporal.ts';
 import type { X } from '../semantics/ir.ts';
@@ -21,7 +21,7 @@ export function joiningView(model: Model): Model['view'] {
   const { view } = model;
   const isLevel = (x: X): boolean =>
     x.k === 'call' && x.op.name === 'TLCGet' && x.args.some((key) => key.k === 'str' && key.value === 'level');
-  return view !== undefined && new Analysis(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
+  return view !== undefined && analysisOf(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
 }
 
 /** A search that keeps the graph, and what the graph says of the temporal properties. */
