@@ -47,6 +47,9 @@ export function limitReached(limit: number, what: string): Stop {
   return { verdict: 'incomplete', message: `the limit of ${limit} ${what} was reached`, at: -1 };
 }
 
+/** Damps the ratio of generated to distinct states, which says little at the start of a search. */
+const FIRST_STATES = 64;
+
 /** Thrown to leave generated code when the search is over. */
 class Halt extends Error {
   readonly stop: Stop;
@@ -273,7 +276,7 @@ export class Expander implements Sink {
     program.model.run.enter(level, this.print);
     Heap.forget(program.model.heap);
     // Under SYMMETRY or VIEW, `a` and `b` are not the row's fingerprint. Only `recent` needs that.
-    if (this.recent === undefined && this.generated > this.repeats * this.distinct) this.recent = new Recent();
+    if (this.recent === undefined && this.generated > this.repeats * (this.distinct + FIRST_STATES)) this.recent = new Recent();
     if (this.recent !== undefined) program.rehash();
     this.successors = 0;
     this.most = this.distinct + this.maxStates;
