@@ -127,7 +127,7 @@ export const THRESHOLDS: Thresholds = {
   nestedArms: 16,
   separateRests: 3,
   separateUpdates: 16,
-  summedPermutations: 100,
+  summedPermutations: 200,
   cachedTerms: 2 ** 21,
   repeatedStates: 4,
   firstCycleCheck: 100_000,
