@@ -2,7 +2,15 @@
 
 import type { Model as CodeModel, Tagged } from '../../src/core/index.ts';
 import { type ActionLabel, TlaError } from '../checker/index.ts';
-import { Analysis, constantValue, decisiveVariables, type Predicate, type Program, successorsOf } from '../checker/internal.ts';
+import {
+  Analysis,
+  constantValue,
+  decisiveVariables,
+  LayoutMismatch,
+  type Predicate,
+  type Program,
+  successorsOf,
+} from '../checker/internal.ts';
 import { oneLine } from '../text/escape.ts';
 import { Abstractions, type Parts, type PartValue } from './abstraction.ts';
 import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
@@ -462,6 +470,8 @@ export class Sides<S, A extends Tagged> {
         // If the step returned the same object, the parts of the previous state can be reused.
         if (state !== undefined && state !== from.state) parts = this.abstractions.parts(state, from);
       } catch (error) {
+        // The caller starts again with another layout.
+        if (error instanceof LayoutMismatch) throw error;
         // A TlaError points to a mistake in the binding or the specification, so it is rethrown. The exception is a step that the
         // specification refuses, because then the code should not have reached this state.
         if (error instanceof TlaError && (state === undefined || !this.specRefuses(from, action))) throw error;

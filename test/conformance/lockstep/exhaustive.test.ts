@@ -1,7 +1,9 @@
 /** The exhaustive check: it passes what is identical, and finds every kind of difference, each of which is planted here. */
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../conformance/checker/index.ts';
-import { checkToy, divergenceIn, next, type Plant, TOY_CONFIG, type Toy, toySpec, WITH_TICK } from './toy.ts';
+import { KeptProgram } from '../../../conformance/checker/internal.ts';
+import { lockstep } from '../../../conformance/lockstep/index.ts';
+import { checkToy, divergenceIn, next, type Plant, TOY_CONFIG, type Toy, toyBinding, toySpec, WITH_TICK } from './toy.ts';
 
 describe('what is identical', () => {
   test('every pair is compared, as many as the specification has states', () => {
@@ -205,4 +207,12 @@ test('progress is reported', () => {
   };
   checkToy(plant, toySpec(), { onProgress: (p) => seen.push(p.states) });
   expect(seen.length).toBeGreaterThan(1);
+});
+
+test('a value that does not fit the learned layout is reported as a difference, not as a failure of the code', () => {
+  const variables: Plant['variables'] = (all) => ({ ...all, count: (s) => (s.count.n1 === 2 ? all.msgs(s) : all.count(s)) });
+  const learned = divergenceIn({ variables });
+  const plain = KeptProgram.ofValues(toySpec()).run((program) => lockstep(program, toyBinding({ variables })));
+  expect(learned.kind).not.toBe('code-failed');
+  expect(learned.message).toBe(plain.divergence?.message);
 });
