@@ -12,7 +12,8 @@ import {
 } from '../../src/core/index.ts';
 import { inFlight, initial, perform, restarted } from '../../src/system/index.ts';
 import { afterStep } from '../../src/system/network.ts';
-import { Distinct, Memory } from './remember.ts';
+import { Distinct } from './distinct.ts';
+import { Memory } from './remember.ts';
 
 /** The cache is cleared when it has more entries than this. */
 const CAPACITY = 1 << 21;

@@ -1,7 +1,6 @@
 import {
   assert,
   at,
-  compare,
   insert,
   kept,
   type Network,
@@ -12,6 +11,7 @@ import {
   type System,
   type Tagged,
 } from '../../src/core/index.ts';
+import { Distinct, HASH_MASK, scrambled } from './distinct.ts';
 
 /**
  * Caches for searching a system. The same process, message or network occurs in thousands of states, so equal values are interned and
@@ -66,39 +66,6 @@ interface KnownNetwork<M> {
   readonly after: Map<readonly M[], Network<M>>;
   /** The next network with the same hash. */
   readonly other: KnownNetwork<M> | undefined;
-}
-
-/** Hashes have 30 bits, because V8 looks up small integers fastest. */
-const HASH_MASK = 2 ** 30 - 1;
-
-function scrambled(n: number): number {
-  const x = Math.imul(n + 1, 0x9e3779b1);
-  return Math.imul(x ^ (x >>> 15), 0x85ebca6b) >>> 2;
-}
-
-/** Interns values. They are looked up by their JSON text and then compared, because different values can have the same JSON. */
-export class Distinct<T, K> {
-  private readonly byText: Map<string, readonly { readonly value: T; readonly known: K }[]> = new Map();
-  private readonly own: Map<T, K> = new Map();
-  private readonly make: (value: T, id: number) => K;
-
-  /** @param make creates the entry for a new value, which gets the next free id */
-  constructor(make: (value: T, id: number) => K) {
-    this.make = make;
-  }
-
-  of(value: T): K {
-    const known = this.own.get(value);
-    if (known !== undefined) return known;
-    const text = JSON.stringify(value);
-    const alike = this.byText.get(text) ?? none();
-    const found = alike.find((x) => compare(x.value, value) === 0);
-    if (found !== undefined) return found.known;
-    const fresh = this.make(value, this.own.size);
-    this.byText.set(text, [...alike, { value, known: fresh }]);
-    this.own.set(value, fresh);
-    return fresh;
-  }
 }
 
 /** Caches the steps of a system. `S` and `M` must be plain data. */
