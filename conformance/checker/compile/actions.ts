@@ -17,9 +17,9 @@ import { bindArgs, follow, functionBehind, refusePart, targetOf, variableOf } fr
 import { branchesOrAssigns, mayBranch } from './possible.ts';
 import { actionsGiven, type Parts, Recursion, withParameters } from './recursion.ts';
 import { before, Continuations, type Item, jump, later, type Rest } from './rest.ts';
-import { onlyOf } from './segment-index.ts';
 import { bindElement, forEach, forEachBinding, memberOf } from './sets.ts';
 import { isRecorded } from './state.ts';
+import { SKIP } from './step-cache.ts';
 import { genStore, genStoreCode } from './store.ts';
 
 /** Compiles an action or an initial predicate to control flow. With `init` it assigns unprimed variables, and otherwise primed ones. */
@@ -176,6 +176,17 @@ export class ActionCompiler {
     ctx.block.out.line('}');
   }
 
+  /** A disjunct, or the body of `\E`. The cache of steps may record a large one apart from the others. */
+  private alternative(x: X, ctx: Ctx, f: (ctx: Ctx) => void): void {
+    const { g } = this;
+    const isLarge = this.steps && isRecorded(g, ctx) && g.weights.of(x) >= g.thresholds.splitAlternative && g.analysis.hasPrime(x);
+    if (!isLarge) return f(ctx);
+    const part = g.tmpJs(ctx, `W.alternative(${g.cache?.site()})`);
+    const inner = g.branch(ctx);
+    f(inner);
+    ctx.block.out.parts.push(`if (${part} !== ${SKIP}) {`, inner.block.out, `}\nif (${part} === 0) W.leave();`);
+  }
+
   /** What is done for each element of a set. */
   private once(ctx: Ctx, f: (ctx: Ctx) => void): void {
     if (this.found === undefined) f(ctx);
@@ -236,7 +247,7 @@ export class ActionCompiler {
         );
       case '\\/': {
         const go = x.args.length > 1 ? this.continuations.shared(rest, ctx) : rest;
-        for (const y of x.args) this.inBlock(ctx, (c) => this.item(y, c, go));
+        for (const y of x.args) this.inBlock(ctx, (c) => this.alternative(y, c, (at) => this.item(y, at, go)));
         return;
       }
       case '=>': {
@@ -434,16 +445,15 @@ export class ActionCompiler {
 
   private exists(x: X & { k: 'quant' }, ctx: Ctx, rest: Rest): void {
     let reached = false;
+    const isOfConstants = x.bounds.every(({ set }) => this.g.analysis.isStable(set));
     const each = (inner: Ctx): void => {
       reached = true;
-      this.once(inner, (one) => this.item(x.body, one, rest));
+      const item = (one: Ctx): void => this.item(x.body, one, rest);
+      this.once(inner, (one) => (isOfConstants ? this.alternative(x.body, one, item) : item(one)));
     };
-    const [bound, ...others] = x.bounds;
-    const [sym, ...more] = bound?.syms ?? [];
-    const one = sym !== undefined && others.length + more.length === 0 && bound?.tuple === false;
     // Who counts guards wants to see all the elements.
-    const only = one && this.counters === undefined ? onlyOf(this.g, sym, x.body, ctx) : undefined;
-    forEachBinding(this.g, x.bounds, ctx, each, { only, isOfSteps: this.steps && isRecorded(this.g, ctx) });
+    const formula = this.counters === undefined ? x.body : undefined;
+    forEachBinding(this.g, x.bounds, ctx, each, { formula, isOfSteps: this.steps && isRecorded(this.g, ctx) });
     if (!reached) this.empty(x, ctx, rest);
   }
 

@@ -16,7 +16,7 @@ import { NATIVES } from './natives.ts';
 import { shared } from './natives-support.ts';
 import { outlined } from './outline.ts';
 import { Source } from './reads.ts';
-import { isShared, pathOf, readVariable, segmentName, shapeKey, slotsOf } from './state.ts';
+import { isShared, keysOf, pathOf, readPath, readVariable, segmentMethod, segmentName, shapeKey, slotsOf } from './state.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
@@ -120,10 +120,23 @@ function samePaths(g: Gen, a: X, b: X, ctx: Ctx): Code | undefined {
   return bool(isOfStep ? `Z.isUnchanged(${p.offset}, ${p.shape.size})` : `sameSlots(${slotsOf(p)}, ${slotsOf(q)}, ${p.shape.size})`);
 }
 
+/** A set variable against a constant set, as in `msgs = {}`. Mostly their sizes differ, and the variable's set need not be built. */
+function sameSizeFirst(g: Gen, variable: X, other: X, ctx: Ctx, loc: Loc, isSwapped = false): Code | undefined {
+  const known = variable.k === 'ref' ? g.constantOf(other) : undefined;
+  const path = known !== undefined && g.heap.isSet(known) && g.heap.isEnumerable(known) ? keysOf(g, variable, ctx) : undefined;
+  if (known === undefined || path === undefined || g.heap.sizeBound(known) > g.thresholds.listedConstant) return undefined;
+  const size = g.heap.size(g.heap.norm(known));
+  const operands = isSwapped ? [known, readPath(g, path).js] : [readPath(g, path).js, known];
+  const same = size === 0 ? '' : ` && ${g.at(loc, `H.eq(${operands.join(', ')})`)}`;
+  return bool(`(${segmentMethod(path, 'cardinality')}() === ${size}${same})`);
+}
+
 /** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
 export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
   const paths = samePaths(g, a, b, ctx);
   if (paths !== undefined) return paths;
+  const sized = sameSizeFirst(g, a, b, ctx, loc) ?? sameSizeFirst(g, b, a, ctx, loc, true);
+  if (sized !== undefined) return sized;
   const ca = g.gen(a, ctx);
   const cb = g.gen(b, ctx);
   if (ca.rep === 'bool' && cb.rep === 'bool') return bool(`(${ca.js} === ${cb.js})`);

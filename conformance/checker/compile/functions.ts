@@ -59,7 +59,7 @@ export class CallCache {
   keep(result: number): void {
     const entry = this.entry();
     const at = entry * this.width;
-    this.words.set(this.args, at);
+    for (let i = 0; i < this.args.length; i++) this.words[at + i] = this.args[i] as number;
     this.words[at + this.args.length] = result;
     this.used[entry] = 1;
   }

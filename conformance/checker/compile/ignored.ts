@@ -34,15 +34,20 @@ export class Ignored {
     this.state = -1;
   }
 
-  /** Whether a loop ignores all current messages. Call it before the other methods. @param state the number of the current state */
-  ignoresAll(loop: number, state: number): boolean {
+  /** The position of the first message that a loop does not ignore, or -1. @param state the number of the current state */
+  first(loop: number, state: number): number {
     if (this.state !== state) this.read(state);
-    return loop >= 0 && (((this.all[loop >> 5] as number) >> loop) & 1) !== 0;
+    return loop >= 0 && (((this.all[loop >> 5] as number) >> loop) & 1) !== 0 ? -1 : this.next(loop, 0);
   }
 
-  /** Whether it ignores the message at a position. */
-  ignores(loop: number, position: number): boolean {
-    return loop >= 0 && (((this.bits[(this.rows[position] as number) + (loop >> 5)] as number) >> loop) & 1) !== 0;
+  next(loop: number, from: number): number {
+    const { bits, rows } = this;
+    const n = this.segment.sn;
+    const word = loop >> 5;
+    const bit = 1 << loop;
+    let i = from;
+    if (loop >= 0) while (i < n && ((bits[(rows[i] as number) + word] as number) & bit) !== 0) i++;
+    return i < n ? i : -1;
   }
 
   ignore(loop: number, position: number): void {

@@ -6,10 +6,11 @@ import type { Binder, X, XOf } from '../semantics/ir.ts';
 import { anyChanged } from './arguments.ts';
 import type { Code, Ctx } from './code.ts';
 import { bindLet } from './expr.ts';
+import type { Wanted } from './filter.ts';
 import type { Gen } from './gen.ts';
 import { bindArgs, follow, unfold } from './names.ts';
-import { bindElement, forEach, memberOf, memberOfSegment } from './sets.ts';
-import { keyAt, keysOf, type Path, segmentMethod, segmentName } from './state.ts';
+import { bindElement, forEach, memberOf, memberOfSegment, openLoop } from './sets.ts';
+import { keysOf, type Path, segmentName } from './state.ts';
 
 /**
  * Emits a function that checks the invariant `x` incrementally. The predecessor satisfied it, so only the changed parts are checked, except
@@ -169,7 +170,9 @@ class Induction {
     const element = (e: Code, inner: Ctx): Ctx => bindElement(g, bound, e, { ...inner, env: ctx.env });
     if (path?.buffer === 'T') {
       const old = anyChanged(g, rest, ctx.env) === 'false' ? undefined : (e: Code, inner: Ctx) => this.still(rest, element(e, inner));
-      return this.overNew(path, ctx, (e, inner) => this.all(rest, element(e, inner)), old);
+      const [sym] = bound.syms;
+      const wanted = old && sym && { sym, formula: rest, ctx, isPremise: true };
+      return this.overNew(path, ctx, (e, inner) => this.all(rest, element(e, inner)), old, wanted);
     }
     const loop = (c: Ctx): void => forEach(g, bound.set, c, (e, inner) => this.still(rest, element(e, inner)));
     const changed = anyChanged(g, bound.set, ctx.env);
@@ -178,16 +181,13 @@ class Induction {
   }
 
   /** Runs `added` for the elements of a set variable that were not in it before, and `old` for the others. */
-  private overNew(p: Path, ctx: Ctx, added: (e: Code, ctx: Ctx) => void, old?: (e: Code, ctx: Ctx) => void): void {
+  private overNew(p: Path, ctx: Ctx, added: (e: Code, ctx: Ctx) => void, old?: (e: Code, ctx: Ctx) => void, wanted?: Wanted): void {
     const { g } = this;
+    const e = openLoop(g, p, ctx, { wanted });
     const inner = g.loop(ctx);
-    const [i, e] = [g.name('i'), g.name('e')];
     const element = memberOfSegment(p.v.index, e, inner);
     this.when(`${segmentName(p.v.index)}.isAdded(${e})`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
-    const { out } = ctx.block;
-    out.line(`for (let ${i} = 0, ${i}n = ${segmentMethod(p, 'size')}(); ${i} < ${i}n; ${i}++) {\nconst ${e} = ${keyAt(p, i)};`);
-    out.parts.push(inner.block.out);
-    out.line('}');
+    ctx.block.out.parts.push(inner.block.out, '}');
   }
 }
 

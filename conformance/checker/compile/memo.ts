@@ -1,7 +1,6 @@
 /** Caches the value of a costly expression by its arguments and by the slots that it reads, as step-cache.ts does for actions. */
 import type { X } from '../semantics/ir.ts';
 import { Heap, TRUE } from '../values/heap.ts';
-import { primed } from './arguments.ts';
 import type { Code, Ctx } from './code.ts';
 import { costOf } from './cost.ts';
 import { Credit, EDGE_COST, MISS_COST } from './credit.ts';
@@ -77,8 +76,8 @@ function isApart({ cached, block }: Ctx, cost: number): boolean {
 export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): Code | undefined {
   const { analysis } = g;
   if (g.cache === undefined || ctx.path !== undefined || ctx.tabulating === true || ctx.recursive === true) return undefined;
-  // An action has the cache of steps, and the next state is no fixed thing to read while the action builds it.
-  if (!ctx.frozen && (ctx.mode === 'T' || !analysis.recurses(x) || primed(analysis, x, ctx.env))) return undefined;
+  // An action has the cache of steps.
+  if (!ctx.frozen) return undefined;
   const cost = costOf(g, x);
   if (cost < g.thresholds.cachedCost || !isApart(ctx, cost) || analysis.shows(x) || analysis.isClosedConstant(x)) return undefined;
   const part = outline(g, x, ctx);

@@ -16,6 +16,14 @@ export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | und
   return out;
 }
 
+/** The body of a called operator with its arguments bound, if the call can be inlined. */
+export function inlinedCall(g: Gen, e: X, ctx: Ctx): { readonly x: X; readonly ctx: Ctx } | undefined {
+  const op = e.k === 'call' ? g.analysis.target(e.op) : undefined;
+  const body = op && g.analysis.inlined(op);
+  if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body)) return undefined;
+  return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
+}
+
 /** An argument that is an expression; a parameter that is passed on keeps its closure. */
 export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
   return closureBehind(arg, ctx.env) ?? g.closure(arg, ctx.env, ctx);

@@ -101,7 +101,7 @@ function sortSeq(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
 function cardinality(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
   const x = value(args, 0);
   const path = keysOf(g, x, ctx);
-  if (path !== undefined) return int(`${segmentMethod(path, 'size')}()`);
+  if (path !== undefined) return int(`${segmentMethod(path, 'cardinality')}()`);
   const { x: set } = unfold(g, x, ctx);
   if (set.k !== 'setFilter') return int(g.at(loc, `H.cardinality(${g.any(x, ctx)})`));
   // A filtered set is counted without being built.

@@ -12,16 +12,36 @@ export interface Outline {
   readonly values: readonly string[];
   /** The arguments and definitions from around it that it evaluates itself. */
   readonly borrowed: readonly X[];
+  /** Whether an argument may be a lazy set or function, which may read the state. */
+  readonly hasLazyValues: boolean;
+}
+
+/** An expression with its context. */
+export interface At {
+  readonly x: X;
+  readonly ctx: Ctx;
 }
 
 /** Prepares the function for an expression. @returns undefined if the expression needs something that cannot be passed */
 export function outline(g: Gen, x: X, outer: Ctx): Outline | undefined {
-  const root: Ctx = { ...g.root(outer.mode, true, outer.assigned), cached: outer.cached };
-  const surroundings = new Surroundings(g, outer, root, !primed(g.analysis, x, outer.env));
-  const env = surroundings.bring(g.analysis.free(x), outer.env);
-  if (env === 'not possible') return undefined;
-  const { names, values, borrowed } = surroundings;
-  return { ctx: { ...root, env }, names, values, borrowed };
+  const part = outlineAll(g, [{ x, ctx: outer }], outer);
+  return part && { ...part, ctx: { ...part.ctx, env: part.envs[0] } };
+}
+
+/** The same for several expressions, each with its own environment. @param own a value that the caller makes a parameter of the function */
+export function outlineAll(
+  g: Gen,
+  parts: readonly At[],
+  outer: Ctx,
+  own?: Code,
+): (Outline & { readonly envs: readonly (Env | undefined)[] }) | undefined {
+  const ctx: Ctx = { ...g.root(outer.mode, true, outer.assigned), cached: outer.cached };
+  const isOneState = parts.every((at) => !primed(g.analysis, at.x, at.ctx.env));
+  const surroundings = new Surroundings(g, outer, ctx, isOneState, own);
+  const envs = parts.map((at) => surroundings.bring(g.analysis.free(at.x), at.ctx.env));
+  if (!envs.every((env) => env !== 'not possible')) return undefined;
+  const { names, values, borrowed, hasLazyValues } = surroundings;
+  return { ctx, envs, names, values, borrowed, hasLazyValues };
 }
 
 /** Writes the function. @returns its name */
@@ -47,15 +67,18 @@ class Surroundings {
   readonly names: string[] = [];
   readonly values: string[] = [];
   readonly borrowed: X[] = [];
+  hasLazyValues = false;
   private readonly g: Gen;
+  private readonly own: Code | undefined;
   private readonly outer: Ctx;
   private readonly inner: Ctx;
   /** Whether the expression reads only one state, so that a value from outside is the value inside. */
   private readonly isOneState: boolean;
   private readonly known: Map<Binding, Binding | undefined> = new Map();
 
-  constructor(g: Gen, outer: Ctx, inner: Ctx, isOneState: boolean) {
+  constructor(g: Gen, outer: Ctx, inner: Ctx, isOneState: boolean, own: Code | undefined) {
     this.g = g;
+    this.own = own;
     this.outer = outer;
     this.inner = inner;
     this.isOneState = isOneState;
@@ -112,7 +135,8 @@ class Surroundings {
     const { g } = this;
     const { out } = this.inner.block;
     const { konst, pos, member, rep, lazy } = code;
-    if (konst !== undefined) return { k: 'code', code };
+    if (konst !== undefined || code === this.own) return { k: 'code', code };
+    this.hasLazyValues ||= lazy === true;
     if (pos !== undefined && isSimple(pos.js)) {
       const position = this.parameter(pos.js);
       const js = g.name('e');

@@ -8,6 +8,7 @@ import { TlaError } from '../common/errors.ts';
 import { FALSE, Heap, K_SET, NONE, TRUE } from '../values/heap.ts';
 import { withRoom } from '../values/storage.ts';
 import { LayoutMismatch } from './layout.ts';
+import { Numbering } from './numbering.ts';
 import { keyBit, type Reads, Source } from './reads.ts';
 
 const ORDER_BITS = 13;
@@ -26,6 +27,8 @@ export class Segment {
   whole: number = NONE;
   /** The `keyBit` of each key in which the current state differs from the one before. */
   differed = 0;
+  /** Numbers for the lists of keys that filters have selected. */
+  readonly lists: Numbering;
   readonly variable: number;
   readonly isFunction: boolean;
   private readonly heap: Heap;
@@ -34,6 +37,7 @@ export class Segment {
   private readonly inNext: Source = new Source((key) => this.getNext(key));
   private readonly same: Source = new Source(() => (this.isUnchanged() ? TRUE : FALSE));
   private readonly counts: Source = new Source(() => (this.hasCounts() ? TRUE : FALSE));
+  private readonly sizes: Source = new Source((isNext) => (isNext === 1 ? this.list() : this.sn));
   private spare: Int32Array = new Int32Array(32);
   /** Whether `changes` describes the next state. */
   private isRelative = false;
@@ -46,12 +50,18 @@ export class Segment {
   private orders: Int32Array = new Int32Array(0);
   private ordinals: Int32Array = new Int32Array(0);
   private numbered = 0;
+  /** The ordinals of the keys in `s` and in `t`, if they are up to date. */
+  private sOrdinals: Int32Array = new Int32Array(0);
+  private tOrdinals: Int32Array = new Int32Array(0);
+  private hasSOrdinals = false;
+  private hasTOrdinals = false;
 
   constructor(heap: Heap, reads: Reads, variable: number, isFunction: boolean) {
     this.heap = heap;
     this.reads = reads;
     this.variable = variable;
     this.isFunction = isFunction;
+    this.lists = new Numbering(Math.max(1, Heap.thresholdsOf(heap).cachedEdges >> 2));
     this.changes = new Int32Array(2 * Heap.thresholdsOf(heap).segmentChanges);
   }
 
@@ -70,6 +80,7 @@ export class Segment {
     this.sn = n;
     this.isRelative = false;
     this.isIndexed = false;
+    this.hasSOrdinals = false;
     this.boxed = NONE;
     return at + 1 + n;
   }
@@ -84,6 +95,14 @@ export class Segment {
   sizeNext(): number {
     this.reads.giveUp();
     return this.list();
+  }
+
+  cardinality(): number {
+    return this.reads.isOn ? this.reads.ask(this.sizes, 0) : this.sn;
+  }
+
+  cardinalityNext(): number {
+    return this.reads.isOn && !this.reads.isBuilding ? this.reads.ask(this.sizes, 1) : this.sizeNext();
   }
 
   /** The current element with this key, or `NONE`. */
@@ -168,6 +187,24 @@ export class Segment {
     this.ordinals = withRoom(this.ordinals, key >> 1);
     if (this.ordinals[key >> 1] === 0) this.ordinals[key >> 1] = ++this.numbered;
     return (this.ordinals[key >> 1] as number) - 1;
+  }
+
+  /** The `ordinal` of each key in `s`, or in `t` after `list`. */
+  ordinalsOf(isNext: boolean): Int32Array {
+    if (isNext && this.t !== this.s) {
+      if (!this.hasTOrdinals) this.tOrdinals = this.number(this.t, this.tn, this.tOrdinals);
+      this.hasTOrdinals = true;
+      return this.tOrdinals;
+    }
+    if (!this.hasSOrdinals) this.sOrdinals = this.number(this.s, this.sn, this.sOrdinals);
+    this.hasSOrdinals = true;
+    return this.sOrdinals;
+  }
+
+  private number(elements: Int32Array, n: number, old: Int32Array): Int32Array {
+    const ordinals = withRoom(old, n);
+    for (let i = 0; i < n; i++) ordinals[i] = this.ordinal(this.keyOf(elements[i] as number));
+    return ordinals;
   }
 
   keyOf(element: number): number {
@@ -257,6 +294,7 @@ export class Segment {
     } else if (this.isRelative) this.listChanges();
     else if (this.whole !== NONE) this.listWhole();
     this.isListed = true;
+    this.hasTOrdinals = false;
     return this.tn;
   }
 

@@ -4,18 +4,18 @@ import type { Loc } from '../common/errors.ts';
 import type { Binder, ParamSym, X, XOf } from '../semantics/ir.ts';
 import { K_SET, L_INTERVAL } from '../values/heap.ts';
 import { type Code, type Ctx, konst } from './code.ts';
+import { filtered, type Wanted } from './filter.ts';
 import type { Gen, Handlers } from './gen.ts';
 import { memberOfKnown } from './membership.ts';
 import { isPower, unfold, unfoldCalls } from './names.ts';
-import type { Only } from './segment-index.ts';
-import { MAX_FIELDS, SegmentIndex } from './segment-index.ts';
-import { elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod, segmentName } from './state.ts';
+import { elementsOf, isBag, keyAt, keysOf, type Path, pathOf, readPath, segmentMethod } from './state.ts';
+import { RUN_ALL } from './step-cache.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
 /** What is known about a loop. */
 interface Loop {
-  readonly only?: Only | undefined;
+  readonly wanted?: Wanted | undefined;
   /** Its body generates steps, and does not depend on the other elements. */
   readonly isOfSteps?: boolean | undefined;
 }
@@ -95,40 +95,34 @@ function overFilter(g: Gen, x: XOf<'setFilter'>, at: Ctx, ctx: Ctx, body: (eleme
     inner.block.out.parts.push(then.block.out);
     inner.block.out.line('}');
   };
-  forEach(g, x.bound.set, { ...ctx, env: at.env, mode: at.mode }, each, { isOfSteps });
+  forEach(g, x.bound.set, { ...ctx, env: at.env, mode: at.mode }, each, { ...wanting(x.bound, x.body, at), isOfSteps });
 }
 
-/** The name of the index of a segment of the current state by these fields. */
-function indexOf(g: Gen, p: Path, fields: readonly number[]): string {
-  const key = `index ${p.v.index} ${fields.join(' ')}`;
-  const name = g.functions.get(key) ?? g.ref('I', new SegmentIndex(g.heap, fields));
-  g.functions.set(key, name);
-  return name;
-}
-
-function overSegment(g: Gen, p: Path, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, { only, isOfSteps }: Loop = {}): void {
-  const inner = g.loop(ctx);
+/** Emits the head of a loop over a segment. @returns the name of the key */
+export function openLoop(g: Gen, p: Path, ctx: Ctx, { wanted, isOfSteps }: Loop): string {
   const [i, e, n] = [g.name('i'), g.name('e'), g.name('n')];
-  const size = `${segmentMethod(p, 'size')}()`;
-  let [first, next] = [`((${n} = ${size}) > 0 ? 0 : -1)`, `(${i} + 1 < ${n} ? ${i} + 1 : -1)`];
-  if (only !== undefined && p.buffer === 'S' && !isBag(p)) {
-    // An action looks for its own messages under all its parameters, and most of the messages are not its own.
-    const index = indexOf(g, p, only.fields);
-    const wanted = Array.from({ length: MAX_FIELDS }, (_, k) => only.values[k] ?? '0').join(', ');
-    [first, next] = [
-      `(${i} = ${index}.first(Z.es, ${segmentName(p.v.index)}.s, ${size}, ${wanted}), ${n} = ${index}.next, ${i})`,
-      `${n}[${i}]`,
-    ];
-  }
-  const { out } = ctx.block;
-  if (isOfSteps === true && p.buffer === 'S') {
+  const site = isOfSteps === true && p.buffer === 'S' ? g.cache?.site() : undefined;
+  const all = { first: `((${n} = ${segmentMethod(p, 'size')}()) > 0 ? 0 : -1)`, next: `(${i} + 1 < ${n} ? ${i} + 1 : -1)` };
+  let { first, next } = (site === undefined && wanted !== undefined ? filtered(g, p, wanted, i, ctx) : undefined) ?? all;
+  if (site !== undefined) {
     // The cache of steps runs the loop for one element at a time.
-    const one = g.tmpJs(ctx, `W.enter(${g.layout.sets.indexOf(p.v.index)})`);
-    [first, next] = [`${one} === -2 ? ${first} : ${one}`, `${one} === -2 ? ${next} : W.leave()`];
+    const one = g.tmpJs(ctx, `W.enter(${site}, ${g.layout.sets.indexOf(p.v.index)})`);
+    [first, next] = [`${one} === ${RUN_ALL} ? ${first} : ${one}`, `${one} === ${RUN_ALL} ? ${next} : W.leave()`];
   }
-  out.line(`let ${i}, ${n};\nfor (${i} = ${first}; ${i} >= 0; ${i} = ${next}) {\nconst ${e} = ${keyAt(p, i)};`);
+  ctx.block.out.line(`let ${n};\nfor (let ${i} = ${first}; ${i} >= 0; ${i} = ${next}) {\nconst ${e} = ${keyAt(p, i)};`);
+  return e;
+}
+
+function overSegment(g: Gen, p: Path, ctx: Ctx, body: (element: Code, ctx: Ctx) => void, loop: Loop = {}): void {
+  const e = openLoop(g, p, ctx, loop);
+  const inner = g.loop(ctx);
   body(memberOfSegment(p.v.index, e, inner), inner);
-  out.parts.push(inner.block.out, '}');
+  ctx.block.out.parts.push(inner.block.out, '}');
+}
+
+/** A loop over `bound` in which only elements matter that satisfy `formula`. */
+function wanting({ syms: [sym], tuple }: Pick<Binder, 'syms' | 'tuple'>, formula: X, ctx: Ctx, isPremise = false): Loop {
+  return sym === undefined || tuple ? {} : { wanted: { sym, formula, ctx, isPremise } };
 }
 
 /** Returns the code for an element of a set variable, and reserves room for declarations before its first use. */
@@ -164,14 +158,14 @@ function isFinal(g: Gen, x: X): boolean {
 
 /**
  * Nested loops over the binders of a quantifier, function or set. As in TLC, the first name changes fastest: the last
- * binder is the outermost loop.
+ * binder is the outermost loop. `formula` and `isPremise` say which elements matter (see `Wanted`).
  */
 export function forEachBinding(
   g: Gen,
   bounds: readonly Binder[],
   ctx: Ctx,
   body: (ctx: Ctx, elements: readonly Code[]) => void,
-  loop: Loop = {},
+  { formula, isPremise, isOfSteps }: { readonly formula?: X | undefined; readonly isPremise?: boolean; readonly isOfSteps?: boolean } = {},
 ): void {
   const names = bounds.flatMap((b) => (b.tuple ? [b] : b.syms.map((s) => ({ ...b, syms: [s] }))));
   // Bound sets are evaluated outside of the names that they bind; a set that takes work is evaluated once.
@@ -188,7 +182,9 @@ export function forEachBinding(
     if (b === undefined || set === undefined) return body(at, elements);
     const { env } = at;
     const each = (element: Code, inner: Ctx): void => go(i - 1, bindElement(g, b, element, { ...inner, env }), [element, ...elements]);
-    forEach(g, set, { ...at, env: outer.env }, each, loop);
+    // Only the innermost loop knows all the other names.
+    const loop = i === 0 && formula !== undefined ? wanting(b, formula, at, isPremise) : {};
+    forEach(g, set, { ...at, env: outer.env }, each, { ...loop, isOfSteps });
   };
   go(names.length - 1, ctx, []);
 }
@@ -208,10 +204,11 @@ export function genQuant(g: Gen, x: XOf<'quant'>, ctx: Ctx): Code {
   const found = x.q === 'E';
   const { out } = ctx.block;
   const scope = g.branch(ctx);
-  forEachBinding(g, x.bounds, scope, (inner) => {
+  const each = (inner: Ctx): void => {
     const c = g.bool(x.body, inner);
     inner.block.out.line(`if (${found ? c : `!${c}`}) { ${t} = ${found}; break ${label}; }`);
-  });
+  };
+  forEachBinding(g, x.bounds, scope, each, { formula: x.body, isPremise: !found });
   out.line(`let ${t} = ${!found};\n${label}: {`);
   out.parts.push(scope.block.out);
   out.line('}');
@@ -423,12 +420,18 @@ export const SETS: Handlers<'setEnum' | 'setFilter' | 'setMap' | 'quant' | 'choo
     },
     setFilter: (g, x, ctx) => {
       const { bound, body } = x;
-      return build(g, ctx, x.loc, (c) =>
-        forEach(g, bound.set, c, (e, inner) => {
-          const at = bindElement(g, bound, e, inner);
-          const test = g.bool(body, at);
-          inner.block.out.line(`if (${test}) H.push(${g.toId(e)});`);
-        }),
+      const each = (e: Code, inner: Ctx): void => {
+        const test = g.bool(body, bindElement(g, bound, e, inner));
+        inner.block.out.line(`if (${test}) H.push(${g.toId(e)});`);
+      };
+      // The elements of a variable are in order already.
+      const isOrdered = bound.set.k === 'ref' && bound.set.sym.k === 'var';
+      return build(
+        g,
+        ctx,
+        x.loc,
+        (c) => forEach(g, bound.set, c, each, wanting(bound, body, ctx)),
+        isOrdered ? 'setFromSorted' : 'setFrom',
       );
     },
     setMap: (g, x, ctx) => {
@@ -475,10 +478,11 @@ function genChoose(g: Gen, x: XOf<'choose'>, ctx: Ctx): Code {
   const label = g.name('L');
   const scope = g.branch(ctx);
   const { set } = x;
-  forEach(g, set, scope, (e, inner) => {
+  const each = (e: Code, inner: Ctx): void => {
     const test = g.bool(x.body, bindElement(g, { syms: x.syms, tuple: x.tuple, set }, e, inner));
     inner.block.out.line(`if (${test}) { ${t} = ${g.toId(e)}; break ${label}; }`);
-  });
+  };
+  forEach(g, set, scope, each, wanting(x, x.body, ctx));
   const { out } = ctx.block;
   out.line(`let ${t} = -2;\n${label}: {`);
   out.parts.push(scope.block.out);

@@ -78,7 +78,7 @@ export function segmentName(variable: number): string {
 }
 
 /** The method of a segment for the state that a path reads. */
-export function segmentMethod({ v, buffer }: Path, method: 'value' | 'size' | 'get' | 'apply'): string {
+export function segmentMethod({ v, buffer }: Path, method: 'value' | 'size' | 'cardinality' | 'get' | 'apply'): string {
   return `${segmentName(v.index)}.${method}${buffer === 'T' ? 'Next' : ''}`;
 }
 

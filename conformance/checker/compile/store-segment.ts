@@ -6,7 +6,7 @@ import type { Code, Ctx } from './code.ts';
 import { bindLet } from './expr.ts';
 import { genUpdate, keyOf } from './functions.ts';
 import type { Gen } from './gen.ts';
-import { bindArgs, unfold, variableOf } from './names.ts';
+import { inlinedCall, unfold, variableOf } from './names.ts';
 import { segmentName } from './state.ts';
 
 /** The methods of `Segment` for an operator, if the variable is its left operand and if it is its right one. */
@@ -26,14 +26,6 @@ export function storeBranches(g: Gen, e: XOf<'if'>, ctx: Ctx, store: (x: X, ctx:
   store(e.then, yes);
   store(e.else, no);
   ctx.block.out.parts.push(`if (${cond}) {`, yes.block.out, '} else {', no.block.out, '}');
-}
-
-/** The body of a called operator with its arguments bound, if the call can be inlined. */
-export function inlinedCall(g: Gen, e: X, ctx: Ctx): { readonly x: X; readonly ctx: Ctx } | undefined {
-  const op = e.k === 'call' ? g.analysis.target(e.op) : undefined;
-  const body = op && g.analysis.inlined(op);
-  if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body)) return undefined;
-  return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
 }
 
 /** Writes the value of `x` to the segment of `v` in the next state. */

@@ -6,7 +6,7 @@ import { bindLet } from './expr.ts';
 import { genUpdate } from './functions.ts';
 import type { Gen } from './gen.ts';
 import { LayoutMismatch } from './layout.ts';
-import { unfold } from './names.ts';
+import { inlinedCall, unfold } from './names.ts';
 import {
   elementsOf,
   isRecorded,
@@ -19,7 +19,7 @@ import {
   slotsOf,
   spreadFunction,
 } from './state.ts';
-import { inlinedCall, storeBranches, storeSegment } from './store-segment.ts';
+import { storeBranches, storeSegment } from './store-segment.ts';
 
 /** Writes the value of `x` to the variable `v` of the next state. */
 export function genStore(g: Gen, v: VarSym, x: X, ctx: Ctx): void {

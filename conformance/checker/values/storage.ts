@@ -131,6 +131,11 @@ export abstract class HeapStorage {
     return heap.thresholds;
   }
 
+  /** Whether no value so far contains a set or function that cannot be listed. */
+  static isListed(heap: HeapStorage): boolean {
+    return !heap.unlisted;
+  }
+
   // ---- access -----------------------------------------------------------------------------------------------------------
 
   kind(id: Id): number {

@@ -43,6 +43,10 @@ export interface Thresholds {
   readonly segmentSamples: number;
   /** A step with more changes to a segment computes its whole value. */
   readonly segmentChanges: number;
+  /** A test of messages remembers at most this many results. */
+  readonly filterResults: number;
+  /** A smaller alternative of an action is never cached apart from the others. */
+  readonly splitAlternative: number;
 
   /** The cache of steps and values starts again at this many edges. With 0, there is no cache. */
   readonly cachedEdges: number;
@@ -112,6 +116,8 @@ export const THRESHOLDS: Thresholds = {
   maxSlots: 64,
   segmentSamples: 16,
   segmentChanges: 32,
+  filterResults: 2 ** 21,
+  splitAlternative: 30,
   cachedEdges: 2 ** 20,
   cachedReads: 1024,
   cachedCost: 120,

@@ -29,6 +29,8 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   maxSlots: fc.constantFrom(THRESHOLDS.maxSlots, THRESHOLDS.maxSlots, 3),
   segmentSamples: low('segmentSamples', 0, 2),
   segmentChanges: low('segmentChanges', 0, 1),
+  filterResults: low('filterResults', 0, 130),
+  splitAlternative: low('splitAlternative', 0),
   cachedEdges: fc.constantFrom(0, 8, 60, THRESHOLDS.cachedEdges, THRESHOLDS.cachedEdges),
   cachedReads: fc.constantFrom(1, 4, THRESHOLDS.cachedReads, THRESHOLDS.cachedReads),
   cachedCost: low('cachedCost', 0, 10),
