@@ -9,24 +9,22 @@ import { bindLet } from './expr.ts';
 import type { Wanted } from './filter.ts';
 import type { Gen } from './gen.ts';
 import { bindArgs, follow, unfold } from './names.ts';
+import { declare } from './outline.ts';
 import { bindElement, forEach, memberOf, memberOfSegment, openLoop } from './sets.ts';
 import { keysOf, type Path, segmentName } from './state.ts';
 
 /**
- * Emits a function that checks the invariant `x` incrementally. The predecessor satisfied it, so only the changed parts are checked, except
- * in a state without a predecessor.
- * @param pred the function that checks the whole invariant
- * @returns the name of the new function
+ * Emits a function that checks the invariant `x`. In a state without a predecessor, everything counts as changed.
+ * @param whole emits a function that evaluates `x` as it stands
+ * @returns the name of the function
  */
-export function inductive(g: Gen, pred: string, x: X): string {
-  if (g.analysis.dependsOnRun(x)) return pred;
-  const name = g.name('inv');
+export function inductive(g: Gen, x: X, whole: () => string): string {
+  if (g.analysis.dependsOnRun(x)) return whole();
   const ctx = { ...g.root('T', true), unrecorded: true };
+  // An invariant that prints does so as in TLC, at least in the initial states.
+  if (g.analysis.shows(x)) ctx.block.out.line(`if (Z.isGiven) return ${whole()}();`);
   new Induction(g, ctx.block.region).still(x, ctx);
-  g.link.globals.line(`function ${name}() {\nif (Z.isGiven) return ${pred}();`);
-  g.link.globals.parts.push(ctx.block.out);
-  g.link.globals.line('return true;\n}');
-  return name;
+  return declare(g, 'inv', { ctx, names: [] }, 'true');
 }
 
 /** Each level of `=>` or `\A` may write the formula below it once more, so the depth is limited. */
@@ -57,7 +55,7 @@ class Induction {
   /** `x`, known to have held in the state before, for the same bound values. */
   still(x: X, ctx: Ctx): void {
     const changed = anyChanged(this.g, x, ctx.env);
-    if (changed === 'false') return;
+    if (changed === 'false') return this.when('Z.isGiven', ctx, (c) => this.all(x, c));
     this.when(changed, ctx, (c) => (this.copies < MAX_COPIES ? this.parts(x, c) : this.all(x, c)));
   }
 
@@ -186,7 +184,7 @@ class Induction {
     const e = openLoop(g, p, ctx, { wanted });
     const inner = g.loop(ctx);
     const element = memberOfSegment(p.v.index, e, inner);
-    this.when(`${segmentName(p.v.index)}.isAdded(${e})`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
+    this.when(`Z.isGiven || ${segmentName(p.v.index)}.isAdded(${e})`, inner, (c) => added(element, c), old && ((c) => old(element, c)));
     ctx.block.out.parts.push(inner.block.out, '}');
   }
 }

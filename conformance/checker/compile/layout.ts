@@ -2,7 +2,7 @@
  * How states are laid out: a row of int32 slots. A variable whose value is always a function with the same domain, or a
  * record with the same fields, is flattened into one slot for each element; a variable that holds a growing set or bag of
  * structured values (messages) is a segment of element ids after the slots; everything else is one slot with an interned id.
- * The layout is learned from the first states of a run and only a guess: code that meets a value which does not fit
+ * The layout is learned from a sample of states, and is only a guess: code that meets a value which does not fit
  * raises `LayoutMismatch`, and the run starts again with that variable in one slot.
  */
 import { Heap, K_FN, K_REC, K_SEQ, K_SET } from '../values/heap.ts';

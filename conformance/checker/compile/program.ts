@@ -114,7 +114,12 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   const boxed = model.impliedActions.map(
     (a): Named => ({ name: a.name, x: { k: 'boxAction', action: a.action, sub: a.sub, loc: a.action.loc } }),
   );
-  model.invariants.forEach((p, i) => parts.set(`inv${i}`, inductive(g, predicate(g, p.x, 'T'), p.x)));
+  model.invariants.forEach((p, i) =>
+    parts.set(
+      `inv${i}`,
+      inductive(g, p.x, () => predicate(g, p.x, 'T')),
+    ),
+  );
   predicates(model.impliedInits, 'ini', 'T');
   const { ofStates, ofSteps } = boundsOf(model);
   predicates(ofStates, 'con', 'T');
