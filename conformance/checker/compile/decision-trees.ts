@@ -139,7 +139,8 @@ export class DecisionTrees {
     const size = (this.edges[node + SIZE] as number) + ONE_EDGE;
     this.edges[node + SIZE] = size;
     if (size === ONE_EDGE) this.move(node, 0);
-    else if (2 * Math.floor(size / ONE_EDGE) > 1 << size) this.move(node, Math.max(2, (size % ONE_EDGE) + 1));
+    // Small tables are kept emptier, because a collision costs a mispredicted branch.
+    else if ((size < 32 * ONE_EDGE ? 4 : 2) * Math.floor(size / ONE_EDGE) > 1 << size) this.move(node, Math.max(3, (size % ONE_EDGE) + 1));
     const at = follow(this.edges, node, answer);
     this.edges[at] = answer;
     this.edges[at + QUESTION] = question;

@@ -51,6 +51,12 @@ export interface Linkage {
   readonly locs: Loc[];
 }
 
+/** Limits the work of generated code. */
+export interface Budget {
+  /** Counts a round of a loop, or a recursive call. It throws to stop the evaluation. */
+  spend(): void;
+}
+
 export class Gen {
   readonly heap: Heap;
   readonly thresholds: Thresholds;
@@ -69,6 +75,8 @@ export class Gen {
   buffers: Buffers | undefined;
   /** Set if evaluations are cached. */
   cache: StepCache | undefined;
+  /** If set, each round of a loop counts against it. */
+  budget: Budget | undefined;
   private readonly handlers: Handlers;
   private readonly evaluate: (g: Gen, x: X) => number | undefined;
   private readonly constants: WeakMap<X, { id: number | undefined }>;
@@ -77,6 +85,7 @@ export class Gen {
   private readonly opKeys: Map<OpSym, number> = new Map();
   private readonly ordinals: Map<X, number> = new Map();
   private counter = 0;
+  private budgetName: string | undefined;
   private inRecursiveConstant = false;
   /** The innermost expression being compiled that the user wrote. */
   site: Loc | undefined;
@@ -111,6 +120,7 @@ export class Gen {
     const { heap, handlers, evaluate, constants } = this;
     const inner = new Gen({ heap, model, layout, handlers, evaluate, constants, places: this });
     inner.heavy = this.heavy;
+    inner.budget = this.budget;
     inner.inRecursiveConstant = this.inRecursiveConstant;
     return inner;
   }
@@ -251,7 +261,12 @@ export class Gen {
   /** A nested block that may run any number of times (a loop's or a function's body). */
   loop(ctx: Ctx): Ctx {
     this.counter += 1;
-    return { ...ctx, block: { out: new Out(), parent: ctx.block, region: this.counter, memo: new Map() } };
+    const block = { out: new Out(), parent: ctx.block, region: this.counter, memo: new Map() };
+    if (this.budget !== undefined) {
+      this.budgetName ??= this.ref('budget', this.budget);
+      block.out.line(`${this.budgetName}.spend();`);
+    }
+    return { ...ctx, block };
   }
 
   /** A fresh context for a top-level function. */

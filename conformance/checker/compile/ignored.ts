@@ -3,7 +3,7 @@ import { withRoom } from '../values/storage.ts';
 import type { Segment } from './segment.ts';
 
 /** A message has this many words, with a bit for each loop. Later loops get no bit. */
-const WORDS = 16;
+export const WORDS = 16;
 
 export class Ignored {
   private readonly segment: Segment;
@@ -11,14 +11,16 @@ export class Ignored {
   private rowOf: Int32Array = new Int32Array(0);
   private bits: Int32Array = new Int32Array(WORDS);
   private messages = 0;
-  private loops = 0;
-  /** The rows of the messages of the state with the number `state`, and the loops that ignore all of them. */
-  private rows: Int32Array = new Int32Array(0);
-  private readonly all: Int32Array = new Int32Array(WORDS);
+  loops = 0;
   private state = -1;
+  /** The rows of the current messages, and the loops that ignore all of them. */
+  private rows: Int32Array = new Int32Array(0);
+  private readonly all: Int32Array;
 
-  constructor(segment: Segment) {
+  /** @param all where `read` sets the bits of the loops that ignore all messages */
+  constructor(segment: Segment, all: Int32Array) {
     this.segment = segment;
+    this.all = all;
   }
 
   /** A bit for a new loop, or -1. */
@@ -31,12 +33,13 @@ export class Ignored {
     this.bits.fill(0);
     this.messages = 0;
     this.loops = 0;
+    this.all.fill(0);
     this.state = -1;
   }
 
   /** The position of the first message that a loop does not ignore, or -1. @param state the number of the current state */
   first(loop: number, state: number): number {
-    if (this.state !== state) this.read(state);
+    this.read(state);
     return loop >= 0 && (((this.all[loop >> 5] as number) >> loop) & 1) !== 0 ? -1 : this.next(loop, 0);
   }
 
@@ -60,7 +63,9 @@ export class Ignored {
     this.bits[at] = (this.bits[at] as number) | (1 << loop);
   }
 
-  private read(state: number): void {
+  /** Looks at the messages of the current state, which has this number. */
+  read(state: number): void {
+    if (this.state === state) return;
     const { s, sn } = this.segment;
     this.state = state;
     this.rows = withRoom(this.rows, sn);
@@ -69,9 +74,9 @@ export class Ignored {
       const id = s[i] as number;
       rows[i] = (id & 1) === 0 && id >> 1 < rowOf.length ? (rowOf[id >> 1] as number) : 0;
     }
-    for (let w = 0; w < WORDS; w++) {
-      let ignored = 32 * w < this.loops ? -1 : 0;
-      for (let i = 0; i < sn && ignored !== 0; i++) ignored &= bits[(rows[i] as number) + w] as number;
+    for (let w = 0; 32 * w < this.loops; w++) {
+      let ignored = -1;
+      for (let i = 0; i < sn; i++) ignored &= bits[(rows[i] as number) + w] as number;
       all[w] = ignored;
     }
   }

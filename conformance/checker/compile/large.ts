@@ -8,11 +8,14 @@
 import { nth } from '../common/cast.ts';
 import { type Arg, bodyOf, type OpSym, type ParamSym, type X } from '../semantics/ir.ts';
 import { branches, primed, readsState, variablesRead } from './arguments.ts';
-import { assignedKey, type Binding, type Closure, type Code, type Ctx, type Env, type Home, NO_CACHES, Out } from './code.ts';
+import { assignedKey, type Binding, type Cached, type Closure, type Code, type Ctx, type Env, type Home, Out } from './code.ts';
 import type { Gen } from './gen.ts';
 import { memoizedFunction } from './memo.ts';
 import { closureOf, operatorBinding, variableOf } from './names.ts';
 import { readsAll } from './state.ts';
+
+/** The body of a large definition counts as a cached expression, because it keeps its results. */
+const IN_LARGE: Cached = { cost: Infinity, region: 0, depth: 1 };
 
 /** A call of a large definition, or the use of a large closure. */
 export interface LargeCall {
@@ -100,7 +103,7 @@ export function passedArguments(g: Gen, { passed }: LargeCall, ctx: Ctx): readon
 
 /** The context of a function's body. It reuses no value of the code around it, because that code may run after a call. */
 export function bodyContext(g: Gen, call: LargeCall, names: readonly string[], ctx: Ctx): Ctx {
-  const root: Ctx = { ...ctx, block: g.root(ctx.mode, ctx.frozen).block, tabulating: false, cached: NO_CACHES, unrecorded: false };
+  const root: Ctx = { ...ctx, block: g.root(ctx.mode, ctx.frozen).block, tabulating: false, cached: IN_LARGE, unrecorded: false };
   return { ...root, env: call.env(names, root) };
 }
 

@@ -6,7 +6,7 @@ import { costOf } from './cost.ts';
 import { Credit, EDGE_COST, MISS_COST } from './credit.ts';
 import { type DecisionTrees, MISS, UNCACHED } from './decision-trees.ts';
 import type { Gen } from './gen.ts';
-import { declare, outline } from './outline.ts';
+import { declare, type Outline, outline } from './outline.ts';
 import type { StepCache } from './step-cache.ts';
 
 type Evaluate = (a: number, b: number, c: number, d: number) => number;
@@ -80,6 +80,8 @@ export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): C
   if (!ctx.frozen) return undefined;
   const cost = costOf(g, x);
   if (cost < g.thresholds.cachedCost || !isApart(ctx, cost) || analysis.shows(x) || analysis.isClosedConstant(x)) return undefined;
+  // Each cache would get its own copies of the large definitions that it calls.
+  if (ctx.cached !== undefined && g.isLarge(x)) return undefined;
   const part = outline(g, x, ctx);
   if (part === undefined || part.names.length > MAX_ARGUMENTS || part.borrowed.some((y) => analysis.shows(y))) return undefined;
   const key = `memo/${g.ordinal(x)}/${ctx.mode}`;
@@ -88,32 +90,36 @@ export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): C
   if (known !== undefined) return known;
   const value = compile({ ...part.ctx, cached: { cost, region: part.ctx.block.region, depth: (ctx.cached?.depth ?? 0) + 1 } });
   if (value.konst !== undefined && part.ctx.block.out.empty) return value;
-  const call = cachedCall(g, g.cache, declare(g, 'memo', part, asId(g, value)), part.values, cost, value);
+  const call = cachedCall(g, g.cache, part, value, cost);
   if (isClosed) g.calls.set(key, call);
   return call;
 }
 
-/** Gives a cache to the top-level function of a large definition. It is bypassed for arguments that have not been evaluated. @returns the new function */
+/** Gives a cache to the top-level function of a large definition. @returns the new function */
 export function memoizedFunction(g: Gen, f: Code, names: readonly string[], body: X): Code {
   if (g.cache === undefined || names.length === 0 || names.length > MAX_ARGUMENTS || !g.analysis.loops(body)) return f;
   const ctx = g.root('S', true);
   const direct: Code = { ...f, js: `${f.js}(${names.join(', ')})` };
-  const cached = cachedCall(g, g.cache, declare(g, 'memo', { ctx, names }, asId(g, direct)), names, costOf(g, body), f);
-  const otherwise = cached.rep === direct.rep ? direct.js : asId(g, direct);
-  const areValues = names.map((name) => `typeof ${name} === 'number'`).join(' && ');
-  return { ...cached, js: declare(g, 'D', { ctx, names }, `${areValues} ? ${cached.js} : ${otherwise}`) };
+  const call = cachedCall(g, g.cache, { ctx, names, values: names, thunks: names }, direct, costOf(g, body));
+  return { ...call, js: declare(g, 'D', { ctx: g.root('S', true), names }, call.js) };
 }
 
-function asId(g: Gen, value: Code): string {
-  return value.rep === 'id' ? value.js : g.toId(value);
-}
-
-/** A call of a generated function through a new cache. @param like the representation of its result */
-function cachedCall(g: Gen, { trees }: StepCache, f: string, args: readonly string[], cost: number, like: Code): Code {
-  const memo = g.ref('M', new Memo(g.heap, trees, args.length, cost));
+/** Declares a function that returns `result`. @returns its call through a new cache, which is bypassed for arguments that have not been evaluated */
+function cachedCall(
+  g: Gen,
+  { trees }: StepCache,
+  part: Pick<Outline, 'ctx' | 'names' | 'values' | 'thunks'>,
+  result: Code,
+  cost: number,
+): Code {
+  const { values, thunks } = part;
+  const f = declare(g, 'memo', part, result.rep === 'id' ? result.js : g.toId(result));
+  const memo = g.ref('M', new Memo(g.heap, trees, values.length, cost));
   g.link.globals.line(`${memo}.evaluate = ${f};`);
-  const js = `${memo}.get(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => args[i] ?? '0').join(', ')})`;
-  return like.rep === 'bool'
+  const cached = `${memo}.get(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => values[i] ?? '0').join(', ')})`;
+  const areValues = thunks.map((thunk) => `typeof ${thunk} === 'number'`).join(' && ');
+  const js = areValues === '' ? cached : `(${areValues} ? ${cached} : ${f}(${values.join(', ')}))`;
+  return result.rep === 'bool'
     ? { js: `(${js} === ${TRUE})`, rep: 'bool' }
-    : { js, rep: 'id', ...(like.lazy === true ? { lazy: true } : {}) };
+    : { js, rep: 'id', ...(result.lazy === true ? { lazy: true } : {}) };
 }

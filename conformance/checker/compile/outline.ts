@@ -7,9 +7,11 @@ import type { Gen } from './gen.ts';
 /** A function whose body is still to be compiled. */
 export interface Outline {
   readonly ctx: Ctx;
-  /** The names of its parameters, and the JavaScript of the arguments. All of them are 32-bit integers. */
+  /** The names of its parameters, and the JavaScript of the arguments. */
   readonly names: readonly string[];
   readonly values: readonly string[];
+  /** The arguments that may be a function which computes the value. All others are 32-bit integers. */
+  readonly thunks: readonly string[];
   /** The arguments and definitions from around it that it evaluates itself. */
   readonly borrowed: readonly X[];
   /** Whether an argument may be a lazy set or function, which may read the state. */
@@ -40,8 +42,8 @@ export function outlineAll(
   const surroundings = new Surroundings(g, outer, ctx, isOneState, own);
   const envs = parts.map((at) => surroundings.bring(g.analysis.free(at.x), at.ctx.env));
   if (!envs.every((env) => env !== 'not possible')) return undefined;
-  const { names, values, borrowed, hasLazyValues } = surroundings;
-  return { ctx, envs, names, values, borrowed, hasLazyValues };
+  const { names, values, thunks, borrowed, hasLazyValues } = surroundings;
+  return { ctx, envs, names, values, thunks, borrowed, hasLazyValues };
 }
 
 /** Writes the function. @returns its name */
@@ -67,6 +69,7 @@ class Surroundings {
   readonly names: string[] = [];
   readonly values: string[] = [];
   readonly borrowed: X[] = [];
+  readonly thunks: string[] = [];
   hasLazyValues = false;
   private readonly g: Gen;
   private readonly own: Code | undefined;
@@ -144,6 +147,11 @@ class Surroundings {
       return { k: 'code', code: { js, rep: 'id', pos: { set: pos.set, js: position } } };
     }
     if (rep === 'bool') return { k: 'code', code: { js: `(${this.parameter(`+${code.js}`)} === 1)`, rep } };
+    const [, thunk] = /^FORCE\((\w+)\)$/.exec(code.js) ?? [];
+    if (thunk !== undefined) {
+      this.thunks.push(thunk);
+      return { k: 'code', code: { ...code, js: `FORCE(${this.parameter(thunk)})` } };
+    }
     if (!isSimple(code.js)) return undefined;
     const js = this.parameter(code.js);
     const element = member && { member: { variable: member.variable, js, ordinal: undefined, head: out.nested() } };

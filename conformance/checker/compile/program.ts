@@ -9,7 +9,7 @@ import { anyChanged } from './arguments.ts';
 import type { Buffers, Sink } from './buffers.ts';
 import type { Ctx, Mode } from './code.ts';
 import { createGen, evaluateConstant } from './evaluate.ts';
-import type { Gen } from './gen.ts';
+import type { Budget, Gen } from './gen.ts';
 import { type ActionCoverage, type Counted, GuardTable } from './guards.ts';
 import { inductive } from './inductive.ts';
 import { type Layout, plainLayout } from './layout.ts';
@@ -92,6 +92,7 @@ export interface ProgramOptions {
   readonly calls?: Calls | undefined;
   /** Set it to false for a program that evaluates too few states to gain from a cache. */
   readonly cached?: boolean | undefined;
+  readonly budget?: Budget | undefined;
   /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
   readonly heavy?: number | undefined;
 }
@@ -100,6 +101,7 @@ export interface ProgramOptions {
 export function compileProgram(model: Model, layout: Layout, options: ProgramOptions = {}): Program {
   const g = createGen(model, layout);
   g.heavy = options.heavy ?? g.heavy;
+  g.budget = options.budget;
   const parts = new Map<string, string>();
   const buffers = stateCode(g);
   const cache = new StepCache(g.heap, buffers);

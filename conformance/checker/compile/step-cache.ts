@@ -11,7 +11,7 @@ import { withRoom } from '../values/storage.ts';
 import type { Buffers } from './buffers.ts';
 import { Credit, EDGE_COST, MISS_COST } from './credit.ts';
 import { DecisionTrees, MISS, UNCACHED } from './decision-trees.ts';
-import { Ignored } from './ignored.ts';
+import { Ignored, WORDS } from './ignored.ts';
 
 /** A leaf is a position in `code`, where steps (see buffers.ts) and parts follow each other until `END`. */
 const END = 0;
@@ -26,6 +26,8 @@ const PART_WORDS = 6;
 const ALTERNATIVE = -1;
 /** The leaf without steps. */
 const DISABLED = 0;
+const ALWAYS_IDLE = 0;
+const NEVER_IDLE = 1;
 /** Deeper parts are recorded with the part around them. */
 const MAX_NESTING = 6;
 /** What a hit saves (see credit.ts) if the action is enabled, and if it is not. */
@@ -66,6 +68,9 @@ export class StepCache {
   private slotsRead: Int32Array = new Int32Array(0);
   private keysRead: Int32Array = new Int32Array(0);
   private state = -1;
+  /** The bit of `idle` that is set if an instance's leaf gives no steps. After the first word, these are the loops that ignore all messages. */
+  private idleBits: Int32Array = new Int32Array(0);
+  private readonly idle: Int32Array;
   /** The step of an action that is running without being recorded. */
   private readonly step: Int32Array;
   private readonly maxRecord: number;
@@ -91,7 +96,8 @@ export class StepCache {
     this.heap = heap;
     this.buffers = buffers;
     this.trees = new DecisionTrees(buffers.reads, cachedEdges);
-    this.ignored = buffers.segments.map((segment) => new Ignored(segment));
+    this.idle = new Int32Array(1 + WORDS * buffers.segments.length).fill(1 << ALWAYS_IDLE, 0, 1);
+    this.ignored = buffers.segments.map((segment, i) => new Ignored(segment, this.idle.subarray(1 + WORDS * i, 1 + WORDS * (i + 1))));
     this.step = new Int32Array(buffers.maxStep);
     this.maxRecord = WORDS_A_READ * cachedReads;
   }
@@ -114,6 +120,7 @@ export class StepCache {
     this.leaves = new Int32Array(isCached.length);
     this.slotsRead = new Int32Array(isCached.length);
     this.keysRead = new Int32Array(isCached.length);
+    this.idleBits = new Int32Array(isCached.length);
   }
 
   /** Starts again if the cache is full. Call it between evaluations. */
@@ -128,20 +135,31 @@ export class StepCache {
 
   /** Generates all successors of the current state. */
   next(): void {
-    const { instances, leaves, slotsRead, keysRead, buffers, trees } = this;
+    const { instances, leaves, slotsRead, keysRead, idleBits, idle, ignored, buffers } = this;
     // Neighbours in the queue differ in few slots, so most leaves of the last state still apply.
-    const isNeighbour = this.state === buffers.es - 1;
+    const isNew = this.state === buffers.es - 1 ? 0 : 1;
     const slots = buffers.slotsDiffered;
     // A leaf with all bits must be looked up in any case.
     const keys = buffers.keysDiffered === 0 ? 1 : buffers.keysDiffered;
     this.state = -1;
-    for (let i = 0; i < leaves.length; i++) {
-      if (!isNeighbour || (((slotsRead[i] as number) & slots) | ((keysRead[i] as number) & keys)) !== 0) {
-        leaves[i] = this.leafOf(objectAt(instances, i));
-        slotsRead[i] = trees.slotsRead;
-        keysRead[i] = leaves[i] === UNCACHED ? -1 : trees.keysRead;
+    for (let i = 0; i < ignored.length; i++) if (objectAt(ignored, i).loops > 0) objectAt(ignored, i).read(buffers.es);
+    for (let first = 0; first < leaves.length; first += 32) {
+      // This loop has no branch on the state, because the processor could not predict it.
+      let stale = 0;
+      let busy = 0;
+      for (let i = first, end = Math.min(first + 32, leaves.length); i < end; i++) {
+        const x = ((slotsRead[i] as number) & slots) | ((keysRead[i] as number) & keys) | isNew;
+        const bit = idleBits[i] as number;
+        stale |= ((x | (~x + 1)) >>> 31) << i;
+        busy |= (~((idle[bit >> 5] as number) >> bit) & 1) << i;
       }
-      if (leaves[i] !== DISABLED) this.generate(objectAt(instances, i), leaves[i] as number);
+      for (let rest = stale | busy; rest !== 0; ) {
+        const bit = rest & (~rest + 1);
+        const i = first + 31 - Math.clz32(bit);
+        rest ^= bit;
+        if ((stale & bit) !== 0) this.refresh(i);
+        if (leaves[i] !== DISABLED) this.generate(objectAt(instances, i), leaves[i] as number);
+      }
     }
     this.state = buffers.es;
   }
@@ -150,6 +168,17 @@ export class StepCache {
   one(number: number): void {
     const instance = this.instances[number];
     if (instance !== undefined) this.generate(instance, this.leafOf(instance));
+  }
+
+  private refresh(i: number): void {
+    const leaf = this.leafOf(objectAt(this.instances, i));
+    const { trees, code } = this;
+    this.leaves[i] = leaf;
+    this.slotsRead[i] = trees.slotsRead;
+    this.keysRead[i] = leaf === UNCACHED ? -1 : trees.keysRead;
+    const isLoop = leaf > DISABLED && code[leaf] === PART && code[leaf + PART_WORDS] === END && (code[leaf + BIT] as number) >= 0;
+    if (isLoop) this.idleBits[i] = 32 * (1 + WORDS * (code[leaf + SEGMENT] as number)) + (code[leaf + BIT] as number);
+    else this.idleBits[i] = leaf === DISABLED ? ALWAYS_IDLE : NEVER_IDLE;
   }
 
   private generate(instance: Instance, leaf: number): void {

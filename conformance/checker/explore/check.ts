@@ -181,7 +181,7 @@ function* firstStates(model: Model, options: CheckOptions, search: SearchOptions
   const samples = new Samples(model);
   const onPrint = (text: string): void => void said.push(() => options.onPrint?.(text));
   const onInitial: SearchOptions['onInitial'] = (found) => void said.push(() => options.onInitial?.(found));
-  const program = compileProgram(model, samples.plain, { ...options, onPrint, cached: false, temporal: model.liveness.length > 0 });
+  const program = compileProgram(model, samples.plain, { ...options, ...samples.compiled, onPrint, temporal: model.liveness.length > 0 });
   const result = yield* searched(program, { ...search, ...samples.options, onInitial }, undefined, seconds);
   if (result.verdict === 'incomplete' && result.message === undefined) {
     samples.walk(program);

@@ -2,7 +2,7 @@
 import { TlaError } from '../common/errors.ts';
 import { analysisOf, hasEffects } from '../compile/analysis.ts';
 import { type Layout, layoutOf, learnShape, plainLayout } from '../compile/layout.ts';
-import { compileProgram, type Program } from '../compile/program.ts';
+import { compileProgram, type Program, type ProgramOptions } from '../compile/program.ts';
 import { weightsOf } from '../compile/weights.ts';
 import type { X } from '../semantics/ir.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
@@ -14,18 +14,30 @@ import { Frontier, Visited } from './visited.ts';
 
 const UNLIMITED = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, permutations: [], onProgress: undefined } as const;
 
-/** A walk goes deeper than the search may ever go, where values can grow exponentially. It gives up after this time, or this growth of the heap. */
-const MAX_WALK_MS = 1000;
+/** A walk goes deeper than the search may ever go, where values can grow exponentially. It gives up after so many rounds of loops, or this growth of the heap. */
+const MAX_WALK_ROUNDS = 2 ** 19;
 const MAX_WALK_BYTES = 2 ** 22;
 
 /** How a walk ended: it used all its steps, it expanded every state, or it gave up. */
 type WalkEnd = 'enough' | 'exhausted' | 'stopped';
+
+class TooMuchWork extends Error {}
 
 /** The values of each variable in some states of a model. */
 export class Samples {
   readonly plain: Layout;
   /** For a search that collects samples: it stops, without a message, when there are enough. */
   readonly options: Pick<SearchOptions, 'enough' | 'onState'>;
+  /** For the program that `walk` gets. */
+  readonly compiled: ProgramOptions = {
+    cached: false,
+    budget: {
+      spend: () => {
+        if (--this.rounds < 0) throw new TooMuchWork();
+      },
+    },
+  };
+  private rounds = Infinity;
   private readonly model: Model;
   private readonly values: readonly Set<number>[];
 
@@ -47,14 +59,16 @@ export class Samples {
     const warnings = [...run.warnings];
     const steps: Program = { ...program, invariants: [], impliedInits: [], impliedActions: [], view: undefined };
     run.restore();
+    this.rounds = MAX_WALK_ROUNDS;
     try {
       // Strings sort in the order of their creation, which only the search may decide.
       return Heap.withoutNewNames(heap, () => new Walk(steps, (values) => this.add(values)).run());
     } catch (error) {
       // The search reports the error if it gets there.
-      if (error instanceof NewName || error instanceof TlaError || error instanceof RangeError) return 'stopped';
+      if ([NewName, TooMuchWork, TlaError, RangeError].some((kind) => error instanceof kind)) return 'stopped';
       throw error;
     } finally {
+      this.rounds = Infinity;
       run.restore();
       run.warnings.clear();
       for (const [about, text] of warnings) run.warn(about, text);
@@ -97,7 +111,6 @@ class Walk implements Waiting {
   run(): WalkEnd {
     const { program, expander, visited, frontier } = this;
     const { heap } = program.model;
-    const deadline = performance.now() + MAX_WALK_MS;
     const maxBytes = 2 * heap.bytes() + MAX_WALK_BYTES;
     program.setSink(expander);
     if (this.fails(() => expander.init())) return 'stopped';
@@ -107,7 +120,7 @@ class Walk implements Waiting {
       const { n, offset, level } = state;
       this.level = level;
       const fails = this.fails(() => expander.expand(frontier.rows, offset, n, visited.fingerprintA(n), visited.fingerprintB(n), level));
-      if (fails || heap.bytes() > maxBytes || performance.now() > deadline) return 'stopped';
+      if (fails || heap.bytes() > maxBytes) return 'stopped';
     }
     return 'enough';
   }
@@ -146,7 +159,7 @@ class Walk implements Waiting {
 export function learnLayout(model: Model): Layout {
   if (hasEffects(model)) return plainLayout(model.module);
   const samples = new Samples(model);
-  const program = compileProgram(withoutProperties(model), samples.plain, { cached: false });
+  const program = compileProgram(withoutProperties(model), samples.plain, samples.compiled);
   if (samples.walk(program) === 'stopped') {
     new Search(program, { ...UNLIMITED, ...samples.options }).run();
     model.run.restore();
@@ -164,7 +177,7 @@ export function layoutWithoutProperties(model: Model): Layout | undefined {
   ];
   if (formulas.reduce((sum, x) => sum + weights.of(x), 0) <= Heap.thresholdsOf(model.heap).smallSpecification) return undefined;
   const samples = new Samples(model);
-  return samples.walk(compileProgram(withoutProperties(model), samples.plain, { cached: false })) === 'enough'
+  return samples.walk(compileProgram(withoutProperties(model), samples.plain, samples.compiled)) === 'enough'
     ? samples.layout()
     : undefined;
 }

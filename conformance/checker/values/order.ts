@@ -11,6 +11,7 @@
 
 import type { Id } from './kinds.ts';
 import {
+  BLOCK,
   K_BOOL,
   K_FN,
   K_INT,
@@ -21,6 +22,7 @@ import {
   K_SEQ,
   K_SET,
   K_STR,
+  KIND_MASK,
   L_ANY,
   L_FCNSET,
   L_FUNCTION,
@@ -48,12 +50,39 @@ export abstract class HeapOrder extends HeapScalars {
   cmp(a: Id, b: Id): number {
     if (a === b) return 0;
     if ((a & b & 1) !== 0) return a < b ? -1 : 1;
-    return this.cmpSlow(a, b);
+    return this.cmpAlike(a, b) || this.cmpSlow(a, b);
+  }
+
+  /**
+   * The common case, without recursion: two values of the same form, down to different scalars of one kind.
+   * @returns their order, or 0 in any other case
+   */
+  private cmpAlike(first: Id, second: Id): number {
+    const { arena } = this;
+    let a = first;
+    let b = second;
+    while (((a | b) & 1) === 0) {
+      const header = arena[a << 1] as number;
+      if (header !== arena[b << 1]) return 0;
+      const kind = header & KIND_MASK;
+      let i = (a << 1) + BLOCK;
+      let j = (b << 1) + BLOCK;
+      // The payload of a name is its index, its rank, and its type.
+      if (kind === K_STR || kind === K_MODEL)
+        return arena[i + 2] === arena[j + 2] ? (arena[i + 1] as number) - (arena[j + 1] as number) : 0;
+      if (kind < K_SET || kind > K_REC || (kind >= K_FN && arena[i] !== arena[j])) return kind === K_BOOL ? a - b : 0;
+      while (arena[i] === arena[j]) {
+        i++;
+        j++;
+      }
+      a = arena[i] as number;
+      b = arena[j] as number;
+    }
+    return (a & b & 1) === 0 ? 0 : a < b ? -1 : 1;
   }
 
   private cmpSlow(a: Id, b: Id): number {
     const { arena } = this;
-    // The common case first: two sets, sequences, records or functions of the same form and size.
     if (((a | b) & 1) === 0 && arena[a << 1] === arena[b << 1]) {
       const kind = this.kindOf(a);
       if (kind === K_STR) return this.cmpNames(a, b);
@@ -193,12 +222,11 @@ export abstract class HeapOrder extends HeapScalars {
   eq(a: Id, b: Id): boolean {
     if (a === b) return true;
     if ((a & b & 1) !== 0) return false;
-    return this.eqSlow(a, b);
+    return this.cmpAlike(a, b) === 0 && this.eqSlow(a, b);
   }
 
   private eqSlow(a: Id, b: Id): boolean {
     const { arena } = this;
-    // The common case first, as in `cmpSlow`.
     if (((a | b) & 1) === 0 && arena[a << 1] === arena[b << 1]) {
       const kind = this.kindOf(a);
       if (kind <= K_STR) return false;
