@@ -3,7 +3,7 @@ import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
 import { asWritten } from '../semantics/chains.ts';
 import { type Arg, bodyOf, type Callee, type OpSym, type X, type XOf } from '../semantics/ir.ts';
-import { TRUE } from '../values/heap.ts';
+import { NONE, TRUE } from '../values/heap.ts';
 import { anyChanged } from './arguments.ts';
 import { force } from './closures.ts';
 import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from './code.ts';
@@ -17,6 +17,7 @@ import { shared } from './natives-support.ts';
 import { outlined } from './outline.ts';
 import { Source } from './reads.ts';
 import { isShared, keysOf, pathOf, readPath, readVariable, segmentMethod, segmentName, shapeKey, slotsOf } from './state.ts';
+import { attempt } from './tentative.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
 
@@ -283,7 +284,7 @@ function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
     const stamp = ctx.mode === 'S' ? 'Z.es' : 'Z.et';
     const keep = (js: string): string => `${name}v = ${js}; ${name}e = ${stamp}; return ${name}v;`;
     const skip = before === undefined ? '' : `if (!(${anyChanged(g, op.body)})) { ${keep(before.js)} }`;
-    const asked = asQuestion(g, { js: `${name}()`, rep: code.rep });
+    const asked = asQuestion(g, name, code.rep, stamp);
     const head = `var ${name}e = -1, ${name}v;\nfunction ${name}() {\n${asked}if (${name}e === ${stamp}) return ${name}v;\n${skip}`;
     g.link.globals.parts.push(head, inner.block.out, `${keep(code.js)}\n}`);
   }
@@ -293,11 +294,15 @@ function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
 }
 
 /** A statement that records the value of a shared definition as one read. Caches then depend on that value, and not on what it is made of. */
-function asQuestion(g: Gen, call: Code): string {
+function asQuestion(g: Gen, name: string, rep: Code['rep'], stamp: string): string {
   if (g.cache === undefined) return '';
   const source = g.name('Q');
-  g.link.globals.line(`var ${source} = new ${shared(g, 'Source', Source)}(() => ${g.toId(call)});`);
-  return `if (L.isOn) L.ask(${source}, 0);\n`;
+  const value = g.toId({ js: `${name}()`, rep });
+  const first = `${shared(g, 'attempt', attempt)}(${shared(g, 'model', g.model)}, () => ${value})`;
+  // One attempt for each state, or a chain of failing definitions would take exponential time.
+  const answer = `${name}e === ${stamp} ? ${value} : ${source}e === ${stamp} ? ${NONE} : (${source}e = ${stamp}, ${first})`;
+  g.link.globals.line(`var ${source}e = -1, ${source} = new ${shared(g, 'Source', Source)}(() => ${answer});`);
+  return `if (L.isOn && L.ask(${source}, 0) === ${NONE}) L.giveUp();\n`;
 }
 
 export function genLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Code {

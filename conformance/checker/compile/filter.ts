@@ -3,8 +3,8 @@
  * each message is tested only once for each `i`. A cache then depends on the messages that pass, and not on the others.
  */
 import { objectAt } from '../common/cast.ts';
-import { TlaError } from '../common/errors.ts';
 import type { ParamSym, X } from '../semantics/ir.ts';
+import type { Model } from '../semantics/model.ts';
 import { Heap } from '../values/heap.ts';
 import { readsState } from './arguments.ts';
 import type { Code, Ctx } from './code.ts';
@@ -15,6 +15,7 @@ import { type At, declare, outlineAll } from './outline.ts';
 import { type Reads, Source } from './reads.ts';
 import type { Segment } from './segment.ts';
 import type { Path } from './state.ts';
+import { attempt } from './tentative.ts';
 
 const MAX_ARGUMENTS = 3;
 const MAX_CONJUNCTS = 8;
@@ -38,7 +39,7 @@ interface Selection {
 class Filter {
   /** Set by the generated code. */
   test: (key: number, a: number, b: number, c: number) => boolean = () => true;
-  private readonly heap: Heap;
+  private readonly model: Model;
   private readonly states: { readonly reads: Reads; readonly es: number; readonly et: number };
   private readonly segment: Segment;
   private readonly isNext: boolean;
@@ -51,13 +52,13 @@ class Filter {
   /** How many more results may be stored. */
   private room: number;
 
-  constructor(heap: Heap, states: Filter['states'], segment: Segment, isNext: boolean, arity: number) {
-    this.heap = heap;
+  constructor(model: Model, states: Filter['states'], segment: Segment, isNext: boolean, arity: number) {
+    this.model = model;
     this.states = states;
     this.segment = segment;
     this.isNext = isNext;
     this.arity = arity;
-    this.room = Heap.thresholdsOf(heap).filterResults;
+    this.room = Heap.thresholdsOf(model.heap).filterResults;
     this.numbers = new Numbering(this.room >> 6);
   }
 
@@ -71,7 +72,7 @@ class Filter {
     const selection = number < 0 ? -1 : (this.positions[number] ?? this.add(number, a, b, c));
     if (
       reads.isOn &&
-      (selection < 0 || !Heap.isListed(this.heap) || (this.isNext && reads.isBuilding) || reads.ask(this.source, selection) < 0)
+      (selection < 0 || !Heap.isListed(this.model.heap) || (this.isNext && reads.isBuilding) || reads.ask(this.source, selection) < 0)
     )
       reads.giveUp();
     return selection;
@@ -101,17 +102,10 @@ class Filter {
   }
 
   private result(chosen: Selection, position: number, ordinal: number): number {
-    const { segment, heap } = this;
-    const { sp } = heap;
-    let result = PASSES;
-    try {
-      const element = (this.isNext ? segment.t : segment.s)[position] as number;
-      if (!this.test(segment.keyOf(element), chosen.a, chosen.b, chosen.c)) result = FAILS;
-    } catch (error) {
-      // The loop raises the error if it gets to this message.
-      if (!(error instanceof TlaError)) throw error;
-      heap.sp = sp;
-    }
+    const { segment } = this;
+    const key = segment.keyOf((this.isNext ? segment.t : segment.s)[position] as number);
+    // If the test is abandoned, the loop repeats it when it gets to this message.
+    const result = attempt(this.model, () => this.test(key, chosen.a, chosen.b, chosen.c)) === false ? FAILS : PASSES;
     const { length } = chosen.results;
     if (ordinal >= length && 2 * ordinal < this.room) {
       const larger = new Uint8Array(2 * ordinal + 16);
@@ -163,7 +157,7 @@ export function filtered(g: Gen, p: Path, wanted: Wanted, position: string, ctx:
     if (part === undefined || part.names.length > MAX_ARGUMENTS || part.hasLazyValues) continue;
     if (part.borrowed.some((x) => g.analysis.shows(x) || g.analysis.varies(x))) continue;
     tests.forEach(({ x }, i) => part.ctx.block.out.line(`if (!${g.bool(x, { ...part.ctx, env: part.envs[i] })}) return false;`));
-    const filter = g.ref('F', new Filter(g.heap, g.buffers, segment, p.buffer === 'T', part.names.length));
+    const filter = g.ref('F', new Filter(g.model, g.buffers, segment, p.buffer === 'T', part.names.length));
     g.link.globals.line(`${filter}.test = ${declare(g, 'test', { ctx: part.ctx, names: [element.js, ...part.names] }, 'true')};`);
     const selection = g.tmpJs(ctx, `${filter}.open(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => part.values[i] ?? '0').join(', ')})`);
     return { first: `${filter}.next(${selection}, 0)`, next: `${filter}.next(${selection}, ${position} + 1)` };

@@ -192,10 +192,12 @@ function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Lo
     const { js } = genEndlessFunction(g, body, again);
     out.line(`if (known === ${BEGUN}) {`);
     out.parts.push(again.block.out);
-    out.line(`return ${js};\n}\n${memo}.set(${a}, ${BEGUN});`);
+    out.line(`return ${js};\n}\n${memo}.set(${a}, ${BEGUN});\ntry {`);
   }
   const value = g.tmpJs(at, g.part(body, at));
   out.line(`if (!H.isDeferred(${value})) ${memo}.set(${a}, ${value});\nreturn ${value};`);
+  // A cache repeats an evaluation that failed, and it must fail again.
+  if (ofFunctions) out.line(`} catch (error) { ${memo}.delete(${a}); throw error; }`);
 }
 
 /** In which mode a function that stands alone is compiled: what does not read the state needs only one. */

@@ -18,6 +18,7 @@ import { type ActionInstance, splitActions } from './split.ts';
 import { listed, stateCode, valuesCode } from './state-code.ts';
 import { StepCache } from './step-cache.ts';
 import { type Temporal, type TemporalUse, temporalCode } from './temporal.ts';
+import { tentatively } from './tentative.ts';
 
 export type { Sink };
 
@@ -142,7 +143,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   const api = linked<() => Api>(run)();
   buffers.moves = api.moves;
   cache.link(
-    api.run,
+    (instance) => (buffers.reads.isBuilding ? tentatively(model, () => api.run(instance)) : api.run(instance)),
     instances.map(({ x }) => isCached(g, x, guards)),
   );
   const fn = (key: string): (() => boolean) => linked(api[key]);

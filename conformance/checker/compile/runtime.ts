@@ -140,9 +140,9 @@ function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): Runtime['uncha
   const known = new Set<number>();
   return (key, loc) => {
     if (known.has(loc)) return;
-    known.add(loc);
     const place = locs[loc] === undefined ? '' : formatLoc(locs[loc]);
     run.warn(place, `${place}: EXCEPT changes nothing here, as ${heap.toText(key)} is not in the domain`);
+    known.add(loc);
   };
 }
 

@@ -74,6 +74,9 @@ export interface StepTaken {
 
 const NOTHING: Statistics = { generated: 0, distinct: 0, initial: 0, queue: 0, diameter: 1 };
 
+/** Thrown instead of a warning while `Run.isTentative` is set. */
+export class EarlyWarning extends Error {}
+
 /** The mutable state of the current run, such as its options and TLC's registers. */
 export class Run {
   options: RunOptions = { mode: 'bfs', checkDeadlock: true, seed: 0 };
@@ -92,6 +95,8 @@ export class Run {
   action: StepTaken | undefined;
   /** Whether printing is suppressed. */
   isQuiet = false;
+  /** Whether a cache is evaluating something that the search has not reached. */
+  isTentative = false;
   /** The specification asked the run to end. */
   ended = false;
   /** The behaviour up to the current state, as the variables' values in each state. */
@@ -128,7 +133,9 @@ export class Run {
   }
 
   warn(about: string, text: string): void {
-    if (!this.warnings.has(about)) this.warnings.set(about, text);
+    if (this.warnings.has(about)) return;
+    if (this.isTentative) throw new EarlyWarning();
+    this.warnings.set(about, text);
   }
 
   /** Keeps what the assumptions have set, for `restore`. */

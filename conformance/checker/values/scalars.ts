@@ -104,11 +104,12 @@ export abstract class HeapScalars extends HeapTrees {
 
   /** Runs `work` without letting it change the order of names. @throws NewName */
   static withoutNewNames<T>(heap: HeapScalars, work: () => T): T {
+    const { refusesNames } = heap;
     heap.refusesNames = true;
     try {
       return work();
     } finally {
-      heap.refusesNames = false;
+      heap.refusesNames = refusesNames;
     }
   }
 
