@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
 import { type CheckResult, checkModel, type Model } from '../../../../conformance/checker/index.ts';
 import { initialStatesOf, KeptProgram, successorsOf } from '../../../../conformance/checker/internal.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
@@ -55,6 +56,11 @@ export const atRealThresholds: Mode = (trial) => {
 export const oneThread: Mode = (trial) => {
   const model = trial.subject.model(trial.thresholds);
   expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, heavy: 1 }));
+};
+
+/** Compares nothing, but counts whether the other modes get to see a bag. */
+export const withBag: Mode = ({ subject, thresholds, count }) => {
+  if (learnLayout(subject.model(thresholds)).shapes.some((shape) => shape.k === 'set' && shape.pairs)) count('layouts with a bag');
 };
 
 export const beyondLimits: Mode = (trial) => {

@@ -4,15 +4,18 @@ import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/index.ts';
 import { SEED } from '../../../seed.ts';
 import { Subject } from './compare-specs.ts';
+import { randomMessageSpecification } from './messages.ts';
 import * as modes from './modes.ts';
 import { randomSpecification } from './specs.ts';
 import { MORE, tapes } from './tape.ts';
-import { lowThresholds } from './thresholds.ts';
+import { lowThresholds, withSegments } from './thresholds.ts';
 
 interface Row {
   readonly name: string;
   readonly modes: readonly modes.Mode[];
   readonly runs: number;
+  /** Whether the specifications are about messages. */
+  readonly hasMessages?: true;
   /** The least that must be compared, so that the test cannot pass by skipping. */
   readonly atLeast: Readonly<Record<string, number>>;
 }
@@ -26,6 +29,20 @@ const ROWS: readonly Row[] = [
   { name: 'worker threads', modes: [modes.inThreads, modes.simulated(2)], runs: 5, atLeast: { ok: 1 } },
   { name: 'single steps', modes: [modes.stepped, modes.steppedWithTrees], runs: 20, atLeast: { 'stepped states': 60 } },
   { name: 'temporal properties', modes: [modes.temporal], runs: 15, atLeast: { 'temporal ok': 1, 'temporal liveness': 1 } },
+  {
+    name: 'messages',
+    modes: [modes.withBag, modes.oneThread, modes.stepped, modes.temporal],
+    runs: 20,
+    hasMessages: true,
+    atLeast: { ok: 10, 'layouts with a bag': 12 },
+  },
+  {
+    name: 'messages in checkpoints, threads and simulation',
+    modes: [modes.withBag, modes.resumed, modes.inThreads, modes.simulated(1)],
+    runs: 4,
+    hasMessages: true,
+    atLeast: { 'layouts with a bag': 2, 'resumed searches': 2, 'steps of behaviours': 20 },
+  },
 ];
 
 describe('random specifications agree with the oracle', () => {
@@ -35,7 +52,8 @@ describe('random specifications agree with the oracle', () => {
     const count = (what: string): void => {
       seen[what] = (seen[what] ?? 0) + 1;
     };
-    const property = fc.property(tapes(600).map(randomSpecification), lowThresholds, (spec, thresholds) => {
+    const specifications = tapes(600).map(row.hasMessages ? randomMessageSpecification : randomSpecification);
+    const property = fc.property(specifications, row.hasMessages ? withSegments : lowThresholds, (spec, thresholds) => {
       const subject = new Subject(spec);
       const answers = subject.answers();
       count(answers?.[0]?.split(' ')[0] ?? 'skipped');

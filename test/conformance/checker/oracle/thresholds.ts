@@ -58,6 +58,15 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
 /** No answer may depend on these. */
 export const lowThresholds: fc.Arbitrary<Thresholds> = fc.record(LOWERED, { noNullPrototype: true });
 
+/** The same, but a small model gets segments and a cache. */
+export const withSegments: fc.Arbitrary<Thresholds> = lowThresholds.map((thresholds) => ({
+  ...thresholds,
+  sampledStates: 3,
+  sampledSteps: 4,
+  segmentSamples: 0,
+  cachedEdges: thresholds.cachedEdges || THRESHOLDS.cachedEdges,
+}));
+
 /** With these limits, most sets count as too large to list. The engine may refuse a model then, but not give another answer. */
 export function withLowLimits(thresholds: Thresholds): Thresholds {
   return { ...thresholds, maxSet: 3, maxPowerSet: 6, maxTested: 30, maxUnionWalk: 12 };
