@@ -3,7 +3,7 @@
  */
 
 import type { Id } from './kinds.ts';
-import { K_BOOL, K_LAZY, K_MODEL, K_SET, K_STR } from './kinds.ts';
+import { K_BOOL, K_LAZY, K_MODEL, K_SET, K_STR, NONE } from './kinds.ts';
 import { HeapOrder } from './order.ts';
 
 const OP_POSITION = 1;
@@ -39,7 +39,15 @@ export abstract class HeapSets extends HeapOrder {
   setFrom(base: number): Id {
     const n = this.sp - base;
     if (n > this.thresholds.insertionSort) this.sort(base);
-    else if (n > 1) this.insertionSort(base);
+    else if (n > 1) {
+      // Most sets exist already, and finding one is cheaper than ordering structured values.
+      const known = n > 2 && ((this.st[base] as number) & 1) === 0 ? this.knownSet(base) : NONE;
+      if (known !== NONE) {
+        this.sp = base;
+        return known;
+      }
+      this.insertionSort(base);
+    }
     return this.intern(K_SET, base);
   }
 

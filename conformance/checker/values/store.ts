@@ -1,7 +1,7 @@
 /** Interning: equal payloads get one id. States and values are looked up here millions of times a second. */
 
 import type { Id } from './kinds.ts';
-import { BLOCK, HEADER_BITS, K_LAZY, K_SET, KIND_MASK } from './kinds.ts';
+import { BLOCK, HEADER_BITS, K_LAZY, K_SET, KIND_MASK, NONE } from './kinds.ts';
 import { FIBONACCI, HEADER_MIX, HeapStorage, POSITION, slotMix } from './storage.ts';
 
 export { fail } from './storage.ts';
@@ -43,6 +43,25 @@ export abstract class HeapStore extends HeapStorage {
       s = (s + 2) & tableMask;
     }
     return this.create(header, base, hash);
+  }
+
+  /** The set with the elements `st[base .. sp)` in any order, or `NONE` if it is new or an element is given twice. The hash of a set needs no order. */
+  protected knownSet(base: number): Id {
+    const { st, sp, arena, table, tableMask } = this;
+    const header = ((sp - base) << HEADER_BITS) | K_SET;
+    let hash = Math.imul(header, HEADER_MIX);
+    for (let i = base; i < sp; i++) hash = (hash + slotMix(st[i] as number, 0)) | 0;
+    let s = (Math.imul(hash, FIBONACCI) >>> this.tableShift) << 1;
+    while (table[s + 1] !== 0 && table[s] !== hash) s = (s + 2) & tableMask;
+    const id = (table[s + 1] as number) - 2;
+    if (id === NONE || arena[id << 1] !== header) return NONE;
+    for (let at = (id << 1) + BLOCK, end = at + sp - base; at < end; at++) {
+      const element = arena[at] as number;
+      let i = base;
+      while (i < sp && st[i] !== element) i++;
+      if (i === sp) return NONE;
+    }
+    return id;
   }
 
   /** As `intern`, for the payload `keys`, `st[base .. sp)`. */
