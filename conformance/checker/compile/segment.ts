@@ -344,7 +344,12 @@ export class Segment {
   private changeAll(set: number, isAdded: boolean): boolean {
     const { heap } = this;
     if (heap.kind(set) !== K_SET || !this.hasRoom(heap.size(set))) return false;
-    for (let i = 0; i < heap.size(set); i++) this.change(heap.elem(set, i), isAdded ? heap.elem(set, i) : NONE);
+    for (let i = 0; i < heap.size(set); i++) {
+      const key = heap.elem(set, i);
+      // This finds a key that cannot be compared with the others.
+      if (this.isFunction) this.get(key);
+      this.change(key, isAdded ? key : NONE);
+    }
     return true;
   }
 
@@ -383,6 +388,8 @@ export class Segment {
     if (this.inCurrent.numbers.size === 0) return 0;
     // Building an index for this would cost more than it saves.
     if (!this.isIndexed) return -1;
+    // A key that is absent from an empty bag may not be comparable with the keys of the next one.
+    if (this.isFunction && this.sn === 0 && n > 0) return -1;
     const { s, sn } = this;
     let bits = 0;
     let i = 0;

@@ -26,7 +26,7 @@ export function attempt<T>(model: Model, work: () => T): T | typeof NONE {
   try {
     return tentatively(model, work);
   } catch (error) {
-    if (!(error instanceof TlaError || error instanceof NewName || error instanceof EarlyWarning)) throw error;
+    if (![TlaError, RangeError, NewName, EarlyWarning].some((kind) => error instanceof kind)) throw error;
     heap.sp = sp;
     return NONE;
   }

@@ -14,11 +14,15 @@ interface Case {
   /** One more action, which leaves alone the variables that it does not name in `sets`. */
   readonly action?: string;
   readonly sets?: string;
+  /** Whether the processes wait unless y is 0. */
+  readonly isExclusive?: true;
   /** An integer that an action stores, and that is printed in each state. */
   readonly value?: string;
   /** Printed for each step. */
   readonly ofStep?: string;
   readonly invariant?: string;
+  /** The length of f. */
+  readonly size?: number;
   /** The default is that the search reaches its limit. */
   readonly verdict?: string;
 }
@@ -26,7 +30,8 @@ interface Case {
 const VARIABLES: readonly string[] = ['bag', 'set', 'f', 'x', 'y'];
 
 /** Two processes with a bag and a set of messages. */
-function textOf({ definitions = '', action, sets = 'y', value = '0', ofStep = '0', invariant = 'TRUE' }: Case): string {
+function textOf(one: Case): string {
+  const { definitions = '', action, sets = 'y', value = '0', ofStep = '0', invariant = 'TRUE', size = 2 } = one;
   const others = VARIABLES.filter((v) => !sets.split(' ').includes(v));
   return `---- MODULE M ----
 EXTENDS Integers, Sequences, FiniteSets, Bags, TLC, TLCExt
@@ -35,14 +40,14 @@ Msg(to, v) == [to |-> to, v |-> v]
 Add(b, m) == IF m \\in DOMAIN b THEN [b EXCEPT ![m] = @ + 1] ELSE b @@ (m :> 1)
 Drop(b, m) == IF b[m] > 1 THEN [b EXCEPT ![m] = @ - 1] ELSE [k \\in DOMAIN b \\ {m} |-> b[k]]
 ${definitions}
-Init == bag = <<>> /\\ set = {} /\\ f = <<0, 0>> /\\ x = 0 /\\ y = 0
+Init == bag = <<>> /\\ set = {} /\\ f = [i \\in 1..${size} |-> 0] /\\ x = 0 /\\ y = 0
 Send(i) == bag' = Add(bag, Msg(3 - i, x)) /\\ UNCHANGED <<set, f, x, y>>
 Take(i) == \\E m \\in DOMAIN bag : /\\ m.to = i /\\ bag' = Drop(bag, m) /\\ set' = set \\cup {m}
                                  /\\ f' = [f EXCEPT ![i] = (@ + m.v + 1) % 3] /\\ UNCHANGED <<x, y>>
 Tick == x' = (x + 1) % 3 /\\ UNCHANGED <<bag, set, f, y>>
 Own == (
 ${(action ?? `y' = (${value}) % 3`).replaceAll(/^ */gm, '  ')}) /\\ UNCHANGED <<${others.join(', ')}>>
-Next == Tick \\/ Own \\/ \\E i \\in 1..2 : Send(i) \\/ Take(i)
+Next == Tick \\/ Own \\/ \\E i \\in 1..2 : ${one.isExclusive ? 'y = 0 /\\ (Send(i) \\/ Take(i))' : 'Send(i) \\/ Take(i)'}
 Shown == PrintT(<<${VARIABLES.join(', ')}, ${value}>>)
 Stepped == PrintT(${ofStep})
 Inv == ${invariant}
@@ -57,8 +62,13 @@ function modelOf(one: Case, thresholds: Partial<Thresholds>): Model {
   );
 }
 
-function flattened({ heap }: Model): Layout {
-  const f = learnShape(heap, [sequenceOf(heap, [heap.int(0), heap.int(0)])]);
+function flattened({ heap }: Model, { size = 2 }: Case): Layout {
+  const f = learnShape(heap, [
+    sequenceOf(
+      heap,
+      Array.from({ length: size }, () => heap.int(0)),
+    ),
+  ]);
   return layoutOf([{ k: 'set', size: 0, pairs: true }, { k: 'set', size: 0 }, f, ATOM, ATOM]);
 }
 
@@ -66,7 +76,7 @@ function outcome(one: Case, thresholds: Partial<Thresholds>, isPlain = false): R
   const model = modelOf(one, thresholds);
   const printed = new Set<string>();
   const { verdict, message, generated, distinct, actions, trace } = checkModel(model, {
-    layout: isPlain ? 'plain' : flattened(model),
+    layout: isPlain ? 'plain' : flattened(model, one),
     maxStates: 500,
     // A search that starts again with another layout prints again.
     onPrint: (text) => printed.add(text),
@@ -145,12 +155,24 @@ Use(g, S) == Cardinality({i \\in 0..3 : g[i] \\in S})`,
     value:
       'IF \\E m \\in set : m.to = 1 /\\ x < 3 THEN Cardinality({i \\in 1..2 : \\E m \\in set : 1 \\div (2 - m.to) = 1 /\\ x < 3}) ELSE 0',
   },
+  'a filter that overflows the stack on a message that is not reached': {
+    definitions: 'RECURSIVE Down(_)\nDown(n) == IF n = 0 THEN 0 ELSE 1 + Down(n - 1)',
+    value: 'IF Msg(1, 0) \\in set THEN Cardinality({i \\in 1..2 : \\E m \\in set : Down(1 - m.to) = 0 /\\ x < 3}) ELSE 0',
+  },
   'a filter that fails': { value: 'Cardinality({m \\in set : 1 \\div (2 - m.v) = 1 /\\ x < 2})', verdict: 'error' },
   'nested loops over messages': {
     action: "\\E m \\in set : \\E k \\in DOMAIN bag : k.to = m.to /\\ \\E l \\in set : l.v >= m.v /\\ y' = (l.v + bag[k] + x) % 3",
   },
   'a message that is ignored in some states only': { action: "\\E m \\in set : m.v = x /\\ y' = m.to" },
   'more than 512 loops': { action: "\\E i \\in 1..(600 + y) : \\E m \\in set : m.to = i % 300 /\\ y' = m.v" },
+  'more than 32 slots': { action: "f' = [f EXCEPT ![32] = f[33], ![33] = f[34], ![34] = (f[1] + x) % 2]", sets: 'f', size: 34 },
+  'more reads than are recorded': { action: "(\\A i \\in 3..9 : f[i] = 0) /\\ y' = x", size: 9 },
+  'a lazy value as the result of a cached expression': {
+    definitions: `Above(k) == IF \\E i \\in 1..2 : f[i] > k THEN {n \\in Nat : n > x} ELSE {}
+RECURSIVE Among(_, _)
+Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 1))`,
+    value: 'Among(Above(0), 2) + y',
+  },
   'a split action': SPLIT,
   'operators on bags': {
     action: `\\/ bag' = (Msg(1, x) :> 2) @@ bag
@@ -166,7 +188,15 @@ Use(g, S) == Cardinality({i \\in 0..3 : g[i] \\in S})`,
     sets: 'bag',
     verdict: 'error',
   },
+  'a bag that is a sequence or a record for a while': {
+    action: `\\/ bag = <<>> /\\ y = 0 /\\ y' = 1 /\\ (bag' = bag @@ (2 :> 1) \\/ bag' = bag @@ ("b" :> 1))
+      \\/ y = 1 /\\ y' = 2 /\\ bag' = IF ToString(bag) = ToString(2 :> 1) THEN (1 :> 3) @@ bag ELSE bag (+) ("a" :> 2)
+      \\/ y = 2 /\\ y' = 0 /\\ bag' = bag (-) bag`,
+    sets: 'bag y',
+    isExclusive: true,
+  },
   'a key that cannot be compared': { action: "x = 2 /\\ bag' = bag @@ (7 :> 1)", sets: 'bag', verdict: 'error' },
+  'removing a key that cannot be compared': { action: "bag' = [k \\in DOMAIN bag \\ {7} |-> bag[k]]", sets: 'bag', verdict: 'error' },
   'an error after other steps': { action: "y' = 1 \\/ \\E m \\in set : y' = 2 \\div (2 - m.v)", verdict: 'error' },
   'a violation before an error in a shared definition': {
     definitions: 'Failing == Cardinality({i \\in 1..2 : i \\div (2 - x) > 9})',
