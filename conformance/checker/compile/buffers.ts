@@ -271,6 +271,7 @@ export class Buffers {
   /** Whether the two states agree in these slots. A recording notes only that, and not their values. */
   isUnchanged(offset: number, size: number): boolean {
     const { S, T, reads } = this;
+    if (size === 0) return true;
     if (reads.isOn && !reads.isBuilding) return reads.ask(this.sameRanges, size * S.length + offset) === TRUE;
     for (let k = offset; k < offset + size; k++) {
       if (reads.isOn && T[k] === KEPT) continue;

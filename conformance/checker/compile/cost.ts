@@ -46,6 +46,8 @@ function compute(g: Gen, x: X): number {
     case 'choose':
       return own + (x.set === undefined ? 0 : ofLoop(g, [{ syms: x.syms, tuple: x.tuple, set: x.set }], x.body));
     default: {
+      // An action mostly fails at one of its first conjuncts.
+      if (x.k === 'prim' && x.op === '/\\' && g.analysis.hasPrime(x)) return x.args.reduceRight((rest, y) => costOf(g, y) + (rest >> 1), 0);
       let cost = x.k === 'call' ? ofCallee(g, x) : own;
       forEachChild(x, (child) => {
         cost += costOf(g, child);

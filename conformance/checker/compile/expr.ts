@@ -7,6 +7,7 @@ import { NONE, TRUE } from '../values/heap.ts';
 import { anyChanged } from './arguments.ts';
 import { force } from './closures.ts';
 import { type Binding, type Code, type Ctx, type Env, konst, lookup, type Placeholder } from './code.ts';
+import { equalInPlace } from './compare.ts';
 import { armsOf, overArms } from './flat.ts';
 import { genFcnCall, genPassedCall, genRecursiveCall } from './functions.ts';
 import type { Gen, Handlers } from './gen.ts';
@@ -16,7 +17,7 @@ import { NATIVES } from './natives.ts';
 import { shared } from './natives-support.ts';
 import { outlined } from './outline.ts';
 import { Source } from './reads.ts';
-import { isShared, keysOf, pathOf, readPath, readVariable, segmentMethod, segmentName, shapeKey, slotsOf } from './state.ts';
+import { isShared, pathOf, readVariable } from './state.ts';
 import { attempt } from './tentative.ts';
 
 const bool = (js: string): Code => ({ js, rep: 'bool' });
@@ -109,35 +110,10 @@ export function genCase(g: Gen, x: XOf<'case'>, ctx: Ctx): Code {
   return genConditional(g, x.arms, x.other, (c) => g.fail(c, none, x.loc), ctx);
 }
 
-/** Two parts of the state with the same layout are compared slot by slot: equal values have equal ids. */
-function samePaths(g: Gen, a: X, b: X, ctx: Ctx): Code | undefined {
-  const p = pathOf(g, a, ctx);
-  if (p === undefined || p.shape.k === 'atom') return undefined;
-  const q = pathOf(g, b, ctx);
-  if (q === undefined || shapeKey(p.shape) !== shapeKey(q.shape)) return undefined;
-  if (p.shape.k === 'set')
-    return p.v === q.v ? bool(p.buffer === q.buffer ? 'true' : `${segmentName(p.v.index)}.isUnchanged()`) : undefined;
-  const isOfStep = p.offset === q.offset && p.buffer !== q.buffer;
-  return bool(isOfStep ? `Z.isUnchanged(${p.offset}, ${p.shape.size})` : `sameSlots(${slotsOf(p)}, ${slotsOf(q)}, ${p.shape.size})`);
-}
-
-/** A set variable against a constant set, as in `msgs = {}`. Mostly their sizes differ, and the variable's set need not be built. */
-function sameSizeFirst(g: Gen, variable: X, other: X, ctx: Ctx, loc: Loc, isSwapped = false): Code | undefined {
-  const known = variable.k === 'ref' ? g.constantOf(other) : undefined;
-  const path = known !== undefined && g.heap.isSet(known) && g.heap.isEnumerable(known) ? keysOf(g, variable, ctx) : undefined;
-  if (known === undefined || path === undefined || g.heap.sizeBound(known) > g.thresholds.listedConstant) return undefined;
-  const size = g.heap.size(g.heap.norm(known));
-  const operands = isSwapped ? [known, readPath(g, path).js] : [readPath(g, path).js, known];
-  const same = size === 0 ? '' : ` && ${g.at(loc, `H.eq(${operands.join(', ')})`)}`;
-  return bool(`(${segmentMethod(path, 'cardinality')}() === ${size}${same})`);
-}
-
 /** Compiles `a = b`. As in TLC, comparing values of different types is an error. */
 export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
-  const paths = samePaths(g, a, b, ctx);
-  if (paths !== undefined) return paths;
-  const sized = sameSizeFirst(g, a, b, ctx, loc) ?? sameSizeFirst(g, b, a, ctx, loc, true);
-  if (sized !== undefined) return sized;
+  const inPlace = equalInPlace(g, a, b, ctx, loc);
+  if (inPlace !== undefined) return bool(inPlace);
   const ca = g.gen(a, ctx);
   const cb = g.gen(b, ctx);
   if (ca.rep === 'bool' && cb.rep === 'bool') return bool(`(${ca.js} === ${cb.js})`);

@@ -75,6 +75,8 @@ export class Gen {
   buffers: Buffers | undefined;
   /** Set if evaluations are cached. */
   cache: StepCache | undefined;
+  /** The number of cached expressions so far. */
+  memos = 0;
   /** If set, each round of a loop counts against it. */
   budget: Budget | undefined;
   private readonly handlers: Handlers;

@@ -14,6 +14,11 @@ type Evaluate = (a: number, b: number, c: number, d: number) => number;
 const MAX_ARGUMENTS = 4;
 /** Caches within caches each cost a lookup, so their nesting is limited. */
 const MAX_DEPTH = 3;
+/** A tree with more reads than 2 to this power does not stay in the processor's cache, and is up to so many times as slow. */
+const SMALL_TREE_BITS = 14;
+const MAX_SLOWDOWN = 5;
+/** An action whose parts have caches takes about this long, however large it is. */
+const COST_OF_CACHED_PARTS = 400;
 
 /** The cache of one expression. */
 class Memo {
@@ -25,6 +30,8 @@ class Memo {
   private readonly arity: number;
   private readonly cost: number;
   private readonly credit: Credit;
+  /** How many reads have been recorded. */
+  private size = 0;
 
   constructor(heap: Heap, trees: DecisionTrees, arity: number, cost: number) {
     this.heap = heap;
@@ -43,7 +50,7 @@ class Memo {
     if (arity > 3 && root !== 0) root = trees.below(root, d);
     if (root === 0) return this.evaluate(a, b, c, d);
     const value = trees.find(root, a);
-    credit.spend(EDGE_COST * (arity + 1 + trees.depth));
+    credit.spend(EDGE_COST * (arity + 1 + trees.depth) * Math.min(MAX_SLOWDOWN, 1 + (this.size >> SMALL_TREE_BITS)));
     if (value !== MISS && value !== UNCACHED) {
       credit.earn(this.cost);
       return value;
@@ -56,7 +63,8 @@ class Memo {
     const outer = reads.open();
     try {
       const value = this.evaluate(a, b, c, d);
-      this.credit.spend(MISS_COST / 4 + MISS_COST * Math.floor((reads.length - reads.start) / 10));
+      this.size += reads.length - reads.start;
+      this.credit.spend((MISS_COST * (2 + reads.length - reads.start)) >> 3);
       const until = reads.completeUntil(reads.start, reads.length);
       const isKept = until === reads.length && !reads.isFull && !Heap.isDeferred(this.heap, value);
       this.trees.insert(root, a, reads.start, until, isKept ? value : UNCACHED);
@@ -88,9 +96,10 @@ export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): C
   const isClosed = part.ctx.env === undefined;
   const known = isClosed ? g.calls.get(key) : undefined;
   if (known !== undefined) return known;
+  const caches = g.memos;
   const value = compile({ ...part.ctx, cached: { cost, region: part.ctx.block.region, depth: (ctx.cached?.depth ?? 0) + 1 } });
   if (value.konst !== undefined && part.ctx.block.out.empty) return value;
-  const call = cachedCall(g, g.cache, part, value, cost);
+  const call = cachedCall(g, g.cache, part, value, g.memos > caches && analysis.hasPrime(x) ? Math.min(cost, COST_OF_CACHED_PARTS) : cost);
   if (isClosed) g.calls.set(key, call);
   return call;
 }
@@ -115,6 +124,7 @@ function cachedCall(
   const { values, thunks } = part;
   const f = declare(g, 'memo', part, result.rep === 'id' ? result.js : g.toId(result));
   const memo = g.ref('M', new Memo(g.heap, trees, values.length, cost));
+  g.memos += 1;
   g.link.globals.line(`${memo}.evaluate = ${f};`);
   const cached = `${memo}.get(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => values[i] ?? '0').join(', ')})`;
   const areValues = thunks.map((thunk) => `typeof ${thunk} === 'number'`).join(' && ');

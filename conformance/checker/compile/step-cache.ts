@@ -35,6 +35,8 @@ const STEP_GAIN = 300;
 const GUARD_GAIN = 30;
 /** What it takes to run an action from its start to a part. */
 const RESTART_COST = 120;
+/** A new loop has to record each message again. */
+const LOOP_COST = 4 * MISS_COST;
 /** A record may take this many words for each read that it may have. */
 const WORDS_A_READ = 4;
 
@@ -86,6 +88,8 @@ export class StepCache {
   private level = 0;
   /** The parts that the run has met on its level. */
   private met = 0;
+  /** The loops in the latest record. */
+  private loops = 0;
   private isSplit = false;
   /** The reads of the part itself, in the log. */
   private readsStart = 0;
@@ -209,6 +213,7 @@ export class StepCache {
       return found;
     }
     const leaf = found === MISS ? this.record(instance, root, key, level) : found;
+    if (found === MISS) credit.spend(this.loops * LOOP_COST);
     // A part that reads nothing is recorded only once.
     if (!isPaused && (trees.depth > 0 || leaf === UNCACHED)) credit.spend(found === MISS ? MISS_COST : EDGE_COST * (1 + trees.depth));
     if (leaf === UNCACHED) {
@@ -280,6 +285,7 @@ export class StepCache {
   private record(instance: Instance, root: number, key: number, levels: number): number {
     const { trees, heap } = this;
     const { reads } = this.buffers;
+    this.loops = 0;
     if (this.isFull()) return UNCACHED;
     const { sp } = heap;
     const outer = reads.open();
@@ -361,6 +367,7 @@ export class StepCache {
     if (this.ahead === 0) {
       if (!reads.isBuilding || this.level === MAX_NESTING) return RUN_ALL;
       this.reserve();
+      if (segment !== ALTERNATIVE) this.loops += 1;
       const bit = segment === ALTERNATIVE ? -1 : objectAt(this.ignored, segment).loop();
       this.code.set([PART, segment, this.trees.node(), this.met++, site, bit], this.end);
       this.end += PART_WORDS;
