@@ -64,6 +64,8 @@ export interface Home {
 /** A sequence of output lines. */
 export class Out {
   readonly parts: (string | Placeholder | Out)[] = [];
+  /** A first line that is needed only if the block is written at all, so it does not count for `empty`. */
+  preamble = '';
 
   line(text: string): void {
     this.parts.push(text);
@@ -93,6 +95,7 @@ export class Out {
   }
 
   private collect(lines: string[]): void {
+    if (this.preamble !== '') lines.push(this.preamble);
     for (const part of this.parts) {
       if (part instanceof Out) part.collect(lines);
       else lines.push(typeof part === 'string' ? part : part.text);

@@ -266,7 +266,7 @@ export class Gen {
     const block = { out: new Out(), parent: ctx.block, region: this.counter, memo: new Map() };
     if (this.budget !== undefined) {
       this.budgetName ??= this.ref('budget', this.budget);
-      block.out.line(`${this.budgetName}.spend();`);
+      block.out.preamble = `${this.budgetName}.spend();`;
     }
     return { ...ctx, block };
   }
