@@ -451,7 +451,7 @@ export class ActionCompiler {
       const item = (one: Ctx): void => this.item(x.body, one, rest);
       this.once(inner, (one) => (isOfConstants ? this.alternative(x.body, one, item) : item(one)));
     };
-    // Who counts guards wants to see all the elements.
+    // Guard coverage must see every element.
     const formula = this.counters === undefined ? x.body : undefined;
     forEachBinding(this.g, x.bounds, ctx, each, { formula, isOfSteps: this.steps && isRecorded(this.g, ctx) });
     if (!reached) this.empty(x, ctx, rest);

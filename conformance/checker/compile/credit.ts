@@ -3,13 +3,13 @@
  * and each time for twice as long. The amounts are estimates in nanoseconds, so that no run depends on a clock.
  */
 
-/** What it takes to follow one edge of a decision tree. */
+/** The cost of following one edge of a decision tree. */
 export const EDGE_COST = 6;
 /** What a miss adds to an evaluation with about ten reads. */
 export const MISS_COST = 400;
-/** Past hits pay for at most this many times the first misses. */
+/** The balance is capped at this multiple of the initial credit. */
 const MAX_SAVINGS = 8;
-/** The first pause has this many evaluations for each of the first misses. */
+/** The first pause lasts this many evaluations for each miss that the initial credit allows. */
 const PAUSE = 4;
 
 export class Credit {

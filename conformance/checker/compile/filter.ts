@@ -133,7 +133,7 @@ class Filter {
   }
 }
 
-/** What a loop does nothing without: `formula` is true of the element `sym`. With `isPremise`, that is the left side of the implication `formula`. */
+/** A loop may skip each element `sym` for which `formula` is false. With `isPremise`, `formula` is an implication, and its left side decides. */
 export interface Wanted {
   readonly sym: ParamSym;
   readonly formula: X;

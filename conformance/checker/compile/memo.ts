@@ -14,10 +14,10 @@ type Evaluate = (a: number, b: number, c: number, d: number) => number;
 const MAX_ARGUMENTS = 4;
 /** Caches within caches each cost a lookup, so their nesting is limited. */
 const MAX_DEPTH = 3;
-/** A tree with more reads than 2 to this power does not stay in the processor's cache, and is up to so many times as slow. */
+/** Lookups in a large tree are charged more: once more for every `2 ** SMALL_TREE_BITS` recorded reads, up to `MAX_SLOWDOWN` times. */
 const SMALL_TREE_BITS = 14;
 const MAX_SLOWDOWN = 5;
-/** An action whose parts have caches takes about this long, however large it is. */
+/** The highest cost that is assumed for an action whose parts have caches of their own. */
 const COST_OF_CACHED_PARTS = 400;
 
 /** The cache of one expression. */

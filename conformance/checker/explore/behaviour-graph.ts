@@ -8,6 +8,7 @@ import { analysisOf } from '../compile/analysis.ts';
 import type { Formula } from '../compile/temporal.ts';
 import type { Atoms, Test } from '../compile/temporal-atoms.ts';
 import type { Model } from '../semantics/model.ts';
+import { doubled } from '../values/storage.ts';
 import type { Automaton, Node } from './automaton.ts';
 
 const MIN_CAPACITY = 1 << 12;
@@ -78,7 +79,7 @@ export class BehaviourGraph {
   begin(): void {
     const n = this.states;
     this.states += 1;
-    if (n + 2 > this.first.length) this.first = grown(this.first);
+    if (n + 2 > this.first.length) this.first = doubled(this.first);
     this.add(n);
     this.heldCount = 0;
     this.isStateTested = this.isExact && this.tryStateTests();
@@ -208,8 +209,8 @@ export class BehaviourGraph {
   /** Adds an edge from the current state. If it leads to the same state, it gets the bits of stuttering. */
   private add(target: number): number {
     const edge = this.edges;
-    if (edge === this.to.length) this.to = grown(this.to);
-    while (((edge >> 5) + 1) * this.tests.length > this.bits.length) this.bits = grown(this.bits);
+    if (edge === this.to.length) this.to = doubled(this.to);
+    while (((edge >> 5) + 1) * this.tests.length > this.bits.length) this.bits = doubled(this.bits);
     this.to[edge] = target;
     if (target >= this.found) this.found = target + 1;
     this.edges = edge + 1;
@@ -364,7 +365,7 @@ export class GrowingRuns {
 
   /** @returns whether no run has come there before */
   private reach(state: number, n: number): boolean {
-    while ((state + 1) * this.words > this.reached.length) this.reached = grown(this.reached);
+    while ((state + 1) * this.words > this.reached.length) this.reached = doubled(this.reached);
     if (this.has(state, n)) return false;
     set(this.reached, state * this.words, n);
     return true;
@@ -378,10 +379,4 @@ export function set(bits: Int32Array, offset: number, n: number): void {
 
 export function get(bits: Int32Array, offset: number, n: number): boolean {
   return (((bits[offset + (n >> 5)] ?? 0) >> (n & 31)) & 1) === 1;
-}
-
-export function grown(a: Int32Array): Int32Array<ArrayBuffer> {
-  const b = new Int32Array(a.length * 2);
-  b.set(a);
-  return b;
 }

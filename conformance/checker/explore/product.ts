@@ -1,7 +1,8 @@
 /** The product of the state graph with an automaton, as arrays, and the paths and cycles in it that are shown as counterexamples. */
 
+import { doubled } from '../values/storage.ts';
 import type { Automaton } from './automaton.ts';
-import { type BehaviourGraph, type EdgeSet, get, grown } from './behaviour-graph.ts';
+import { type BehaviourGraph, type EdgeSet, get } from './behaviour-graph.ts';
 import { type Demands, type Digraph, fairComponents, meets, PART } from './fair-components.ts';
 import type { InParts } from './parts.ts';
 
@@ -119,10 +120,10 @@ export class Product {
   private add(pair: number, state: number, place: number, parent: number): number {
     const n = this.count;
     if (n + 2 > this.states.length) {
-      this.states = grown(this.states);
-      this.places = grown(this.places);
-      this.parents = grown(this.parents);
-      this.first = grown(this.first);
+      this.states = doubled(this.states);
+      this.places = doubled(this.places);
+      this.parents = doubled(this.parents);
+      this.first = doubled(this.first);
     }
     this.states[n] = state;
     this.places[n] = place;
@@ -166,8 +167,8 @@ export class Product {
 
   private link(target: number, over: number): void {
     if (this.edges === this.to.length) {
-      this.to = grown(this.to);
-      this.over = grown(this.over);
+      this.to = doubled(this.to);
+      this.over = doubled(this.over);
     }
     this.to[this.edges] = target;
     this.over[this.edges] = over;

@@ -1,5 +1,7 @@
 /** The states that a search has reached, as fingerprints, and those that it still has to expand, as rows. */
+
 import type { Program } from '../compile/program.ts';
+import { doubled } from '../values/storage.ts';
 
 const MIN_CAPACITY = 1 << 12;
 /** Small enough for the processor's cache. */
@@ -104,13 +106,6 @@ export class Recent {
     this.words[at] = a | 1;
     this.words[at + 1] = b;
   }
-}
-
-/** Copies an array into one of twice the length. */
-export function doubled(a: Int32Array): Int32Array {
-  const b = new Int32Array(a.length * 2);
-  b.set(a);
-  return b;
 }
 
 /**

@@ -46,7 +46,7 @@ function smallHashB(id: Id): number {
 }
 
 /** Copies an array into one of twice the length. */
-export function doubled(a: Int32Array): Int32Array {
+export function doubled(a: Int32Array): Int32Array<ArrayBuffer> {
   const b = new Int32Array(a.length * 2);
   b.set(a);
   return b;
