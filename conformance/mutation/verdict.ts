@@ -46,6 +46,15 @@ export function overall(reports: readonly MutantReport[]): MutationVerdict {
   return reports.length === 0 || reports.some((r) => r.verdict === 'incomplete') ? 'incomplete' : 'ok';
 }
 
+/**
+ * The percentage of killed mutants among all that are not equivalent, rounded down. An undecided mutant counts as not killed.
+ * @returns undefined if there is no such mutant
+ */
+export function scoreOf(reports: readonly Pick<MutantReport, 'verdict'>[]): number | undefined {
+  const scored = reports.filter((r) => r.verdict !== 'equivalent');
+  return scored.length === 0 ? undefined : Math.floor((100 * scored.filter((r) => r.verdict === 'killed').length) / scored.length);
+}
+
 /** A finding and the name of its model. */
 export interface NamedFinding extends Finding {
   readonly model: string;

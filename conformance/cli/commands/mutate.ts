@@ -8,7 +8,7 @@ import { StaleMutant } from '../../mutation/edit.ts';
 import { type MutationResult, type Request, runCatalogued, runGenerated, type Watcher } from '../../mutation/select-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
-import { type MutantReport, type MutationVerdict, overall } from '../../mutation/verdict.ts';
+import { type MutantReport, type MutationVerdict, overall, scoreOf } from '../../mutation/verdict.ts';
 import { bindingFileIn, isInLockstep } from '../../project/folder.ts';
 import { foundIn, inOrder, type SavedShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
@@ -17,13 +17,14 @@ import { readingWidth } from '../print/layout.ts';
 import { deletionsText, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { jsonOption, positiveInteger } from '../shared/options.ts';
+import { jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 
 interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'> {
   readonly generated?: boolean;
   readonly specification?: boolean;
+  readonly minScore?: number;
   readonly json?: boolean;
 }
 
@@ -50,6 +51,11 @@ export function registerMutate(program: Command, host: Host): void {
     .option('--since <revision>', 'with --generated or --specification: mutate only lines changed since this git revision')
     .option('--trust-known', 'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly')
     .option('--verdicts-only', 'save time by not searching for the property that each bug of the catalogue violates')
+    .option(
+      '--min-score <percent>',
+      `exit with 0 if at least this share of the mutants is killed, and with ${EXIT.survived} otherwise; equivalent mutants are not counted, and undecided mutants count as not killed`,
+      percentage('--min-score'),
+    )
     .option('--workers <n>', 'number of mutants to check in parallel (default: one per CPU core)', positiveInteger('--workers'))
     .addOption(shardOption())
     .addOption(jsonOption())
@@ -76,6 +82,8 @@ const CODES: Readonly<Record<MutationVerdict, number>> = {
 interface Found extends MutationResult {
   readonly kind: 'known' | 'generated' | 'specification';
   readonly seconds: number;
+  readonly minScore?: number | undefined;
+  readonly isInterrupted?: boolean;
 }
 
 type Style = Pick<MutateFlags, 'json'>;
@@ -102,10 +110,11 @@ async function mutate(host: Host, protocol: string | undefined, flags: MutateFla
   const kind = kindOf(flags);
   // The ids of --only name Lockstep's own mutants.
   if (protocol === undefined && flags.only === undefined && !isInLockstep(host.io.cwd)) refuseDefault(host.io.cwd);
-  const found = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
+  const result = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
+  const found: Found = { ...result, minScore: flags.minScore, isInterrupted: host.io.interrupted() };
   if (flags.shard !== undefined) keepShare(host, flags.shard, found);
   if (flags.shard !== undefined && found.reports.length === 0 && !host.io.interrupted()) return reportEmptyShare(host, flags.shard);
-  return CODES[printResult(host, found, flags)];
+  return printResult(host, found, flags);
 }
 
 /** Prints the shards as one run. */
@@ -118,27 +127,33 @@ export function mergeMutation(host: Host, shares: readonly [SavedShare, ...Saved
     guards: inOrder(found.map(({ guards }) => guards)),
     places: found.flatMap(({ places }) => places),
     seconds: Math.max(...found.map(({ seconds }) => seconds)),
+    minScore: found[0]?.minScore,
+    isInterrupted: found.some(({ isInterrupted }) => isInterrupted),
   };
-  return CODES[printResult(host, whole, flags)];
+  return printResult(host, whole, flags);
 }
 
 function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { json }: Style): string {
-  const { kind, reports, generated, guards, seconds } = found;
+  const { kind, reports, generated, guards, seconds, minScore } = found;
   const widths = { columns: io.columns, reading: readingWidth(io) };
-  const options = { colors: io.colors, ...widths, seconds, command: shellLine(argv), json: json === true };
+  const options = { colors: io.colors, ...widths, seconds, command: shellLine(argv), json: json === true, minScore };
   if (kind === 'generated') return generatedText(verdict, reports, generated, options);
   if (kind === 'specification') return deletionsText(verdict, reports, guards, options);
   if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, options))}\n`;
   return mutationText(verdict, reports, options);
 }
 
-function printResult(host: Host, found: Found, style: Style): MutationVerdict {
+/** Prints the result, and returns the exit code. */
+function printResult(host: Host, found: Found, style: Style): number {
   const programs = found.reports.filter((r) => r.unloadable !== true);
   const verdict = overall(programs);
   const places = new Map(found.places);
   host.io.out(textOf(host, verdict, found, style));
   host.report(mutationReport(verdict, programs, shellLine(host.argv), (id) => places.get(id)));
-  return verdict;
+  if (found.minScore === undefined) return CODES[verdict];
+  const score = scoreOf(programs);
+  if (score === undefined || found.isInterrupted === true) return EXIT.incomplete;
+  return score >= found.minScore ? EXIT.ok : EXIT.survived;
 }
 
 /** Runs the mutants, and shows the progress. */

@@ -3,7 +3,7 @@ import { NO_VALUE } from '../../mutation/forbidden-steps.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
 import type { MutationResult } from '../../mutation/select-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
-import type { MutantReport, MutationVerdict } from '../../mutation/verdict.ts';
+import { type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { counted, duration, joinBlocks, roundSeconds } from '../../text/format.ts';
@@ -13,7 +13,7 @@ import { paragraph } from './layout.ts';
 export function mutationDocument(
   verdict: MutationVerdict,
   reports: readonly MutantReport[],
-  { seconds, command }: Pick<MutationTextOptions, 'seconds' | 'command'>,
+  { seconds, command, minScore }: Pick<MutationTextOptions, 'seconds' | 'command' | 'minScore'>,
   extra: (id: string) => object | undefined = () => undefined,
 ): object {
   const mutants = reports.map((r) => {
@@ -21,12 +21,18 @@ export function mutationDocument(
     const outcome = { verdict: r.verdict, by, depth, models, states, violation, seconds: roundSeconds(r.seconds), message };
     return { id, title, control, ...outcome, reason, explorer, ...extra(id) };
   });
-  return { verdict, mutants, seconds: roundSeconds(seconds), command };
+  return { verdict, mutants, score: scoreOf(reports) ?? null, minScore, seconds: roundSeconds(seconds), command };
 }
 
-/** The last two lines: the command that repeats the run, and the claim. */
-function closing(claimed: string, { command, seconds, reading }: MutationTextOptions): readonly string[] {
-  return [`Repeat: ${command}`, paragraph(`${claimed} (${duration(seconds)})`, reading)];
+/** The last lines: the score if one is required, the command that repeats the run, and the claim. */
+function closing(claimed: string, reports: readonly MutantReport[], options: MutationTextOptions): readonly string[] {
+  const { command, seconds, reading, minScore } = options;
+  const score = scoreOf(reports);
+  const required =
+    score === undefined || minScore === undefined
+      ? []
+      : [`Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`];
+  return [...required, `Repeat: ${command}`, paragraph(`${claimed} (${duration(seconds)})`, reading)];
 }
 
 interface MutationTextOptions {
@@ -37,6 +43,7 @@ interface MutationTextOptions {
   readonly reading?: number | undefined;
   readonly seconds: number;
   readonly command: string;
+  readonly minScore?: number | undefined;
 }
 
 /** The text report: a table, remarks on unexpected verdicts, and the claim. */
@@ -46,7 +53,7 @@ export function mutationText(verdict: MutationVerdict, reports: readonly MutantR
   const [head = '', ...rows] = mutationTable(reports, columns);
   const table = [colors.bold(head), ...rows.map((row, i) => paint(reports[i], colors)(row))];
   const words = reports.flatMap((r) => [...remark(r), ...(remark(r).length === 0 ? [] : seeText(r.explorer))]);
-  return joinBlocks([table, words, closing(claim(verdict, reports), options)]);
+  return joinBlocks([table, words, closing(claim(verdict, reports), reports, options)]);
 }
 
 /** The header, and a row for each mutant. On a narrow terminal, the last two columns move below the bug's title. */
@@ -133,7 +140,7 @@ export function generatedText(
     return `${JSON.stringify({ ...document, leftOut, listedButKilled })}\n`;
   }
   const remarks = reports.flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
-  return joinBlocks([remarks, leftOutText(leftOut), closing(claim(verdict, reports), options)]);
+  return joinBlocks([remarks, leftOutText(leftOut), closing(claim(verdict, reports), reports, options)]);
 }
 
 type Located = { readonly file: string; readonly line: number } | undefined;
@@ -216,7 +223,7 @@ export function deletionsText(
     return `${JSON.stringify(document)}\n`;
   }
   const remarks = reports.flatMap((report) => guardRemark(report, byId.get(report.id), colorsFor(options.colors)));
-  return joinBlocks([remarks, closing(deletionsClaim(verdict, reports), options)]);
+  return joinBlocks([remarks, closing(deletionsClaim(verdict, reports), reports, options)]);
 }
 
 /** The remark on a deleted guard whose verdict is unexpected. */

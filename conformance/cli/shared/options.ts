@@ -58,6 +58,10 @@ export function naturalNumber(option: string): (text: string) => number {
   return integerFrom(0, `${option} needs a whole number, 0 or more`);
 }
 
+export function percentage(option: string): (text: string) => number {
+  return (text) => integerFrom(0, `${option} needs a whole percentage from 0 to 100`, 100)(text.replace(/(?<=\d)%$/, ''));
+}
+
 function integerFrom(least: number, need: string, most: number = Number.MAX_SAFE_INTEGER): (text: string) => number {
   return (text) => {
     const n = Number(text);
