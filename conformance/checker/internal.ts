@@ -40,6 +40,7 @@ export { permutationsOf, symmetricLayout } from './explore/symmetry.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';
 // PlusCal.
+export { algorithmPlaces } from './pluscal/places.ts';
 export { configurationOf, type Translation, translatePlusCal, translationState } from './pluscal/translate.ts';
 export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
 // Parsed and resolved specifications and configurations.

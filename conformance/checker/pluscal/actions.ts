@@ -350,7 +350,7 @@ function placed(line: readonly NewWord[], start: number): readonly NewWord[] {
 }
 
 function assignment(variable: string, value: Expression, at: Place): Assignment {
-  return { variable, index: Expression.EMPTY, value, at };
+  return { variable, index: Expression.EMPTY, value, at, span: undefined };
 }
 
 function assigned(variable: string, value: Expression, at: Place): Statement {

@@ -3,7 +3,7 @@
  * it stood under, so that lists of conjuncts stay lists.
  */
 import type { Token, WordKind } from './lexer.ts';
-import { Mistake, type Place } from './mistake.ts';
+import { Mistake, type Origin, type Place, type Span, spanAt } from './mistake.ts';
 
 interface Word {
   text: string;
@@ -11,6 +11,7 @@ interface Word {
   kind: Kind;
   /** Where it stands in the algorithm; undefined if the translation added it. */
   at?: Place | undefined;
+  origin: Origin;
 }
 
 /** `own`: a variable that the translation itself put here, of which each process has one. `initial`: the value of what has none. */
@@ -44,7 +45,15 @@ export class Expression {
   /** Lines of words with their columns. */
   static of(lines: readonly (readonly NewWord[])[]): Expression {
     const result = new Expression();
-    result.lines = lines.map((line) => line.map(([kind, text, column = 0, at]) => ({ kind, text, column, at })));
+    result.lines = lines.map((line) =>
+      line.map(([kind, text, column = 0, at]) => ({
+        kind,
+        text,
+        column,
+        at,
+        origin: at === undefined ? [] : [spanAt(at, widthOf({ kind, text }))],
+      })),
+    );
     result.normalize();
     return result;
   }
@@ -121,6 +130,29 @@ export class Expression {
     });
   }
 
+  /** The origin of each character of a line of `texts()`. */
+  origins(line: number, text: string): readonly Origin[] {
+    const found: Origin[] = [];
+    for (const word of this.lines[line] ?? []) {
+      const end = text.indexOf(textOf(word), found.length) + widthOf(word);
+      while (found.length < end) found.push(word.origin);
+    }
+    return found;
+  }
+
+  /** The region from a place to the end of this expression, as it was written. */
+  spanFrom(from: Place): Span | undefined {
+    const to = this.lines.at(-1)?.at(-1)?.origin[0]?.to;
+    return to === undefined ? undefined : { from, to };
+  }
+
+  /** A copy that counts as the translator's own text. */
+  withoutOrigins(): Expression {
+    const result = this.copy();
+    for (const word of result.lines.flat()) word.origin = [];
+    return result;
+  }
+
   /** A copy that starts at column 0, with each line aligned again to the word above it. */
   normalized(): Expression {
     const result = new Expression();
@@ -161,11 +193,11 @@ export class Expression {
   asIndex(): Expression {
     const result = this.normalized();
     for (const word of result.lines.flat()) word.column++;
-    result.lines[0]?.unshift({ kind: 'symbol', text: '[', column: 0 });
+    result.lines[0]?.unshift({ kind: 'symbol', text: '[', column: 0, origin: [] });
     const last = result.lines.at(-1);
     const end = last?.at(-1);
     // The quotes of a string do not count here, which shows in lines below only.
-    if (end !== undefined) last?.push({ kind: 'symbol', text: ']', column: end.column + end.text.length });
+    if (end !== undefined) last?.push({ kind: 'symbol', text: ']', column: end.column + end.text.length, origin: [] });
     return result;
   }
 
@@ -245,8 +277,9 @@ export class Expression {
     const line = this.lines[at.line];
     const word = line?.[at.index];
     if (line === undefined || word === undefined) return undefined;
+    const whole = other.normalized();
+    for (const one of whole.lines.flat()) one.origin = [...word.origin, ...one.origin];
     if (this.isOneWord) {
-      const whole = other.normalized();
       for (const one of whole.lines.flat()) one.at ??= word.at;
       this.lines = whole.lines;
       this.anchors = whole.anchors;
@@ -256,8 +289,8 @@ export class Expression {
     const gap = (rest[0]?.column ?? 0) - word.column - widthOf(word);
     const { single } = other;
     word.at = other.lines[0]?.[0]?.at ?? word.at;
-    const last = single === undefined ? this.insert(at.line, line, word, other.normalized(), brackets) : at.line;
-    if (single !== undefined) Object.assign(word, { text: single, kind: other.lines[0]?.[0]?.kind });
+    const last = single === undefined ? this.insert(at.line, line, word, whole, brackets) : at.line;
+    if (single !== undefined) Object.assign(word, { text: single, kind: other.lines[0]?.[0]?.kind, origin: whole.lines[0]?.[0]?.origin });
     const lastLine = this.lines[last] ?? line;
     const index = lastLine.length - 1;
     const end = lastLine[index];
@@ -285,7 +318,8 @@ export class Expression {
     this.anchors.splice(at + 1, 0, ...other.anchors.slice(1));
     const lastLine = this.lines[at + below.length] ?? line;
     const last = lastLine.at(-1);
-    if (brackets && last !== undefined) lastLine.push({ kind: 'symbol', text: ')', column: last.column + widthOf(last) });
+    if (brackets && last !== undefined)
+      lastLine.push({ kind: 'symbol', text: ')', column: last.column + widthOf(last), origin: word.origin });
     return at + below.length;
   }
 

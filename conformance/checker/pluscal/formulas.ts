@@ -1,7 +1,7 @@
 /** Actions as formulas of TLA+, in the layout of the Java translator. */
 import { sortedParts } from './actions.ts';
 import { Expression } from './expression.ts';
-import { Mistake, placeText } from './mistake.ts';
+import { Mistake, placeText, type Span, spanAt } from './mistake.ts';
 import { Changes, needsParentheses, type Output, unchangedOne, wrapped } from './output.ts';
 import type { Assignment, Statement, Step } from './tree.ts';
 
@@ -50,6 +50,7 @@ export class FormulaWriter {
     const changes = new Changes(scope.variables);
     this.list(statements, changes, `${begin}${and}`, `${indent}${and}`);
     output.statement = undefined;
+    output.span = undefined;
     const unchanged = changes.unchanged();
     const before = `${indent}${and}UNCHANGED << `;
     const [only = ''] = unchanged;
@@ -65,9 +66,10 @@ export class FormulaWriter {
     for (let i = firstLine; i < lines.length; i++) {
       const line = lines[i];
       if (line === undefined) continue;
-      const { text } = line;
-      if (i === firstLine) lines[i] = { ...line, text: text.slice(0, column) + text.slice(column + and.length) };
-      else if (text.length > and.length) lines[i] = { ...line, text: text.slice(and.length) };
+      const { text, origins } = line;
+      const at = i === firstLine ? column : 0;
+      if (text.length > and.length)
+        lines[i] = { ...line, text: text.slice(0, at) + text.slice(at + and.length), origins: origins.toSpliced(at, and.length) };
     }
   }
 
@@ -81,6 +83,7 @@ export class FormulaWriter {
   private statement(statement: Statement, changes: Changes, before: string): void {
     const { output } = this;
     output.statement = statement.at.line === 0 ? undefined : statement.at;
+    output.span = spanOf(statement);
     switch (statement.kind) {
       case 'assign':
         return this.assign(statement, changes, before);
@@ -99,7 +102,8 @@ export class FormulaWriter {
         output.add(statement.kind === 'when' ? '' : ')');
         return output.end();
       case 'skip':
-        return output.line(`${before}TRUE`);
+        output.add(`${before}TRUE`);
+        return output.end();
       default:
         throw new Mistake(`A statement follows "${statement.kind}" in the same step`, statement.at);
     }
@@ -131,6 +135,7 @@ export class FormulaWriter {
         output.add(spaces(before.length));
       }
       if (groups.length > 1) output.add(and);
+      output.span = first.span;
       if (group.length === 1) this.one(first, changes);
       else this.several(variable, group, changes);
     });
@@ -158,7 +163,8 @@ export class FormulaWriter {
     output.add(`${variable}' = [${variable} EXCEPT `);
     const { column } = output;
     const isOwn = this.scope.hasProcesses && this.scope.indexed.has(variable);
-    group.forEach(({ index, value }, i) => {
+    group.forEach(({ index, value, span }, i) => {
+      output.span = span;
       output.add('!');
       this.part(isOwn, index, this.value(value, changes), changes);
       output.add(i === group.length - 1 ? ']' : ',');
@@ -257,6 +263,14 @@ export class FormulaWriter {
     output.add(message);
     output.end();
   }
+}
+
+/** A statement up to the end of its own expression. An assignment has a span for each of its parts instead. */
+function spanOf(statement: Statement): Span | undefined {
+  if (statement.kind === 'with') return statement.span;
+  if (statement.kind === 'skip') return spanAt(statement.at, 'skip'.length);
+  if ('test' in statement) return statement.test.spanFrom(statement.at);
+  return 'value' in statement ? statement.value.spanFrom(statement.at) : undefined;
 }
 
 /** By the variable; several parts of one variable are one formula. */

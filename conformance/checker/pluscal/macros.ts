@@ -77,5 +77,5 @@ function assigned(part: Assignment, args: Arguments, at: Place): Assignment {
   if (target === undefined || first === undefined) return { ...part, at, value, index };
   if (first.kind !== 'name') throw new Mistake(`A macro would assign to ${JSON.stringify(first.text)}, which is no variable`, at);
   const rest = target.withoutFirst();
-  return { at, value, variable: first.text, index: rest.isEmpty ? index : index.isEmpty ? rest : index.following(rest) };
+  return { ...part, at, value, variable: first.text, index: rest.isEmpty ? index : index.isEmpty ? rest : index.following(rest) };
 }

@@ -8,6 +8,22 @@ export interface Place {
   readonly call?: Place;
 }
 
+/** A region of the file. `to` is the place after its last character. */
+export interface Span {
+  readonly from: Place;
+  readonly to: Place;
+}
+
+/**
+ * Where a piece of a translation comes from, from the outside in. For an argument of a macro, these are the statement, the parameter in that
+ * statement, and the word in the argument. It is empty for what the translator made up.
+ */
+export type Origin = readonly Span[];
+
+export function spanAt(from: Place, width: number): Span {
+  return { from, to: { line: from.line, col: from.col + width } };
+}
+
 export class Mistake extends Error {
   readonly place: Place | undefined;
 

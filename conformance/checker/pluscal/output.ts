@@ -1,18 +1,23 @@
 /** The lines of a translation, and which variables an action has changed so far. */
 import type { Expression, Mention } from './expression.ts';
-import type { Place } from './mistake.ts';
+import type { Origin, Place, Span } from './mistake.ts';
 
 /** A line of a translation, with the words and the statement that it comes from. */
 export interface Line {
   readonly text: string;
   readonly words: readonly Mention[];
   readonly statement: Place | undefined;
+  /** The origin of each character. It is empty for a line that the translator made up. */
+  readonly origins: readonly Origin[];
 }
 
 export class Output {
   readonly lines: Line[] = [];
   /** The place of the statement that is being written. */
   statement: Place | undefined;
+  /** The text of the algorithm that `add` and `expression` are translating. */
+  span: Span | undefined;
+  private origins: Origin[] = [];
   private current: string = '';
   private words: Mention[] = [];
 
@@ -22,7 +27,9 @@ export class Output {
   }
 
   add(text: string): void {
+    const origin = this.span === undefined ? [] : [this.span];
     this.current += text;
+    while (this.origins.length < this.column) this.origins.push(origin);
   }
 
   /** Writes an expression, with its later lines aligned under its first. */
@@ -31,8 +38,9 @@ export class Output {
     for (const [i, text] of expression.texts().entries()) {
       if (i > 0) {
         this.push();
-        this.current = indent;
+        this.add(indent);
       }
+      for (const origin of expression.origins(i, text)) this.origins.push(this.span === undefined ? origin : [this.span, ...origin]);
       this.current += text;
       for (const { text: word, at } of expression.wordLines()[i] ?? []) if (at !== undefined) this.words.push({ text: word, at });
     }
@@ -51,7 +59,8 @@ export class Output {
   }
 
   private push(): void {
-    this.lines.push({ text: this.current, words: this.words, statement: this.statement });
+    this.lines.push({ text: this.current, words: this.words, statement: this.statement, origins: this.origins });
+    this.origins = [];
     this.current = '';
     this.words = [];
   }

@@ -1,7 +1,7 @@
 /** Reads an algorithm in either syntax: with braces, as in C, or with `begin` and `end`, as in Pascal. */
 import { Expression } from './expression.ts';
 import { expandMacros } from './macros.ts';
-import { Mistake, type Place } from './mistake.ts';
+import { Mistake, type Place, type Span, spanAt } from './mistake.ts';
 import type { Reader } from './reader.ts';
 import type { Part, Procedure, Process, Statement } from './tree.ts';
 import { type Algorithm, type Assignment, type Block, block, type Declaration, type Fairness, type Macro } from './tree.ts';
@@ -43,6 +43,7 @@ export class Parser {
   private hasDefault: boolean = false;
   /** Of the last procedure or process; what follows it adds to them, as in the Java translator, whose checksum shows them. */
   private plus: string[] = [];
+  private plusSpans: Span[] = [];
   private minus: string[] = [];
   private calls: string[] = [];
 
@@ -165,7 +166,7 @@ export class Parser {
     const at = reader.place;
     const name = reader.take();
     this.procedure = name;
-    const { plus, minus, calls } = this.newPart();
+    const part = this.newPart();
     const params = this.list(() => this.declaration('='));
     const declarations: Declaration[] = [];
     if (!reader.isNext('begin', '{')) {
@@ -180,14 +181,15 @@ export class Parser {
     this.endOf('procedure');
     reader.skip(';');
     this.procedure = undefined;
-    return { name, at, params, declarations, body, plus, minus, calls };
+    return { name, at, params, declarations, body, ...part };
   }
 
-  private newPart(): Pick<Part, 'plus' | 'minus' | 'calls'> {
+  private newPart(): Pick<Part, 'plus' | 'plusSpans' | 'minus' | 'calls'> {
+    this.plusSpans = [];
     this.plus = [];
     this.minus = [];
     this.calls = [];
-    return { plus: this.plus, minus: this.minus, calls: this.calls };
+    return { plus: this.plus, plusSpans: this.plusSpans, minus: this.minus, calls: this.calls };
   }
 
   private processes(): readonly Process<Statement>[] {
@@ -198,6 +200,7 @@ export class Parser {
 
   private process(): Process<Statement> {
     const { reader } = this;
+    const start = reader.nextPlace;
     const isFair = reader.skip('fair');
     const fairness = !isFair ? this.fairness : reader.skip('+') ? 'sf' : 'wf';
     reader.expect('process');
@@ -206,15 +209,16 @@ export class Parser {
     const name = reader.take();
     const isEqual = reader.equalOrIn();
     const id = reader.expression();
-    const { plus, minus, calls } = this.newPart();
+    const part = this.newPart();
     if (this.isBraced) reader.expect(')');
-    if (id.isEmpty) reader.fail('The identifier of a process is missing');
+    const written = id.spanFrom(start) ?? reader.fail('The identifier of a process is missing');
+    const heading = this.isBraced ? { from: start, to: spanAt(reader.place, 1).to } : written;
     const declarations = reader.isNext('begin', '{') ? [] : this.declarations();
     this.begin();
     const body = this.statements();
     this.endOf('process');
     reader.skip(';');
-    return { name, at, isEqual, id, fairness, declarations, body, plus, minus, calls };
+    return { name, at, isEqual, id: id.withoutOrigins(), heading, fairness, declarations, body, ...part };
   }
 
   private statements(): readonly Statement[] {
@@ -254,6 +258,7 @@ export class Parser {
     const colon = reader.peek(1).text;
     if (STATEMENT_WORDS.has(reader.peek().text) || reader.peek(1).kind === 'string' || !/^:(?!=)/.test(colon)) return '';
     const label = reader.take();
+    const from = reader.place;
     if (this.isInMacro) reader.fail('A macro cannot have labels');
     if (label === 'Done' || label === 'Error') reader.fail(`No label can be named ${label}`);
     reader.expect(':');
@@ -262,6 +267,7 @@ export class Parser {
     if (sign !== undefined) {
       reader.take();
       sign.push(label);
+      if (sign === this.plus) this.plusSpans.push({ from, to: spanAt(reader.place, 1).to });
       this.fairLabel ??= reader.place;
     }
     return label;
@@ -349,6 +355,7 @@ export class Parser {
   private withStatement(label: string): Statement {
     const { reader } = this;
     const at = reader.place;
+    const start = reader.nextPlace;
     const name = reader.take();
     const isEqual = reader.equalOrIn();
     const value = reader.expression();
@@ -364,7 +371,7 @@ export class Parser {
       }
     } else body = [this.withStatement('')];
     if (body.length === 0) throw new Mistake('A "with" has no statement', at);
-    return { kind: 'with', at, label, name, isEqual, value, body };
+    return { kind: 'with', at, label, name, isEqual, value, body, span: value.spanFrom(start) };
   }
 
   private whileStatement(label: string): Statement {
@@ -475,9 +482,11 @@ export class Parser {
 
   private assigned(at: Assignment['at']): Assignment {
     const { reader } = this;
+    const start = reader.nextPlace;
     const variable = reader.take();
     const index = reader.expression();
     reader.expect(':=', '≔');
-    return { at, variable, index, value: reader.value('The value of an assignment') };
+    const value = reader.value('The value of an assignment');
+    return { at, variable, index, value, span: value.spanFrom(start) };
   }
 }

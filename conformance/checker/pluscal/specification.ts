@@ -150,8 +150,12 @@ export class SpecificationWriter {
     ].filter(({ all }) => all.length > 0);
     groups.forEach(({ title, all, write }, i) => {
       output.line(`${i === 0 ? 'Init == ' : INIT}(* ${title} *)`);
-      for (const declaration of all) write(declaration);
+      for (const declaration of all) {
+        output.span = declaration.value.spanFrom(declaration.at);
+        write(declaration);
+      }
     });
+    output.span = undefined;
     let before = `${groups.length > 0 ? INIT : 'Init == '}/\\ `;
     if (procedures.length > 0) {
       output.line(`${before}stack = ${processes === undefined ? '<< >>' : '[self \\in ProcSet |-> << >>]'}`);

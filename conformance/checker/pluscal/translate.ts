@@ -6,6 +6,7 @@ import { type AddedLabel, courseOf, Labeller } from './labels.ts';
 import { expandMacros } from './macros.ts';
 import { Mistake, type Place, placeText } from './mistake.ts';
 import { renamed } from './names.ts';
+import type { Line } from './output.ts';
 import { type Parsed, Parser } from './parser.ts';
 import { Reader } from './reader.ts';
 import { SpecificationWriter } from './specification.ts';
@@ -209,12 +210,22 @@ export function translationState(text: string): TranslationState {
   };
 }
 
-/** Analyses an algorithm, or returns undefined if it has an error. @param label whether missing labels are added */
-export function translatable(lines: readonly string[], label: boolean = false): Analysed | undefined {
+/** Analyses an algorithm, or returns undefined if it has an error. */
+export function translatable(lines: readonly string[], options: Partial<PlusCalOptions> = {}): Analysed | undefined {
   try {
-    return analysed(lines, { ...DEFAULTS, label });
+    return analysed(lines, { ...DEFAULTS, ...options });
   } catch (error) {
     if (error instanceof Mistake) return undefined;
+    throw error;
+  }
+}
+
+/** The lines of a translation, or none if the algorithm has an error. */
+export function linesOfTranslation({ actions, read, report }: Analysed): readonly Line[] {
+  try {
+    return new SpecificationWriter(actions, read.shape).lines(report);
+  } catch (error) {
+    if (error instanceof Mistake) return [];
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 /** An algorithm as a tree. */
 import type { Expression } from './expression.ts';
-import type { Place } from './mistake.ts';
+import type { Place, Span } from './mistake.ts';
 
 /** A variable with its initial value or its set of initial values. Without either, it starts as `defaultInitValue`. */
 export interface Declaration {
@@ -16,6 +16,8 @@ export interface Assignment {
   readonly index: Expression;
   readonly value: Expression;
   readonly at: Place;
+  /** Undefined for an assignment that the translator made up. */
+  readonly span: Span | undefined;
 }
 
 /** A list of statements. Those in `first` continue the current step, and each label starts a new step. */
@@ -38,6 +40,8 @@ export type Statement = { readonly at: Place; readonly label: string } & (
   | { readonly kind: 'while'; readonly test: Expression; readonly body: Block }
   | {
       readonly kind: 'with';
+      /** `name \in value`. */
+      readonly span: Span | undefined;
       readonly name: string;
       readonly isEqual: boolean;
       readonly value: Expression;
@@ -74,6 +78,8 @@ export interface Part {
   /** The labels marked `+`, which get strong fairness, and those marked `-`, which get none. */
   readonly plus: readonly string[];
   readonly minus: readonly string[];
+  /** Where each label of `plus` stands. */
+  readonly plusSpans: readonly Span[];
   readonly calls: readonly string[];
 }
 
@@ -88,6 +94,8 @@ export interface Process<B> extends Part {
   /** True for one process with this identifier, and false for one process per element of a set. */
   readonly isEqual: boolean;
   readonly id: Expression;
+  /** From `fair` or `process` to the end of the identifier. */
+  readonly heading: Span;
   readonly fairness: Fairness;
   readonly body: readonly B[];
 }

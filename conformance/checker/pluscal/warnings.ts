@@ -5,11 +5,10 @@ import { type ModuleReader, resolveModule } from '../semantics/modules.ts';
 import { parseModule, parseModules } from '../syntax/parser.ts';
 import { lostFairness, lostJumps, lostParameters } from './calls.ts';
 import { captures } from './captures.ts';
-import { type Finding, Mistake, type Place } from './mistake.ts';
+import type { Finding, Place } from './mistake.ts';
 import type { Line } from './output.ts';
 import { declaredNames, unitsOf } from './parsed.ts';
-import { SpecificationWriter } from './specification.ts';
-import { type Analysed, linesOf, locOf, translatable } from './translate.ts';
+import { type Analysed, linesOf, linesOfTranslation, locOf, translatable } from './translate.ts';
 import { variablesOf } from './tree.ts';
 import { missingParentheses, oldValues, sharedChoices } from './values.ts';
 
@@ -29,7 +28,7 @@ export function warningText({ loc, message }: AlgorithmWarning): string {
 export function algorithmWarnings(source: Source, read?: ModuleReader): readonly AlgorithmWarning[] {
   if (!/--(fair\s+)?algorithm/.test(source.text)) return [];
   const lines = linesOf(source.text);
-  const analysed = translatable(lines, true);
+  const analysed = translatable(lines, { label: true });
   // Without a translation in the file, `locate` adds the two lines around one.
   const length = lines.length - (analysed?.file.lines.length ?? 0);
   if (analysed === undefined || length < 0) return [];
@@ -82,15 +81,6 @@ function invalidParts(analysed: Analysed, path: string, read: ModuleReader): rea
       ];
     return [{ at, message: `the translation of this is not valid TLA+: ${message}` }];
   });
-}
-
-function linesOfTranslation({ actions, read, report }: Analysed): readonly Line[] {
-  try {
-    return new SpecificationWriter(actions, read.shape).lines(report);
-  } catch (error) {
-    if (error instanceof Mistake) return [];
-    throw error;
-  }
 }
 
 /** Modules that are not found count as empty, because `pcal` knows no library folders. */
