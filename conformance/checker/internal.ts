@@ -6,7 +6,8 @@
 // The compiler.
 export { Analysis, hasEffects } from './compile/analysis.ts';
 export { drawConstants } from './compile/evaluate.ts';
-export type { Counted } from './compile/guards.ts';
+export type { Budget } from './compile/gen.ts';
+export { type Counted, regionText } from './compile/guards.ts';
 export { toJavaBytes } from './compile/java-values.ts';
 export { ATOM, coversDomains, type Layout, LayoutMismatch, layoutOf, learnShape, movedLayout, plainLayout } from './compile/layout.ts';
 export { json } from './compile/natives-json.ts';
@@ -21,7 +22,7 @@ export { Expander, type ExpandOptions, type Known, limitReached, type Stop, type
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { branchesOf, isViolatedByCycles } from './explore/liveness.ts';
 export { type InParts, whole } from './explore/parts.ts';
-export { type Reached, traceOf } from './explore/paths.ts';
+export { LostPath, type Reached, traceOf } from './explore/paths.ts';
 export { type CoverageDemand, countedFor, demandOf, meetsDemand, wantsCoverage } from './explore/result.ts';
 export { type Crew, type Duty, every, walkAlone } from './explore/simulate.ts';
 // Single steps.
@@ -45,6 +46,8 @@ export { configurationOf, type Translation, translatePlusCal, translationState }
 export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
 // Parsed and resolved specifications and configurations.
 export {
+  type Arg,
+  type Binder,
   bodyOf,
   type Callee,
   forEachChild,

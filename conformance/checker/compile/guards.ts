@@ -124,7 +124,7 @@ export class GuardTable {
       guards: [...guards.values()].sort(inText).map((e) => ({
         at: formatLoc(e.loc),
         ...(e.calls.length === 0 ? {} : { via: e.calls.map(formatLoc) }),
-        text: textAt(e.loc),
+        text: regionText(e.loc),
         kind: e.kind,
         true: count(e.index),
         false: count(e.index + 1),
@@ -221,8 +221,8 @@ function inText(a: Entry, b: Entry): number {
 
 const texts = new WeakMap<Loc, string>();
 
-/** The text of a guard. It is remembered, as the explorer asks for the counts after each step. */
-function textAt(loc: Loc): string {
+/** The text of an expression on one line. It is remembered, as the explorer asks for the counts after each step. */
+export function regionText(loc: Loc): string {
   const text = texts.get(loc) ?? textOf(loc);
   texts.set(loc, text);
   return text;

@@ -3,6 +3,7 @@
 import { TlaError } from '../common/errors.ts';
 import { hasEffects } from '../compile/analysis.ts';
 import { drawConstants } from '../compile/evaluate.ts';
+import type { Budget } from '../compile/gen.ts';
 import type { Counted } from '../compile/guards.ts';
 import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
 import { actionOf, specificationOf } from '../compile/natives-run.ts';
@@ -40,6 +41,8 @@ export interface CheckOptions {
   readonly seed?: number;
   /** The size at which large formulas are split (see `ProgramOptions`). The result is the same. */
   readonly heavy?: number;
+  /** Counts the work of the search, and throws to stop it. */
+  readonly budget?: Budget;
   /** Observes each step of a search on one thread. It forces the plain layout. */
   readonly witness?: Witness;
   /** If given, the search continues after a safety violation and reports each one with its trace. The verdict ignores these violations. */

@@ -1,0 +1,223 @@
+/** `lockstep mutate SPEC.tla` checks that the properties of a specification notice small changes to it. */
+import { basename, join } from 'node:path';
+import { Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
+import { catalogueFor } from '../../conform/load.ts';
+import { makeModel } from '../../engines/embedded/load.ts';
+import { isFile } from '../../engines/files.ts';
+import { type MutationVerdict, overall, scoreOf } from '../../mutation/verdict.ts';
+import { modelsOf, pathsOf, selectModels } from '../../project/catalogue.ts';
+import { packageRoot, typedPath } from '../../project/folder.ts';
+import { entriesOf, manifestOf } from '../../project/manifest.ts';
+import { type Parts, refuseMisspelledOverrides } from '../../project/overrides.ts';
+import { findModel } from '../../project/spec-files.ts';
+import { foundIn, inOrder, type SavedShare } from '../../shards/index.ts';
+import { KINDS, type Kind } from '../../spec-mutation/mutants.ts';
+import type { ModelSetup } from '../../spec-mutation/original.ts';
+import { mutateSpecification, type SpecRequest, type SpecResult } from '../../spec-mutation/run-node.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted } from '../../text/format.ts';
+import { readingWidth } from '../print/layout.ts';
+import { statusLine, stopwatch } from '../print/progress.ts';
+import { type SpecRun, specDocument, specReport, specText } from '../print/spec-mutation.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
+import { seedOption } from '../shared/seed.ts';
+import { keepShare, reportEmptyShare } from '../shared/shards.ts';
+
+export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
+  readonly config?: readonly string[];
+  readonly model?: string;
+  readonly library?: readonly string[];
+  readonly deadlock?: boolean;
+  readonly allowIo?: boolean;
+  readonly skipJava?: boolean;
+  readonly seed?: number;
+  readonly minScore?: number;
+  readonly wholeStates?: boolean;
+  readonly json?: boolean;
+}
+
+/** The options of `mutate` that apply only to specifications. */
+export function specificationOptions(): readonly Option[] {
+  const operator = (name: string): Option => new Option(`--${name} <name>`, 'as for check').argParser(operatorName(`--${name}`));
+  const operators = (name: string): Option => new Option(`--${name} <name>`, 'as for check').argParser(repeated(operatorName(`--${name}`)));
+  return [
+    new Option('--config <file>', 'the configuration (default: SPEC.cfg); if it is repeated, any of them may kill a mutant').argParser(
+      repeated(String),
+    ),
+    new Option('--kinds <names>', `only these kinds of mutants: ${KINDS.join(', ')}`).argParser(kindsIn),
+    new Option('--modules <names>', 'mutate only these modules').argParser(nameList('--modules')),
+    new Option('--max-states <n>', "the states to search per mutant (default: ten times the original's, and at least 20,000)").argParser(
+      positiveInteger('--max-states'),
+    ),
+    new Option('--time-limit <seconds>', 'stop after this time (default: eight times the time of the check, plus 8 s)').argParser(
+      positiveInteger('--time-limit'),
+    ),
+    new Option('--whole-states', "print every state of a survivor's path in full"),
+    ...['init', 'next', 'spec'].map(operator),
+    ...['invariant', 'property'].map(operators),
+    new Option('--constant <N=value>', 'as for check').argParser(repeated(String)),
+    new Option('--no-deadlock', 'a deadlock kills no mutant'),
+    libraryOption(),
+    new Option('--seed <n>', 'random seed for RandomElement (default: 0)').argParser(seedOption),
+    new Option('--allow-io', 'let the specification and its mutants write files and start programs'),
+    new Option('--skip-java', 'as for check'),
+  ].map((option) => option.helpGroup('Options for specifications:'));
+}
+
+function kindsIn(text: string): readonly Kind[] {
+  return text.split(',').map((name) => {
+    const kind = KINDS.find((known) => known === name.trim());
+    if (kind === undefined) throw usageError(`--kinds takes ${KINDS.join(', ')}, but not ${JSON.stringify(name)}`);
+    return kind;
+  });
+}
+
+/** Whether the argument of `mutate` names a TLA+ module. As for `check`, its suffix is optional. */
+export function isSpecification(cwd: string, argument: string): boolean {
+  return /\.tla$/i.test(argument) || isFile(cwd, `${argument}.tla`);
+}
+
+/** The result of a run, or of one shard of it. */
+interface Found extends SpecResult {
+  readonly kind: 'specification';
+  readonly seconds: number;
+  readonly minScore: number | undefined;
+}
+
+type Style = Pick<SpecFlags, 'json' | 'wholeStates'>;
+
+/** @param argument a specification, a file with bindings, or one of Lockstep's protocols @returns the exit code */
+export async function mutateSpecificationOf(host: Host, argument: string, flags: SpecFlags): Promise<number> {
+  const { io } = host;
+  const elapsed = stopwatch();
+  const { files, defaults } = await subjectOf(io.cwd, argument, flags);
+  const models: ModelSetup[] = [];
+  for (const one of files) models.push(await setupOf(host, one, flags));
+  const foundOf = (result: SpecResult): Found => ({ ...result, kind: 'specification', seconds: elapsed(), minScore: flags.minScore });
+  let latest: { readonly activity: string; readonly soFar: () => SpecResult } | undefined;
+  const line = statusLine(io, (left) => {
+    const reports = latest?.soFar().reports ?? [];
+    const decided = reports.filter(({ verdict }) => verdict !== 'incomplete').length;
+    if (reports.length === 0) return [latest?.activity ?? 'loading'];
+    return decided < reports.length
+      ? [`${decided} of ${counted(reports.length, 'mutant')} decided`, ...left(decided / reports.length)]
+      : ['all mutants are decided', 'filling in the table'];
+  });
+  const onProgress = (activity: string, soFar: () => SpecResult): void => {
+    // The check of the original blocks this thread, so the output for a forced stop has to be ready in advance.
+    if (latest === undefined)
+      io.lastWords({ stdout: textOf(host, runOf(host, foundOf(soFar())), flags), stderr: '', exitCode: EXIT.incomplete });
+    latest = { activity, soFar };
+    line.update();
+  };
+  const watcher = { elapsed, interrupted: () => io.interrupted(), onProgress };
+  const found = foundOf(await mutateSpecification({ ...defaults, ...flags, models }, watcher).finally(() => line.end()));
+  if (flags.shard !== undefined) keepShare(host, flags.shard, found);
+  if (flags.shard !== undefined && found.reports.length === 0 && found.stop === undefined) return reportEmptyShare(host, flags.shard);
+  return print(host, found, flags);
+}
+
+/** Prints the shards as one run. */
+export function mergeSpecMutation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], style: Style): number {
+  const [first, ...others] = foundIn<Found>(shares);
+  if (first === undefined) return EXIT.incomplete;
+  const all = [first, ...others];
+  const stops = all.flatMap(({ stop }) => stop ?? []);
+  const whole: Found = {
+    ...first,
+    mutants: inOrder(all.map(({ mutants }) => mutants)),
+    reports: inOrder(all.map(({ reports }) => reports)),
+    stop: stops.find(({ k }) => k === 'interrupted') ?? stops[0],
+    seconds: Math.max(...all.map(({ seconds }) => seconds)),
+  };
+  return print(host, whole, style);
+}
+
+function verdictOf({ reports, minScore, stop }: Found): MutationVerdict {
+  const score = scoreOf(reports);
+  if (score === undefined || stop?.k === 'interrupted') return 'incomplete';
+  if (minScore === undefined) return overall(reports);
+  return score >= minScore ? 'ok' : 'survived';
+}
+
+function runOf({ argv }: Host, found: Found): SpecRun {
+  return { ...found, verdict: verdictOf(found), command: shellLine(argv) };
+}
+
+function textOf({ io }: Host, run: SpecRun, { json, wholeStates = false }: Style): string {
+  return json === true
+    ? `${JSON.stringify(specDocument(run))}\n`
+    : specText(run, { colors: io.colors, reading: readingWidth(io), wholeStates });
+}
+
+function print(host: Host, found: Found, style: Style): number {
+  const run = runOf(host, found);
+  host.io.out(textOf(host, run, style));
+  host.report(specReport(run));
+  return run.verdict === 'ok' ? EXIT.ok : run.verdict === 'survived' ? EXIT.survived : EXIT.incomplete;
+}
+
+/** The paths of a model, as the user would type them. */
+interface ModelFiles {
+  readonly name?: string;
+  readonly spec: string;
+  readonly config: string | undefined;
+}
+
+async function setupOf({ io, argv }: Host, { name, spec, config }: ModelFiles, flags: SpecFlags): Promise<ModelSetup> {
+  const files = findModel(io.cwd, argv, spec, { ...flags, config });
+  const { model, sources } = await makeModel(io.cwd, files.spec, files.config, files.read, 0, flags.skipJava);
+  refuseMisspelledOverrides(model, files.config);
+  for (const warning of model.warnings) io.err(`Warning: ${warning}\n`);
+  const { deadlock = true, allowIo = false, seed = 0 } = flags;
+  return { name: name ?? basename(files.config.path, '.cfg'), sources, deadlock, allowIo, seed };
+}
+
+/** The models to mutate, and the options that suit them. */
+interface Subject {
+  readonly files: readonly ModelFiles[];
+  readonly defaults?: Omit<SpecRequest, 'models'>;
+}
+
+/** Larger models of Lockstep's protocols take most of the time, and kill few further mutants. */
+const MAX_MODEL_STATES = 6_600;
+
+async function subjectOf(cwd: string, argument: string, { config, model }: SpecFlags): Promise<Subject> {
+  if (isSpecification(cwd, argument)) {
+    if (model !== undefined) throw usageError('--model names a model of a binding; for a specification, use --config');
+    return { files: (config ?? [undefined]).map((one) => ({ spec: argument, config: one })) };
+  }
+  if (config !== undefined) throw usageError('--config needs a specification; for a binding, use --model');
+  const catalogue = await catalogueFor(argument, cwd);
+  if (catalogue.root === packageRoot()) return protocolSubject(cwd, [...new Set(catalogue.bindings.map(({ spec }) => spec))], model);
+  const usual = modelsOf(catalogue).filter((one) => one.model.size === 'small' || one.model.size === 'default');
+  const selected = model === undefined && usual.length > 0 ? usual : selectModels(catalogue, model, false);
+  return { files: selected.map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) })) };
+}
+
+/** A protocol stands for the small models in its manifest, and for the guards of the modules that its bindings use. */
+function protocolSubject(cwd: string, specs: readonly string[], name: string | undefined): Subject {
+  const moduleOf = (path: string): string => basename(path, '.tla').replace(/^MC|Bug$/g, '');
+  const modules = [...new Set(specs.map(moduleOf))];
+  const correct = [...new Set(specs.map((spec) => join(packageRoot(), spec, '..')))].flatMap((folder) =>
+    entriesOf(manifestOf(folder))
+      .filter(
+        ({ size, expected, module }) =>
+          ['small', 'default'].includes(size) && expected?.verdict === 'ok' && modules.includes(moduleOf(module)),
+      )
+      .map((entry) => ({ ...entry, folder, states: entry.expected?.distinct ?? 0 })),
+  );
+  const chosen = correct
+    .filter((entry) => (name === undefined ? entry.states <= MAX_MODEL_STATES : entry.name === name))
+    .sort((a, b) => a.states - b.states);
+  if (chosen.length === 0) throw usageError(`There is no model ${name}; there are: ${correct.map((entry) => entry.name).join(', ')}`);
+  const files = chosen.map(({ name, folder, module, config }) => ({
+    name,
+    spec: typedPath(cwd, join(folder, `${module}.tla`)),
+    config: typedPath(cwd, join(folder, config)),
+  }));
+  const used = [...new Set(chosen.map(({ module }) => moduleOf(module)))];
+  return { files, defaults: { kinds: ['guard'], modules: used, verdictsOnly: true, timeLimit: Infinity } };
+}

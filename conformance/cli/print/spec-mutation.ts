@@ -1,0 +1,234 @@
+/** Prints the mutants of a specification as text and as JSON, and converts them into findings. */
+import { type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
+import { type Colors, colorsFor } from '../../report/colors.ts';
+import { type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../report/finding.ts';
+import type { SpecMutant } from '../../spec-mutation/mutants.ts';
+import { EVALUATION_ERROR, type Path, type SpecReport } from '../../spec-mutation/report.ts';
+import type { SpecResult } from '../../spec-mutation/run-node.ts';
+import { type PropertyWork, workOf } from '../../spec-mutation/summary.ts';
+import { oneLine } from '../../text/escape.ts';
+import { alignColumns, counted, duration, joinBlocks, roundSeconds, truncate } from '../../text/format.ts';
+import { paragraph } from './layout.ts';
+
+/** A result, and how it was judged. */
+export interface SpecRun extends SpecResult {
+  readonly verdict: MutationVerdict;
+  readonly minScore: number | undefined;
+  readonly seconds: number;
+  readonly command: string;
+}
+
+export interface SpecStyle {
+  readonly colors: boolean;
+  /** The width at which paragraphs wrap. Undefined turns wrapping off. */
+  readonly reading: number | undefined;
+  readonly wholeStates: boolean;
+}
+
+type Row = readonly [mutant: SpecMutant, report: SpecReport];
+
+const TITLE_WIDTH = 64;
+/** The changes of one step are cut to this length, unless whole states are printed. */
+const STEP_WIDTH = 200;
+
+function rowsOf({ mutants, reports }: SpecResult): readonly Row[] {
+  return mutants.flatMap((mutant, i) => (reports[i] === undefined ? [] : [[mutant, reports[i]] as const]));
+}
+
+export function specDocument(run: SpecRun): object {
+  const { verdict, reports, models, properties, notes, seconds, command } = run;
+  const mutants = rowsOf(run).map(([{ kind, text, file, line, column }, report]) => {
+    const { by = null, depth = null, violation = null, message = null, path = null } = report;
+    const guard = kind === 'guard' ? { guard: text } : {};
+    return {
+      ...report,
+      by,
+      depth,
+      violation,
+      message,
+      path,
+      seconds: roundSeconds(report.seconds),
+      kind,
+      text,
+      ...guard,
+      file,
+      line,
+      column,
+    };
+  });
+  const summary = { score: scoreOf(reports) ?? null, properties: workOf(properties, reports), leftOut: leftOut(run), notes };
+  return { verdict, ...summary, models, mutants, seconds: roundSeconds(seconds), command };
+}
+
+export function specText(run: SpecRun, style: SpecStyle): string {
+  const colors = colorsFor(style.colors);
+  const rows = rowsOf(run);
+  const work = workOf(run.properties, run.reports);
+  const sentences = (lines: readonly string[]): readonly string[] => lines.map((line) => paragraph(oneLine(line), style.reading));
+  return joinBlocks([
+    mutantTable(rows, run.hasTable ? work : [], colors),
+    ...rows.map((row) => remark(row, style, colors)),
+    rows.length === 0 ? [] : propertyTable(work, run.hasTable, colors),
+    sentences([...idleText(run, work), ...run.notes, ...leftOut(run)]),
+    [`Repeat: ${run.command}`, ...sentences([`${claim(run)} (${duration(run.seconds)})`])],
+  ]);
+}
+
+/** A, B, ..., Z, AA, AB, ... */
+function letterOf(n: number): string {
+  return (n < 26 ? '' : letterOf(Math.floor(n / 26) - 1)) + String.fromCharCode(65 + (n % 26));
+}
+
+/** A row for each mutant, and a column for each property. */
+function mutantTable(rows: readonly Row[], work: readonly PropertyWork[], colors: Colors): readonly string[] {
+  if (rows.length === 0) return [];
+  const hasOneFile = rows.every(([{ file }]) => file === rows[0]?.[0].file);
+  const cells = rows.map(([{ module, line, title }, report]) => [
+    hasOneFile ? String(line) : `${module}:${line}`,
+    truncate(oneLine(title), TITLE_WIDTH),
+    ...work.map(({ name }) => (Object.hasOwn(report.noticedBy, name) ? String(report.noticedBy[name]) : report.isExhaustive ? '.' : '?')),
+    resultText(report),
+  ]);
+  const [head = '', ...lines] = alignColumns(
+    [['line', 'mutant', ...work.map((_, n) => letterOf(n)), 'result'], ...cells],
+    (column) => column > 1 && column < 2 + work.length,
+  );
+  const legend =
+    work.length === 0
+      ? []
+      : ['A number gives the steps to a violation of that property; "." means that it holds, and "?" that the search ended early.'];
+  return [colors.bold(head), ...lines.map((line, i) => paint(rows[i]?.[1], colors)(line)), ...legend];
+}
+
+function paint(report: SpecReport | undefined, colors: Colors): (text: string) => string {
+  if (report?.verdict === 'incomplete') return colors.yellow;
+  return report?.verdict === 'survived' && report.reason === undefined ? colors.red : (text) => text;
+}
+
+function resultText({ verdict, by, depth = 0, reason }: SpecReport): string {
+  if (verdict === 'killed') return `killed by ${by} ${depth === 0 ? 'in an initial state' : `after ${counted(depth, 'step')}`}`;
+  if (verdict === 'survived' && reason !== undefined) return 'survived, as accepted';
+  return verdict === 'incomplete' ? 'undecided' : verdict;
+}
+
+/** The block on a survivor, or on a mutant that is accepted as a survivor but is none. */
+function remark([mutant, report]: Row, style: SpecStyle, colors: Colors): readonly string[] {
+  const { verdict, reason } = report;
+  const heading = (label: string): string =>
+    `${label}  ${oneLine(`${mutant.file}:${mutant.line}`)}  ${oneLine(mutant.title)}  (${mutant.id})`;
+  if (verdict === 'incomplete' || (verdict !== 'survived' && reason === undefined)) return [];
+  if (verdict !== 'survived') return [heading(verdict), '  It is listed as a survivor. Remove it from the list.'];
+  if (reason !== undefined) return [heading('accepted'), `  ${oneLine(reason)}`];
+  return [colors.red(heading('survived')), ...survivorLines(report, style.wholeStates).map((line) => `  ${line}`)];
+}
+
+const SHOWN: Readonly<Record<Path['shows'], readonly [ofStep: string, ofInitialState: string]>> = {
+  state: ['Only the mutant reaches the last state of this path:', 'Only the mutant has this state, which is initial:'],
+  step: [
+    'It reaches no new state, but only the mutant takes the last step of this path:',
+    'It reaches no new state, but only the mutant starts in this one:',
+  ],
+  lost: ['It reaches no new state, and it lacks the last step of this path:', 'It reaches no new state, and it lacks this initial state:'],
+  behaviour: ['Only the mutant allows this behaviour:', 'Only the mutant allows this behaviour:'],
+};
+
+function survivorLines({ by = '', path, models }: SpecReport, wholeStates: boolean): readonly string[] {
+  const verdict = `${by.charAt(0).toUpperCase()}${by.slice(1)}.`;
+  if (path === undefined) return [verdict];
+  const { shows, steps, loop, model } = path;
+  const lines = steps.flatMap(({ action, changes, state }, n) => {
+    const label = action ?? 'initial state';
+    const values = Object.entries(state).map(([name, value]) => `${name} = ${value}`);
+    if (wholeStates) return values.map((value, i) => [i === 0 ? label : '', value]);
+    const row = (name: string, parts: readonly string[]): readonly string[] => [
+      truncate(name, TITLE_WIDTH),
+      truncate(parts.join(', '), STEP_WIDTH),
+    ];
+    if (action === null) return [row(label, values)];
+    return [row(label, changes), ...(shows === 'state' && n === steps.length - 1 ? [row('last state', values)] : [])];
+  });
+  const end =
+    loop === undefined
+      ? []
+      : [loop === steps.length - 1 ? 'The last state repeats for ever.' : `The states from number ${loop + 1} on repeat for ever.`];
+  const where = models.length > 1 ? ` (model ${model})` : '';
+  return [
+    `${verdict} ${SHOWN[shows][steps.length === 1 ? 1 : 0]}${where}`,
+    ...alignColumns(lines, () => false).map((line) => `  ${oneLine(line)}`),
+    ...end,
+  ];
+}
+
+function propertyTable(work: readonly PropertyWork[], hasTable: boolean, colors: Colors): readonly string[] {
+  if (work.length === 0) return [];
+  const rows = hasTable
+    ? [['', 'property', 'kills', 'alone'], ...work.map(({ name, kills, alone }, n) => [letterOf(n), name, String(kills), String(alone)])]
+    : [['property', 'kills first'], ...work.map(({ name, kills }) => [name, String(kills)])];
+  const [head = '', ...lines] = alignColumns(rows, (column) => column > (hasTable ? 1 : 0));
+  return [colors.bold(head), ...lines];
+}
+
+/** The sentence on the properties that no mutant violates. */
+function idleText({ hasTable, reports }: SpecRun, work: readonly PropertyWork[]): readonly string[] {
+  const idle = work.filter(({ kills }) => kills === 0);
+  if (!hasTable || reports.length === 0 || idle.length === 0) return [];
+  const unknown = Math.max(...idle.map((property) => property.unknown));
+  const caveat = unknown === 0 ? '' : `, as far as they were searched: the search of ${counted(unknown, 'mutant')} ended early`;
+  return [`No mutant is noticed by ${idle.map(({ name }) => name).join(' or ')}${caveat}.`];
+}
+
+/** Sentences on the work that was not done. */
+function leftOut(run: SpecRun): readonly string[] {
+  const { stop } = run;
+  const open = rowsOf(run).filter(([, { verdict }]) => verdict === 'incomplete');
+  if (stop === undefined) return open.map(([{ file, line, title }, { message }]) => `Left out: ${file}:${line}, ${title}: ${message}.`);
+  const what =
+    open.length === 0 ? 'the rest of the table' : `the verdict on ${counted(open.length, 'mutant')}, which the table marks as undecided`;
+  if (stop.k === 'time') return [`Left out: ${what}. The time limit of ${duration(stop.seconds)} was reached; --time-limit raises it.`];
+  if (stop.k === 'memory') return [`Left out: ${what}. A thread ran out of memory; --max-states shortens the searches.`];
+  return [run.reports.length === 0 ? 'The run was interrupted.' : `Left out: ${what}. The run was interrupted.`];
+}
+
+function claim({ verdict, reports, models, minScore }: SpecRun): string {
+  if (reports.length === 0) return 'Not shown: no mutant ran.';
+  const count = (wanted: SpecReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
+  const errors = reports.filter(({ by }) => by === EVALUATION_ERROR).length;
+  const score = scoreOf(reports);
+  const killed = `${count('killed')} killed${errors === 0 ? '' : ` (${errors} by ${EVALUATION_ERROR})`}`;
+  const counts = `${killed}, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
+  const [model] = models;
+  const bounds = models.length === 1 && model !== undefined ? model.bounds : `Models: ${models.length}.`;
+  const rest = `Of ${counted(reports.length, 'mutant')}, ${counts}. Score: ${score === undefined ? 'none' : `${score}%`}. ${bounds}`;
+  if (verdict === 'incomplete')
+    return `Not shown: ${count('incomplete') > 0 ? 'the run did not decide every mutant' : score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
+  if (minScore !== undefined)
+    return `${verdict === 'ok' ? 'Shown: the score reaches' : 'Not shown: the score is below'} ${minScore}%. ${rest}`;
+  if (verdict !== 'ok') return `Not shown: the specification can be changed without violating a property. ${rest}`;
+  return `Shown: the check notices every mutant that differs from the original${count('survived') > 0 ? ', except the accepted survivors' : ''}. ${rest}`;
+}
+
+/** A mutant passes if it is killed or equivalent. A survivor is only a remark if it is accepted, or if the required score is reached. */
+export function specReport(run: SpecRun): Report {
+  const isAllowed = run.minScore !== undefined && run.verdict === 'ok';
+  const findings = rowsOf(run).map(([{ id, title, module, file, line, column }, report]): Finding => {
+    const of = { suite: module, name: `${id}: ${title}`, seconds: report.seconds };
+    const places = [{ file, line, column }];
+    if (report.verdict === 'incomplete')
+      return problemFinding(of, isAllowed ? 'noted' : 'error', {
+        rule: 'incomplete',
+        message: `${title} is undecided: ${report.message}`,
+        places,
+      });
+    if (report.verdict !== 'survived') return { ...of, verdict: 'passed' };
+    const problem = { message: `${title}: ${report.reason ?? report.by}`, places, details: survivorLines(report, false).join('\n') };
+    return problemFinding(of, isAllowed || report.reason !== undefined ? 'noted' : 'failed', { rule: 'mutant-survived', ...problem });
+  });
+  const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', { rule: 'mutant-survived', message: claim(run) });
+  const score = run.minScore !== undefined && run.verdict === 'survived' ? [below] : [];
+  return {
+    findings: [...findings, ...score],
+    claim: claim(run),
+    command: run.command,
+    exhibits: () => ({ ...NO_EXHIBITS, mutants: run.reports }),
+  };
+}
