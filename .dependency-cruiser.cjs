@@ -13,7 +13,8 @@ const mayImport = {
   modules: ['values', 'syntax'],
   semantics: ['values', 'syntax', 'modules'],
   compile: ['values', 'syntax', 'modules', 'semantics'],
-  explore: ['values', 'syntax', 'modules', 'semantics', 'compile'],
+  vacuity: ['values', 'syntax', 'modules', 'semantics', 'compile'],
+  explore: ['values', 'syntax', 'modules', 'semantics', 'compile', 'vacuity'],
 };
 
 const phaseRules = Object.entries(mayImport).map(([phase, earlier]) => ({

@@ -36,6 +36,7 @@ interface Found {
   readonly distinct: number;
   readonly depth: number;
   readonly message?: string;
+  readonly vacuity?: readonly { readonly property: string; readonly message: string; readonly file: string; readonly line: number }[];
   readonly error?: {
     readonly class: string;
     readonly message: string;
@@ -162,6 +163,10 @@ function rowText(row: Row): string {
   ].join(' ');
 }
 
+function warningLines({ found }: Row): readonly string[] {
+  return (found?.vacuity ?? []).map(({ file, line, property, message }) => `  ${basename(file)}:${line}: ${property}: ${message}`);
+}
+
 function totalsText(rows: readonly Row[]): string {
   const count = (outcome: Outcome): number => rows.filter((r) => r.outcome === outcome).length;
   const features = new Map<string, number>();
@@ -223,7 +228,7 @@ async function main(): Promise<number> {
     wanted,
     Math.max(1, Number(jobs)),
     (m) => measure(m, bin, examples, Number(timeout)),
-    (row) => print(rowText(row)),
+    (row) => print([rowText(row), ...warningLines(row)].join('\n')),
   );
   print(totalsText(rows));
   if (json) console.log(JSON.stringify({ models: rows }));

@@ -13,7 +13,7 @@ export type { ActionCoverage, Decides, GuardCoverage } from './compile/guards.ts
 export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
 export type { CheckOptions } from './explore/check.ts';
 export { checkModel } from './explore/check.ts';
-export type { ActionLabel, CheckResult, Coverage, Progress, Trace, Verdict } from './explore/result.ts';
+export type { ActionLabel, CheckResult, Coverage, Progress, Trace, VacuityWarning, Verdict } from './explore/result.ts';
 export { type CoverageSummary, mergeCoverage, summarizeCoverage } from './explore/result.ts';
 export { learnLayout } from './explore/sampling.ts';
 export { type SimulateOptions, type SimulateResult, simulateModel } from './explore/simulate.ts';

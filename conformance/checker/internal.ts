@@ -38,6 +38,7 @@ export {
   withProgram,
 } from './explore/stepper.ts';
 export { permutationsOf, symmetricLayout } from './explore/symmetry.ts';
+export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';
 // PlusCal.
@@ -71,6 +72,8 @@ export { withTlcNames } from './tlc/property-names.ts';
 export { RuleViolation, withoutNext, withTlcRules } from './tlc/rules.ts';
 export { variableWriter } from './tlc/state-values.ts';
 export { inTlcOrder } from './tlc/variable-order.ts';
+// Which parts of the properties a search has tested.
+export { type SavedWitnesses, Watch } from './vacuity/watch.ts';
 // Values, and their transfer between threads.
 export { Random } from './values/chance.ts';
 export { type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation } from './values/heap.ts';

@@ -14,7 +14,7 @@ import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
  */
 const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
   ['config', 'max-states', 'max-depth', 'no-deadlock', 'seed', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant']
-    .concat('library', 'skip-java', 'coverage', 'require-coverage', 'require-decisive', 'json', 'whole-states', 'quiet')
+    .concat('library', 'skip-java', 'coverage', 'require-coverage', 'require-decisive', 'fail-on-vacuity', 'json', 'whole-states', 'quiet')
     .map((name) => `--${name}`),
 );
 /** The smallest heap for the main thread, in bytes. Running out of memory there would end the whole process. */

@@ -101,6 +101,8 @@ export interface Question {
   readonly seed?: number;
   /** Count how often each action is taken; the embedded engine also counts how often each guard was true and false. */
   readonly coverage?: Counted;
+  /** Embedded engine only: warns about properties that hold without being tested. */
+  readonly vacuity?: boolean;
   /** TLC only: also returns the state graph, which is kept in memory. */
   readonly graph?: boolean;
   /** TLC only: searches with TLC's server and `workers` local worker threads. Workers on other machines may join. */
@@ -121,7 +123,10 @@ export interface Question {
 }
 
 /** The statistics that only the embedded engine reports. */
-export type SearchDetails = Pick<CheckResult, 'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous'>;
+export type SearchDetails = Pick<
+  CheckResult,
+  'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous' | 'vacuity'
+>;
 
 export interface DotNode {
   readonly fingerprint: string;

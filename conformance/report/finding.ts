@@ -29,6 +29,7 @@ export const RULES = {
   changed: 'A step was added, was removed, or leads to a different state.',
   incomplete: 'The run ended before it had checked everything. States that it did not reach were not checked.',
   coverage: 'An action was never taken, or a guard was never true or never false.',
+  vacuity: 'A property holds, but all or a part of it was never tested.',
   'mutant-survived': 'No check caught a bug that was planted in the code.',
   'false-alarm': 'A harmless change was reported as a bug.',
   usage: 'The command line is invalid, or names a file that cannot be used.',

@@ -136,6 +136,11 @@ export class Analysis {
     return !i.varies && !i.impure;
   }
 
+  /** Whether it neither acts nor depends on the run. */
+  isPure(x: X): boolean {
+    return !this.info(x).impure;
+  }
+
   /** Whether it reads a variable or contains a prime. */
   varies(x: X): boolean {
     return this.info(x).varies;

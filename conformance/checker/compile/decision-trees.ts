@@ -25,6 +25,9 @@ const LEAF = 1;
 /** The size of a table is the logarithm of its length, plus this much for each edge in it. */
 const ONE_EDGE = 32;
 
+/** The roots that are kept for code that is compiled during the search. */
+const SPARE_ROOTS = 128;
+
 /** All trees of a program. */
 export class DecisionTrees {
   /** After `find`: a bit for each slot that it read, modulo 32, and the `Reads.bitsOf` its other questions. */
@@ -42,18 +45,21 @@ export class DecisionTrees {
   /** The latest insertion that has each question on its path. */
   private asked: Int32Array = new Int32Array(0);
   private insertions = 0;
+  private readonly spare: number[];
 
   constructor(reads: Reads, most: number) {
     this.reads = reads;
     this.most = most;
+    this.spare = Array.from({ length: SPARE_ROOTS }, () => this.root());
   }
 
   get isFull(): boolean {
     return this.top - this.rootsEnd >= this.most * EDGE || this.reads.count >= this.most + this.reads.words.length;
   }
 
-  /** A root that outlives `clear`. All of them must be made before anything is inserted. */
+  /** A root that outlives `clear`. Once something is inserted, only the spare roots are left, and then the result is 0. */
   root(): number {
+    if (this.top !== this.rootsEnd) return this.spare.pop() ?? 0;
     const root = this.node();
     this.rootsEnd = this.top;
     return root;

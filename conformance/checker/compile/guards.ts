@@ -229,7 +229,7 @@ export function regionText(loc: Loc): string {
 }
 
 /** The text of a region on one line, without comments. */
-function textOf(loc: Loc): string {
+export function textOf(loc: Loc): string {
   const lines = loc.source.text.split(/\r?\n/).slice(loc.line - 1, loc.endLine);
   return lines
     .map((line, i) => line.slice(i === 0 ? loc.col - 1 : 0, i === lines.length - 1 ? loc.endCol - 1 : undefined))

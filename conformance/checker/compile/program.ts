@@ -73,6 +73,13 @@ export interface Program {
   readonly view: (() => number) | undefined;
   /** The temporal formulas, if they were requested. */
   readonly temporal: Temporal | undefined;
+  /**
+   * Compiles one more predicate, of the next state (T) or of the step (S).
+   * @param isOptimized adds caches. A predicate of the next state must then have held in the current state
+   */
+  predicate(x: X, mode: Mode, isOptimized: boolean): () => boolean;
+  /** The value of a constant expression. It is undefined for other expressions, or if evaluation fails. */
+  constant(x: X): number | undefined;
   /** The place of the expression that was being evaluated when an error came up. */
   position(): Loc | undefined;
   /** The guard counts so far, or undefined if guards are not counted. Their order is the same in every thread, so they can be copied or restored. */
@@ -171,6 +178,8 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
     impliedActions: table(boxed, 'act'),
     view: model.view === undefined ? undefined : linked(api.view),
     temporal: temporal?.linked(fn),
+    predicate: (x, mode, isOptimized) => laterPredicate(g, x, mode, isOptimized),
+    constant: (x) => g.constantOf(x),
     position: () => g.link.locs[api.position()],
     guardCounts: guards?.counts,
     coverage: (counts) => guards?.read(counts ?? guards.counts),
@@ -361,6 +370,16 @@ function predicate(g: Gen, x: X, mode: Mode): string {
   g.link.globals.parts.push(ctx.block.out);
   g.link.globals.line(`return ${js};\n}`);
   return name;
+}
+
+/** Compiles a predicate on the buffers of a program that is already linked. */
+function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () => boolean {
+  const g = outer.fork();
+  stateCode(g, outer.buffers);
+  g.cache = isOptimized ? outer.cache : undefined;
+  const whole = (): string => predicate(g, x, mode);
+  const name = isOptimized && mode === 'T' ? inductive(g, x, whole) : whole();
+  return linked(link(g, `return ${name}();`, () => {}).run);
 }
 
 /**

@@ -14,8 +14,8 @@ function copySlots(a, o, q, n) { for (let k = 0; k < n; k++) T[q + k] = a[o + k]
 function sameSlots(a, o, b, q, n) { for (let k = 0; k < n; k++) if (a[o + k] !== b[q + k]) return false; return true; }`;
 
 /** Gives a generator its buffers, and declares their names. */
-export function stateCode(g: Gen): Buffers {
-  g.buffers = new Buffers(g.heap, g.layout);
+export function stateCode(g: Gen, buffers: Buffers = new Buffers(g.heap, g.layout)): Buffers {
+  g.buffers = buffers;
   g.link.globals.line(NAMES);
   g.layout.sets.forEach((v, i) => g.link.globals.line(`var ${segmentName(v)} = Z.segments[${i}];`));
   return g.buffers;

@@ -53,14 +53,17 @@ export function temporalCode(g: Gen, instances: readonly ActionInstance[], use: 
   return { functions: atoms.functions(), linked: (fn) => ({ fairness, negated, atoms: atoms.linked(fn) }) };
 }
 
+/** Numbers the atoms of formulas. */
+type AtomNumbers = Pick<AtomCompiler, 'predicate' | 'step' | 'fairness'>;
+
 /** Brings formulas into negation normal form. */
-class TemporalCompiler {
+export class TemporalCompiler {
   private readonly g: Gen;
-  private readonly atoms: AtomCompiler;
+  private readonly atoms: AtomNumbers;
   private readonly asTlc: boolean;
 
   /** @param asTlc whether to split a negated IF into all the cases that TLC makes */
-  constructor(g: Gen, atoms: AtomCompiler, asTlc: boolean) {
+  constructor(g: Gen, atoms: AtomNumbers, asTlc = false) {
     this.g = g;
     this.atoms = atoms;
     this.asTlc = asTlc;

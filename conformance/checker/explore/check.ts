@@ -12,6 +12,7 @@ import { stateRecord } from '../compile/natives-tools.ts';
 import { compileProgram, isTrue, type Program } from '../compile/program.ts';
 import { placeOfAction } from '../compile/split.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
+import { Watch } from '../vacuity/watch.ts';
 import type { Permutation } from '../values/heap.ts';
 import { type Explored, Search, type SearchOptions } from './bfs.ts';
 import type { Witness } from './expand.ts';
@@ -22,6 +23,7 @@ import { layoutWithoutProperties, learnLayout, Samples } from './sampling.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
 import { joiningView, withLiveness } from './temporal-search.ts';
+import { vacuityWarnings } from './vacuity.ts';
 import { collisionProbability } from './visited.ts';
 
 export interface CheckOptions {
@@ -37,6 +39,8 @@ export interface CheckOptions {
   readonly onPrint?: (text: string) => void;
   /** Count how often each guard of an action is true and false. */
   readonly coverage?: Counted;
+  /** Warn about properties that hold without being tested (`CheckResult.vacuity`). */
+  readonly vacuity?: boolean;
   /** The seed for RandomElement and the other random operators. Default: 0. */
   readonly seed?: number;
   /** The size at which large formulas are split (see `ProgramOptions`). The result is the same. */
@@ -57,6 +61,9 @@ export interface CheckOptions {
   readonly onSearch?: () => void;
   readonly onInitial?: SearchOptions['onInitial'];
 }
+
+/** The options of the searches of one check. */
+type Settings = CheckOptions & Pick<SearchOptions, 'watch'>;
 
 /** Explores the states of a compiled model. */
 export type Explore = (program: Program, options: SearchOptions) => Explored;
@@ -79,8 +86,10 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   const early = withoutSearch(model, seconds, options.onPrint);
   if (early !== undefined) return early;
   options.onSearch?.();
-  const search = { ...options, checkDeadlock };
-  return yield* (joinsStates(model) ? withAllStates : explored)(model, search, explore, seconds);
+  const watch = options.vacuity === true ? new Watch(model) : undefined;
+  const result = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
+  if (watch === undefined || result.verdict !== 'ok' || result.initial === 0) return result;
+  return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined) };
 }
 
 /** Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of merged states may not be a real cycle. */
@@ -93,7 +102,7 @@ const BEHIND_VIEW = 5000;
 const TIMES_VIEW = 100;
 
 /** Counts, and judges what is to hold of states and steps, as the configuration asks; then judges temporal properties on the graph of all states. */
-function* withAllStates(model: Model, options: CheckOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+function* withAllStates(model: Model, options: Settings, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
   const { run, liveness } = model;
   const view = joiningView(model);
   const plain = { ...model, postconditions: [] };
@@ -138,7 +147,7 @@ function* amongViews(judge: InParts<CheckResult>): InParts<CheckResult> {
 }
 
 /** Searches the states, on a layout that fits, and judges them. */
-function* explored(model: Model, options: CheckOptions, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
+function* explored(model: Model, options: Settings, explore: Explore | undefined, seconds: () => number): InParts<CheckResult> {
   const permutations = permutationsOf(model);
   const search: SearchOptions = {
     maxStates: options.maxStates ?? Infinity,
@@ -147,6 +156,7 @@ function* explored(model: Model, options: CheckOptions, explore: Explore | undef
     permutations,
     onProgress: options.onProgress,
     witness: options.witness,
+    watch: options.watch,
     onViolation: options.onViolation,
     countDegrees: options.countDegrees,
     cycles: options.cycles,

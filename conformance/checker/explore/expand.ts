@@ -7,6 +7,7 @@ import { evaluationError, type TlaError } from '../common/errors.ts';
 import { constraintsShow } from '../compile/analysis.ts';
 import { stateFingerprint } from '../compile/java-values.ts';
 import type { Predicate, Program, Sink } from '../compile/program.ts';
+import type { Observer, Watch } from '../vacuity/watch.ts';
 import { Heap, type Permutation } from '../values/heap.ts';
 import { type BehaviourGraph, cutsStepsToKnown } from './behaviour-graph.ts';
 import type { Verdict } from './result.ts';
@@ -78,6 +79,8 @@ export interface ExpandOptions {
   /** Called after each state of the graph has been expanded. @returns the reason to stop the search, if any */
   readonly onExpanded?: (() => Stop | undefined) | undefined;
   readonly witness?: Witness | undefined;
+  /** If given, it records which parts of the properties were tested. */
+  readonly watch?: Watch | undefined;
   /** Stop, incomplete, in the middle of a state's successors or of the initial states, when more states than this were found. */
   readonly enough?: number;
   /** Stop, incomplete, when the initial predicate or the steps from one state alone have found more states than this. */
@@ -125,6 +128,7 @@ export class Expander implements Sink {
   private readonly enough: number;
   private readonly maxStates: number;
   private readonly isWitnessed: boolean;
+  private readonly observer: Observer | undefined;
   private successors = 0;
   /** The count of distinct states beyond which the state at hand is not expanded further. */
   private most = Infinity;
@@ -143,6 +147,7 @@ export class Expander implements Sink {
     const { permutations, isExhaustive } = options;
     this.canonical = permutations.length > 0 || view !== undefined ? new Canonical(program, permutations, isExhaustive) : undefined;
     this.steps = program.impliedActions.length > 0;
+    this.observer = options.watch?.observer(program);
     this.isWitnessed = options.witness?.step !== undefined;
     // As in TLC, constraints are evaluated for known states, too. Where that does not show, it is left out.
     const isWatched = this.isWitnessed || constraintsShow(model);
@@ -241,11 +246,13 @@ export class Expander implements Sink {
       const implied = firstFalse(this.program.impliedInits);
       if (implied !== undefined) this.halt('safety', `Property ${implied.name} is violated by the initial state`, implied.name, n);
     }
+    this.observer?.state(this.action < 0, n >= 0);
   }
 
   private checkStep(n: number): void {
     const violated = firstFalse(this.program.impliedActions);
     if (violated !== undefined) this.halt('safety', `Action property ${violated.name} is violated`, violated.name, n);
+    this.observer?.step();
   }
 
   private halt(verdict: Verdict, message: string, property: string, n: number): void {

@@ -1,6 +1,6 @@
 /** What a check reports, and what it says of the coverage of actions and guards. */
 
-import type { TlaError } from '../common/errors.ts';
+import type { Loc, TlaError } from '../common/errors.ts';
 import type { ActionCoverage, Counted, Decides, GuardCoverage } from '../compile/guards.ts';
 
 /** TLC's verdicts, and `incomplete` for a limit that was reached. */
@@ -27,6 +27,18 @@ export interface Coverage {
   readonly name: string;
   readonly generated: number;
   readonly distinct: number;
+}
+
+/** A property that holds, although all or a part of it was never tested. */
+export interface VacuityWarning {
+  /**
+   * `premise`: the left side of `=>` or `~>` was never true. `empty-set`: the set of a quantifier was always empty. `constant`: the property
+   * follows from the constants. `fairness`: it follows from the fairness. `undecided`: it is not known whether a part was tested.
+   */
+  readonly kind: 'premise' | 'empty-set' | 'constant' | 'fairness' | 'undecided';
+  readonly property: string;
+  readonly message: string;
+  readonly loc: Loc;
 }
 
 export interface CheckResult {
@@ -68,6 +80,8 @@ export interface CheckResult {
   readonly otherError?: { readonly error: TlaError; readonly trace: Trace | undefined; readonly isOfAction: boolean } | undefined;
   /** The temporal properties that hold only because no fair behaviour stays within the constraints. */
   readonly vacuous?: readonly string[];
+  /** The vacuity warnings, if they were requested and the verdict is `ok`. */
+  readonly vacuity?: readonly VacuityWarning[];
 }
 
 export interface Progress {

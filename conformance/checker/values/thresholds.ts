@@ -88,6 +88,8 @@ export interface Thresholds {
   readonly repeatedStates: number;
   /** Temporal properties are first judged after this many states. */
   readonly firstCycleCheck: number;
+  /** A witness of vacuity is compiled again, with caches, after this many evaluations. */
+  readonly witnessEvaluations: number;
   /** The words in a block of the shared queue. A larger state takes several blocks. */
   readonly queueBlock: number;
   /** A thread shares its block with an idle thread if this many states are left in it. At least 2. */
@@ -137,6 +139,7 @@ export const THRESHOLDS: Thresholds = {
   cachedTerms: 2 ** 21,
   repeatedStates: 4,
   firstCycleCheck: 100_000,
+  witnessEvaluations: 2000,
   queueBlock: 2 ** 13,
   splitRows: 8,
   fingerprintChunk: 1024,

@@ -56,6 +56,7 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly coverage?: boolean;
   readonly requireCoverage?: boolean;
   readonly requireDecisive?: boolean;
+  readonly failOnVacuity?: boolean;
   readonly json?: boolean;
   readonly wholeStates?: boolean;
   readonly quiet?: boolean;
@@ -102,6 +103,10 @@ export function refuseOptions(flags: CheckFlags): void {
     [simulate !== undefined && memory !== undefined, '--memory bounds a search; random behaviours keep no states that could go to disk'],
     depth,
     [flags.rare !== undefined && simulate === undefined, '--rare needs --simulate'],
+    [
+      simulate !== undefined && flags.failOnVacuity === true,
+      '--fail-on-vacuity needs a search: random behaviours cannot show that a condition is never true',
+    ],
   ];
   const own = (option: string, given: boolean): Refusal => [
     given,
@@ -118,6 +123,7 @@ export function refuseOptions(flags: CheckFlags): void {
     own('--skip-java', flags.skipJava === true),
     own('--require-coverage', flags.requireCoverage === true),
     own('--require-decisive', flags.requireDecisive === true),
+    own('--fail-on-vacuity', flags.failOnVacuity === true),
     depth,
     ...apalacheOnly,
   ];
@@ -155,6 +161,7 @@ export async function embeddedTask(host: Host, spec: string, flags: CheckFlags):
     workers,
     seed,
     coverage: countedFor(flags),
+    vacuity: true,
     ...(flags.deadlock ? {} : { checkDeadlock: false }),
     ...(maxDepth === undefined ? {} : { maxDepth }),
     ...(maxStates === undefined ? {} : { maxStates }),

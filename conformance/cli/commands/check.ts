@@ -17,6 +17,7 @@ import { shellLine } from '../../text/escape.ts';
 import { counted } from '../../text/format.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
+import { vacuityOf } from '../print/check-vacuity.ts';
 import { readingWidth } from '../print/layout.ts';
 import { progressLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -121,6 +122,7 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--coverage', 'print how often each action was taken, and how often each guard was true and false')
     .option('--require-coverage', `exit with ${EXIT.incomplete} unless every action was taken and every guard was both true and false`)
     .option('--require-decisive', 'like --require-coverage, but each guard must also be the only false guard of its action in some state')
+    .option('--fail-on-vacuity', `exit with ${EXIT.incomplete} if a property holds vacuously, such as P => Q where P is never true`)
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
@@ -249,14 +251,15 @@ function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, e
   const { engine, subject, command } = task;
   const coverageRequired = demandOf(flags);
   const bounded = engine.capabilities.check === 'bounded';
-  const report = (): Report => checkReport(found, subject, { bounded, coverageRequired, explorer, command });
+  const report = (): Report =>
+    checkReport(found, subject, { bounded, coverageRequired, failOnVacuity: flags.failOnVacuity, explorer, command });
   if (flags.reporter !== undefined || flags.report !== undefined) host.report(report());
   for (const warning of found.warnings ?? []) io.err(`Warning: ${warning}\n`);
   const answer = wantsCoverage(flags) ? found : withoutCoverage(found);
   const notes = writeTrace(io.cwd, answer, flags);
   if (flags.json === true) for (const note of notes) io.err(`${note}\n`);
   io.out(textOf(host, task, answer, flags, notes, explorer));
-  const exit = exitOf(answer, coverageRequired);
+  const exit = flags.failOnVacuity === true && vacuityOf(answer, subject).length > 0 ? EXIT.incomplete : exitOf(answer, coverageRequired);
   if (flags.shard !== undefined) {
     const told = (more: Partial<CheckFlags>): string => textOf(host, task, answer, { ...flags, ...more }, notes, explorer);
     const kept: Found = { exit, text: told({ json: false, quiet: exit === EXIT.ok }), document: told({ json: true }), report: report() };
@@ -289,6 +292,7 @@ function textOf(
     quiet: flags.quiet === true,
     wholeStates: flags.wholeStates,
     coverageRequired: demandOf(flags),
+    failOnVacuity: flags.failOnVacuity,
     command,
     explorer,
     notes,

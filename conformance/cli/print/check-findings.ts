@@ -20,6 +20,7 @@ import {
 } from '../../report/finding.ts';
 import { type SpaceTime, spaceTime } from '../../report/index.ts';
 import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, unevaluated, withoutTemporal } from './check.ts';
+import { vacuityFindings } from './check-vacuity.ts';
 import { actionText, traceText } from './trace.ts';
 
 export interface CheckReportOptions {
@@ -27,6 +28,8 @@ export interface CheckReportOptions {
   readonly bounded: boolean;
   /** The coverage below which the run fails. */
   readonly coverageRequired: CoverageDemand;
+  /** Whether vacuity warnings are errors. */
+  readonly failOnVacuity?: boolean | undefined;
   /** A link that opens the last state of the trace in the explorer. */
   readonly explorer?: string | undefined;
   /** The command that repeats the run. */
@@ -46,7 +49,11 @@ const COLUMNS = 100;
 export function checkReport(answer: Answer, subject: Subject, options: CheckReportOptions): Report {
   const { search, engine } = answer;
   const suite = `${subject.module} (${subject.config})${engine === 'embedded' ? '' : ` by ${ENGINE_TITLES[engine]}`}`;
-  const findings = [...searchFindings(suite, answer, subject, options), ...coverageFindings(suite, answer, subject, options)];
+  const findings = [
+    ...searchFindings(suite, answer, subject, options),
+    ...coverageFindings(suite, answer, subject, options),
+    ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
+  ];
   const report = { findings, claim: claimText(answer, subject), command: options.command };
   return search === undefined ? report : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
 }

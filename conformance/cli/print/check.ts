@@ -10,6 +10,7 @@ import { coverageLine, coverageTable } from '../../report/coverage.ts';
 import { seeText } from '../../report/finding.ts';
 import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../text/format.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
+import { vacuityClaim, vacuityDocument, vacuityText } from './check-vacuity.ts';
 import { paragraph } from './layout.ts';
 import { traceText } from './trace.ts';
 
@@ -95,6 +96,7 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     actions: actions && Object.fromEntries(actions.map((a) => [a.name, { generated: a.generated, distinct: a.distinct }])),
     ...(search?.coverage === undefined ? {} : { coverage: { actions: search.coverage } }),
     vacuous: search?.vacuous,
+    vacuity: search?.vacuity?.map(vacuityDocument),
     ...(search === undefined ? {} : { memory: search.memory, collisionProbability: search.collisionProbability }),
     ...(trace === undefined ? {} : { trace: traceDocument(answer, trace) }),
     ...(steps === undefined || seed === undefined ? {} : { simulation: { runs: answer.runs ?? null, depth: steps, seed } }),
@@ -121,6 +123,8 @@ export interface AnswerStyle {
   readonly wholeStates?: boolean | undefined;
   /** The coverage below which the run fails. */
   readonly coverageRequired: CoverageDemand;
+  /** Whether vacuity warnings are errors. */
+  readonly failOnVacuity?: boolean | undefined;
   /** The command that repeats the run. */
   readonly command: string;
   /** A link that opens the last state of the trace in the explorer. */
@@ -143,6 +147,8 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
   if (coverage !== undefined && !quiet) parts.push(coverageTable(coverage, undefined, colors));
   // Coverage that affects the exit code is printed even with --quiet.
   else if (coverage !== undefined && coverageRequired !== false) parts.push(coverageLine(coverage, undefined, colors));
+  const isFailure = style.failOnVacuity === true;
+  if (!quiet || isFailure) parts.push(vacuityText(answer, subject, isFailure, colors));
   const last = [...notes, ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]), paragraph(claimText(answer, subject), reading)];
   return joinBlocks([...parts, last]);
 }
@@ -292,7 +298,7 @@ function deadlockHelp({ verdict }: Answer): readonly string[] {
 
 /** The last line, which states the result, the bounds, and the engine if that is TLC or Apalache. */
 export function claimText(answer: Answer, subject: Subject): string {
-  const outcome = answer.verdict === 'ok' ? successText(answer, subject) : failureText(answer, subject);
+  const outcome = answer.verdict === 'ok' ? `${successText(answer, subject)}${vacuityClaim(answer)}` : failureText(answer, subject);
   return subject.bounds === undefined ? outcome : `${outcome} ${subject.bounds}`;
 }
 

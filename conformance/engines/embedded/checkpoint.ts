@@ -25,6 +25,7 @@ import {
   imageOf,
   type Layout,
   restoreValues,
+  type SavedWitnesses,
   type SharedValues,
   type Tally,
   type ValuesImage,
@@ -52,6 +53,8 @@ export interface CheckpointHead {
   readonly tally: Tally;
   readonly expanded: number;
   readonly depth: number;
+  /** Absent in older checkpoints, and if vacuity warnings were not requested. */
+  readonly witnesses?: SavedWitnesses | undefined;
   readonly states: { readonly base: number; readonly bits: number };
   readonly archive: readonly number[];
   /** The folder with the arrays. */

@@ -12,7 +12,7 @@ import {
   TlaError,
   type Trace,
 } from '../../checker/index.ts';
-import { aliased, checkInParts, hasBehaviour, type InParts, reasonsOf, whole } from '../../checker/internal.ts';
+import { aliased, checkInParts, hasBehaviour, type InParts, reasonsOf, vacuityWarnings, whole } from '../../checker/internal.ts';
 import { type ItfAction, type ItfTrace, writeItfTrace } from '../../itf/index.ts';
 import { type Answer, type Engine, EngineFailure, type ModelSources, type Question, type ReadModel } from '../engine.ts';
 import { writeWhole } from '../files.ts';
@@ -92,6 +92,7 @@ function* explore(
   onProgress: (progress: Progress) => void,
 ): InParts<CheckResult | SimulateResult> {
   const { workers = 1, simulate, checkDeadlock, coverage = false, maxDepth, maxStates, memory, checkpoint, seed, onPrint } = question;
+  const { vacuity = false } = question;
   const common = {
     onProgress,
     coverage,
@@ -100,10 +101,12 @@ function* explore(
   };
   if (simulate !== undefined) {
     const { folder, ...walks } = simulate;
-    return simulateInParallel(model, sources, { ...common, ...walks, keep: folder !== undefined, workers });
+    const result = simulateInParallel(model, sources, { ...common, ...walks, keep: folder !== undefined, workers });
+    return vacuity && result.verdict === 'ok' && result.initial > 0 ? { ...result, vacuity: vacuityWarnings(model) } : result;
   }
   const options = {
     ...common,
+    vacuity,
     ...(maxDepth === undefined ? {} : { maxDepth }),
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(seed === undefined ? {} : { seed }),
@@ -133,7 +136,7 @@ type Untimed = Omit<Answer, 'version' | 'seconds'>;
 
 function answerOf(result: CheckResult | SimulateResult, model: Model): Untimed {
   const { verdict, property, message, error, generated, distinct, depth, complete, actions } = result;
-  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous } = result;
+  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous, vacuity } = result;
   // The reasons need the real variables, so they are computed before ALIAS is applied.
   const reasons = reasonsOf(model, { ...result, states: (result.trace?.states ?? []).map(({ values }) => values) });
   const trace = result.trace && aliased(model, result.trace);
@@ -159,6 +162,7 @@ function answerOf(result: CheckResult | SimulateResult, model: Model): Untimed {
       ...(coverage === undefined ? {} : { coverage }),
       ...(levels === undefined ? {} : { levels }),
       ...(vacuous === undefined ? {} : { vacuous }),
+      ...(vacuity === undefined ? {} : { vacuity }),
     },
   };
 }

@@ -93,7 +93,9 @@ export class ParallelSearch implements Explored {
       queue: reserveQueue(budget.queue, folder, Heap.thresholdsOf(heap).queueBlock),
       control: new SharedArrayBuffer(CONTROL_BYTES),
       tallies: new SharedArrayBuffer(tallyBytes(program, workers)),
+      witnesses: options.watch?.share(),
     };
+    if (setup.resume !== undefined) options.watch?.restore(setup.resume.witnesses);
     if (heap.gate === undefined) throw new Error('internal: the values are not shared');
     this.gate = heap.gate;
     this.control = new Int32Array(this.shared.control);
@@ -146,6 +148,7 @@ export class ParallelSearch implements Explored {
         tally: { generated, distinct, initial, taken, found },
         expanded: this.worker.expandedByAll(),
         depth: this.worker.queue.depth,
+        witnesses: this.options.watch?.save(),
       };
       saveCheckpoint(folder, head, this.parts());
     });

@@ -1,7 +1,7 @@
 /** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { Heap } from '../../checker/index.ts';
-import { compileProgram, type Gate, LayoutMismatch, type Program, permutationsOf } from '../../checker/internal.ts';
+import { compileProgram, type Gate, LayoutMismatch, type Program, permutationsOf, Watch } from '../../checker/internal.ts';
 import { packError } from '../threads.ts';
 import { modelAgain } from './load.ts';
 import {
@@ -71,7 +71,8 @@ function join(gate: Gate): void {
 
 function work(program: Program): WorkerMessage {
   if (heap.gate === undefined) throw new Error('internal: the values are not shared');
-  const options = { ...start, permutations: permutationsOf(program.model), onProgress: undefined };
+  const watch = shared.witnesses && new Watch(program.model, shared.witnesses);
+  const options = { ...start, watch, permutations: permutationsOf(program.model), onProgress: undefined };
   if (!isInside) join(heap.gate);
   const worker = new SearchWorker(program, options, shared, heap.gate, start.index);
   Atomics.add(control, READY, 1);

@@ -29,6 +29,8 @@ export interface SharedSearch {
   readonly control: SharedArrayBuffer;
   /** Each thread's counts of generated, found and expanded states, followed by its generated and found states per action instance. */
   readonly tallies: SharedArrayBuffer;
+  /** The statuses of a `Watch`, if vacuity warnings were requested. */
+  readonly witnesses: Uint8Array | undefined;
 }
 
 /** Indexes of shared counters. `STOPPED` holds 1 plus the index of the thread that stopped the search, and the others count helper threads. */

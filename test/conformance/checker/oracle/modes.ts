@@ -55,7 +55,7 @@ export const atRealThresholds: Mode = (trial) => {
 
 export const oneThread: Mode = (trial) => {
   const model = trial.subject.model(trial.thresholds);
-  expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, heavy: 1 }));
+  expectResult(trial, model, checkModel(model, { maxStates: MAX_STATES, heavy: 1, vacuity: true }));
 };
 
 /** Compares nothing, but counts whether the other modes get to see a bag. */

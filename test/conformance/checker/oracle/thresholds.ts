@@ -50,6 +50,7 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
   cachedTerms: low('cachedTerms', 1, 64),
   repeatedStates: low('repeatedStates', 0, 2),
   firstCycleCheck: low('firstCycleCheck', 1, 3),
+  witnessEvaluations: low('witnessEvaluations', 0, 2),
   queueBlock: fc.constantFrom(8, 32),
   splitRows: low('splitRows', 2),
   fingerprintChunk: fc.constantFrom(1, 4),

@@ -1,0 +1,131 @@
+/** Turns what a successful check has seen into warnings about properties that hold without testing anything. */
+import { formatLoc, type Loc } from '../common/errors.ts';
+import { createGen } from '../compile/evaluate.ts';
+import type { Gen } from '../compile/gen.ts';
+import { textOf } from '../compile/guards.ts';
+import { plainLayout } from '../compile/layout.ts';
+import { both, type Formula } from '../compile/temporal.ts';
+import { attempt } from '../compile/tentative.ts';
+import { forEachChild, type Named, type X } from '../semantics/ir.ts';
+import type { Model } from '../semantics/model.ts';
+import { Logic } from '../vacuity/logic.ts';
+import type { Watch } from '../vacuity/watch.ts';
+import type { Witness } from '../vacuity/witnesses.ts';
+import type { VacuityWarning } from './result.ts';
+import { atomsIn, isContradictory } from './satisfiable.ts';
+import { permutationsOf } from './symmetry.ts';
+
+/** Longer expressions are truncated in a message. */
+const MAX_TEXT = 80;
+
+/** @param watch the witnesses of a complete search. Without it, there are only the warnings that need no search */
+export function vacuityWarnings(model: Model, watch?: Watch): readonly VacuityWarning[] {
+  const g = createGen(model, plainLayout(model.module));
+  const steps = model.impliedActions.map(({ name, action }) => ({ name, x: action }));
+  const immediate = [...model.invariants, ...model.impliedInits, ...steps];
+  const properties = [...immediate, ...model.liveness];
+  return [...new Set(properties.map(({ name }) => name))].flatMap((property): readonly VacuityWarning[] => {
+    const own = (parts: readonly Named[]): readonly X[] => parts.filter(({ name }) => name === property).map(({ x }) => x);
+    const [first] = own(properties);
+    if (first === undefined) return [];
+    const loc = model.module.lookup(property)?.loc ?? first.loc;
+    const isPure = own(properties).every((x) => g.analysis.isPure(x));
+    const kind = isPure
+      ? attempt(model, () => trivialKind(g, own(immediate), own(model.liveness), alwaysEnabled(watch, property)))
+      : undefined;
+    if (kind === 'constant' || kind === 'fairness') return [{ kind, property, message: TRIVIAL[kind], loc }];
+    return watch === undefined ? [] : missingWitnesses(g, watch, property, loc);
+  });
+}
+
+const TRIVIAL = {
+  constant: 'it follows from the constants alone, whatever the values of the variables are',
+  fairness: 'it only restates the fairness that the specification assumes',
+} as const;
+
+/** Whether all conjuncts of a property hold without any assumption, or follow from the fairness. */
+function trivialKind(g: Gen, immediate: readonly X[], temporal: readonly X[], enabled: ReadonlySet<X>): keyof typeof TRIVIAL | undefined {
+  const logic = new Logic(g, enabled);
+  if (!immediate.every((x) => logic.everyNegatedConjunct(x, undefined, isContradictory))) return undefined;
+  const violations = temporal.flatMap((x) => partsOf(logic.temporal(x, true), 'or'));
+  if (violations.every(isContradictory)) return 'constant';
+  const fairness = g.model.fairness.filter((x) => g.analysis.isPure(x)).flatMap((x) => partsOf(logic.temporal(x, false), 'and'));
+  const isExcluded = (violation: Formula): boolean => {
+    const atoms = new Set(atomsIn(violation));
+    const related = fairness.filter((condition) => atomsIn(condition).some((atom) => atoms.has(atom)));
+    // Single conditions come first, because all of them together may be too large to decide.
+    const choices = related.length > 1 ? [...related.map((condition) => [condition]), related] : [related];
+    return choices.some((conditions) => isContradictory(both([violation, ...conditions])));
+  };
+  return violations.every(isExcluded) ? 'fairness' : undefined;
+}
+
+function partsOf(f: Formula, k: 'and' | 'or'): readonly Formula[] {
+  return f.k === k ? f.parts : [f];
+}
+
+/** The expressions `<<A>>_v` of a property whose action has no guard and was enabled in every state. */
+function alwaysEnabled(watch: Watch | undefined, property: string): ReadonlySet<X> {
+  const all = watch?.witnesses.all ?? [];
+  const isNeverDisabled = (part: X): boolean => all.every((other, n) => other.part !== part || watch?.status(n) === 'absent');
+  return new Set(all.flatMap((w) => (w.kind === 'disabled' && w.property === property && isNeverDisabled(w.part) ? [w.part] : [])));
+}
+
+/** The warnings for the outermost parts of a property whose witnesses were not found. */
+function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): readonly VacuityWarning[] {
+  const { all, truncated } = watch.witnesses;
+  const isMissing = ({ outer }: Witness, n: number): boolean =>
+    ['absent', 'unknown'].includes(watch.status(n)) && outer.every((other) => watch.status(other) === 'found');
+  const reported = all.map((witness, n) => ({ witness, n })).filter(({ witness: w }) => w.property === property && isReported(w));
+  const warnings = reported.flatMap(({ witness, n }): readonly VacuityWarning[] => {
+    const { kind, part } = witness;
+    if (!isMissing(witness, n) || !isSymmetric(g, witness.absent)) return [];
+    const tested = reported.find((other) => other.witness.part === part && watch.status(other.n) !== watch.status(n))?.witness;
+    const call = tested && witness.calls.find((x, i) => x !== tested.calls[i]);
+    const where = call === undefined ? '' : `in the call ${quoted(call)} at ${formatLoc(call.loc)}, `;
+    if (watch.status(n) === 'absent')
+      return [{ kind: kind === 'set' ? 'empty-set' : 'premise', property, message: where + absenceText(witness), loc: part.loc }];
+    const message = `${where}the checkpoint does not record whether ${quoted(part)} was ever ${kind === 'set' ? 'non-empty' : 'true'}; search again without --resume`;
+    return [{ kind: 'undecided', property, message, loc: part.loc }];
+  });
+  const distinct = new Map(warnings.map((warning) => [`${formatLoc(warning.loc)} ${warning.message}`, warning]));
+  const message = 'it has too many parts, so only the first ones were examined for vacuity';
+  return [...distinct.values(), ...(truncated.has(property) ? [{ kind: 'undecided', property, message, loc } as const] : [])];
+}
+
+function isReported({ kind }: Witness): boolean {
+  return kind !== 'branch' && kind !== 'disabled';
+}
+
+const TIMES = { initial: 'every initial state', state: 'every checked state', step: 'every checked step that is not stuttering' } as const;
+
+function absenceText({ kind, part, time, isGuarded }: Witness): string {
+  const when = `${TIMES[time]}${isGuarded ? ' where the enclosing conditions hold' : ''}`;
+  if (kind === 'set') return `${quoted(part)} is empty in ${when}, so the body of the quantifier was never tested`;
+  return `${quoted(part)} is false in ${when}, so the right side of ${kind} was never tested`;
+}
+
+function quoted({ loc }: X): string {
+  const text = textOf(loc);
+  return `\`${text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text}\``;
+}
+
+/** Whether a formula treats all values of the SYMMETRY alike. Otherwise its witness may be a state that the search skipped. */
+function isSymmetric(g: Gen, formula: X): boolean {
+  const { heap, analysis } = g;
+  const permutations = permutationsOf(g.model);
+  const seen = new Set<X>();
+  const visit = (x: X): boolean => {
+    if (seen.has(x)) return true;
+    seen.add(x);
+    const value = g.constantOf(x);
+    if (value !== undefined && heap.isSettled(value)) return permutations.every((p) => heap.permute(value, p) === value);
+    const op = x.k === 'call' ? analysis.target(x.op) : undefined;
+    let isAlike = op?.k !== 'op' || op.body === undefined || visit(op.body);
+    forEachChild(x, (child) => {
+      isAlike &&= visit(child);
+    });
+    return isAlike;
+  };
+  return permutations.length === 0 || attempt(g.model, () => visit(formula)) === true;
+}

@@ -1,0 +1,256 @@
+/**
+ * Finds the parts of the properties that can be vacuous, and derives a witness for each. The witness of `\A x \in S : P => Q` is a state in which
+ * P is true for some x. If the search finds none, Q was never tested.
+ */
+import type { Analysis } from '../compile/analysis.ts';
+import { decisiveVariables } from '../compile/possible.ts';
+import type { Scope } from '../compile/temporal-scope.ts';
+import { isStandardText } from '../modules/index.ts';
+import { levelOf, type Named, type OpSym, type X, type XOf } from '../semantics/ir.ts';
+import type { Model } from '../semantics/model.ts';
+import { entered, meaningOf, someArgument } from './scopes.ts';
+
+/** Where a formula is evaluated. */
+export type Time = 'initial' | 'state' | 'step';
+
+export interface Witness {
+  /**
+   * `=>` and `~>` need a true premise, and `set` needs an element. The other two are never reported: `branch` needs its conditions to hold, and
+   * `disabled` needs a state in which the action of `<<A>>_v` is disabled.
+   */
+  readonly kind: '=>' | '~>' | 'set' | 'branch' | 'disabled';
+  readonly property: string;
+  /** The premise, the set or the action. */
+  readonly part: X;
+  /** A closed formula that is false exactly where the witness is found. */
+  readonly absent: X;
+  readonly time: Time;
+  /** Whether it belongs to a temporal property, which sees only the states within the constraints. */
+  readonly isTemporal: boolean;
+  /** The numbers of the witnesses of all enclosing parts. */
+  readonly outer: readonly number[];
+  /** The numbers of the witnesses that are found whenever this one is, in the same state. */
+  readonly implied: readonly number[];
+  /** Whether the part is only evaluated under a condition. */
+  readonly isGuarded: boolean;
+  /** The calls that lead from the property to the part. */
+  readonly calls: readonly X[];
+}
+
+export interface Witnesses {
+  readonly all: readonly Witness[];
+  /** The properties that were too large to examine completely. */
+  readonly truncated: ReadonlySet<string>;
+}
+
+/** The limits for one property. Chains of definitions can unfold to exponentially many parts. */
+const MAX_VISITS = 20_000;
+const MAX_WITNESSES = 500;
+
+/** A quantifier, definition or condition around a part. */
+interface Frame {
+  readonly wrap: (x: X) => X;
+  /** Set for a condition. */
+  readonly guard?: 'constant' | 'varying';
+}
+
+/** Where a part of a property stands. */
+interface Place extends Pick<Witness, 'property' | 'time' | 'isTemporal' | 'outer' | 'implied' | 'calls'> {
+  readonly scope: Scope;
+  readonly frames: readonly Frame[];
+  /** Whether the part stands under an odd number of negations. */
+  readonly isNegated: boolean;
+  /** Whether the part may be false although the property holds. */
+  readonly isAlternative: boolean;
+  /** Whether there are conditions around the part that no outer witness covers. */
+  readonly isInBranch: boolean;
+}
+
+/** The witnesses of all properties. The order is the same in every thread. */
+export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
+  const finder = new Finder(model, analysis);
+  for (const invariant of model.invariants) finder.property(invariant, 'state', false);
+  for (const predicate of model.impliedInits) finder.property(predicate, 'initial', false);
+  for (const { name, action, sub } of model.impliedActions)
+    finder.property({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }, 'step', false);
+  for (const formula of model.liveness) finder.property(formula, 'initial', true);
+  return finder;
+}
+
+const prim = (op: string, first: X, ...rest: readonly X[]): X => ({ k: 'prim', op, args: [first, ...rest], loc: first.loc });
+const not = (x: X): X => prim('~', x);
+const never = ({ loc }: X): X => ({ k: 'bool', value: false, loc });
+
+class Finder implements Witnesses {
+  readonly all: Witness[] = [];
+  readonly truncated: Set<string> = new Set();
+  private readonly model: Model;
+  private readonly analysis: Analysis;
+  private visits = 0;
+  private first = 0;
+
+  constructor(model: Model, analysis: Analysis) {
+    this.model = model;
+    this.analysis = analysis;
+  }
+
+  property({ name, x }: Named, time: Time, isTemporal: boolean): void {
+    this.visits = 0;
+    this.first = this.all.length;
+    const outside = { scope: undefined, frames: [], outer: [], implied: [], calls: [] };
+    this.visit(x, { ...outside, property: name, time, isTemporal, isNegated: false, isAlternative: false, isInBranch: false });
+  }
+
+  private visit(x: X, at: Place): void {
+    if (++this.visits > MAX_VISITS || this.all.length - this.first > MAX_WITNESSES) return void this.truncated.add(at.property);
+    if (this.analysis.isClosedConstant(x)) return;
+    switch (x.k) {
+      case 'prim':
+        return this.primitive(x, at);
+      case 'quant':
+        return this.quantifier(x, at);
+      case 'if':
+        return this.arms([{ guard: x.cond, value: x.then }], x.else, at);
+      case 'case':
+        return this.arms(x.arms, x.other, at);
+      case 'boxAction':
+        if (at.time === 'step') this.visit(x.action, this.guarded(at, not(prim('UNCHANGED', x.sub))));
+        return;
+      case 'angleAction':
+        return this.angleAction(x, at);
+      default:
+        return this.enter(x, at);
+    }
+  }
+
+  private primitive(x: XOf<'prim'>, at: Place): void {
+    const [a, b] = x.args;
+    if (a === undefined) return;
+    if (x.op === '~') return this.visit(a, { ...at, isNegated: !at.isNegated });
+    if (x.op === '/\\' || x.op === '\\/') return this.chain(x, at);
+    if (x.op === '[]' || x.op === '<>') return this.visit(a, later(at));
+    if (b === undefined || at.isNegated) return;
+    if (x.op === '=>') this.visit(b, this.premise('=>', a, at));
+    if (x.op === '~>') this.visit(b, later(this.premise('~>', a, later(at))));
+  }
+
+  /** An operand is only evaluated if the earlier ones have not decided the result. */
+  private chain(x: XOf<'prim'>, at: Place): void {
+    const isAnd = x.op === '/\\';
+    const isChoice = isAnd === at.isNegated;
+    // The alternatives of an action are abstract actions, which a refinement need not take.
+    if (isChoice && at.time === 'step') return;
+    let place = isChoice ? { ...at, isAlternative: true } : at;
+    for (const operand of x.args) {
+      this.visit(operand, place);
+      if (place.isAlternative) place = this.branch(place, isAnd ? operand : not(operand));
+    }
+  }
+
+  private arms(arms: XOf<'case'>['arms'], other: X | undefined, at: Place): void {
+    let rest = at;
+    for (const { guard, value } of arms) {
+      this.visit(value, this.branch(rest, guard));
+      rest = this.branch(rest, not(guard));
+    }
+    if (other !== undefined) this.visit(other, rest);
+  }
+
+  private quantifier(x: XOf<'quant'>, at: Place): void {
+    const isForAll = (x.q === 'A') !== at.isNegated;
+    // `~\E x \in S : TRUE` only states that S is empty.
+    if (x.body.k === 'bool' || (!isForAll && at.time === 'step')) return;
+    const frames = [...at.frames, { wrap: (body: X): X => ({ ...x, q: 'A', body }) }];
+    if (!isForAll) return this.visit(x.body, { ...at, frames, isAlternative: true, isInBranch: true });
+    const place = this.reached(at, x);
+    const sets = x.bounds.map((bound) => {
+      const absent: X = { ...x, q: 'A', bounds: [bound], body: never(x) };
+      return this.add('set', meaningOf(bound.set, at.scope), absent, place);
+    });
+    this.visit(x.body, { ...inside(place, sets), frames });
+  }
+
+  /** Enters a LET, the argument of a parameter, or the definition that is called. */
+  private enter(x: X, at: Place): void {
+    const inner = entered(this.analysis, x, at.scope);
+    if (inner === undefined || isStandardText(inner.x.loc.source.text)) return;
+    const calls = x.k === 'call' && x.op.name !== 'LAMBDA' ? [...at.calls, x] : at.calls;
+    this.visit(inner.x, { ...at, scope: inner.scope, calls, frames: [...at.frames, { wrap: (part) => this.bound(part, x) }] });
+  }
+
+  /** Binds the names that a part takes from the LET or the call around it. */
+  private bound(part: X, around: X): X {
+    const free = this.analysis.free(part);
+    if (around.k === 'let') return around.defs.some((d) => free.includes(d)) ? { ...around, body: part } : part;
+    const op = around.k === 'call' ? this.analysis.target(around.op) : undefined;
+    if (around.k !== 'call' || op?.k !== 'op' || !op.params.some((p) => free.includes(p))) return part;
+    // The copy is a local definition, because a part that was passed as an argument uses the caller's names.
+    const copy: OpSym = { ...op, name: 'WITNESS', module: '', body: part, captures: true };
+    return { k: 'let', defs: [copy], body: { ...around, op: copy }, loc: around.loc };
+  }
+
+  /** `[]<><<A>>_v` restates `WF_v(A)` if A has no guard and always changes v. */
+  private angleAction(x: XOf<'angleAction'>, at: Place): void {
+    if (!at.isTemporal || at.isNegated || decisiveVariables(this.model, this.analysis, x.action)?.length !== 0) return;
+    const frames = at.frames.filter(({ guard }) => guard === undefined);
+    this.add('disabled', x, prim('ENABLED', x), { ...at, frames, outer: [], implied: [] });
+  }
+
+  /** Adds the witness of a premise. @returns the place of the conclusion */
+  private premise(kind: '=>' | '~>', x: X, at: Place): Place {
+    const part = meaningOf(x, at.scope);
+    // A literal argument switches a helper on or off on purpose.
+    if (part !== x && part.k === 'bool') return this.branch(at, x);
+    const needed = this.predicateIn(x);
+    if (this.isTemporal(needed, at)) return at;
+    const place = this.reached(at, x);
+    if (needed === x) return this.guarded(inside(place, [this.add(kind, part, not(x), place)]), x);
+    return { ...place, outer: [...place.outer, this.add(kind, needed, not(needed), later(place))] };
+  }
+
+  /** Strips `[]` and `<>`, because such a formula is false if its operand is never true. */
+  private predicateIn(x: X): X {
+    if (levelOf(x) < 3) return x;
+    const operand = x.k === 'prim' && (x.op === '[]' || x.op === '<>') ? x.args[0] : undefined;
+    const inner = x.k === 'call' && x.args.length === 0 ? this.analysis.inlined(x.op) : operand;
+    return inner === undefined ? x : this.predicateIn(inner);
+  }
+
+  private isTemporal(x: X, { scope, time }: Place): boolean {
+    return time !== 'step' && someArgument(this.analysis, x, scope, (y) => levelOf(y) > 1);
+  }
+
+  private guarded(at: Place, condition: X): Place {
+    const varies = someArgument(this.analysis, condition, at.scope, (y) => this.analysis.varies(y));
+    return { ...at, frames: [...at.frames, { wrap: (body) => prim('=>', condition, body), guard: varies ? 'varying' : 'constant' }] };
+  }
+
+  private branch(at: Place, condition: X): Place {
+    return this.isTemporal(condition, at) ? at : { ...this.guarded(at, condition), isInBranch: true };
+  }
+
+  /** Adds the witness of a branch. The parts of a branch that is never reached are not reported, because the fault is not in them. */
+  private reached(at: Place, part: X): Place {
+    return at.isInBranch ? { ...inside(at, [this.add('branch', part, never(part), at)]), isInBranch: false } : at;
+  }
+
+  /** Adds a witness. @returns its number */
+  private add(kind: Witness['kind'], part: X, formula: X, at: Place): number {
+    const { property, time, isTemporal, outer, implied, calls, frames } = at;
+    const absent = frames.reduceRight((body, { wrap }) => wrap(body), formula);
+    const conditions = frames.filter(({ guard }) => guard !== undefined).length;
+    // The first condition of a step is that it changes the subscript.
+    const isGuarded = conditions > (time === 'step' ? 1 : 0);
+    return this.all.push({ kind, property, part, absent, time, isTemporal, outer, implied, isGuarded, calls }) - 1;
+  }
+}
+
+/** The place within the parts that have these witnesses. */
+function inside(at: Place, witnesses: readonly number[]): Place {
+  return { ...at, outer: [...at.outer, ...witnesses], implied: [...at.implied, ...witnesses] };
+}
+
+/** The place under a temporal operator. Conditions on an earlier state do not apply there. */
+function later(at: Place): Place {
+  return { ...at, time: 'state', implied: [], frames: at.frames.filter(({ guard }) => guard !== 'varying') };
+}

@@ -1,0 +1,72 @@
+/** How `lockstep check` reports properties that hold vacuously. */
+import { afterAll, describe, expect, it } from 'vitest';
+import { Folder, spec } from './support.ts';
+
+const LIGHT = String.raw`Init == x = 0
+Next == x' = (x + 1) % 3
+Spec == Init /\ [][Next]_x /\ WF_x(Next)
+Never == x = 7 => FALSE
+Leads == (x = 7) ~> (x = 8)
+Wraps == (x = 2) ~> (x = 0)
+Low == x < 2
+Same == x = x
+Again == []<>(x = 0)`;
+
+const folder = new Folder();
+folder.write({
+  ...spec('Light', LIGHT, 'SPECIFICATION Spec\nINVARIANT Never\nPROPERTY Leads\n'),
+  'Tested.cfg': 'SPECIFICATION Spec\nPROPERTY Wraps\n',
+  'Cut.cfg': 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Low\n',
+});
+afterAll(() => folder.remove());
+
+const check = (...args: readonly string[]): ReturnType<Folder['run']> => folder.run(['check', 'Light.tla', ...args]);
+const NEVER = 'Light.tla:7:10: Never: `x = 7` is false in every checked state, so the right side of => was never tested';
+const LEADS = 'Light.tla:8:11: Leads: `x = 7` is false in every checked state, so the right side of ~> was never tested';
+
+describe('check', () => {
+  it.each([[[]], [['--coverage']]])('warns that the left sides were never true, and qualifies its last line: %j', async (args) => {
+    const { code, out } = await check(...args);
+    expect(code).toBe(0);
+    expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
+    expect(out).toMatch(/\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\.\n$/);
+  });
+
+  it('fails with --fail-on-vacuity, and says why even with --quiet', async () => {
+    const { code, out } = await check('--fail-on-vacuity', '--quiet');
+    expect(code).toBe(21);
+    expect(out).toContain(`\nError ${NEVER}\nError ${LEADS}\n`);
+    expect((await check('--fail-on-vacuity', '--config', 'Tested.cfg')).code).toBe(0);
+  });
+
+  it('also fails if a constraint leaves no fair behaviour', async () => {
+    const { code, out } = await check('--fail-on-vacuity', '--config', 'Cut.cfg');
+    expect(code).toBe(21);
+    expect(out).toContain('Error Light.tla:12:1: Again: no fair behaviour stays within the constraint');
+  });
+
+  it('has the warnings in its JSON', async () => {
+    expect(JSON.parse((await check('--json')).out).vacuity).toMatchObject([
+      { kind: 'premise', property: 'Never', file: 'Light.tla', line: 7, col: 10 },
+      { kind: 'premise', property: 'Leads', file: 'Light.tla', line: 8, col: 11 },
+    ]);
+  });
+
+  it.each([
+    [[], 'warning', 0],
+    [['--fail-on-vacuity'], 'error', 2],
+  ])('has them in its reports: %j', async (args, level, failures) => {
+    await check(...args, '--reporter', 'sarif=out.sarif', '--reporter', 'junit=out.xml');
+    const result = { ruleId: 'vacuity', level };
+    expect(JSON.parse(folder.read('out.sarif')).runs[0].results).toMatchObject([result, result]);
+    expect(folder.read('out.xml')).toContain('vacuity of Never');
+    expect(folder.read('out.xml').split('<failure').length - 1).toBe(failures);
+  });
+
+  it('gives only the warnings that need no search after random behaviours', async () => {
+    const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
+    expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
+    const refused = await check('--simulate', '2', '--fail-on-vacuity');
+    expect([refused.code, refused.err]).toEqual([1, expect.stringContaining('--fail-on-vacuity needs a search')]);
+  });
+});
