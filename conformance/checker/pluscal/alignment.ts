@@ -12,7 +12,7 @@ export interface Piece {
 const COMMENT = /\(\*[\s\S]*?\*\)|\\\*.*/;
 /** Versions differ in the order of the unchanged variables, and in when they write `x' = x`. */
 const UNCHANGED = /UNCHANGED\s*(?:<<[\w\s,]*>>|\w+)|(?<name>\w+)' = \k<name> *$/;
-const TOKEN = /"(?:[^"\\\n]|\\.)*"|[WS]F_|\w+|\/\\|\\\/|\\[a-zA-Z]+|\S/;
+const TOKEN = /"(?:[^"\\\n]|\\.)*"|[WS]F_|\w+|\/=|\/\\|\\\/|\\[a-zA-Z]+|\S/;
 const NEXT = new RegExp(`${COMMENT.source}|${UNCHANGED.source}|(?<token>${TOKEN.source})`, 'gm');
 
 /** Versions differ in where they put these. */
@@ -37,10 +37,16 @@ export function definitionsOf(lines: readonly string[], first: number, last: num
     if (token === undefined) continue;
     const pieces = found.get(name) ?? [];
     found.set(name, pieces);
-    // The message of an assertion has a line number, which is out of date as soon as lines are added above.
-    pieces.push({ text: token.startsWith('"Failure of assertion') ? '"Failure"' : token, line, col: index - lineStart + 1 });
+    pieces.push({ text: comparable(token), line, col: index - lineStart + 1 });
   }
   return found;
+}
+
+function comparable(token: string): string {
+  // The message of an assertion has a line number, which is out of date as soon as lines are added above.
+  if (token.startsWith('"Failure of assertion')) return '"Failure"';
+  // Formatters of TLA+ replace `#` in the translation, but not in the algorithm, which is a comment.
+  return token === '/=' ? '#' : token;
 }
 
 /** Limits the time and memory for two definitions that differ throughout. */

@@ -103,6 +103,10 @@ describe('a place in the algorithm', () => {
     expect(traced(text, 'WF_vars(p)')).toBe('process p = 1');
   });
 
+  it('is found after a formatter has respelled an operator', () => {
+    expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
+  });
+
   it('is missing only where the algorithm has changed since it was translated', () => {
     const text = BRACES.replace('mine # 4', 'mine # 5').replace('v >= n', 'v + 1 >= n');
     expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([undefined, undefined, 'b := 6']);
