@@ -26,7 +26,7 @@ const EXIT_MEANS: Readonly<Record<keyof typeof EXIT, string>> = {
   deadlock: 'deadlock: a state has no successor',
   safety: 'an invariant or an action property is violated',
   liveness: 'a temporal property is violated',
-  divergence: 'the code differs from the specification, or two engines disagree',
+  divergence: 'the code differs from the specification, two engines disagree, or a model in a folder does not end as expected',
   incomplete: 'the check is incomplete, for example because of a limit, an interrupt, or an action that was never taken',
   survived: 'a mutant survived',
   internal: 'Lockstep itself failed: an internal error, or a fatal error in a server. `crosscheck` also exits with 70 if any engine fails',

@@ -4,7 +4,7 @@
  * can contradict the others only within its bound.
  */
 import type { Answer, ByName, Capabilities, EngineName } from '../engines/engine.ts';
-import type { Expected } from '../project/manifest.ts';
+import type { Expected } from '../project/config-model.ts';
 
 /** The outcome of running one engine on one model. */
 export type Outcome =

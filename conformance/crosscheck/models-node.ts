@@ -1,14 +1,26 @@
 /** Selects the models and the engines for `lockstep crosscheck`. Models come from Lockstep's manifests or from the user's specifications. */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { usageError } from '../checker/common/errors.ts';
+import { dirname, join, resolve } from 'node:path';
+import { orUndefined, usageError } from '../checker/common/errors.ts';
 import { ENGINE_NAMES, type Engine, EngineFailure, type EngineName } from '../engines/engine.ts';
 import { openEngine } from '../engines/launch/open.ts';
 import type { JsonNode } from '../itf/json.ts';
+import { type ConfigModel, configModel, type Expected, expectedResult } from '../project/config-model.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
-import { entriesOf, isTrue, itemsOf, manifestLibraries, manifestOf, member, numberOf, textOf, textsOf } from '../project/manifest.ts';
-import { findSpec, refusePipe, type SpecOptions } from '../project/spec-files.ts';
+import {
+  entriesOf,
+  isTrue,
+  itemsOf,
+  manifestLibraries,
+  manifestOf,
+  member,
+  numberOf,
+  recordedFor,
+  textOf,
+  textsOf,
+} from '../project/manifest.ts';
+import { findSpec, refusePipe, type SpecFiles, type SpecOptions } from '../project/spec-files.ts';
 import type { Run } from './compare.ts';
 import type { Subject } from './run.ts';
 
@@ -70,24 +82,31 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
   return [...explored, ...symbolicModels(protocol, folder, manifest, wanted).map((subject) => ({ ...subject, libraries }))];
 }
 
-/** A user's specification. If its folder has a manifest, the recorded result and the features for Apalache come from there. */
+/** A user's specification. If its folder has a manifest, the features for Apalache come from there. */
 function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const files = findSpec(cwd, path, options);
   for (const source of [files.spec, files.config]) refusePipe(cwd, source);
   const [spec, config] = [resolve(cwd, files.spec.path), resolve(cwd, files.config.path)];
   const folder = dirname(spec);
   const manifest = existsSync(join(folder, 'manifest.json')) ? manifestOf(folder) : undefined;
-  const entry = (manifest === undefined ? [] : entriesOf(manifest)).find(
-    (e) => `${e.module}.tla` === basename(spec) && join(folder, e.config) === config,
-  );
+  const expected = expectedFor(cwd, files);
   const features = manifest === undefined ? [] : featuresOf(manifest);
   const libraries = [...(options.library ?? []).map((library) => resolve(cwd, library)), ...manifestLibraries(folder, folder)];
   const name = options.config === undefined ? files.spec.path : `${files.spec.path} with ${files.config.path}`;
   return {
     ...{ name, spec, config, libraries },
-    ...(entry?.expected === undefined ? {} : { expected: entry.expected }),
+    ...(expected === undefined ? {} : { expected }),
     ...(features.length === 0 ? {} : { features }),
   };
+}
+
+/** The result that the configuration or a manifest states for this module. Without a manifest, a comment that cannot be read is taken for prose. */
+function expectedFor(cwd: string, { spec, config }: SpecFiles): Expected | undefined {
+  const recorded = recordedFor(cwd, config.path);
+  const read = (): ConfigModel => configModel(cwd, config, recorded);
+  const model = recorded === undefined ? orUndefined(read) : read();
+  if (model?.isStated !== true || resolve(cwd, model.spec) !== resolve(cwd, spec.path)) return undefined;
+  return expectedResult(config, model.expectation, model.counts);
 }
 
 /** The arguments of `lockstep` that repeat one engine's check of a model. */

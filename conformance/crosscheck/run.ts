@@ -5,7 +5,7 @@ import { initialStatesOf, type Program, successorsOf, withoutProperties, withPro
 import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../engines/engine.ts';
 import { ownModel } from '../engines/tlc/answer.ts';
 import { readState } from '../engines/tlc/trace.ts';
-import type { Expected } from '../project/manifest.ts';
+import type { Expected } from '../project/config-model.ts';
 import { type Comparison, compare, compareRun, type Outcome, outcomeOf, type Run } from './compare.ts';
 
 /** A model to crosscheck. */

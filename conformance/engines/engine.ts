@@ -77,6 +77,8 @@ export interface Question {
   readonly byName?: ByName;
   /** Embedded engine only: the model, if it is already loaded. The search then runs synchronously, unless `inParts` is given. */
   readonly model?: ReadModel;
+  /** Embedded engine only: `plain` skips learning a layout of the states, which does not pay for a small model. The result is the same. */
+  readonly layout?: 'plain';
   /** The number of threads. Default: 1. */
   readonly workers?: number;
   /** An exhaustive search stops after this many levels, and is incomplete. For a bounded search, it is the length of the behaviours in steps. */

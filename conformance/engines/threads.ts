@@ -15,6 +15,9 @@ export const STACK_MB = 64;
 export const OPTIMIZE_LATER: string =
   Number.parseInt(process.versions.v8, 10) < 12 ? '--interrupt-budget=200000' : '--invocation-count-for-turbofan=9000';
 
+/** For threads that compile hundreds of small models. On Node.js 20, optimizing still later saves about a sixth of their CPU time. */
+export const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(/^(--interrupt-budget)=\d+$/, '$1=1000000');
+
 /**
  * The limits of a thread that compares code with a specification. States of the code live for two levels of the search, so with the default
  * young generation the garbage collector copies most of them.

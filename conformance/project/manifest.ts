@@ -1,19 +1,20 @@
-/** Reads `manifest.json`, which lies beside a specification and records the results of its models. */
+/** Reads `manifest.json`, which lies beside a specification and records the counts and sizes of its models. */
 
-import { join, resolve } from 'node:path';
-import { orUndefined } from '../checker/common/errors.ts';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { orUndefined, TlaError } from '../checker/common/errors.ts';
 import { specFolderOf } from '../engines/config-files.ts';
-import type { Answer } from '../engines/engine.ts';
-import { isFile, isFolder } from '../engines/files.ts';
+import { isFile, isFolder, isRegularFile } from '../engines/files.ts';
 import { readText } from '../engines/read.ts';
 import { type JsonNode, jsonError, parseJson } from '../itf/json.ts';
+import { COUNTS, configModel, type Expected, expectedResult, type Recorded } from './config-model.ts';
+import { NEARBY } from './config-module.ts';
+import type { Mark } from './expectation.ts';
 
 /** The record of a configuration in a folder's manifest. A broken manifest is ignored, because the record only serves estimates of time. */
 export function recordOf(folder: string, config: string): { readonly isOk: boolean; readonly distinct: number | undefined } | undefined {
-  const manifest = orUndefined(() => manifestOf(folder));
-  const isWanted = (model: JsonNode): boolean => resolve(folder, textOf(model, 'config') ?? '') === resolve(folder, config);
-  const model = manifest && itemsOf(manifest, 'models').find(isWanted);
-  return model && { isOk: textOf(model, 'result') === 'ok', distinct: numberOf(model, 'distinct') };
+  const model = orUndefined(() => entryIn(manifestOf(folder), resolve(folder, config)));
+  const isOk = model !== undefined && member(model, 'trace') === undefined && (textOf(model, 'result') ?? 'ok') === 'ok';
+  return model && { isOk, distinct: numberOf(model, 'distinct') };
 }
 
 /** The number of states of a configuration, if its manifest records a complete search. */
@@ -28,7 +29,7 @@ export function manifestLibraries(cwd: string, folder: string): readonly string[
   const path = join(folder, 'manifest.json');
   if (!isFile(cwd, path)) return [];
   const text = readText(cwd, path, 'The manifest');
-  const root = parseJson(text, path);
+  const root = parsed(text, path);
   const library = member(root, 'library');
   if (library === undefined) return [];
   const wrong = (node: JsonNode, message: string): never => {
@@ -42,45 +43,84 @@ export function manifestLibraries(cwd: string, folder: string): readonly string[
   });
 }
 
-/** The last manifest, because `conform` looks up each of its models in turn. */
+/** The last manifest, because commands look up each of its models in turn. */
 let last: { readonly text: string; readonly root: JsonNode } | undefined;
 
-export function manifestOf(folder: string): JsonNode {
-  const path = join(folder, 'manifest.json');
-  const text = readText(folder, path, 'The manifest');
+function parsed(text: string, path: string): JsonNode {
   if (last?.text !== text) last = { text, root: parseJson(text, path) };
   return last.root;
 }
 
-interface Entry {
+export type Manifest = JsonNode & { readonly folder: string };
+
+/** @param folder an absolute path */
+export function manifestOf(folder: string): Manifest {
+  const path = join(folder, 'manifest.json');
+  return { ...parsed(readText(folder, path, 'The manifest'), path), folder };
+}
+
+function entryIn(manifest: Manifest, config: string): JsonNode | undefined {
+  const name = basename(config);
+  return itemsOf(manifest, 'models').find((model) => {
+    const listed = textOf(model, 'config') ?? '';
+    return listed.endsWith(name) && resolve(manifest.folder, listed) === config;
+  });
+}
+
+/** The paths of the configurations that a folder's manifest lists. @throws TlaError */
+export function listedConfigs(cwd: string, folder: string): readonly string[] {
+  const configs = itemsOf(manifestOf(resolve(cwd, folder)), 'models').flatMap((model) => textOf(model, 'config') ?? []);
+  return configs.map((config) => join(folder, config));
+}
+
+/**
+ * A configuration's entry in the nearest manifest that lists it. A manifest that cannot be parsed may belong to another program. If it lies
+ * beside the module, `manifestLibraries` reports it.
+ * @throws TlaError `config` if the entry is malformed
+ */
+export function recordedFor(cwd: string, config: string): Recorded | undefined {
+  for (const up of NEARBY) {
+    const manifest = join(dirname(config), up, 'manifest.json');
+    if (!isRegularFile(resolve(cwd, manifest))) continue;
+    const entry = orUndefined(() => entryIn(manifestOf(resolve(cwd, dirname(manifest))), resolve(cwd, config)));
+    if (entry !== undefined) return recordedIn(entry, manifest);
+  }
+  return undefined;
+}
+
+function recordedIn(entry: JsonNode, manifest: string): Recorded {
+  const counts = COUNTS.filter((key) => member(entry, key) !== undefined).map((key) => {
+    const value = numberOf(entry, key);
+    if (value === undefined) throw new TlaError('config', `"${key}" of ${textOf(entry, 'config')} in ${manifest} must be a number`);
+    return [key, value];
+  });
+  const [size, module, result, violates] = ['size', 'module', 'result', 'violates'].map((key) => textOf(entry, key));
+  return { manifest, size, counts: Object.fromEntries(counts), module, result, violates };
+}
+
+/** A model of a manifest, completed from the comments in its configuration. */
+export interface Entry {
   readonly name: string;
   readonly module: string;
   readonly config: string;
   readonly size: string;
+  readonly mark: Mark | undefined;
   readonly expected: Expected | undefined;
+  /** The entry as the manifest has it. */
+  readonly node: JsonNode;
 }
 
-const VERDICTS: readonly Expected['verdict'][] = ['ok', 'assumption', 'deadlock', 'safety', 'liveness'];
-
-/** The models of a manifest. Entries that lack a required field are skipped. */
-export function entriesOf(manifest: JsonNode): readonly Entry[] {
+/** The models of a manifest. Entries that lack a required field are skipped. @throws TlaError if a configuration is missing or wrong */
+export function entriesOf(manifest: Manifest): readonly Entry[] {
+  const { folder } = manifest;
   return itemsOf(manifest, 'models').flatMap((node) => {
-    const [name, module, config, size] = ['name', 'module', 'config', 'size'].map((key) => textOf(node, key));
-    if (name === undefined || module === undefined || config === undefined || size === undefined) return [];
-    return [{ name, module, config, size, expected: expectedOf(node) }];
+    const [name, config, size] = ['name', 'config', 'size'].map((key) => textOf(node, key));
+    if (name === undefined || config === undefined || size === undefined) return [];
+    const source = { path: join(folder, config), text: readText(folder, config, 'The configuration') };
+    const { spec, expectation, counts, mark } = configModel(folder, source, recordedIn(node, join(folder, 'manifest.json')));
+    const module = relative(folder, spec).replace(/\.tla$/, '');
+    return [{ name, module, config, size, mark, expected: expectedResult(source, expectation, counts), node }];
   });
-}
-
-function expectedOf(node: JsonNode): Expected | undefined {
-  const result = textOf(node, 'result');
-  const verdict = VERDICTS.find((known) => known === result);
-  if (verdict === undefined) return undefined;
-  const property = textOf(node, 'violates');
-  const numbers = (['generated', 'distinct', 'depth', 'trace'] as const).flatMap((key) => {
-    const value = numberOf(node, key);
-    return value === undefined ? [] : [[key, value]];
-  });
-  return { verdict, ...(property === undefined ? {} : { property }), ...Object.fromEntries(numbers) };
 }
 
 export function member(node: JsonNode, key: string): JsonNode | undefined {
@@ -109,15 +149,4 @@ export function numberOf(node: JsonNode, key: string): number | undefined {
 export function isTrue(node: JsonNode, key: string): boolean {
   const found = member(node, key);
   return found?.kind === 'boolean' && found.value;
-}
-
-/** The recorded result of a model. */
-export interface Expected {
-  readonly verdict: Answer['verdict'];
-  readonly property?: string;
-  readonly generated?: number;
-  readonly distinct?: number;
-  readonly depth?: number;
-  /** The number of states in the counterexample. */
-  readonly trace?: number;
 }

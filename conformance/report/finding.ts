@@ -25,6 +25,7 @@ export const RULES = {
   deadlock: 'Deadlock: a reachable state has no successor.',
   safety: 'A reachable state or step violates an invariant or a property.',
   liveness: 'An infinite behaviour violates a temporal property.',
+  unexpected: 'A model did not give the result that its configuration or its manifest expects.',
   divergence: 'Specification and code do not take the same steps.',
   changed: 'A step was added, was removed, or leads to a different state.',
   incomplete: 'The run ended before it had checked everything. States that it did not reach were not checked.',

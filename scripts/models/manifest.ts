@@ -1,24 +1,25 @@
-/** Reads the manifests of spec/: for each folder, its models and their expected results. */
+/** The models of spec/ with their expected results, and the recorded runs of Apalache. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Counts, Expected } from '../../conformance/project/config-model.ts';
+import type { Mark } from '../../conformance/project/expectation.ts';
+import { type Entry, entriesOf, manifestOf, numberOf } from '../../conformance/project/manifest.ts';
 
-export interface ModelEntry {
+export interface ModelEntry extends Counts {
   readonly name: string;
   readonly module: string;
   readonly config: string;
-  readonly result: 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness';
+  readonly result: Expected['verdict'];
   /** TLC's exit code, which is 13 and not 12 where an action property or a refinement is violated. */
-  readonly tlcExit: number;
-  readonly violates?: string;
-  readonly trace?: number;
-  readonly generated?: number;
-  readonly distinct?: number;
-  readonly depth?: number;
-  /** `walks` and `steps` models are only used by `conform`, so they have no counts. */
-  readonly size: 'small' | 'default' | 'large' | 'walks' | 'steps';
+  readonly tlcExit: number | undefined;
+  readonly violates: string | undefined;
+  /** `small`, `default` or `large`. Models of size `walks` and `steps` are only used by `conform`, so they have no counts. */
+  readonly size: string;
+  /** Set if `lockstep check spec/` leaves the model out. */
+  readonly mark: Mark | undefined;
   /** Present only if a run of TLC gave the same result and counts. The time is a rough guide, not a benchmark. */
-  readonly tlcSeconds?: number;
+  readonly tlcSeconds: number | undefined;
 }
 
 /**
@@ -49,24 +50,28 @@ export interface ApalacheEntry {
   readonly note: string;
 }
 
-interface Manifest {
-  readonly models: readonly ModelEntry[];
-  readonly apalache?: readonly ApalacheEntry[];
-}
-
 /** The folder of the specifications. */
 export const root = fileURLToPath(new URL('../../spec/', import.meta.url));
 /** The subfolders that have a manifest. */
 export const folders = readdirSync(root).filter((folder) => existsSync(join(root, folder, 'manifest.json')));
 
+const known = new Map<string, readonly ModelEntry[]>();
+
 export function modelsOf(folder: string): readonly ModelEntry[] {
-  return manifestOf(folder).models;
+  const models = known.get(folder) ?? entriesOf(manifestOf(join(root, folder))).map(modelEntry);
+  known.set(folder, models);
+  return models;
+}
+
+function modelEntry({ expected, node, ...entry }: Entry): ModelEntry {
+  if (expected === undefined) throw new Error(`The expect comment of ${entry.config} must state the kind of its property`);
+  const { verdict: result, property: violates, ...counts } = expected;
+  return { ...entry, ...counts, result, violates, tlcExit: numberOf(node, 'tlcExit'), tlcSeconds: numberOf(node, 'tlcSeconds') };
 }
 
 export function apalacheOf(folder: string): readonly ApalacheEntry[] {
-  return manifestOf(folder).apalache ?? [];
-}
-
-function manifestOf(folder: string): Manifest {
-  return JSON.parse(readFileSync(join(root, folder, 'manifest.json'), 'utf8'));
+  const { apalache = [] }: { readonly apalache?: readonly ApalacheEntry[] } = JSON.parse(
+    readFileSync(join(root, folder, 'manifest.json'), 'utf8'),
+  );
+  return apalache;
 }

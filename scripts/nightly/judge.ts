@@ -1,6 +1,6 @@
 /** Decides from the output of a command whether a nightly check passed. */
 import type { Run } from '../../conformance/crosscheck/compare.ts';
-import type { Expected } from '../../conformance/project/manifest.ts';
+import type { Expected } from '../../conformance/project/config-model.ts';
 
 export interface Output {
   readonly code: number;

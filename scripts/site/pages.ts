@@ -133,6 +133,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/other-languages.md', 'Go, Rust and Python'],
     ['docs/replay.md'],
     ['docs/explorer.md'],
+    ['docs/expected-verdicts.md'],
     ['docs/ci.md'],
     ['docs/review.md'],
     ['docs/glossary.md'],

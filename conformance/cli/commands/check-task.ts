@@ -7,7 +7,7 @@ import { countedFor, joinsStates } from '../../checker/internal.ts';
 import { whyAlone, whyInOrder } from '../../engines/embedded/check.ts';
 import { allowEffects } from '../../engines/embedded/effects.ts';
 import { embeddedEngine } from '../../engines/embedded/engine.ts';
-import { makeModel } from '../../engines/embedded/load.ts';
+import { type ModelLoader, makeModel } from '../../engines/embedded/load.ts';
 import type { ByName, Engine, EngineName, Question } from '../../engines/engine.ts';
 import { checkWritable } from '../../engines/files.ts';
 import { DEPTH } from '../../engines/random.ts';
@@ -27,8 +27,10 @@ export interface CheckFlags extends SpecOptions, ByName, Parts {
   readonly engine: EngineName;
   /** For Apalache, the maximum number of steps in a behaviour. */
   readonly length?: number;
-  /** For TLC and Apalache, the time limit in seconds. */
+  /** For TLC, Apalache and each model of a folder, the time limit in seconds. */
   readonly timeLimit?: number;
+  /** For a folder, the marked configurations that are checked too. */
+  readonly include?: 'slow' | 'all';
   readonly maxStates?: number;
   readonly maxDepth?: number;
   readonly workers: number;
@@ -135,19 +137,22 @@ export function refuseOptions(flags: CheckFlags): void {
           [flags.coverage === true, "--coverage: TLC's distributed mode does not count how often actions are taken"],
         ]
       : (['host', 'port'] as const).map((option): Refusal => [flags[option] !== undefined, `--${option} needs --distributed`]);
-  const wrong = [...distributed, ...(engine === 'embedded' ? embedded : others)].find(([given]) => given);
+  const include: Refusal = [flags.include !== undefined, '--include needs a folder in place of the specification'];
+  const wrong = [include, ...distributed, ...(engine === 'embedded' ? embedded : others)].find(([given]) => given);
   if (wrong !== undefined) throw usageError(wrong[1]);
 }
 
+type Caller = Pick<Host, 'argv'> & { readonly io: Pick<Host['io'], 'cwd'> };
+
 /** Reads the model for the embedded engine. @throws TlaError */
-export async function embeddedTask(host: Host, spec: string, flags: CheckFlags): Promise<Task> {
+export async function embeddedTask(host: Caller, spec: string, flags: CheckFlags, load?: ModelLoader): Promise<Task> {
   const { io } = host;
   const { simulate, depth = DEPTH, rare, traceOut, maxDepth, maxStates, memory, workers, shard } = flags;
   const { runs: share, seed } = randomShare(simulate ?? 0, flags.seed, shard);
   const runs = simulate === undefined ? undefined : share;
   if (flags.checkpoint !== undefined) checkWritable(io.cwd, flags.checkpoint);
   const files = findModel(host.io.cwd, host.argv, spec, flags);
-  const read = await makeModel(io.cwd, files.spec, files.config, files.read, flags.polynomial, flags.skipJava);
+  const read = await makeModel(io.cwd, files.spec, files.config, files.read, flags.polynomial, flags.skipJava, load);
   const { model } = read;
   refuseMisspelledOverrides(model, files.config);
   if (flags.allowIo === true) allowEffects(model, io.cwd);
@@ -182,7 +187,7 @@ export async function embeddedTask(host: Host, spec: string, flags: CheckFlags):
 }
 
 /** The command line that repeats the run. @param matters whether the result depends on the seed */
-export function commandLine({ argv }: Host, seed: number, matters: boolean): string {
+export function commandLine({ argv }: Caller, seed: number, matters: boolean): string {
   const chosen = matters && !argv.some((word) => /^--seed(=|$)/.test(word));
   return shellLine(chosen ? [...argv, '--seed', String(seed)] : argv);
 }

@@ -6,16 +6,18 @@ import { exitCodeOf, type Progress, TlaError } from '../../checker/index.ts';
 import { demandOf, meetsDemand, wantsCoverage } from '../../checker/internal.ts';
 import { stoppedAnswer } from '../../engines/embedded/engine.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/engine.ts';
-import { checkFolder, checkOutput, isFolder, writeWhole } from '../../engines/files.ts';
+import { checkFolder, checkOutput, isFile, isFolder, writeWhole } from '../../engines/files.ts';
 import { anySeed, DEPTH } from '../../engines/random.ts';
 import { stackOverflow } from '../../engines/threads.ts';
 import { writeItfTrace } from '../../itf/index.ts';
+import { hasOverrides } from '../../project/overrides.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { joined, type Report } from '../../report/finding.ts';
 import { foundIn, type SavedShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import { counted } from '../../text/format.ts';
 import { answerDocument, answerText, engineFailed } from '../print/check.ts';
+import { expectedNote } from '../print/check-expected.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
 import { vacuityOf } from '../print/check-vacuity.ts';
 import { readingWidth } from '../print/layout.ts';
@@ -43,13 +45,28 @@ import { refuseTlcOptions } from './tlc-options.ts';
 export function registerCheck(program: Command, host: Host): void {
   const command = program
     .command('check')
-    .description('Explores every reachable state of a TLA+ model, and checks the invariants and properties listed in its configuration.')
-    .argument('<spec>', 'the specification, SPEC.tla')
+    .description(
+      [
+        'Explores every reachable state of a TLA+ model, and checks the invariants and properties listed in its configuration.',
+        'Given a folder, it checks every configuration below it, and exits with 0 if each one ends as its comment expects, such as "expect: violates Agreement".',
+        'A configuration without that comment is expected to hold.',
+      ].join(' '),
+    )
+    .argument('<spec>', 'the specification, SPEC.tla, or a folder')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
     .option('--max-states <n>', 'stop after this many distinct states; the result is incomplete', positiveInteger('--max-states'))
     .option('--max-depth <n>', 'stop at this search depth; the result is incomplete', positiveInteger('--max-depth'))
-    .option('--workers <n>', 'number of threads, or auto for one per CPU core', threadCount('--workers'), 1)
-    .option('--memory <size>', 'approximate memory limit, such as 2GB; states that do not fit go to disk', byteCount('--memory'))
+    .option(
+      '--workers <n>',
+      'number of threads, or auto for one per CPU core, which is the default for a folder',
+      threadCount('--workers'),
+      1,
+    )
+    .option(
+      '--memory <size>',
+      'approximate memory limit, such as 2GB; states that do not fit go to disk, but for a folder the largest search is stopped',
+      byteCount('--memory'),
+    )
     .option(
       '--checkpoint <dir>',
       'save progress in this folder every minute and on an interrupt; the checkpoint is deleted when the search ends',
@@ -113,7 +130,7 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--features <names>', 'with --engine apalache: experimental features, such as no-rows', nameList('--features', 'features'))
     .option(
       '--time-limit <seconds>',
-      'with TLC or Apalache: stop after this time; the result is incomplete',
+      'with TLC, Apalache or a folder: stop a model after this time; the result is incomplete (default for a folder: 600, except for slow models)',
       positiveInteger('--time-limit'),
     )
     .addOption(libraryOption())
@@ -123,13 +140,23 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--require-coverage', `exit with ${EXIT.incomplete} unless every action was taken and every guard was both true and false`)
     .option('--require-decisive', 'like --require-coverage, but each guard must also be the only false guard of its action in some state')
     .option('--fail-on-vacuity', `exit with ${EXIT.incomplete} if a property holds vacuously, such as P => Q where P is never true`)
+    .addOption(
+      new Option('--include <which>', 'with a folder: also check the slow configurations, or all that are left out').choices([
+        'slow',
+        'all',
+      ]),
+    )
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .option('--whole-states', 'print every state of a trace in full, not only what each step changed')
     .option('--quiet', 'print only the verdict and the last line')
-    .action(async (spec: string, flags: CheckFlags) => host.exit(await check(host, spec, flags)));
+    .action(async (spec: string, flags: CheckFlags) => {
+      // `check Foo` means Foo.tla, even if there is also a folder Foo.
+      const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
+      host.exit(await (isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, command) : check(host, spec, flags)));
+    });
   refuseTlcOptions(host, command.options);
 }
 
@@ -275,15 +302,18 @@ function exitOf({ verdict, error, search }: Answer, required: ReturnType<typeof 
 
 function textOf(
   { io }: Host,
-  { subject, command, warnings: before = [] }: Task,
+  { subject, files, command, warnings: before = [] }: Task,
   answer: Answer,
   flags: CheckFlags,
   notes: readonly string[],
   explorer?: string,
 ): string {
+  // The comment is about the model as the configuration has it.
+  const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.simulate === undefined;
+  const expected = isConfigured ? expectedNote(files.config, subject, answer) : undefined;
   if (flags.json === true) {
     const warnings = [...before, ...(answer.warnings ?? [])];
-    return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
+    return `${JSON.stringify({ ...answerDocument(answer, subject.steps, command, explorer), expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
   }
   return answerText(answer, subject, {
     colors: colorsFor(io.colors),
@@ -295,7 +325,7 @@ function textOf(
     failOnVacuity: flags.failOnVacuity,
     command,
     explorer,
-    notes,
+    notes: expected === undefined || (expected.met === true && flags.quiet === true) ? notes : [...notes, expected.message],
   });
 }
 

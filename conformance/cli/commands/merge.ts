@@ -14,8 +14,11 @@ interface Flags {
 type Merger = (host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: Flags) => number;
 
 /** The commands that have `--shard`. */
-const MERGERS: Readonly<Record<string, () => Promise<Merger>>> = {
-  check: async () => (await import('./check.ts')).mergeBehaviours,
+const MERGERS: Readonly<Record<string, (argv: readonly string[]) => Promise<Merger>>> = {
+  check: async (argv) =>
+    argv.some((word) => /^--simulate(=|$)/.test(word))
+      ? (await import('./check.ts')).mergeBehaviours
+      : (await import('./check-folder.ts')).mergeFolder,
   conform: async () => (await import('./conform.ts')).mergeConform,
   mutate: async () => (await import('./mutate.ts')).mergeMutation,
   simulate: async () => (await import('./simulate.ts')).mergeSimulation,
@@ -41,7 +44,7 @@ async function merge(host: Host, folder: string, flags: Flags): Promise<number> 
     const [{ argv }] = shares;
     const teller = MERGERS[argv[0] ?? ''];
     if (teller === undefined) throw usageError(`${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`);
-    const code = (await teller())({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
+    const code = (await teller(argv))({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
     if (exit === EXIT.ok) exit = code;
   }
   const [first, ...others] = reports;

@@ -110,6 +110,7 @@ function* explore(
     ...(maxDepth === undefined ? {} : { maxDepth }),
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(seed === undefined ? {} : { seed }),
+    ...(question.layout === undefined ? {} : { layout: question.layout }),
   };
   if (workers === 1 && memory === undefined && checkpoint === undefined) return yield* checkInParts(model, options);
   return checkInParallel(model, sources, {

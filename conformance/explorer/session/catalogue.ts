@@ -4,7 +4,9 @@ import { catalogues } from '../../bindings/mutants.ts';
 import { type JsonNode, parseJson } from '../../itf/json.ts';
 import { type AnyBinding, type BoundModel, titleOf } from '../../lockstep/binding.ts';
 import type { Catalogue, Mutant } from '../../mutation/catalogue.ts';
-import { folderOf, joined, type Texts } from '../api/host.ts';
+import { moduleOfConfig, type Surroundings } from '../../project/config-module.ts';
+import { commentsOf, isDirective } from '../../project/expectation.ts';
+import { folderOf, joined, sourceOf, type Texts } from '../api/host.ts';
 import type { AboutMutant, Library } from '../api/types.ts';
 
 const TITLES: Readonly<Record<string, string>> = {
@@ -83,17 +85,28 @@ export function filesOf(
   const bound = [...binding.models, ...catalogue.models].find((m) => m.name === model);
   if (bound !== undefined) return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
   const other = manifestOf(texts, binding).find((m) => m.name === model);
-  if (other !== undefined) return { spec: joined(folder, `${other.module}.tla`), config: joined(folder, other.config) };
+  if (other !== undefined) return { spec: specOf(texts, joined(folder, other.config)), config: joined(folder, other.config) };
   throw new Error(`${name} has no model ${model}; there are: ${binding.models.map((m) => m.name).join(', ')}`);
 }
 
-/** The comment that a configuration begins with, on one line. */
+function specOf(texts: Texts, config: string): string {
+  const near = (path: string): string => joined(folderOf(config), path);
+  const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+  const files: Surroundings = {
+    has: (path) => texts.has(near(path)),
+    list: (folder) => [...texts.keys()].filter((path) => folderOf(path) === near(folder)).map(nameOf),
+  };
+  return near(moduleOfConfig(nameOf(config), commentsOf(sourceOf(texts, config)), files));
+}
+
+/** The prose of the comment that a configuration begins with, on one line. */
 export function purposeOf(config: string): string | undefined {
   const lines = config.split('\n');
   const end = lines.findIndex((line) => !line.startsWith('\\*'));
   const text = lines
     .slice(0, end < 0 ? lines.length : end)
     .map((line) => line.replace(/^\\\*\s*/, ''))
+    .filter((line) => !isDirective(line))
     .join(' ');
   return text === '' ? undefined : text;
 }
@@ -101,7 +114,6 @@ export function purposeOf(config: string): string | undefined {
 /** A model as the manifest of its folder lists it. */
 interface Listed {
   readonly name: string;
-  readonly module: string;
   readonly config: string;
   readonly states: number | undefined;
 }
@@ -109,10 +121,9 @@ interface Listed {
 function manifestOf(texts: Texts, binding: AnyBinding): readonly Listed[] {
   const models = member(manifestFile(texts, binding.spec), 'models');
   return (models?.kind === 'array' ? models.items : []).map((item) => {
-    const [name, module, config, states] = ['name', 'module', 'config', 'distinct'].map((key) => member(item, key));
+    const [name, config, states] = ['name', 'config', 'distinct'].map((key) => member(item, key));
     return {
       name: text(name),
-      module: text(module),
       config: text(config),
       states: states?.kind === 'number' ? Number(states.text) : undefined,
     };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../conformance/checker/index.ts';
 import { type Comparison, compare, type Outcome, outcomeOf } from '../../../conformance/crosscheck/compare.ts';
 import { ENGINE_NAMES } from '../../../conformance/engines/engine.ts';
-import type { Expected } from '../../../conformance/project/manifest.ts';
+import type { Expected } from '../../../conformance/project/config-model.ts';
 import { answer, fake, violation, type Words } from './fakes.ts';
 
 interface Said {

@@ -1,0 +1,99 @@
+/** Checks one model of `lockstep check FOLDER` in a thread, and compares its result with the expected one. */
+import { basename } from 'node:path';
+import { exitCodeOf, TlaError } from '../../checker/common/errors.ts';
+import { loadSharedModel } from '../../conform/modules.ts';
+import type { Answer } from '../../engines/engine.ts';
+import type { Workplace } from '../../engines/threads.ts';
+import type { ConfigModel } from '../../project/config-model.ts';
+import { expectationText } from '../../project/expectation.ts';
+import { briefText, countsOf, refuseImpossible, verdictOf, wrongCounts, wrongVerdict } from '../../project/unexpected.ts';
+import { type Place, type Problem, placeAt, problemsOf } from '../../report/finding.ts';
+import { shellLine } from '../../text/escape.ts';
+import { answerDocument } from '../print/check.ts';
+import { checkReport } from '../print/check-findings.ts';
+import type { Row } from '../print/check-folder.ts';
+import { vacuityFindings } from '../print/check-vacuity.ts';
+import { EXIT } from '../shared/host.ts';
+import { type CheckFlags, embeddedTask, type Task } from './check-task.ts';
+
+export interface Job {
+  readonly cwd: string;
+  readonly model: ConfigModel;
+  readonly flags: CheckFlags;
+  /** The arguments of `lockstep` that check only this model. */
+  readonly argv: readonly string[];
+}
+
+/** A model that is known to have fewer states is checked faster without learning a layout for them. */
+const FEW_STATES = 4000;
+
+export async function work(job: Job, workplace: Workplace<number>): Promise<Row> {
+  const { cwd, model, flags, argv } = job;
+  try {
+    const task = await embeddedTask({ io: { cwd }, argv }, model.spec, { ...flags, config: model.config }, loadSharedModel);
+    refuseImpossible(model.expectation, task.subject, model.loc);
+    const answer = await task.engine.check({
+      ...task.question,
+      ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
+      onProgress: ({ distinct }) => workplace.mention(distinct),
+    });
+    return rowOf(job, task, answer);
+  } catch (error) {
+    if (!(error instanceof TlaError)) throw error;
+    const advice = `. The module ${basename(model.spec, '.tla')} is a guess; to use another one, add the comment \\* module: NAME`;
+    const isMisfit = model.isGuessed && error.errorClass === 'config' && error.loc !== model.loc;
+    return { ...errorRow(model.config, isMisfit ? new TlaError('config', error.message + advice, error.loc) : error), ...about(job) };
+  }
+}
+
+/** The part of a row that is known before the check. */
+export function about({ model, argv }: Job): Pick<Row, 'config' | 'spec' | 'expected' | 'command'> {
+  return { config: model.config, spec: model.spec, expected: expectationText(model.expectation), command: shellLine(argv) };
+}
+
+export function errorRow(config: string, error: TlaError): Row {
+  const { errorClass, message, loc } = error;
+  const places = [...(loc === undefined ? [] : [placeAt(loc)]), ...(loc?.source.path === config ? [] : [{ file: config, line: 1 }])];
+  const problem = { rule: errorClass, message, places, trace: [], details: loc === undefined ? '' : error.render() };
+  return { config, status: 'error', counts: {}, seconds: 0, exit: exitCodeOf(errorClass), problem, warnings: [] };
+}
+
+function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answer: Answer): Row {
+  const { expectation, counts: recorded, loc, config } = job.model;
+  const comment: Place = loc === undefined ? { file: config, line: 1 } : placeAt(loc);
+  const remark = (rule: Problem['rule'], message: string): Problem => ({ rule, message, places: [comment], trace: [], details: '' });
+  const found = verdictOf(answer);
+  const counts = countsOf(answer);
+  const wrong = found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
+  const vacuity = vacuityFindings('', answer, subject, false).flatMap((finding) => ('problem' in finding ? [finding.problem] : []));
+  const row: Row = {
+    ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds },
+    ...(found && { found: briefText(found) }),
+    status: 'passed',
+    exit: EXIT.ok,
+    warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
+  };
+  if (found !== undefined && wrong === undefined) {
+    const [problem] = job.flags.failOnVacuity === true ? vacuity : [];
+    if (problem === undefined) return row;
+    return { ...row, status: 'vacuous', exit: EXIT.incomplete, problem, warnings: row.warnings.filter((one) => one !== problem) };
+  }
+  const report = checkReport(answer, subject, { bounded: false, coverageRequired: false, command });
+  const cause = problemsOf(report).find(({ isNoted }) => !isNoted)?.problem;
+  const failed = { ...row, document: answerDocument(answer, undefined, command), ways: report.exhibits?.().ways ?? [] };
+  if (wrong !== undefined) {
+    // If only the counts differ, the violation itself is the expected one.
+    const violation = found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
+    const problem = violation && {
+      ...violation,
+      message: wrong,
+      details: [violation.message, violation.details].join('\n').trim(),
+      places: [...violation.places, comment],
+    };
+    return { ...failed, status: 'unexpected', exit: EXIT.divergence, problem: problem ?? remark('unexpected', wrong) };
+  }
+  const problem =
+    cause === undefined ? remark('incomplete', 'the check gave no verdict') : { ...cause, places: [...cause.places, comment] };
+  if (answer.verdict === 'incomplete') return { ...failed, status: 'incomplete', exit: EXIT.incomplete, problem };
+  return { ...failed, status: 'error', exit: exitCodeOf(answer.error?.errorClass ?? 'evaluation'), problem };
+}

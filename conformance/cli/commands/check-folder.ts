@@ -1,0 +1,161 @@
+/** `lockstep check FOLDER` checks every configuration below a folder, and compares each result with the expected one. */
+import { createHash } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import type { Command, Option } from 'commander';
+import { usageError } from '../../checker/common/errors.ts';
+import { isFolder } from '../../engines/files.ts';
+import { type Loss, runIsolated } from '../../engines/isolated.ts';
+import { OPTIMIZE_LATER_STILL } from '../../engines/threads.ts';
+import type { ConfigModel } from '../../project/config-model.ts';
+import { modelsBelow } from '../../project/folder-models.ts';
+import { colorsFor } from '../../report/colors.ts';
+import { foundIn, type SavedShare, shareOf } from '../../shards/index.ts';
+import { shellLine } from '../../text/escape.ts';
+import { counted, grouped, sumOf } from '../../text/format.ts';
+import { type FolderRun, folderDocument, folderExit, folderReport, folderText, INTERRUPTED, type Row } from '../print/check-folder.ts';
+import { readingWidth } from '../print/layout.ts';
+import { statusLine, stopwatch } from '../print/progress.ts';
+import { EXIT, type Host } from '../shared/host.ts';
+import { keepShare } from '../shared/shards.ts';
+import { about, errorRow, type Job } from './check-folder-job.ts';
+import type { CheckFlags } from './check-task.ts';
+
+/** The options of `check` that apply to each model of a folder. */
+const FOR_EACH_MODEL: readonly string[] = ['maxStates', 'maxDepth', 'deadlock', 'seed', 'library', 'skipJava', 'allowIo', 'failOnVacuity'];
+/** The options that apply to the run as a whole. All other options are refused. */
+const FOR_THE_RUN: readonly string[] = ['workers', 'memory', 'timeLimit', 'include', 'shard', 'json', 'reporter', 'report', 'quiet'];
+
+/** Without a limit, an infinite model would keep the models behind it from ever starting. */
+const DEFAULT_SECONDS = 600;
+
+/** The result of one machine. `digest` identifies the list of models that the machines divided. */
+interface Share {
+  readonly digest: string;
+  readonly run: FolderRun;
+}
+
+/** @returns the exit code @throws TlaError `usage` */
+export async function checkAll(host: Host, folder: string, flags: CheckFlags, command: Command): Promise<number> {
+  const { cwd } = host.io;
+  const seconds = stopwatch();
+  const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
+  refuseForFolder(cwd, folder, given, flags);
+  const { models, unusable, foreign } = modelsBelow(cwd, folder);
+  const isWanted = ({ mark }: ConfigModel): boolean => mark === undefined || mark === flags.include || flags.include === 'all';
+  const wanted = models.filter(isWanted).sort((a, b) => cost(b) - cost(a));
+  const leftOut = models.flatMap((model) =>
+    model.mark === undefined || isWanted(model) ? [] : [{ config: model.config, mark: model.mark }],
+  );
+  const jobs = shareOf(wanted, flags.shard).map(jobMaker(cwd, given, command.opts()));
+  const threads = given.some(({ long }) => long === '--workers') ? flags.workers : availableParallelism();
+  const checked = await runJobs(host, jobs, threads, flags);
+  const rows = sorted([...checked, ...shareOf(unusable, flags.shard).map(({ config, error }) => errorRow(config, error))]);
+  const run: FolderRun = { folder, rows, leftOut, foreign, seconds: seconds(), command: shellLine(host.argv) };
+  if (flags.shard === undefined) return printRun(host, run, flags);
+  const all = [...wanted, ...unusable].map(({ config }) => config.replaceAll('\\', '/'));
+  keepShare(host, flags.shard, { digest: createHash('sha256').update(JSON.stringify(all)).digest('hex'), run } satisfies Share);
+  const share = `${flags.shard.index} of ${flags.shard.count}`;
+  return printRun(host, all.length === 0 ? run : { ...run, share }, flags);
+}
+
+/** Reports the shares of several machines as one run. @throws TlaError `usage` */
+export function mergeFolder(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: { readonly json?: boolean }): number {
+  const found = foundIn<Share>(shares);
+  const [first] = found;
+  if (first === undefined || found.some(({ digest }) => digest !== first.digest))
+    throw usageError(`The shares of "${shellLine(host.argv)}" do not fit together, because the machines found different configurations`);
+  const rows = sorted(found.flatMap(({ run }) => run.rows));
+  const seconds = Math.max(...found.map(({ run }) => run.seconds));
+  return printRun(host, { ...first.run, rows, seconds, command: shellLine(host.argv) }, flags);
+}
+
+function refuseForFolder(cwd: string, folder: string, given: readonly Option[], { engine, library = [] }: CheckFlags): void {
+  const isAllowed = (name: string): boolean =>
+    [...FOR_EACH_MODEL, ...FOR_THE_RUN].includes(name) || (name === 'engine' && engine === 'embedded');
+  const refused = given.find((option) => !isAllowed(option.attributeName()));
+  if (refused !== undefined) throw usageError(`${refused.long} needs a single specification, SPEC.tla, but ${folder} is a folder`);
+  const missing = library.find((path) => !isFolder(cwd, path));
+  if (missing !== undefined) throw usageError(`The library folder ${missing} cannot be read: there is no such folder`);
+}
+
+/** Models of about the same size keep their order, so that a thread meets the models of one module together and resolves it once. */
+function cost({ counts: { generated }, mark }: ConfigModel): number {
+  if (generated === undefined) return mark === undefined ? 0 : Number.MAX_SAFE_INTEGER;
+  return generated < 100_000 ? 0 : generated;
+}
+
+function jobMaker(cwd: string, given: readonly Option[], values: Readonly<Record<string, unknown>>): (model: ConfigModel) => Job {
+  const passed = given.filter((option) => FOR_EACH_MODEL.includes(option.attributeName()));
+  const words = passed.flatMap((option) => {
+    const { long = '', required } = option;
+    return required ? [values[option.attributeName()]].flat().flatMap((value) => [long, String(value)]) : [long];
+  });
+  // The seed is fixed, so that a model with random choices gives the same result in every run.
+  const defaults: CheckFlags = { engine: 'embedded', workers: 1, deadlock: true, seed: 0 };
+  const flags = { ...defaults, ...Object.fromEntries(passed.map((option) => [option.attributeName(), values[option.attributeName()]])) };
+  const typed = (path: string): string => (path.startsWith('-') ? `./${path}` : path);
+  return (model) => ({ cwd, model, flags, argv: ['check', typed(model.spec), '--config', typed(model.config), ...words] });
+}
+
+async function runJobs({ io }: Host, jobs: readonly Job[], threads: number, flags: CheckFlags): Promise<readonly Row[]> {
+  const rows: Row[] = [];
+  const running = new Map<Job, number>();
+  const secondsFor = ({ model }: Job): number => flags.timeLimit ?? (model.mark === 'slow' ? Number.POSITIVE_INFINITY : DEFAULT_SECONDS);
+  const progress = (): readonly string[] => {
+    const failed = sumOf(rows, ({ status }) => Number(status !== 'passed'));
+    return [
+      `${grouped(rows.length)} of ${counted(jobs.length, 'model')} done`,
+      failed === 0 ? '' : `${grouped(failed)} failed`,
+      ...[...running].map(([{ model }, states]) => `${basename(model.config)}${states === 0 ? '' : ` ${counted(states, 'state')}`}`),
+    ];
+  };
+  setFlagsFromString(OPTIMIZE_LATER_STILL);
+  const line = flags.quiet === true ? undefined : statusLine(io, progress);
+  try {
+    await runIsolated<Job, Row>(jobs, {
+      module: new URL('./check-folder-job.ts', import.meta.url),
+      threads,
+      memory: flags.memory,
+      secondsFor,
+      interrupted: () => io.interrupted(),
+      onProgress: (job, states) => void running.set(job, states),
+      onEnd(job, ending, seconds) {
+        const row = ending.k === 'done' ? ending.answer : lostRow(job, ending, running.get(job) ?? 0, secondsFor(job));
+        running.delete(job);
+        rows.push({ ...row, seconds });
+      },
+    });
+  } finally {
+    line?.end();
+  }
+  return rows;
+}
+
+function lostRow(job: Job, loss: Loss, states: number, limit: number): Row {
+  const row = { ...about(job), counts: states === 0 ? {} : { distinct: states }, seconds: 0, warnings: [] };
+  const problem = { places: [{ file: job.model.config, line: 1 }], trace: [], details: '' };
+  if (loss.k === 'crash') {
+    const message = `internal error: ${loss.message}`;
+    return { ...row, status: 'error', exit: EXIT.internal, problem: { ...problem, rule: 'internal', message } };
+  }
+  const message = {
+    interrupted: INTERRUPTED,
+    time: `stopped at the time limit of ${grouped(limit)} s (--time-limit)`,
+    memory: 'stopped because the memory ran out',
+  }[loss.k];
+  return { ...row, status: 'incomplete', exit: EXIT.incomplete, problem: { ...problem, rule: 'incomplete', message } };
+}
+
+function sorted(rows: readonly Row[]): readonly Row[] {
+  return [...rows].sort((a, b) => (a.config < b.config ? -1 : 1));
+}
+
+function printRun(host: Host, run: FolderRun, { json, quiet }: Pick<CheckFlags, 'json' | 'quiet'>): number {
+  const { io } = host;
+  const style = { colors: colorsFor(io.colors), reading: readingWidth(io), quiet: quiet === true };
+  io.out(json === true ? `${JSON.stringify(folderDocument(run))}\n` : folderText(run, style));
+  host.report(folderReport(run));
+  return folderExit(run);
+}

@@ -1,0 +1,197 @@
+/** Prints the results of `lockstep check FOLDER` as text, as JSON and as findings. */
+import { basename, dirname } from 'node:path';
+import type { Counts } from '../../project/config-model.ts';
+import type { Mark } from '../../project/expectation.ts';
+import type { Colors } from '../../report/colors.ts';
+import { type Exhibits, type Finding, NO_EXHIBITS, type Problem, problemFinding, type Report } from '../../report/finding.ts';
+import { oneLine } from '../../text/escape.ts';
+import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, sumOf } from '../../text/format.ts';
+import { EXIT } from '../shared/host.ts';
+import { paragraph } from './layout.ts';
+
+/** The result of one configuration. It is plain data, because it travels between threads and between machines. */
+export interface Row {
+  readonly config: string;
+  /** Undefined if the module or the expectation could not be determined. */
+  readonly spec?: string;
+  readonly expected?: string;
+  readonly status: 'passed' | 'unexpected' | 'error' | 'incomplete' | 'vacuous';
+  /** The verdict in the words of an `expect` comment, if the check reached one. */
+  readonly found?: string;
+  readonly counts: Counts;
+  readonly seconds: number;
+  readonly exit: number;
+  /** The reason why the status is not `passed`. */
+  readonly problem?: Problem;
+  readonly warnings: readonly Problem[];
+  /** The command that checks only this model. */
+  readonly command?: string;
+  readonly bounds?: string | undefined;
+  /** For a model that did not pass: the document that `check --json` prints, and the diagram of its counterexample. */
+  readonly document?: object;
+  readonly ways?: Exhibits['ways'];
+}
+
+export interface FolderRun {
+  readonly folder: string;
+  readonly rows: readonly Row[];
+  readonly leftOut: readonly { readonly config: string; readonly mark: Mark }[];
+  /** The `.cfg` files of other programs. */
+  readonly foreign: readonly string[];
+  /** Set if the rows are only one machine's share. A share may be empty, if there are more machines than models. */
+  readonly share?: string;
+  readonly seconds: number;
+  readonly command: string;
+}
+
+/** An unexpected result comes first, then the first error, and then a check that showed too little. */
+export function folderExit({ rows, share }: FolderRun): number {
+  const worst = (['unexpected', 'error', 'incomplete', 'vacuous'] as const).flatMap(
+    (status) => rows.find((row) => row.status === status) ?? [],
+  );
+  return worst[0]?.exit ?? (rows.length === 0 && share === undefined ? EXIT.incomplete : EXIT.ok);
+}
+
+export interface FolderStyle {
+  readonly colors: Colors;
+  /** The width at which paragraphs wrap. */
+  readonly reading: number | undefined;
+  /** Print only the models that did not pass, without their counterexamples. */
+  readonly quiet: boolean;
+}
+
+/** Further failures get only their message and a command, so that a mistake in a shared module does not print hundreds of traces. */
+const MAX_DETAILED = 5;
+const MAX_WARNINGS = 10;
+
+export function folderText(run: FolderRun, { colors, reading, quiet }: FolderStyle): string {
+  const failed = run.rows.filter((row) => row.problem !== undefined);
+  const interrupted = failed.filter((row) => row.problem?.message === INTERRUPTED);
+  const failures = failed.filter((row) => !interrupted.includes(row));
+  return joinBlocks([
+    tableLines(quiet ? failures : run.rows, colors),
+    quiet ? [] : warningLines(run.rows, colors),
+    ...failures.map((row, i) => failureLines(row, !quiet && i < MAX_DETAILED, colors)),
+    [
+      ...(run.foreign.length === 0 ? [] : [`Not TLC configurations: ${run.foreign.map(oneLine).join(', ')}`]),
+      ...(quiet ? [] : [`Repeat: ${run.command}`]),
+      paragraph(folderClaim(run), reading),
+    ],
+  ]);
+}
+
+/** The message of a model that Ctrl-C stopped, or kept from starting. */
+export const INTERRUPTED = 'interrupted';
+
+function label({ status }: Row): string {
+  return status === 'passed' ? 'ok' : status.toUpperCase();
+}
+
+function paint({ status }: Row, colors: Colors): (text: string) => string {
+  return status === 'passed' ? colors.green : status === 'incomplete' ? colors.yellow : colors.red;
+}
+
+function tableLines(rows: readonly Row[], colors: Colors): readonly string[] {
+  if (rows.length === 0) return [];
+  const cells = rows.map((row) => [
+    label(row),
+    oneLine(row.config),
+    oneLine(basename(row.spec ?? '', '.tla')),
+    row.found ?? '',
+    row.counts.distinct === undefined ? '' : grouped(row.counts.distinct),
+    row.seconds === 0 ? '' : duration(row.seconds),
+  ]);
+  const [head = '', ...lines] = alignColumns([['result', 'configuration', 'module', 'verdict', 'states', 'time'], ...cells], (n) => n > 3);
+  return [colors.bold(head), ...rows.map((row, i) => (lines[i] ?? '').replace(/^\w+/, paint(row, colors)))];
+}
+
+function warningLines(rows: readonly Row[], colors: Colors): readonly string[] {
+  const all = rows.flatMap(({ config, warnings }) =>
+    warnings.map(({ message }) => `${colors.yellow('Warning')} ${oneLine(config)}: ${message}`),
+  );
+  const more = all.length - MAX_WARNINGS;
+  return more > 0 ? [...all.slice(0, MAX_WARNINGS), `and ${counted(more, 'more warning')}, which --json lists`] : all;
+}
+
+function failureLines(row: Row, isDetailed: boolean, colors: Colors): readonly string[] {
+  const { config, problem, command } = row;
+  const { message = '', details = '' } = problem ?? {};
+  // The details of an error begin with its location and its message.
+  const isInDetails = isDetailed && details.split('\n', 1)[0]?.endsWith(message) === true;
+  return [
+    `${paint(row, colors)(colors.bold(label(row)))} ${oneLine(config)}${isInDetails ? '' : `: ${message}`}`,
+    ...(isDetailed && details !== '' ? [details] : []),
+    ...(command === undefined ? [] : [`Check it alone: ${command}`]),
+  ];
+}
+
+/** The last line. */
+function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): string {
+  const having = (status: Row['status']): number => rows.filter((row) => row.status === status).length;
+  const marked = (mark: Mark): number => leftOut.filter((one) => one.mark === mark).length;
+  const some = (...parts: readonly (readonly [count: number, text: string])[]): string =>
+    parts.flatMap(([count, text]) => (count === 0 ? [] : [`${grouped(count)} ${text}`])).join(', ');
+  const omitted = some([marked('slow'), 'slow (add --include slow)'], [marked('skip'), 'skipped (add --include all)']);
+  const rest = omitted === '' ? '' : ` Left out: ${omitted}.`;
+  const where = `${oneLine(folder)}${share === undefined ? '' : ` (share ${share})`}`;
+  if (rows.length === 0 && share !== undefined) return `Share ${share} of this run is empty.`;
+  if (rows.length === 0) return `Nothing was checked: there is no configuration${rest === '' ? '' : ' to run'} in ${where}.${rest}`;
+  const failures = some(
+    [having('unexpected'), 'unexpected'],
+    [having('error'), 'with an error'],
+    [having('incomplete'), 'incomplete'],
+    [having('vacuous'), 'vacuous'],
+  );
+  const warnings = sumOf(rows, (row) => row.warnings.length);
+  const states = counted(
+    sumOf(rows, (row) => row.counts.distinct ?? 0),
+    'state',
+  );
+  const figures = [states, duration(seconds), ...(warnings === 0 ? [] : [counted(warnings, 'warning')])].join(', ');
+  const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
+  return `${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest}`;
+}
+
+export function folderDocument(run: FolderRun): object {
+  const { folder, rows, leftOut, foreign, share, seconds, command } = run;
+  const exit = folderExit(run);
+  const models = rows.map(({ config, spec, expected, status, found, counts, seconds: time, problem, warnings, ...row }) => ({
+    ...{ config, spec, status, expected, found, ...counts, seconds: roundSeconds(time) },
+    ...{ message: problem?.message, details: problem?.details, places: problem?.places },
+    warnings: warnings.map(({ rule, message, places }) => ({ rule, message, places })),
+    ...{ bounds: row.bounds, command: row.command, check: row.document },
+  }));
+  const verdict = exit === EXIT.ok ? 'ok' : exit === EXIT.divergence ? 'unexpected' : exit === EXIT.incomplete ? 'incomplete' : 'error';
+  return { verdict, folder, share, models, leftOut, foreign, seconds: roundSeconds(seconds), message: folderClaim(run), command };
+}
+
+/** One finding for each configuration, in a suite for each folder. */
+export function folderReport(run: FolderRun): Report {
+  const of = (config: string, seconds = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({
+    suite: dirname(config),
+    name: basename(config),
+    seconds,
+  });
+  const checked = run.rows.flatMap(({ config, seconds, status, problem, warnings }): readonly Finding[] => [
+    problem === undefined
+      ? { ...of(config, seconds), verdict: 'passed' }
+      : problemFinding(of(config, seconds), status === 'unexpected' || status === 'vacuous' ? 'failed' : 'error', problem),
+    ...warnings.map((warning, i) => problemFinding({ ...of(config), name: `${basename(config)}, warning ${i + 1}` }, 'noted', warning)),
+  ]);
+  const leftOut = run.leftOut.map(
+    ({ config, mark }): Finding => ({ ...of(config), verdict: 'undecided', message: `left out, because it is marked ${mark}` }),
+  );
+  const isEmptyShare = run.rows.length === 0 && run.share !== undefined;
+  const empty: readonly Finding[] = isEmptyShare
+    ? [{ suite: 'shares', name: `${run.share}, which is empty`, seconds: 0, verdict: 'passed' }]
+    : [];
+  return { findings: [...checked, ...empty, ...leftOut], claim: folderClaim(run), command: run.command, exhibits: () => exhibitsOf(run) };
+}
+
+function exhibitsOf({ rows }: FolderRun): Exhibits {
+  const models = rows.map(({ config, spec = config, status, found = status, counts, seconds, bounds = '' }) => ({
+    ...{ name: config, of: dirname(spec), verdict: found, good: status === 'passed', seconds, bounds, levels: [] },
+    ...{ states: counts.distinct ?? 0, steps: counts.generated ?? 0, depth: counts.depth ?? 0 },
+  }));
+  return { ...NO_EXHIBITS, models, ways: rows.flatMap(({ ways = [] }) => ways).slice(0, MAX_DETAILED) };
+}

@@ -1,0 +1,211 @@
+import { rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runIsolated } from '../../../conformance/engines/isolated.ts';
+import { packageRoot } from '../../../conformance/project/folder.ts';
+import { Folder, spec } from './support.ts';
+
+let folder: Folder;
+beforeEach(() => {
+  folder = new Folder();
+  folder.write(
+    spec(
+      'M',
+      `CONSTANT N
+ASSUME Positive == 6 \\div N > 0
+RECURSIVE Deep(_)
+Deep(n) == 1 + Deep(n + 1)
+Init == x = 0
+Next == x < N /\\ x' = x + 1
+Endless == x' = (x + 1) % 2000000000
+Overflow == x' = Deep(0)
+Small == x < 3
+Tiny == x < 2
+Idle == x > 9 => x = 0
+Spec == Init /\\ [][Next]_x
+Ends == <>(x = N)`,
+      config('', 'INVARIANT Small', 2),
+    ),
+  );
+});
+afterEach(() => folder.remove());
+
+function config(expected: string, rest = 'INVARIANT Small', n = 3): string {
+  const behaviour = rest.includes('NEXT') ? 'INIT Init' : 'SPECIFICATION Spec';
+  const deadlock = rest.includes('DEADLOCK') ? '' : 'CHECK_DEADLOCK FALSE';
+  return `${expected && `\\* expect: ${expected}`}\n${behaviour}\nCONSTANT N = ${n}\n${rest}\n${deadlock}\n`;
+}
+
+interface Model {
+  readonly config: string;
+  readonly status: string;
+  readonly message?: string;
+}
+
+/** The exit code, and the status and message of each configuration. */
+async function check(...options: readonly string[]): Promise<readonly [number, Readonly<Record<string, string>>]> {
+  const { code, out } = await folder.run(['check', '.', '--json', '--workers', '1', ...options]);
+  const { models }: { readonly models: readonly Model[] } = JSON.parse(out);
+  return [code, Object.fromEntries(models.map((m) => [m.config, m.message === undefined ? m.status : `${m.status}: ${m.message}`]))];
+}
+
+const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
+const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
+
+describe('lockstep check FOLDER', () => {
+  it('passes if each configuration ends as expected, and says what it left out', async () => {
+    folder.write({
+      'M_bug.cfg': `\ufeff${config('violates Small').replaceAll('\n', '\r\n')}`,
+      'more/stuck.cfg': config('deadlock', 'CHECK_DEADLOCK TRUE'),
+      'more/M-live.cfg': config('violates Ends', 'PROPERTY Ends'),
+      'more/MAssumed.cfg': config('violates assumption Positive', '', 7),
+      'M_slow.cfg': config('holds (slow)'),
+      'M_walks.cfg': config('skip'),
+      'setup.cfg': '[metadata]\nname = a\nINIT = 1\n',
+      'node_modules/a/M.cfg': 'INIT Nope',
+      '.git/M.cfg': 'INIT Nope',
+    });
+    symlinkSync('..', join(folder.path, 'more/loop'));
+    symlinkSync('more', join(folder.path, 'also'));
+    const { code, out } = await folder.run(['check', '.', '--reporter', 'junit=r.xml', '--report', 'report']);
+    expect(out).toMatch(/^ok +more\/M-live.cfg +M +violates Ends +4 /m);
+    expect(out).toContain('Not TLC configurations: setup.cfg\n');
+    expect(lastLine(out)).toMatch(
+      /^5 of 5 configurations in \. ended as expected .* 1 slow \(add --include slow\), 1 skipped \(add --include all\)\.$/,
+    );
+    expect(code).toBe(0);
+    expect(folder.read('r.xml')).toContain('tests="7" failures="0" errors="0" skipped="2"');
+    expect(folder.read('report/index.html')).toContain('more/stuck.cfg');
+    const [, slow] = await check('--include', 'slow');
+    expect([slow['M_slow.cfg'], slow['M_walks.cfg']]).toEqual([matching(/^unexpected/), undefined]);
+  });
+
+  it('fails at each kind of mistake, and keeps the other results', async () => {
+    const listed = (name: string, more: object): object => ({ config: `M_${name}.cfg`, ...more });
+    folder.write({
+      'Other.tla': '',
+      'M_fixed.cfg': config('violates Small', 'INVARIANT Small', 2),
+      'M_other.cfg': config('violates Small', 'INVARIANT Small Tiny'),
+      'M_kind.cfg': config('violates safety property Ends', 'PROPERTY Ends'),
+      'M_typo.cfg': config('violates Smal'),
+      'M_stuck.cfg': config('deadlock'),
+      'M_zero.cfg': config('violates Positive', '', 0),
+      'M_deep.cfg': config('', 'NEXT Overflow'),
+      'M_count.cfg': config('violates Small'),
+      'M_both.cfg': config('violates Small'),
+      'M_misfit.cfg': config('', 'INVARIANT Nope'),
+      'lost.cfg': config(''),
+      'released.cfg': config(''),
+      'manifest.json': JSON.stringify({
+        models: [
+          listed('count', { generated: 4, distinct: 5, trace: 3 }),
+          listed('both', { result: 'ok' }),
+          listed('gone', {}),
+          { config: 'released.cfg', module: 'M', result: 'safety', violates: 'Small', trace: 4 },
+        ],
+      }),
+    });
+    expect(await check()).toEqual([
+      20,
+      {
+        'M.cfg': 'passed',
+        'released.cfg': 'passed',
+        'M_fixed.cfg': 'unexpected: expected "violates Small", but found "holds"',
+        'M_other.cfg': 'unexpected: expected "violates Small", but found "violates Tiny"',
+        'M_kind.cfg': 'unexpected: expected "violates safety property Ends", but found "violates liveness property Ends"',
+        'M_count.cfg': 'unexpected: distinct is 4, but the manifest has 5; trace is 4, but the manifest has 3',
+        'M_typo.cfg': matching(/^error: .*does not check it; did you mean Small\?$/),
+        'M_stuck.cfg': matching(/^error: A deadlock is expected, but/),
+        'M_zero.cfg': matching(/^error: assumption Positive could not be evaluated/),
+        'M_deep.cfg': matching(/^error: .*nested too deeply/),
+        'M_both.cfg': matching(/^error: This comment contradicts manifest.json/),
+        'M_gone.cfg': matching(/^error: .*there is no such file/),
+        'M_misfit.cfg': matching(/^error: .*Nope.*The module M is a guess/),
+        'lost.cfg': matching(/^error: The module is unclear/),
+      },
+    ]);
+  });
+
+  it('shows an unexpected counterexample, with a command that repeats it', async () => {
+    folder.write({ 'M.cfg': config('') });
+    const { out } = await folder.run(['check', '.', '--max-states', '50', '--reporter', 'sarif=r.sarif']);
+    expect(out).toMatch(
+      /UNEXPECTED M.cfg: expected "holds", but found "violates Small"\n.*x = 0.*\nCheck it alone: lockstep check M.tla --config M.cfg --max-states 50\n/s,
+    );
+    expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([{ ruleId: matching(/safety/), codeFlows: [{}] }]);
+  });
+
+  it('warns of vacuity, and fails at it on request', async () => {
+    folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
+    expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: Idle: .*1 warning\)/ms) });
+    expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
+  });
+
+  it('stops an endless model at a limit, and at an interrupt', async () => {
+    folder.write({ 'A.cfg': config('', 'NEXT Endless') });
+    rmSync(join(folder.path, 'M.cfg'));
+    expect(await check('--time-limit', '1')).toEqual([21, { 'A.cfg': matching(/^incomplete: stopped at the time limit of 1 s/) }]);
+    expect(await check('--memory', '1MB')).toEqual([21, { 'A.cfg': 'incomplete: stopped because the memory ran out' }]);
+    folder.write({ 'M.cfg': config('violates Small') });
+    const until = performance.now() + 200;
+    const { code, out } = await folder.run(['check', '.', '--workers', '1'], { interrupted: () => performance.now() > until });
+    expect([code, lastLine(out)]).toEqual([21, matching(/^0 of 2 .*; 2 incomplete/)]);
+  });
+
+  it('replaces a thread that crashes or does not end', async () => {
+    const code = 'export function work(job) { if (job === 0) process.exit(3); while (job === 1); return job; }';
+    const endings: string[] = [];
+    await runIsolated([0, 1, 2], {
+      module: new URL(`data:text/javascript,${encodeURIComponent(code)}`),
+      threads: 1,
+      memory: undefined,
+      secondsFor: (job) => (job === 1 ? 0.3 : 100),
+      interrupted: () => false,
+      onProgress() {},
+      onEnd: (_, { k }) => void endings.push(k),
+    });
+    expect(endings).toEqual(['crash', 'time', 'done']);
+  });
+
+  it('merges shards, unless one is missing or found other files', async () => {
+    folder.write({ 'M_bug.cfg': config('holds') });
+    const shard = async (i: number): Promise<number> => (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
+    expect([await shard(1), await shard(3)]).toEqual([0, 0]);
+    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/lacks share 2 of 3/) });
+    expect(await shard(2)).toBe(20);
+    const { code, out } = await folder.run(['merge']);
+    expect([code, lastLine(out)]).toEqual([20, matching(/^1 of 2 .*; 1 unexpected/)]);
+    rmSync(join(folder.path, 'M_bug.cfg'));
+    await shard(2);
+    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/found different configurations/) });
+  });
+
+  it('does not pass if it checks nothing, and refuses options for a single model', async () => {
+    folder.write({ 'M/readme.txt': '', 'M.cfg': config('skip', 'INVARIANT Small', 2) });
+    expect(await folder.run(['check', 'M/'])).toMatchObject({ code: 21, out: matching(/Nothing was checked/) });
+    expect(await check()).toEqual([21, {}]);
+    expect(await folder.run(['check', 'M'])).toMatchObject({ code: 0, out: matching(/Proved for M/) });
+    expect(await folder.run(['check', '.', '--simulate', '5'])).toMatchObject({ code: 1, err: matching(/--simulate needs a single/) });
+    expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({ code: 1, err: matching(/--include needs a folder/) });
+  });
+
+  it('passes for the models of spec/consensus and of the templates', async () => {
+    for (const path of ['spec/consensus', 'conformance/init/templates']) {
+      const { code, out } = await folder.run(['check', join(packageRoot(), path), '--quiet', '--workers', '1']);
+      expect([code, out]).toEqual([0, matching(/^(\d\d) of \1 configurations/)]);
+    }
+  });
+});
+
+describe('lockstep check SPEC.tla', () => {
+  it.each([
+    ['violates Small', true, /^As the configuration expects: violates Small$/m],
+    ['holds', false, /^Not as the configuration expects: expected "holds", but found "violates Small"$/m],
+    ['violate Small', null, /^Warning: M.cfg:1:4: .*did you mean violates/m],
+  ])('reports on "expect: %s", and keeps its exit code', async (comment, met, line) => {
+    folder.write({ 'M.cfg': config(comment) });
+    expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
+    expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });
+    expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
+  });
+});
