@@ -1,12 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { OPTIMIZE_LATER } from './conformance/engines/threads.ts';
+import { OPTIMIZE_LATER_STILL } from './conformance/engines/threads.ts';
 import manifest from './package.json' with { type: 'json' };
-
-/** These take longest; begun last, they would leave the other processors with nothing to do. */
-const LONG: readonly string[] = ['test/spec/models.test.ts'];
 
 /**
  * These put a module in the place of another one, or import this package by its name, so vitest has to load their modules. All others are loaded
@@ -19,20 +15,6 @@ const REPLACING: readonly string[] = [
   // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
   'test/conformance/traces/recorded.test.ts',
 ];
-
-/**
- * Tests compile hundreds of small models while every core is busy, so they optimize even later than the command does. On Node.js 20, that saves
- * about a sixth of the models' CPU time.
- */
-const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(/^(--interrupt-budget)=\d+$/, '$1=1000000');
-
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification): boolean => LONG.some((name) => moduleId.endsWith(name));
-    const sorted = await super.sort(files);
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
-  }
-}
 
 /** Projects of users import the parts of this package by its name, as package.json has them; in tests these are the sources. */
 const parts = Object.entries(manifest.exports).flatMap(([path, target]) =>
@@ -71,7 +53,6 @@ export default defineConfig({
       },
       { extends: true, test: { name: 'alone', include: [...REPLACING] } },
     ],
-    sequence: { sequencer: LongestFirst },
     coverage: { include: ['src/**', 'conformance/**'], reportsDirectory: 'coverage' },
   },
 });

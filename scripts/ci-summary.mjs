@@ -1,11 +1,11 @@
 /**
- * The end of .ci/run: counts the steps and vitest's own report, and prints `N passed, N failed` as its last line.
+ * The end of .ci/run: counts the steps, vitest's own report and the models of spec/, and prints `N passed, N failed` as its last line.
  * Plain JavaScript without dependencies, because it must also speak when the installation failed.
- * Usage: node scripts/ci-summary.mjs STEPS_FILE VITEST_JSON VITEST_EXIT_CODE
+ * Usage: node scripts/ci-summary.mjs STEPS_FILE VITEST_JSON VITEST_EXIT_CODE MODELS_JUNIT
  */
 import { readFileSync } from 'node:fs';
 
-const [stepsFile = '', reportFile = '', testsExit = '1'] = process.argv.slice(2);
+const [stepsFile = '', reportFile = '', testsExit = '1', modelsFile = ''] = process.argv.slice(2);
 const failures = [];
 let passed = 0;
 /** How many tests were skipped, by the reason that they give themselves: the program that they need is not there. @type {Map<string, number>} */
@@ -49,7 +49,15 @@ function countTests() {
   if (testsExit !== '0' && failures.length === before) count(false, `the test command ended with exit code ${testsExit}`);
 }
 
-for (const part of [countSteps, countTests]) {
+/** The JUnit report of `lockstep check spec/`. A passed model has no child element. Models that were left out, and warnings, do not count. */
+function countModels() {
+  const cases = readFileSync(modelsFile, 'utf8').matchAll(/<testcase name="([^"]*)" classname="([^"]*)"[^>]*>(?:<(\w[\w-]*))?/g);
+  const checked = [...cases].filter(([, , , child]) => child !== 'skipped' && child !== 'system-out');
+  for (const [, name, folder, child] of checked) count(child === undefined, `model ${folder}/${name}`);
+  if (checked.length === 0) count(false, 'no model was checked');
+}
+
+for (const part of [countSteps, countTests, countModels]) {
   try {
     part();
   } catch (error) {

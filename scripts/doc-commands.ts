@@ -2,8 +2,8 @@
  * Runs every command of the documents that can be run here, as a reader would, and holds its exit code against what the document says
  * (scripts/site/commands.ts). It needs dist/. The same command is run once, wherever it stands. Arguments are documents, in place of all.
  *
- * A check of a small model of spec/, without other options, is not run again: test/spec/models.test.ts holds each of them to its manifest, and here
- * the document is held to that. `conform PROTOCOL` is not run again either, because CI runs `conform` for all protocols.
+ * A check of a small model of spec/, without other options, is not run again: CI runs `lockstep check spec/`, and here
+ * the document is compared with the model's expected verdict. `conform PROTOCOL` is not run again either, because CI runs `conform` for all protocols.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,12 +19,12 @@ import { markdownFiles } from './site/pages.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The exit code of each check that the tests of the specifications make, by its arguments. */
+/** The exit code of each check that `lockstep check spec/` makes, by its arguments. */
 function testedChecks(): ReadonlyMap<string, number> {
   return new Map(
     folders.flatMap((folder) =>
       modelsOf(folder)
-        .filter(({ size }) => size === 'small')
+        .filter(({ mark }) => mark === undefined)
         .map(
           ({ module, config, result }) => [`check spec/${folder}/${module}.tla --config spec/${folder}/${config}`, EXIT[result]] as const,
         ),

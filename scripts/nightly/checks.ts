@@ -54,7 +54,7 @@ export function protocolOf({ name }: { readonly name: string }): string {
 export function allChecks(settings: Settings): readonly Check[] {
   const subjects = modelsNamed(packageRoot(), folders, { size: 'all' });
   const models = subjects.filter(({ run }) => run === undefined);
-  // The tests of every push check the small models.
+  // Every push checks the small models, with `lockstep check spec/`.
   const small = new Set(modelsNamed(packageRoot(), folders, { size: 'small' }).map(({ name }) => name));
   return [
     ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),

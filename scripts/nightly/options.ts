@@ -22,7 +22,7 @@ const MAX_TIME_LIMIT = 20 * 86_400;
 
 const DETAILS = `
 Parts:
-  check      the manifests' models that the tests leave out, and the properties of the models for walks
+  check      the manifests' models that a push leaves out, and the properties of the models for walks
   conform    the large models of the bindings, and new random walks
   simulate   simulated clusters with new seeds
   mutate     the generated mutants of the code, and the mutants of the specifications

@@ -1,10 +1,11 @@
 /**
- * The manifests of spec/: what each model is expected to say. That it says so is checked in models.test.ts; here, that no model is left
+ * The manifests of spec/: what each model is expected to say. That it says so is checked by `lockstep check spec/`; here, that no model is left
  * out, and that each property has a model that violates it.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { modelsBelow } from '../../conformance/project/folder-models.ts';
 import { folders, modelsOf, root } from '../../scripts/models/manifest.ts';
 
 /** The names that a configuration lists under INVARIANT(S) or PROPERTY, PROPERTIES. */
@@ -37,6 +38,13 @@ describe.each(folders)('spec/%s', (folder) => {
     expect(models.map((model) => model.config).sort()).toEqual(files.filter((file) => file.endsWith('.cfg')).sort());
     expect(new Set(models.map((model) => model.name)).size).toBe(models.length);
     for (const model of models) expect(files).toContain(`${model.module}.tla`);
+  });
+
+  it('leaves no model out of `lockstep check spec/` but the larger ones and the configurations for logs', () => {
+    const found = modelsBelow(join(root, folder), '.');
+    const checked = found.models.filter(({ mark }) => mark === undefined).map(({ config }) => config);
+    expect(checked).toEqual(models.flatMap(({ size, config }) => (size === 'small' ? [config] : [])).sort());
+    expect([found.unusable, found.foreign, found.models.filter(({ isStated }) => !isStated)]).toEqual([[], [], []]);
   });
 
   it('keeps a configuration beside its module only if it has the same name, and otherwise in models or bugs', () => {

@@ -1,6 +1,6 @@
 /**
  * docs/notes answers questions and says which command shows the answer. Here: its commands name models that are there,
- * and these say what the page says they do. What a small model says is in its manifest, to which models.test.ts holds the engine;
+ * and these say what the page says they do. What a small model says is in its expect comment, which `lockstep check spec/` confirms;
  * `npm run doc-commands` runs them as the page has them.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
