@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { catalogues, known } from '../conformance/bindings/mutants.ts';
-import { generateAll } from '../conformance/mutation/survey-node.ts';
+import { generateAll, projectOf } from '../conformance/mutation/survey-node.ts';
 import { failuresOf, guardsOf, type MutateResult } from './guards/select.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -32,7 +32,7 @@ if (chosen.length < names.length) throw new Error(`The protocols are: ${own.map(
 const record: Record<string, readonly string[]> = JSON.parse(readFileSync(recordFile, 'utf8'));
 for (const catalogue of chosen) {
   const { protocol } = catalogue;
-  const guards = guardsOf((await generateAll(root, catalogue)).mutants, known[protocol] ?? {});
+  const guards = guardsOf((await generateAll(projectOf(root, catalogue))).mutants, known[protocol] ?? {});
   const fresh = guards.filter((id) => record[protocol]?.includes(id) !== true);
   const failures = failuresOf(fresh.length === 0 ? { mutants: [] } : tryMutants(protocol, fresh));
   for (const text of failures.values()) console.error(text);

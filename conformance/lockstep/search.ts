@@ -2,9 +2,10 @@
 import type { Tagged } from '../../src/core/index.ts';
 import type { Program } from '../checker/internal.ts';
 import type { Binding, BoundModel } from './binding.ts';
-import { type LockstepOptions, lockstep, type OnPair } from './exhaustive.ts';
+import { type LockstepOptions, lockstepWaiting, type OnPair } from './exhaustive.ts';
 import type { LockstepResult } from './result.ts';
-import { walks } from './walk.ts';
+import { atOnce, type Waiting } from './waiting.ts';
+import { walksWaiting } from './walk.ts';
 
 /** The seed of default walks. It is fixed, so that a verdict depends only on the code and the specification. */
 export const DEFAULT_SEED = 1;
@@ -18,7 +19,17 @@ export function search<S, A extends Tagged>(
   options: SearchOptions,
   onPair?: OnPair<S, A>,
 ): LockstepResult {
-  if (options.walks === undefined) return lockstep(program, binding, options, onPair);
+  return atOnce(searchWaiting(program, binding, options, onPair));
+}
+
+/** Like `search`, for code that may have to be awaited. */
+export function searchWaiting<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  options: SearchOptions,
+  onPair?: OnPair<S, A>,
+): Waiting<LockstepResult> {
+  if (options.walks === undefined) return lockstepWaiting(program, binding, options, onPair);
   const { count, depth, rare } = options.walks;
-  return walks(program, binding, { ...options, walks: count, depth, rare, seed: DEFAULT_SEED }, onPair);
+  return walksWaiting(program, binding, { ...options, walks: count, depth, rare, seed: DEFAULT_SEED }, onPair);
 }

@@ -1,7 +1,8 @@
-/** Generates mutants by making every possible small change to the syntax trees of a protocol. */
-import type { Bug, Catalogue } from './catalogue.ts';
+/** Generates mutants by making every possible small change to the syntax trees of a project. */
+import type { Bug } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
 import { memberName } from './forms.ts';
+import { mappingsIn } from './mapping.ts';
 import type { Change, Context, Operator } from './operator.ts';
 import { inPlaceOperator } from './operator-in-place.ts';
 import { indexOperator } from './operator-indexes.ts';
@@ -25,57 +26,67 @@ export interface GeneratedMutant extends Bug, TextEdit {
   readonly site: Span & { readonly isBlock: boolean };
 }
 
-/** This file is not mutated, because only properties use history variables and no server has them. */
-const HISTORY = 'history.ts';
-
 type Operators = readonly ((context: Context) => Operator)[];
 
 /** The operators for pure functions. */
 const OPERATORS: Operators = [syntaxOperator, orderOperator, indexOperator, oldValueOperator, quorumOperator];
 
-/** Generates the mutants of all files of a protocol, in source order. */
-export function generate(ts: Compiler, sources: Sources, catalogue: Catalogue): readonly GeneratedMutant[] {
-  const folder = catalogue.entry.slice(0, catalogue.entry.lastIndexOf('/') + 1);
-  const paths = [...sources.texts.keys()].filter((path) => path.startsWith(folder) && path !== `${folder}${HISTORY}`);
-  return mutantsOfFiles(ts, sources, paths, OPERATORS);
+/** The code to mutate. */
+export interface Scope {
+  isMutated(file: string): boolean;
+  /**
+   * Whether the code is known to be pure functions of immutable data. All other code gets further mutants, such as dropped calls, and may
+   * contain a binding.
+   */
+  readonly isPure: boolean;
 }
 
-/** Generates the mutants of a file that imports nothing. @param isPure false adds the mutants for code that changes objects in place */
-export function mutantsOf(ts: Compiler, path: string, text: string, isPure: boolean = true): readonly GeneratedMutant[] {
-  const operators = isPure ? OPERATORS : [...OPERATORS, inPlaceOperator];
-  return mutantsOfFiles(ts, { root: '/', texts: new Map([[path, text]]) }, [path], operators);
-}
-
-function mutantsOfFiles(
-  ts: Compiler,
-  sources: Pick<Sources, 'root' | 'texts'>,
-  paths: readonly string[],
-  operators: Operators,
-): readonly GeneratedMutant[] {
+/** Generates the mutants of all files in scope, in source order. */
+export function generate(ts: Compiler, sources: Pick<Sources, 'root' | 'texts'>, { isMutated, isPure }: Scope): readonly GeneratedMutant[] {
   const { checker, fileAt } = typedProgram(ts, sources);
-  return paths.flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path), operators));
+  return [...sources.texts.keys()].filter(isMutated).flatMap((path) => mutantsOfFile({ ts, checker }, path, fileAt(path), isPure));
 }
 
-function mutantsOfFile(context: Context, path: string, file: SourceFile, creators: Operators): readonly GeneratedMutant[] {
+function mutantsOfFile(context: Context, path: string, file: SourceFile, isPure: boolean): readonly GeneratedMutant[] {
   const { ts } = context;
-  const operators = creators.map((create) => create(context));
+  const operators = (isPure ? OPERATORS : [...OPERATORS, inPlaceOperator]).map((create) => create(context));
+  const mappings = isPure ? new Set<Node>() : mappingsIn(ts, file);
   const mutants: GeneratedMutant[] = [];
   const seen = new Map<string, number>();
-  const visit = (node: Node, within: string): void => {
-    for (const change of operators.flatMap((operator) => operator(node))) mutants.push(mutantOf(path, file, within, change, seen));
-    ts.forEachChild(node, (child) => visit(child, ts.isClassElement(child) ? `${within}.${memberName(child)}` : within));
+  const memberOf = (node: Node): string | undefined => {
+    if (ts.isClassElement(node)) return memberName(node);
+    // The ids of the listed mutants of pure code do not name the fields of objects.
+    return !isPure && ts.isPropertyAssignment(node) && ts.isFunctionLike(node.initializer) ? node.name.getText() : undefined;
   };
-  for (const statement of file.statements) {
-    if (ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement)) visit(statement, statement.name?.text ?? 'default');
-    if (ts.isExportAssignment(statement)) visit(statement, 'default');
-    if (ts.isVariableStatement(statement))
-      for (const declared of statement.declarationList.declarations) visit(declared, declared.name.getText(file));
-  }
+  const visit = (node: Node, above: string): void => {
+    if (mappings.has(node) || (ts.isTypeNode(node) && !ts.isExpression(node))) return;
+    const member = memberOf(node);
+    const within = member === undefined ? above : `${above}.${member}`;
+    for (const change of operators.flatMap((operator) => operator(node))) mutants.push(mutantOf(ts, path, file, within, change, seen));
+    ts.forEachChild(node, (child) => visit(child, within));
+  };
+  /** Visits the declarations, and the functions in other statements, such as `exports.add = function () {}`. */
+  const visitTop = (node: Node, name: string): void => {
+    if (mappings.has(node)) return;
+    if (ts.isFunctionLike(node) || ts.isClassLike(node)) visit(node, node.name?.getText() ?? name);
+    else if (ts.isExportAssignment(node)) visit(node, 'default');
+    else if (ts.isVariableDeclaration(node)) visit(node, node.name.getText());
+    else if (ts.isBinaryExpression(node) && ts.isPropertyAccessExpression(node.left)) visitTop(node.right, node.left.name.text);
+    else ts.forEachChild(node, (child) => visitTop(child, ts.isPropertyAssignment(node) ? node.name.getText() : name));
+  };
+  visitTop(file, 'default');
   return mutants;
 }
 
 /** `seen` counts identical changes in one function, so that each gets its own id. */
-function mutantOf(path: string, file: SourceFile, within: string, change: Change, seen: Map<string, number>): GeneratedMutant {
+function mutantOf(
+  ts: Compiler,
+  path: string,
+  file: SourceFile,
+  within: string,
+  change: Change,
+  seen: Map<string, number>,
+): GeneratedMutant {
   const { kind, start, end, replace, site } = change;
   const find = file.text.slice(start, end);
   const [from, to] = [Math.min(start, site.getStart(file)), Math.max(end, site.end)];
@@ -92,13 +103,14 @@ function mutantOf(path: string, file: SourceFile, within: string, change: Change
     : `${before} becomes ${after === ';' || kind === 'no-write' ? 'nothing' : after}`;
   const lineAt = (place: number): number => file.getLineAndCharacterOfPosition(place).line + 1;
   return {
-    id: `${within}-${kind}-${fingerprint(`${what}\n${nth}`)}`,
+    id: `${within.replace(/[\s,]/g, '')}-${kind}-${fingerprint(`${what}\n${nth}`)}`,
     title: `${within}: ${shown}`,
     why: 'A generated mutant.',
     breaks: '',
     file: path,
     find,
-    replace,
+    // Without semicolons, a statement that starts with a bracket would continue the previous line.
+    replace: /^[([]/.test(replace) && startsStatement(ts, site, start) ? `0, ${replace}` : replace,
     at: start,
     within,
     line: lineAt(start),
@@ -107,6 +119,10 @@ function mutantOf(path: string, file: SourceFile, within: string, change: Change
     after,
     site: { start: site.getStart(file), end: site.end, isBlock: kind === 'swap-writes' },
   };
+}
+
+function startsStatement(ts: Compiler, node: Node, at: number): boolean {
+  return ts.findAncestor(node, ts.isExpressionStatement)?.getStart() === at;
 }
 
 function oneLine(text: string): string {

@@ -1,4 +1,4 @@
-/** Mutations for code that changes objects in place: a dropped assignment or call, and a branch that is always or never taken. */
+/** Mutations for code of any style: a dropped assignment or call, a branch that is always or never taken, and a wrong sign. */
 import { isInRecipe } from './forms.ts';
 import { type Change, type Context, type Operator, replaced, textOf } from './operator.ts';
 import { syntaxOperator } from './operator-syntax.ts';
@@ -6,10 +6,11 @@ import type { Expression, Node } from './sources-node.ts';
 
 /** Matches calls that only log or assert. No model could notice that they are missing. */
 const LOGGING = /^(await )?(this\.)?[#_]?(console|logger|debug|assert)\b/;
+const SIGNS: Readonly<Record<string, string>> = { '+': '-', '-': '+' };
 const LOOSE: Readonly<Record<string, string>> = { '==': '!=', '!=': '==' };
 
 export function inPlaceOperator(context: Context): Operator {
-  const { ts } = context;
+  const { ts, checker } = context;
   const syntax = syntaxOperator(context);
 
   const isAssignment = (node: Node): boolean =>
@@ -23,6 +24,8 @@ export function inPlaceOperator(context: Context): Operator {
     [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator)
       ? node.operand
       : undefined;
+
+  const isString = (node: Node): boolean => (checker.getTypeAtLocation(node).flags & ts.TypeFlags.StringLike) !== 0;
 
   const statement = (node: Expression): readonly Change[] => {
     // A directive does nothing, and a constructor cannot omit `super`.
@@ -39,14 +42,17 @@ export function inPlaceOperator(context: Context): Operator {
 
   return (node) => {
     if (ts.isExpressionStatement(node)) return isInRecipe(ts, node) ? [] : statement(node.expression);
-    if (ts.isIfStatement(node)) {
-      const { expression } = node;
+    if (ts.isIfStatement(node) || ts.isConditionalExpression(node)) {
+      const expression = ts.isIfStatement(node) ? node.expression : node.condition;
       // The guards that `syntaxOperator` knows already have their mutants.
       return syntax(node).length > 0 ? [] : ['false', 'true'].map((value) => replaced('branch', expression, value, expression));
     }
     if (ts.isBinaryExpression(node)) {
       const opposite = LOOSE[textOf(node.operatorToken)];
       if (opposite !== undefined) return [replaced('compare', node.operatorToken, opposite, node)];
+      const sign = SIGNS[textOf(node.operatorToken)];
+      // `syntaxOperator` already changes `+ 1` and `- 1`.
+      if (sign !== undefined && textOf(node.right) !== '1' && !isString(node)) return [replaced('sign', node.operatorToken, sign, node)];
     }
     return ts.isExpression(node) ? effect(node) : [];
   };

@@ -1,5 +1,5 @@
 /**
- * Mutant schemata are one copy of a protocol that contains all its mutants, with a switch to select one. The copy records which sites it
+ * Mutant schemata are one copy of the code that contains all its mutants, with a switch to select one. The copy records which sites it
  * reaches, so that a mutant is tried only where it can have an effect.
  */
 import type { Span, TextEdit } from './edit.ts';
@@ -27,13 +27,13 @@ interface Site extends Span {
 
 /**
  * Builds the schemata. A mutant's number is its index in `mutants`.
- * @param isPure whether every `WeakMap` is a cache. Other code may keep its state in one.
+ * @param isShadowed whether the copy is for shadow calls, which need every `WeakMap` to be a cache. Other code may keep its state in one.
  */
 export function schemataOf(
   ts: Compiler,
   sources: Pick<Sources, 'texts'>,
   mutants: readonly GeneratedMutant[],
-  isPure: boolean = true,
+  isShadowed: boolean = true,
 ): Schemata {
   const found = new Map<string, { readonly file: string; readonly site: Site }>();
   const sites = mutants.map((mutant, n) => {
@@ -45,7 +45,7 @@ export function schemataOf(
     return known.site.number;
   });
   // Caches are also disabled in files without mutants, because they may store results of the mutated code.
-  const withCaches = [...sources.texts].filter(([, text]) => isPure && text.includes('new WeakMap')).map(([file]) => file);
+  const withCaches = [...sources.texts].filter(([, text]) => isShadowed && text.includes('new WeakMap')).map(([file]) => file);
   const files = [...new Set([...mutants.map((m) => m.file), ...withCaches])];
   const [first, ...also] = files.map((file): TextEdit => {
     const find = sources.texts.get(file) ?? '';
@@ -54,7 +54,7 @@ export function schemataOf(
       file,
       find,
       at: 0,
-      replace: `const ${SWITCH} = globalThis.${SWITCH};\n${isPure ? DISABLE_CACHES : ''}\n${withSwitches(ts, file, find, here)}`,
+      replace: `${isShadowed ? `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n` : ''}${withSwitches(ts, file, find, here)}`,
     };
   });
   if (mutants.length === 0 || first === undefined) throw new Error('without mutants there are no schemata');

@@ -1,7 +1,7 @@
 /** Selects and runs the mutants of the code that `lockstep mutate` asks for: bugs from the catalogues, or generated mutants. */
 
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { isDefault } from '../lockstep/binding.ts';
 import { packageRoot } from '../project/folder.ts';
@@ -13,7 +13,7 @@ import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
 import { changedLines } from './sources-node.ts';
 import type { DeletedGuard } from './specification.ts';
-import { type Asked, type Generated, generateAll, reportOf, survey } from './survey-node.ts';
+import { type Asked, type Generated, generateAll, type Project, projectOf, reportOf, survey } from './survey-node.ts';
 import type { MutantReport } from './verdict.ts';
 
 /** The catalogues of all protocols, and the lists of mutants that no model catches. */
@@ -38,6 +38,8 @@ export interface MutationResult {
   readonly reports: readonly MutantReport[];
   /** For each catalogue, its generated mutants and the ones in functions that no model runs. */
   readonly generated: readonly { readonly all: readonly GeneratedMutant[]; readonly elsewhere: readonly GeneratedMutant[] }[];
+  /** Names the code that could not be mutated. */
+  readonly notes?: readonly string[];
   readonly guards: readonly DeletedGuard[];
   readonly places: readonly (readonly [id: string, place: { readonly file: string; readonly line: number }])[];
 }
@@ -64,10 +66,11 @@ export function chosenOf<T extends Pick<DeletedGuard, 'id' | 'file' | 'line' | '
   all: readonly T[],
   { only, since, shard }: Request,
   unknownText: (ids: string) => string,
+  root: string = packageRoot(),
 ): ReadonlySet<T> {
   const unknown = only?.filter((id) => !all.some((one) => one.id === id)) ?? [];
   if (unknown.length > 0) throw usageError(unknownText(unknown.join(', ')));
-  const changed = since === undefined ? undefined : changedLines(packageRoot(), since);
+  const changed = since === undefined ? undefined : changedLines(root, since);
   const wanted = all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
   return new Set(shareOf(wanted, shard));
 }
@@ -109,40 +112,70 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
   return { reports, generated: [], guards: [], places: placesOf(all, reports) };
 }
 
-/** Generates mutants from the code, and judges them. @throws MutationSetupError, TlaError `usage` */
-export async function runGenerated(request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
-  const { known, model, workers } = request;
-  const made: { readonly catalogue: Catalogue; readonly generated: Generated; readonly asked: readonly Asked[] }[] = [];
-  for (const catalogue of cataloguesOf(request)) {
-    if (catalogue.beside !== undefined) continue;
-    const generated = await generateAll(packageRoot(), catalogue);
-    const { equivalent = [], surviving = [] } = known[catalogue.protocol] ?? {};
-    const mutants = withReasons(generated.mutants, equivalent, surviving, 'mutants of the code');
-    made.push({ catalogue, generated: { ...generated, mutants }, asked: askedOf(catalogue, model) });
+/** Code from which mutants are generated, with its models and its lists of mutants that no model catches. */
+export interface Target {
+  readonly project: Project;
+  readonly asked: readonly Asked[];
+  readonly known: KnownMutants;
+  /** Returns the path of a source for reports. */
+  shown(file: string): string;
+}
+
+/** The requested protocols of Lockstep. @throws TlaError `usage` */
+export function protocolTargets(request: Request): readonly Target[] {
+  return cataloguesOf(request)
+    .filter(({ beside }) => beside === undefined)
+    .map((catalogue) => ({
+      project: projectOf(packageRoot(), catalogue),
+      asked: askedOf(catalogue, request.model),
+      known: request.known[catalogue.protocol] ?? {},
+      shown: (file) => file,
+    }));
+}
+
+/** Generates mutants from the code, and judges them. All targets must have the same root. @throws MutationSetupError, TlaError `usage` */
+export async function runGenerated(targets: readonly Target[], request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+  const { workers } = request;
+  const root = targets[0]?.project.root ?? packageRoot();
+  const made: (Target & { readonly generated: Generated })[] = [];
+  for (const target of targets) {
+    const generated = await generateAll(target.project);
+    const { equivalent = [], surviving = [] } = target.known;
+    made.push({
+      ...target,
+      generated: { ...generated, mutants: withReasons(generated.mutants, equivalent, surviving, 'mutants of the code') },
+    });
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
-  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be generated from the current code`);
+  const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be generated from the current code`, root);
+  watcher.onSelected(chosen.size, []);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
-  for (const { catalogue, generated, asked } of made) {
+  for (const { generated, asked, shown } of made) {
     if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
-    const { judged, unseen, elsewhere } = await survey(catalogue, generated, (mutant) => chosen.has(mutant), asked, {
-      root: packageRoot(),
+    const { judged, unseen, elsewhere } = await survey(generated, (mutant) => chosen.has(mutant), [asked], {
+      root,
       program,
       signal: watcher.signal,
       trustKnown: request.trustKnown === true,
       ...(workers === undefined ? {} : { workers }),
-      onProgress: (run, p) =>
-        watcher.onProgress(`${run.title} in the model ${p.model} of ${catalogue.protocol}, ${counted(p.states, 'state')}`),
+      onProgress: (run, p) => watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),
+      onKilled: (report) => watcher.onReport(report),
     });
-    const models = asked.flatMap((a) => a.models);
+    const models = asked.flatMap((a) => a.models.map((model) => `${a.prefix}${model}`));
     reports.push(...judged, ...unseen.map((mutant) => unseenReport(mutant, models)));
-    surveyed.push({ all: generated.mutants, elsewhere });
+    const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: shown(mutant.file) });
+    surveyed.push({ all: generated.mutants.map(located), elsewhere: elsewhere.map(located) });
   }
-  return { reports, generated: surveyed, guards: [], places: placesOf(all, reports) };
+  const places = [...chosen].map(({ id, file, line }) => [id, { file: resolve(root, file), line }] as const);
+  const notes =
+    chosen.size > 0 || request.shard !== undefined
+      ? []
+      : [`No kind of mutant applies to the ${request.since === undefined ? 'code' : `code that changed since ${request.since}`}.`];
+  return { reports, generated: surveyed, notes, guards: [], places };
 }
 
-/** The lines that the reported mutants change. */
+/** The lines that the reported bugs of a catalogue change. */
 function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]): MutationResult['places'] {
   return reports.flatMap(({ id }) => {
     const mutant = mutants.find((m) => m.id === id);
@@ -154,7 +187,7 @@ function placesOf(mutants: readonly Mutant[], reports: readonly MutantReport[]):
 }
 
 /** The named model, or else the small models followed by the default ones. */
-function usualModels({ models, protocol }: Bound, name: string | undefined): readonly string[] {
+export function usualModels({ models, protocol }: Pick<Bound, 'models' | 'protocol'>, name: string | undefined): readonly string[] {
   if (name === undefined) return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map((m) => m.name);
   if (models.some((m) => m.name === name)) return [name];
   throw usageError(`${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`);
@@ -163,9 +196,11 @@ function usualModels({ models, protocol }: Bound, name: string | undefined): rea
 /** The models of a protocol, and of the other bindings of its code. If both have a model with the given name, the protocol's own is used. */
 function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked[] {
   const all: readonly Bound[] = [catalogue, ...(catalogue.others ?? [])];
-  if (name === undefined) return all.map((bound) => ({ bound, models: usualModels(bound, undefined) }));
-  const bound = all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue;
-  return [{ bound, models: usualModels(bound, name) }];
+  const used = name === undefined ? all : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
+  return used.map((bound) => {
+    const { protocol } = bound;
+    return { protocol, models: usualModels(bound, name), prefix: protocol.includes('/step') ? `${protocol} ` : '' };
+  });
 }
 
 /** The report of a mutant that no model reaches, and that therefore behaves like the original. */

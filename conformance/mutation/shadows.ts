@@ -1,6 +1,8 @@
 /**
  * Shadow calls. Whenever a function of the protocol is called, the call is repeated with each mutant whose code it reached. Steps are pure
  * and the checker caches them, so this happens once per step of a process, not once per step of the whole system.
+ *
+ * This only saves time: a mutant that it does not decide is checked alone. It is sound only for pure functions, so other code skips it.
  */
 import { compare, type Tagged } from '../../src/core/index.ts';
 import { type KeptProgram, LayoutMismatch, type Program } from '../checker/internal.ts';
@@ -28,7 +30,7 @@ const ORIGINAL = -1;
  * A mutant that makes more loop iterations or recursive calls than this is assumed not to terminate. The small states of a model need only
  * a few. A much higher limit could exhaust the memory, because each iteration may copy what the earlier ones built.
  */
-export const MAX_TURNS = 2_000;
+const MAX_TURNS = 2_000;
 
 /** The global state that the code from `schemataOf` reads and writes. */
 class Switch {
@@ -118,6 +120,12 @@ export class Shadows {
   /** Returns the mutants whose site some call has reached, including mutants that are not being checked. */
   met(): readonly number[] {
     return [...this.sites.keys()].filter((mutant) => this.callAt(mutant) > 0);
+  }
+
+  /** The result of a search without shadow calls. Every mutant that it reached must be checked alone. */
+  reached(): SharedFinding {
+    const met = this.met();
+    return { killed: [], met, open: met };
   }
 
   /** Returns the number of the last call that reached a mutant's site. */

@@ -1,98 +1,128 @@
-/** Checks all generated mutants together on each model, and then checks the undecided mutants one by one. */
-import type { Bound, Catalogue, Mutant } from './catalogue.ts';
-import { type GeneratedMutant, generate } from './generate.ts';
+/**
+ * Judges generated mutants, for `mutate` and for `review`. The original code runs first, in a copy that records which mutants each model
+ * reaches. Each of those mutants is then checked alone, in a copy of its own.
+ */
+import type { Catalogue, Mutant } from './catalogue.ts';
+import { type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
 import { type Compiler, loadCompiler, MutationSetupError, readSources, type Sources } from './sources-node.ts';
 import type { MutantReport } from './verdict.ts';
 
+/** The code to mutate, and how it is bound. */
+export interface Project extends Scope {
+  /** The folder that the paths of the sources are relative to. */
+  readonly root: string;
+  readonly entry: string;
+  /** Whether the entry module exports the bindings. Otherwise a catalogue binds its pure functions, which allows shadow calls. */
+  readonly exportsBindings: boolean;
+}
+
+/** The code of a catalogue is the folder of its entry. History variables are not mutated, because only properties use them. */
+export function projectOf(root: string, { entry }: Pick<Catalogue, 'entry'>): Project {
+  const folder = entry.slice(0, entry.lastIndexOf('/') + 1);
+  const isMutated = (file: string): boolean => file.startsWith(folder) && file !== `${folder}history.ts`;
+  return { root, entry, isMutated, isPure: true, exportsBindings: false };
+}
+
 export interface Generated {
+  readonly project: Project;
   readonly sources: Sources;
   readonly compiler: Compiler;
   readonly mutants: readonly GeneratedMutant[];
 }
 
-/** Generates all mutants of a protocol's code. @throws MutationSetupError */
-export async function generateAll(root: string, catalogue: Catalogue): Promise<Generated> {
-  const sources = await readSources(root, catalogue);
-  const compiler = await loadCompiler();
-  return { sources, compiler, mutants: generate(compiler, sources, catalogue) };
+/** Generates all mutants of a project. @throws MutationSetupError */
+export async function generateAll(project: Project): Promise<Generated> {
+  const sources = await readSources(project.root, project);
+  const compiler = await loadCompiler(project.root);
+  return { project, sources, compiler, mutants: generate(compiler, sources, project) };
 }
 
 /** A binding and the names of the models to check it on. */
 export interface Asked {
-  readonly bound: Bound;
+  readonly protocol: string;
   readonly models: readonly string[];
+  /** Reports put this before the name of a model. */
+  readonly prefix: string;
 }
 
-interface SurveyOptions extends Omit<MutationOptions, 'models' | 'mutants' | 'sources' | 'together' | 'limits' | 'onReport'> {
+interface SurveyOptions extends Pick<MutationOptions, 'root' | 'program' | 'signal' | 'workers' | 'onProgress'> {
   /** Checks the known survivors and equivalent mutants alone in only one model of each binding. Such checks take most of a run's time. */
-  readonly trustKnown: boolean;
+  readonly trustKnown?: boolean;
+  /** Called as soon as a mutant is killed. */
+  readonly onKilled?: (report: MutantReport) => void;
 }
 
-/** A single mutant is stopped after `seconds`, plus `times` the duration of all shared searches. */
-const SINGLE_RUN_LIMITS = { seconds: 60, times: 4, megabytes: 3072 };
+/** The limits of one mutant. Each is a number of seconds, plus a multiple of what the original code needed. */
+const DURATION = { seconds: 20, times: 5 };
+const SILENCE = { seconds: 2, times: 5 };
+const MEGABYTES = 3072;
 
 /**
- * Searches each model once with all mutants in the code. Only the `chosen` mutants get a verdict.
+ * Gives each `chosen` mutant a verdict.
+ * @param stages groups of models. The original code must pass all models of a group before mutants are checked alone in any of them.
  * @throws MutationSetupError if the original code fails in a model
  */
 export async function survey(
-  catalogue: Catalogue,
-  { sources, compiler, mutants }: Generated,
+  { project, sources, compiler, mutants }: Generated,
   chosen: (mutant: GeneratedMutant) => boolean,
-  asked: readonly Asked[],
-  options: SurveyOptions,
+  stages: readonly (readonly Asked[])[],
+  { trustKnown, onKilled, ...options }: SurveyOptions,
 ): Promise<Survey> {
-  const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants);
-  const known = new Findings(mutants, chosen);
-  let seconds = 0;
-  for (const { bound, models } of asked) {
-    const runs = models.map((name): Mutant => {
-      return { ...copy, id: name, title: 'the code with its mutants', why: 'No mutant is switched on.', breaks: '', control: true };
-    });
+  const { entry, exportsBindings } = project;
+  const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants, !exportsBindings);
+  const known = new Findings(mutants, chosen, onKilled);
+  const common = { ...options, sources, exportsBindings };
+  const originals: MutantReport[] = [];
+
+  const runOriginal = async (bound: Asked): Promise<void> => {
+    const runs = bound.models.map((id): Mutant => ({ ...copy, id, title: 'the original code', why: '', breaks: '', control: true }));
     const reports = await runMutants(
-      { ...catalogue, ...bound },
+      { entry, protocol: bound.protocol },
       {
-        ...options,
-        sources,
+        ...common,
         mutants: runs,
         models: (run) => [run.id],
         together: () => ({ sites, ofMemory, alive: known.alive() }),
-        onReport: (report) => known.addShared(bound, report),
+        onReport: (report) => report.verdict === 'equivalent' && known.addShared(bound, report),
       },
     );
     if (!options.signal.aborted) requireOriginalPasses(bound, reports);
-    seconds += reports.reduce((sum, r) => sum + r.seconds, 0);
-  }
-  const limits = {
-    seconds: Math.ceil(SINGLE_RUN_LIMITS.seconds + SINGLE_RUN_LIMITS.times * seconds),
-    megabytes: SINGLE_RUN_LIMITS.megabytes,
+    originals.push(...reports);
   };
-  // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
-  if (options.trustKnown) known.spareKnown();
-  const rounds = [
-    asked.map(({ bound, models }) => ({ bound, models: models.slice(0, 1) })),
-    asked.map(({ bound, models }) => ({ bound, models: models.slice(1) })),
-  ];
-  for (const { bound, models } of rounds.flat()) {
+
+  const runAlone = async (bound: Asked, models: readonly string[]): Promise<void> => {
+    const limits = {
+      seconds: Math.ceil(DURATION.seconds + DURATION.times * originals.reduce((sum, r) => sum + r.seconds, 0)),
+      silence: Math.ceil(SILENCE.seconds + SILENCE.times * Math.max(0, ...originals.map((r) => r.silence ?? 0))),
+      megabytes: MEGABYTES,
+    };
     const open = known.open(bound, models);
-    const reports = await runMutants(
-      { ...catalogue, ...bound },
-      { ...options, sources, limits, mutants: [...open.keys()], models: (mutant) => open.get(mutant) ?? [] },
+    const onReport = (report: MutantReport): void => known.addSingle(bound, report);
+    await runMutants(
+      { entry, protocol: bound.protocol },
+      { ...common, limits, mutants: [...open.keys()], models: (mutant) => open.get(mutant) ?? [], onReport },
     );
-    for (const report of reports) known.addSingle(report);
+  };
+
+  for (const asked of stages) {
+    for (const bound of asked) await runOriginal(bound);
+    if (trustKnown === true) known.spareKnown();
+    // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
+    for (const bound of asked) await runAlone(bound, bound.models.slice(0, 1));
+    for (const bound of asked) await runAlone(bound, bound.models.slice(1));
   }
-  return known.survey();
+  return options.signal.aborted ? known.interrupted() : known.survey();
 }
 
 /** Throws if the original code failed, because its differences would be blamed on the mutants. */
-function requireOriginalPasses({ protocol }: Bound, reports: readonly MutantReport[]): void {
+function requireOriginalPasses({ protocol }: Asked, reports: readonly MutantReport[]): void {
   const failed = reports.find((r) => r.verdict !== 'equivalent');
   if (failed === undefined) return;
-  const why = failed.message ?? failed.by ?? 'no reason is known';
+  const why = failed.message ?? failed.by ?? 'the check compared no step';
   throw new MutationSetupError(
-    `The original code must pass before mutants are tried, but it fails in the model ${failed.id} of ${protocol}: ${why}`,
+    `The original code must pass lockstep conform before mutants are tried, but it fails in the model ${failed.id} of ${protocol}: ${why}`,
   );
 }
 
@@ -106,14 +136,18 @@ interface Survey {
   readonly elsewhere: readonly GeneratedMutant[];
 }
 
+/** The message of a mutant that was still alive when the run was stopped. */
+export const INTERRUPTED = 'interrupted';
+
 /** A model, with its binding. */
 interface Place {
-  readonly bound: Bound;
+  readonly bound: Asked;
   readonly model: string;
 }
 
 class Findings {
   private readonly mutants: readonly GeneratedMutant[];
+  private readonly onKilled: SurveyOptions['onKilled'];
   private readonly chosen: readonly number[];
   /** Reports by mutant number. `alone` has the mutants whose separate check was incomplete. */
   private readonly killed: Map<number, MutantReport> = new Map();
@@ -123,7 +157,8 @@ class Findings {
   private readonly left: Map<number, Place[]> = new Map();
 
   /** Only the `chosen` mutants get a verdict. The other mutants show which functions the models run. */
-  constructor(mutants: readonly GeneratedMutant[], chosen: (mutant: GeneratedMutant) => boolean) {
+  constructor(mutants: readonly GeneratedMutant[], chosen: (mutant: GeneratedMutant) => boolean, onKilled: SurveyOptions['onKilled']) {
+    this.onKilled = onKilled;
     this.mutants = mutants;
     this.chosen = mutants.flatMap((mutant, n) => (chosen(mutant) ? [n] : []));
   }
@@ -134,7 +169,7 @@ class Findings {
   }
 
   /** Returns the mutants that must be checked alone in some of the `asked` models, each with those models. */
-  open(bound: Bound, asked: readonly string[]): ReadonlyMap<Mutant, readonly string[]> {
+  open(bound: Asked, asked: readonly string[]): ReadonlyMap<Mutant, readonly string[]> {
     const entries = this.alive().flatMap((n): readonly (readonly [Mutant, readonly string[]])[] => {
       const mutant = this.mutants[n];
       const here = (this.left.get(n) ?? []).filter((place) => place.bound === bound);
@@ -158,7 +193,7 @@ class Findings {
   }
 
   /** Records the results of a search with all mutants. */
-  addShared(bound: Bound, { shared, id: model, states }: MutantReport): void {
+  addShared(bound: Asked, { shared, id: model, states }: MutantReport): void {
     const place = { bound, model };
     for (const n of shared?.met ?? []) listAt(this.met, n).push(place);
     for (const n of shared?.open ?? []) listAt(this.left, n).push(place);
@@ -166,15 +201,33 @@ class Findings {
       const mutant = this.mutants[n];
       if (mutant === undefined || this.killed.has(n)) continue;
       const models = [nameOf(place)];
-      this.killed.set(n, { ...reportOf(mutant), verdict: 'killed', by, depth, models, states });
+      this.kill(n, { ...reportOf(mutant), verdict: 'killed', by, depth, models, states });
     }
   }
 
   /** Records the result for a mutant that was checked alone. */
-  addSingle(report: MutantReport): void {
-    const n = this.mutants.findIndex((m) => m.id === report.id);
-    if (report.verdict === 'killed' || report.unloadable === true) this.killed.set(n, report);
+  addSingle({ prefix }: Asked, found: MutantReport): void {
+    const n = this.mutants.findIndex((m) => m.id === found.id);
+    const reason = this.mutants[n]?.reason;
+    const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), ...(reason === undefined ? {} : { reason }) };
+    if (report.verdict === 'killed' || report.unloadable === true) this.kill(n, report);
     else if (report.verdict === 'incomplete') this.alone.set(n, report);
+  }
+
+  private kill(n: number, report: MutantReport): void {
+    this.killed.set(n, report);
+    this.onKilled?.(report);
+  }
+
+  /** A mutant that is still alive is undecided, because a model that did not run might have reached or killed it. */
+  interrupted(): Survey {
+    const judged = this.chosen.flatMap((n): readonly MutantReport[] => {
+      const mutant = this.mutants[n];
+      if (mutant === undefined) return [];
+      const open = { verdict: 'incomplete', by: undefined, depth: undefined, models: [], states: 0, message: INTERRUPTED } as const;
+      return [this.killed.get(n) ?? { ...reportOf(mutant), ...open }];
+    });
+    return { judged, unseen: [], elsewhere: [] };
   }
 
   survey(): Survey {
@@ -212,9 +265,8 @@ export function reportOf({
   return { id, title, control: control === true, violation: undefined, seconds: 0, message: undefined, ...known };
 }
 
-/** Names a model for a report, such as `reads`, or `raft/step reads` for a binding of running servers. */
 function nameOf({ bound, model }: Place): string {
-  return bound.protocol.includes('/step') ? `${bound.protocol} ${model}` : model;
+  return `${bound.prefix}${model}`;
 }
 
 function listAt<T>(lists: Map<number, T[]>, n: number): T[] {

@@ -25,6 +25,8 @@ export interface MutantReport {
   readonly explorer?: string;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
   readonly shared?: SharedFinding;
+  /** The longest time in seconds for which that run reported no progress. */
+  readonly silence?: number;
   /** Explains a known survivor, which is a real bug that the models are too small to expose. */
   readonly reason?: string;
   /** The modules of the mutant cannot be loaded. */

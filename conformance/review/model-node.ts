@@ -15,6 +15,7 @@ import { initialPairs } from '../lockstep/initial.ts';
 import type { LockstepProgress, LockstepResult } from '../lockstep/result.ts';
 import { callText, Sides } from '../lockstep/sides.ts';
 import { finished } from '../lockstep/waiting.ts';
+import { conformLive } from '../mutation/conform-node.ts';
 import { bindingsIn } from '../project/catalogue.ts';
 import { findModule, findSpec, loadSpec, NO_PROPERTIES } from '../project/spec-files.ts';
 import { type DivergenceDocument, divergenceDocument } from '../report/documents.ts';
@@ -32,7 +33,6 @@ import {
   partsOfStep,
   SpecSide,
 } from './graph.ts';
-import { conformLive, TimeUp } from './live-node.ts';
 import { importBindings } from './versions-node.ts';
 
 /** A version whose modules are ready to be loaded. */
@@ -194,6 +194,9 @@ function blameOldVersion(error: unknown): never {
 export async function bindingOf({ url }: LoadedVersion, title: string): Promise<AnyBinding | undefined> {
   return bindingsIn(await importBindings(url)).find((binding) => titleOf(binding) === title);
 }
+
+/** Thrown to end a search when the time is up. */
+class TimeUp extends Error {}
 
 /** A specification and its configuration. */
 interface Parts {

@@ -62,7 +62,7 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
-  const compiler = await loadCompiler().catch(() => undefined);
+  const compiler = await loadCompiler(repository.root).catch(() => undefined);
   const changes = new Changes(before, after, isChanged, repository.root, compiler);
   const changed = repository.changed(range);
   const found = after.bindings.map((exported) => {
@@ -80,7 +80,8 @@ export async function planned(repository: Repository, options: PlanOptions): Pro
   // Each specification is compared only once, preferably by a binding that matches it step for step.
   const hasStepBinding = ({ spec }: AnyBinding): boolean =>
     after.bindings.some(({ binding }) => binding.spec === spec && binding.relation !== 'refines');
-  const without = 'The package typescript is not installed, so review tracks changes only by file and tries no mutants';
+  const without =
+    'The package typescript is not installed, so review tracks changes only by file and tries no mutants. Run: npm install --save-dev typescript@6';
   const leftOut = found
     .filter(({ exported: { binding }, compares: { code, spec } }) => (code || spec) && chosenModels(binding, model).length === 0)
     .map(({ exported: { binding } }) => titleOf(binding));
@@ -228,8 +229,8 @@ function changedIn([before, after]: readonly [Needed, Needed]): readonly Declara
   });
 }
 
-/** Whether a file belongs to the implementation. Binding files are excluded, because they have no counterparts and their mutants say nothing about the code. */
-export function isCode({ entry, home }: Version, file: string): boolean {
+/** Whether a file belongs to the implementation. Binding files are excluded, because they have no counterparts. */
+function isCode({ entry, home }: Version, file: string): boolean {
   return file !== entry && (home !== '' || !file.startsWith('conformance/'));
 }
 

@@ -10,7 +10,7 @@ import { BINDING_FILES } from '../project/folder.ts';
 import { emptyReview, isChild, type ModelChange, type ModelJob, type ModelReview } from './model-node.ts';
 import { NO_SLIPS, type Slip, type SlipOptions, type Slips, slipsOf } from './mutants-node.ts';
 import { type Apart, apartOf, type Counterpart, type Side } from './places-node.ts';
-import { isCode, type Plan, type PlanOptions, planned } from './plan-node.ts';
+import { type Plan, type PlanOptions, planned } from './plan-node.ts';
 import { Repository } from './versions-node.ts';
 
 export interface Review {
@@ -80,7 +80,9 @@ export function verdictOf({ models }: Review): ReviewVerdict {
   return models.some((model) => !model.complete) ? 'incomplete' : 'unchanged';
 }
 
-export interface ReviewRequest extends Pick<PlanOptions, 'model' | 'maxStates' | 'explored'>, Pick<SlipOptions, 'known' | 'workers'> {
+export interface ReviewRequest
+  extends Pick<PlanOptions, 'model' | 'maxStates' | 'explored'>,
+    Pick<SlipOptions, 'known' | 'workers' | 'program'> {
   readonly cwd: string;
   /** `BASE` or `BASE..HEAD`. */
   readonly change: string | undefined;
@@ -145,7 +147,7 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
 
 /** Tries mutants in the changed lines, unless the code already differs from the specification, in which case every mutant would seem caught. */
 async function trySlips(
-  { slipSeconds: seconds, workers, known }: ReviewRequest,
+  { slipSeconds: seconds, workers, known, program }: ReviewRequest,
   { interrupted, onSlipProgress: onProgress }: ReviewWatcher,
   { after: version, isChanged, changed }: Plan,
   models: readonly ModelReview[],
@@ -158,8 +160,7 @@ async function trySlips(
   const children = version.bindings.filter(({ binding }) => isChild(binding)).map(({ binding }) => titleOf(binding));
   for (const { binding, name } of models.filter((model) => !children.includes(model.binding)))
     bindings.set(binding, [...(bindings.get(binding) ?? []), name.slice(binding.length + 1)]);
-  const code = { version, isChanged, changed, isCode: (file: string) => isCode(version, file) };
-  return slipsOf({ ...folders, ...code, bindings, known, workers, seconds, interrupted, onProgress });
+  return slipsOf({ ...folders, version, isChanged, changed, bindings, known, program, workers, seconds, interrupted, onProgress });
 }
 
 const BINDINGS: readonly string[] = ['conformance/bindings/index.ts', ...BINDING_FILES];

@@ -4,7 +4,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -14,7 +14,7 @@ import { TlaError } from '../checker/common/errors.ts';
 import { isFile } from '../engines/files.ts';
 import { packageOf } from '../engines/package.ts';
 import { moduleAddress } from '../engines/threads.ts';
-import { linkPackage, loadCompiler, packageName, transpile } from '../mutation/sources-node.ts';
+import { loadCompiler, MutationSetupError, transpile } from '../mutation/sources-node.ts';
 import { importFile } from '../project/import-file.ts';
 import { decodeText } from '../text/decode.ts';
 
@@ -234,11 +234,17 @@ const compiled = new Map<string, string>();
 /**
  * Writes the modules of a version to a folder from which Node can load them.
  * @param packages the folder to resolve packages from; all versions use the installed packages
+ * @param asWritten keeps the TypeScript, so that mutants can be made from it
  * @returns the URL of the entry module
  */
-export async function writeModules({ texts, engine, entry, home }: Version, packages: string, folder: string): Promise<string> {
+export async function writeModules(
+  { texts, engine, entry, home }: Version,
+  packages: string,
+  folder: string,
+  asWritten: boolean = false,
+): Promise<string> {
   // A user's code is loaded as `conform` loads it. Lockstep's own modules are many, so they are compiled once for all threads.
-  const compiler = loadsTypes || home !== '' ? undefined : await loadCompiler();
+  const compiler = asWritten || loadsTypes || home !== '' ? undefined : await loadCompiler();
   const nameOf = (path: string): string => (compiler === undefined ? path : path.replace(TYPED, '.$1js'));
   const write = (path: string, text: string): void => writeText(join(folder, nameOf(path)), text);
   write('package.json', '{ "type": "module" }\n');
@@ -258,6 +264,25 @@ export async function writeModules({ texts, engine, entry, home }: Version, pack
   for (const name of used) if (name !== ENGINE_PACKAGE) linkPackage(packages, folder, name);
   writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
   return pathToFileURL(join(folder, nameOf(entry))).href;
+}
+
+/** Returns the package of a specifier, such as `@scope/name` for `@scope/name/part`. */
+function packageName(specifier: string): string {
+  return specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
+}
+
+/** Links a dependency into a copy. The copy is outside the package, so Node would not find the dependency otherwise. */
+function linkPackage(root: string, folder: string, name: string): void {
+  for (let above = root; ; above = dirname(above)) {
+    const target = join(above, 'node_modules', name);
+    if (existsSync(target)) {
+      const link = join(folder, 'node_modules', name);
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(target, link, 'junction');
+      return;
+    }
+    if (above === dirname(above)) throw new MutationSetupError(`The package ${name}, which the sources import, is not installed`);
+  }
 }
 
 /** Loads the entry that `writeModules` has written. */

@@ -1,4 +1,4 @@
-/** The entry point of the processes in which `lockstep mutate` judges the mutants of Lockstep's own protocols. */
+/** The entry point of the processes in which `lockstep mutate` and `lockstep review` judge mutants of code. */
 import { catalogues } from '../../bindings/mutants.ts';
 import { endOf, linkInProtocol, linkText, machineFor } from '../../explorer/open/links-node.ts';
 import { protocolNames } from '../../explorer/open/subjects-node.ts';

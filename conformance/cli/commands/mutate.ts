@@ -5,11 +5,11 @@ import { catalogues, known } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { runDeletions } from '../../mutation/deletions-node.ts';
 import { StaleMutant } from '../../mutation/edit.ts';
-import { type MutationResult, type Request, runCatalogued, runGenerated, type Watcher } from '../../mutation/select-node.ts';
+import type { MutationResult, Request, Watcher } from '../../mutation/select-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
 import { type MutantReport, type MutationVerdict, overall, scoreOf } from '../../mutation/verdict.ts';
-import { bindingFileIn, isInLockstep } from '../../project/folder.ts';
+import { BINDING_FILES, bindingFileIn, isInLockstep } from '../../project/folder.ts';
 import { foundIn, inOrder, type SavedShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import { counted } from '../../text/format.ts';
@@ -20,6 +20,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
+import { isBindingFile, runCode } from './mutate-code.ts';
 
 interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'> {
   readonly generated?: boolean;
@@ -35,20 +36,26 @@ export function registerMutate(program: Command, host: Host): void {
   program
     .command('mutate')
     .description(
-      'Plants known bugs from a catalogue in a copy of the code, one at a time, and checks that conform kills each mutant. The model that the catalogue names for a mutant runs first, then the small model, then the default models. The catalogue also contains controls: harmless changes that must pass.',
+      "Plants bugs in a copy of the code, one at a time, and checks that conform kills each mutant. For a file of bindings, the mutants are generated from the code that it imports. For one of Lockstep's protocols, they are known bugs from a catalogue, which also contains controls: harmless changes that must pass. The model that the catalogue names for a mutant runs first, then the small models, then the default models.",
     )
-    .argument('[protocol]', `the protocol: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`)
+    .argument(
+      '[protocol]',
+      `a file that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
+    )
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
     .option('--model <name>', 'check only this model')
     .option(
       '--generated',
-      'use generated mutants instead of the catalogue; each makes one small change, such as a deleted guard, an index that is off by one, swapped arguments, or a field that is not updated',
+      'use generated mutants instead of the catalogue, which is the default for a file of bindings; each makes one small change, such as a deleted guard, an index that is off by one, swapped arguments, or a field that is not updated',
     )
     .option(
       '--specification',
       'mutate the specification instead of the code: delete each guard in turn, and check that a model then violates a property',
     )
-    .option('--since <revision>', 'with --generated or --specification: mutate only lines changed since this git revision')
+    .option(
+      '--since <revision>',
+      'with a file of bindings, --generated or --specification: mutate only lines changed since this git revision',
+    )
     .option('--trust-known', 'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly')
     .option('--verdicts-only', 'save time by not searching for the property that each bug of the catalogue violates')
     .option(
@@ -89,27 +96,29 @@ interface Found extends MutationResult {
 type Style = Pick<MutateFlags, 'json'>;
 
 /** The kind of mutants that the options select. @throws TlaError `usage` */
-function kindOf({ generated, specification, since, trustKnown }: MutateFlags): Found['kind'] {
+function kindOf({ generated, specification, since, trustKnown }: MutateFlags, isFile: boolean): Found['kind'] {
   if (specification === true && generated === true) throw usageError('--generated and --specification cannot be used together');
   if (trustKnown === true && generated !== true) throw usageError('--trust-known needs --generated');
   if (specification === true) return 'specification';
+  if (isFile) return 'generated';
   if (since !== undefined && generated !== true) throw usageError('--since needs --generated or --specification');
   return generated === true ? 'generated' : 'known';
 }
 
-/** In a user's project, a verdict on Lockstep's own code could be mistaken for the project's. @throws TlaError `usage` */
-function refuseDefault(cwd: string): never {
+/** In a user's project the default is never Lockstep's own code, because its verdict could be mistaken for the project's. @throws TlaError `usage` */
+function defaultTarget(cwd: string, { only }: MutateFlags): string {
   const file = bindingFileIn(cwd);
-  const own = file === undefined ? '' : `, not in the code of ${file}; lockstep review tries mutants of the lines that you have changed`;
+  if (file !== undefined) return `./${file}`;
+  // Without a binding, the ids of --only can only name Lockstep's own mutants.
+  if (only !== undefined || isInLockstep(cwd)) return 'all';
   throw usageError(
-    `mutate plants bugs only in Lockstep's own protocols${own}. To mutate those protocols, name one, or run: lockstep mutate all`,
+    `There is no ${BINDING_FILES.join(', ')} here. Name the file that exports your bindings: lockstep mutate FILE. To mutate Lockstep's own protocols: lockstep mutate all`,
   );
 }
 
-async function mutate(host: Host, protocol: string | undefined, flags: MutateFlags): Promise<number> {
-  const kind = kindOf(flags);
-  // The ids of --only name Lockstep's own mutants.
-  if (protocol === undefined && flags.only === undefined && !isInLockstep(host.io.cwd)) refuseDefault(host.io.cwd);
+async function mutate(host: Host, given: string | undefined, flags: MutateFlags): Promise<number> {
+  const protocol = given ?? defaultTarget(host.io.cwd, flags);
+  const kind = kindOf(flags, isBindingFile(protocol));
   const result = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
   const found: Found = { ...result, minScore: flags.minScore, isInterrupted: host.io.interrupted() };
   if (flags.shard !== undefined) keepShare(host, flags.shard, found);
@@ -124,6 +133,7 @@ export function mergeMutation(host: Host, shares: readonly [SavedShare, ...Saved
     kind: found[0]?.kind ?? 'known',
     reports: inOrder(found.map(({ reports }) => reports)),
     generated: found.flatMap(({ generated }) => generated),
+    notes: found[0]?.notes ?? [],
     guards: inOrder(found.map(({ guards }) => guards)),
     places: found.flatMap(({ places }) => places),
     seconds: Math.max(...found.map(({ seconds }) => seconds)),
@@ -137,7 +147,7 @@ function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { js
   const { kind, reports, generated, guards, seconds, minScore } = found;
   const widths = { columns: io.columns, reading: readingWidth(io) };
   const options = { colors: io.colors, ...widths, seconds, command: shellLine(argv), json: json === true, minScore };
-  if (kind === 'generated') return generatedText(verdict, reports, generated, options);
+  if (kind === 'generated') return generatedText(verdict, reports, generated, { ...options, notes: found.notes });
   if (kind === 'specification') return deletionsText(verdict, reports, guards, options);
   if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, options))}\n`;
   return mutationText(verdict, reports, options);
@@ -190,9 +200,7 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
     },
   };
   try {
-    const program = new URL('./mutate-process.ts', import.meta.url);
-    const runCode = kind === 'generated' ? runGenerated : runCatalogued;
-    const result = await (kind === 'specification' ? runDeletions(request, watcher) : runCode(request, program, watcher));
+    const result = await (kind === 'specification' ? runDeletions(request, watcher) : runCode(io.cwd, kind, request, watcher));
     return { ...result, kind, seconds: seconds() };
   } catch (error) {
     throw error instanceof StaleMutant || error instanceof MutationSetupError ? usageError(error.message) : error;

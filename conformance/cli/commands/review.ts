@@ -31,6 +31,8 @@ interface ReviewFlags {
   readonly json?: boolean;
 }
 
+const JUDGE = new URL('./mutate-process.ts', import.meta.url);
+
 /** This exceeds the size of every default model. */
 const MAX_STATES = 250_000;
 
@@ -98,7 +100,7 @@ async function review(host: Host, change: string | undefined, flags: ReviewFlags
   const elapsed = stopwatch();
   const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving]);
   const own = { explored: protocolNames(), known: new Map(listed.map(({ id, reason }) => [id, reason])) };
-  const request = { cwd: io.cwd, change, binding, model, maxStates, seconds, slipSeconds, workers, ...own };
+  const request = { cwd: io.cwd, change, binding, model, maxStates, seconds, slipSeconds, workers, program: JUDGE, ...own };
   const { watcher, end } = progressOf(io);
   const result = await runReview(request, watcher)
     .catch((error: unknown) => {

@@ -101,13 +101,18 @@ function remark(r: MutantReport): readonly string[] {
   return [];
 }
 
-function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
+function summaryOf(reports: readonly MutantReport[]): { readonly models: string; readonly rest: string } {
   const count = (wanted: MutantReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
   const models = [...new Set(reports.flatMap((r) => r.models))].join(', ');
   const rest = `${counted(count('killed'), 'mutant')} killed, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
+  return { models, rest };
+}
+
+function claim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
+  const { models, rest } = summaryOf(reports);
   switch (verdict) {
     case 'ok':
-      if (count('survived') > 0)
+      if (reports.some((r) => r.verdict === 'survived'))
         return `Shown: the lockstep check (models ${models}) kills every mutant except the known survivors: ${rest}.`;
       return `Shown: the lockstep check (models ${models}) catches every planted bug and accepts every control: ${rest}.`;
     case 'survived':
@@ -123,10 +128,11 @@ export function generatedText(
   verdict: MutationVerdict,
   all: readonly MutantReport[],
   selections: MutationResult['generated'],
-  options: MutationTextOptions & { readonly json: boolean },
+  options: MutationTextOptions & { readonly json: boolean; readonly notes?: MutationResult['notes'] },
 ): string {
   const mutants = new Map(selections.flatMap((s) => s.all).map((m) => [m.id, m]));
   const reports = all.filter((r) => r.unloadable !== true);
+  const { notes = [] } = options;
   const leftOut = {
     noProgram: all.length - reports.length,
     notRun: functionsOf(selections.flatMap((s) => s.elsewhere)),
@@ -137,10 +143,19 @@ export function generatedText(
       return { file, line, before, after, why };
     });
     const listedButKilled = reports.filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined)).map((r) => r.id);
-    return `${JSON.stringify({ ...document, leftOut, listedButKilled })}\n`;
+    return `${JSON.stringify({ ...document, leftOut, listedButKilled, notes })}\n`;
   }
   const remarks = reports.flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
-  return joinBlocks([remarks, leftOutText(leftOut), closing(claim(verdict, reports), reports, options)]);
+  return joinBlocks([remarks, leftOutText(leftOut), notes, closing(generatedClaim(verdict, reports), reports, options)]);
+}
+
+/** Generated mutants include harmless changes, so a survivor is not called a bug. */
+function generatedClaim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
+  const { models, rest } = summaryOf(reports);
+  const counts = `${rest}; score ${scoreOf(reports) ?? 100}%`;
+  if (verdict === 'survived') return `Not shown: some mutants pass the lockstep check (models ${models}): ${counts}.`;
+  if (verdict !== 'ok' || reports.some((r) => r.verdict !== 'killed')) return claim(verdict, reports);
+  return `Shown: the lockstep check (models ${models}) kills every mutant that was tried: ${counts}.`;
 }
 
 type Located = { readonly file: string; readonly line: number } | undefined;

@@ -162,13 +162,13 @@ export function step(limit, s, action) {
   test('has a change in an arm attributed to that action alone, and the arm is mutated', async () => {
     const { out } = await reviewed('src/step.ts', 'Add(limit, s, k)', 'Add(+limit, s, k)');
     expect(out).toMatch(/^ {2}step .*: used by Add$/m);
-    expect(out).toMatch(/1 of 1 mutant killed/);
+    expect(out).toMatch(/2 of 2 mutants killed/);
   });
 
   test('has a change in a recipe attributed to that action alone, and the write is mutated', async () => {
     const { out } = await reviewed('src/step.ts', 's.count - 1', '-1 + s.count');
     expect(out).toMatch(/^ {2}Remove /m);
     expect(out).not.toMatch(/^ {2}(Add|step) /m);
-    expect(out).toMatch(/1 of 1 mutant killed/);
+    expect(out).toMatch(/2 of 2 mutants killed/);
   });
 });

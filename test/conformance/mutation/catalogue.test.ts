@@ -178,7 +178,7 @@ describe('a copy', () => {
     if (first === undefined) return expect.unreachable();
     const copy = writeCopy(await readSources(root, paxosMutants), first);
     // Others may make copies at the same time, so only this one is looked for.
-    const [folder = ''] = /^.*lockstep-mutant-X1-[^/\\]+/.exec(fileURLToPath(copy.url)) ?? [];
+    const [folder = ''] = /^.*lockstep-mutant-[^/\\]+/.exec(fileURLToPath(copy.url)) ?? [];
     expect(existsSync(folder)).toBe(true);
     const opened = (await paxosMutants.subject(async () => import(copy.url))).open((s) => [s.mutant.protocol, s.mutant === s.original]);
     expect(opened).toEqual(['paxos', false]);

@@ -4,12 +4,13 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { paxosMutants } from '../../../conformance/bindings/paxos/mutants.ts';
 import { generatedText } from '../../../conformance/cli/print/mutation.ts';
-import { type GeneratedMutant, mutantsOf } from '../../../conformance/mutation/generate.ts';
+import type { GeneratedMutant } from '../../../conformance/mutation/generate.ts';
 import { withReasons } from '../../../conformance/mutation/select-node.ts';
 import { changedLines, loadCompiler, MutationSetupError } from '../../../conformance/mutation/sources-node.ts';
-import { generateAll, reportOf as generatedReport } from '../../../conformance/mutation/survey-node.ts';
+import { generateAll, reportOf as generatedReport, projectOf } from '../../../conformance/mutation/survey-node.ts';
 import { overall, reportOf } from '../../../conformance/mutation/verdict.ts';
 import { Folder } from '../cli/support.ts';
+import { mutantsOf } from './mutants-of.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const ts = await loadCompiler();
@@ -125,7 +126,7 @@ describe('what has changed since a revision', () => {
 
 describe('lockstep mutate --generated', () => {
   const mutant = async (within: string, before: string, kind: string): Promise<GeneratedMutant> => {
-    const { mutants } = await generateAll(root, paxosMutants);
+    const { mutants } = await generateAll(projectOf(root, paxosMutants));
     return mutants.find((m) => m.within === within && m.before === before && m.id.includes(kind)) ?? expect.unreachable(within);
   };
   const run = (...more: readonly string[]) => folder.run(['mutate', 'paxos', '--generated', '--model', 'small', ...more]);

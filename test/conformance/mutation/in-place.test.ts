@@ -1,9 +1,9 @@
 /** The mutants of classes, and of other code that changes objects in place. */
 import { expect, it } from 'vitest';
-import { mutantsOf } from '../../../conformance/mutation/generate.ts';
 import { SWITCH, schemataOf } from '../../../conformance/mutation/schemata.ts';
 import { Shadows } from '../../../conformance/mutation/shadows.ts';
 import { loadCompiler, transpile } from '../../../conformance/mutation/sources-node.ts';
+import { mutantsOf } from './mutants-of.ts';
 
 const ts = await loadCompiler();
 
@@ -70,7 +70,7 @@ it('switches each of them on alone, and stops those that never end', async () =>
     queue.clear(); queue.first = 7;
     return JSON.stringify([owners.get(queue), Queue.made, full, queue.items, queue.counts]);
   };`;
-  const run: () => Promise<string> = new Function('globalThis', `${transpile(ts, 'queue.ts', copy.replace)}\n${use}`)({ [SWITCH]: state });
+  const run: () => Promise<string> = new Function(SWITCH, `${transpile(ts, 'queue.ts', copy.replace)}\n${use}`)(state);
   const original = await run();
   expect(original).toBe('["me",1,[0,1],[7],[1,1,0]]');
   const results: string[] = [];

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { catalogues, known } from '../../../conformance/bindings/mutants.ts';
 import { selectDeletions } from '../../../conformance/mutation/deletions-node.ts';
 import { withReasons } from '../../../conformance/mutation/select-node.ts';
-import { generateAll } from '../../../conformance/mutation/survey-node.ts';
+import { generateAll, projectOf } from '../../../conformance/mutation/survey-node.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const own = catalogues.filter(({ beside }) => beside === undefined);
@@ -12,7 +12,7 @@ const own = catalogues.filter(({ beside }) => beside === undefined);
 it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
   'the list of mutants of %s has only such as can be made',
   async (protocol, catalogue) => {
-    const { mutants } = await generateAll(root, catalogue);
+    const { mutants } = await generateAll(projectOf(root, catalogue));
     expect(withReasons(mutants, known[protocol]?.equivalent ?? [], known[protocol]?.surviving ?? [], 'mutants of the code')).toHaveLength(
       mutants.length,
     );

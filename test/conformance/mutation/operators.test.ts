@@ -1,9 +1,9 @@
 /** The mutation operators that use types. Each test also contains code that the operator must leave alone. */
 import { describe, expect, it } from 'vitest';
 import { mutate } from '../../../conformance/mutation/edit.ts';
-import { mutantsOf } from '../../../conformance/mutation/generate.ts';
 import { SWITCH, schemataOf } from '../../../conformance/mutation/schemata.ts';
 import { loadCompiler } from '../../../conformance/mutation/sources-node.ts';
+import { mutantsOf } from './mutants-of.ts';
 
 const ts = await loadCompiler();
 

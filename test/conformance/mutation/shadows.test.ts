@@ -1,12 +1,12 @@
 /** One copy of the code that is each of its mutants: where it notes that it came, and when a mutant is suspected. */
 import { afterEach, expect, it } from 'vitest';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
-import { mutantsOf } from '../../../conformance/mutation/generate.ts';
 import { SWITCH, schemataOf } from '../../../conformance/mutation/schemata.ts';
 import { partsOf, Shadows } from '../../../conformance/mutation/shadows.ts';
 import { compileMutant, loadCompiler, type Sources, writeCopy } from '../../../conformance/mutation/sources-node.ts';
-import { generateAll } from '../../../conformance/mutation/survey-node.ts';
+import { generateAll, projectOf } from '../../../conformance/mutation/survey-node.ts';
 import type * as multiPaxos from '../../../src/multi-paxos/index.ts';
+import { mutantsOf } from './mutants-of.ts';
 
 const ts = await loadCompiler();
 afterEach(() => Reflect.deleteProperty(globalThis, SWITCH));
@@ -47,7 +47,7 @@ let loaded = 0;
 async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows; titled(suspects: Iterable<number>): readonly string[] }> {
   const mutants = mutantsOf(ts, FILE, CODE);
   const compile = (_: string, text: string): string => ts.transpile(text, { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext });
-  const sources: Sources = { root: '', entry: FILE, texts: new Map([[FILE, CODE]]), compiled: new Map(), packages: [], compile };
+  const sources: Sources = { root: '', entry: FILE, texts: new Map([[FILE, CODE]]), compiled: new Map(), compile };
   const { copy, sites, ofMemory } = schemataOf(ts, sources, mutants);
   loaded += 1;
   const text = `${compileMutant(sources, { ...copy, id: 'all', title: '' }).get(FILE)}\n// ${loaded}`;
@@ -123,7 +123,7 @@ it('suspects what a function in a result may have kept, and shadows it', async (
 
 it('is the original again after it was a mutant, whatever the code remembers', async () => {
   const catalogue = catalogues.find((c) => c.protocol === 'multi-paxos') ?? expect.unreachable();
-  const { sources, compiler, mutants } = await generateAll(process.cwd(), catalogue);
+  const { sources, compiler, mutants } = await generateAll(projectOf(process.cwd(), catalogue));
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants);
   const shadows = new Shadows({ sites, ofMemory, alive: [] });
   Reflect.set(globalThis, SWITCH, shadows.switch);

@@ -33,11 +33,6 @@ describe('without an argument', () => {
     },
   );
 
-  test("mutate says that it cannot mutate the project's code", async () => {
-    const ran = await doorProject().run(['mutate'], { interrupted: () => true });
-    expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('not in the code of binding.mjs') });
-  });
-
   test("a full name selects one of Lockstep's models where there is no binding", async () => {
     const folder = doorProject();
     rmSync(join(folder.path, 'binding.mjs'));

@@ -1,0 +1,65 @@
+/** The part of `lockstep mutate` that plants bugs in code: in a user's project, or in Lockstep's protocols. */
+
+import { realpathSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { isLive } from '../../adapters/binding.ts';
+import { usageError } from '../../checker/common/errors.ts';
+import { catalogueFor } from '../../conform/load.ts';
+import { type AnyBinding, titleOf } from '../../lockstep/binding.ts';
+import {
+  type MutationResult,
+  protocolTargets,
+  type Request,
+  runCatalogued,
+  runGenerated,
+  usualModels,
+  type Watcher,
+} from '../../mutation/select-node.ts';
+import type { Asked } from '../../mutation/survey-node.ts';
+import { selectModels } from '../../project/catalogue.ts';
+import { typedPath } from '../../project/folder.ts';
+
+const JUDGE = new URL('./mutate-process.ts', import.meta.url);
+
+/** Whether an argument names a file of bindings, and not a protocol such as `storage/log-file`. */
+export function isBindingFile(argument: string): boolean {
+  return /\.([cm]?[jt]s|json)$/.test(argument);
+}
+
+/** @throws StaleMutant, MutationSetupError, TlaError `usage` */
+export function runCode(cwd: string, kind: 'known' | 'generated', request: Request, watcher: Watcher): Promise<MutationResult> {
+  const { protocol = 'all' } = request;
+  if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, watcher);
+  return kind === 'known' ? runCatalogued(request, JUDGE, watcher) : runGenerated(protocolTargets(request), request, JUDGE, watcher);
+}
+
+async function runBindingFile(cwd: string, path: string, request: Request, watcher: Watcher): Promise<MutationResult> {
+  const { bindings } = await catalogueFor(path, cwd);
+  const foreign = bindings.filter((binding) => isLive(binding) && binding.live.command !== undefined);
+  const native = bindings.filter((binding) => !foreign.includes(binding));
+  if (native.length === 0)
+    throw usageError(
+      `${path} runs its code as another program, but Lockstep mutates only the JavaScript and TypeScript that a binding imports. Use a mutation tool for the program's language, with "lockstep conform ${path}" as its test command`,
+    );
+  const file = realpathSync(resolve(cwd, path));
+  const root = dirname(file);
+  const target = {
+    project: { root, entry: basename(file), isMutated: () => true, isPure: false, exportsBindings: true },
+    asked: askedOf(native, root, request.model),
+    known: {},
+    shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
+  };
+  const result = await runGenerated([target], request, JUDGE, watcher);
+  const skipped = foreign.map((binding) => `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`);
+  return { ...result, notes: [...skipped, ...(result.notes ?? [])] };
+}
+
+/** The models that `--model` selects as in `conform`, or else the small models followed by the default ones. @throws TlaError `usage` */
+function askedOf(bindings: readonly AnyBinding[], root: string, name: string | undefined): readonly Asked[] {
+  const selected = selectModels({ bindings, root }, name, false);
+  return bindings.map((binding) => ({
+    protocol: titleOf(binding),
+    models: name === undefined ? usualModels(binding, undefined) : selected.filter((s) => s.binding === binding).map((s) => s.model.name),
+    prefix: bindings.length > 1 ? `${titleOf(binding)}/` : '',
+  }));
+}
