@@ -86,7 +86,7 @@ function rowOf(job: Job, { subject, command, warnings: before = [] }: Task, answ
     const violation = found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
     const problem = violation && {
       ...violation,
-      message: wrong,
+      message: job.model.isStated ? wrong : `${wrong}. If that is its purpose, add the comment \\* expect: ${row.found}`,
       details: [violation.message, violation.details].join('\n').trim(),
       places: [...violation.places, comment],
     };

@@ -130,7 +130,7 @@ describe('lockstep check FOLDER', () => {
     folder.write({ 'M.cfg': config('') });
     const { out } = await folder.run(['check', '.', '--max-states', '50', '--reporter', 'sarif=r.sarif']);
     expect(out).toMatch(
-      /UNEXPECTED M.cfg: expected "holds", but found "violates Small"\n.*x = 0.*\nCheck it alone: lockstep check M.tla --config M.cfg --max-states 50\n/s,
+      /UNEXPECTED M.cfg: expected "holds", but found "violates Small". If .* expect: violates Small\n.*x = 0.*\nCheck it alone: lockstep check M.tla --config M.cfg --max-states 50\n/s,
     );
     expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([{ ruleId: matching(/safety/), codeFlows: [{}] }]);
   });

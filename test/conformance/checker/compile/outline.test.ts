@@ -1,26 +1,14 @@
 /** Formulas that are divided into functions say what they said: on our own models, where the alternatives of every disjunction become functions. */
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/index.ts';
 import { loadSpec } from '../../../../conformance/project/spec-files.ts';
+import { type ModelEntry, modelsOf } from '../../../../scripts/models/manifest.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
-interface Recorded {
-  readonly name: string;
-  readonly module: string;
-  readonly config: string;
-  readonly result: string;
-  readonly violates?: string;
-  readonly generated?: number;
-  readonly distinct?: number;
-  readonly depth?: number;
-}
-
-function recorded(protocol: string, name: string): Recorded {
-  const manifest: { readonly models: readonly Recorded[] } = JSON.parse(readFileSync(`${root}/spec/${protocol}/manifest.json`, 'utf8'));
-  const found = manifest.models.find((m) => m.name === name);
+function recorded(protocol: string, name: string): ModelEntry {
+  const found = modelsOf(protocol).find((m) => m.name === name);
   if (found === undefined) throw new Error(`no model ${name}`);
   return found;
 }
