@@ -149,7 +149,8 @@ function folderClaim({ folder, rows, leftOut, share, seconds }: FolderRun): stri
   );
   const figures = [states, duration(seconds), ...(warnings === 0 ? [] : [counted(warnings, 'warning')])].join(', ');
   const passed = `${grouped(having('passed'))} of ${counted(rows.length, 'configuration')} in ${where} ended as expected`;
-  return `${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest}`;
+  const start = rows.some((row) => row.problem?.message === INTERRUPTED) ? 'Interrupted: ' : '';
+  return `${start}${passed}${failures === '' ? '' : `; ${failures}`} (${figures}).${rest}`;
 }
 
 export function folderDocument(run: FolderRun): object {

@@ -149,7 +149,7 @@ describe('lockstep check FOLDER', () => {
     folder.write({ 'M.cfg': config('violates Small') });
     const until = performance.now() + 200;
     const { code, out } = await folder.run(['check', '.', '--workers', '1'], { interrupted: () => performance.now() > until });
-    expect([code, lastLine(out)]).toEqual([21, matching(/^0 of 2 .*; 2 incomplete/)]);
+    expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
   });
 
   it('replaces a thread that crashes or does not end', async () => {
