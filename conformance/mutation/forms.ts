@@ -1,4 +1,4 @@
-/** Recognizes the forms of ts-pattern, immer and classes in a syntax tree. */
+/** Recognizes the forms of ts-pattern, immer, classes and assignments in a syntax tree. */
 import type { ClassElement, Compiler, Expression, Node } from './sources-node.ts';
 
 /** One `.with(PATTERN, ..., HANDLER)` of a `match`. */
@@ -29,4 +29,30 @@ export function isInRecipe(ts: Compiler, node: Node): boolean {
 /** Returns the name of a member of a class. A static block is called `static`. */
 export function memberName(member: ClassElement): string {
   return member.name?.getText() ?? (/^static\s*\{/.test(member.getText()) ? 'static' : 'constructor');
+}
+
+/** Returns whether a node is the target of an assignment, or part of a pattern that is. No other expression can take its place. */
+export function isAssigned(ts: Compiler, node: Node): boolean {
+  const { parent } = node;
+  const { FirstAssignment, LastAssignment, PlusPlusToken, MinusMinusToken } = ts.SyntaxKind;
+  if (ts.isBinaryExpression(parent))
+    return parent.left === node && FirstAssignment <= parent.operatorToken.kind && parent.operatorToken.kind <= LastAssignment;
+  if (ts.isPrefixUnaryExpression(parent) || ts.isPostfixUnaryExpression(parent))
+    return [PlusPlusToken, MinusMinusToken].includes(parent.operator);
+  if (ts.isForOfStatement(parent) || ts.isForInStatement(parent)) return parent.initializer === node;
+  const wrappers = [ts.isParenthesizedExpression, ts.isNonNullExpression, ts.isAssertionExpression];
+  const patterns = [
+    ts.isArrayLiteralExpression,
+    ts.isObjectLiteralExpression,
+    ts.isPropertyAssignment,
+    ts.isSpreadElement,
+    ts.isSpreadAssignment,
+  ];
+  return [...wrappers, ...patterns].some((is) => is(parent)) && isAssigned(ts, parent);
+}
+
+/** Extends `a?.b()` to `a?.b().c`, because parentheses around a part would end the short circuit. */
+export function wholeChain(ts: Compiler, node: Node): Node {
+  const { parent } = node;
+  return ts.isOptionalChain(node) && ts.isOptionalChain(parent) && parent.expression === node ? wholeChain(ts, parent) : node;
 }

@@ -1,7 +1,7 @@
 /** Generates mutants by making every possible small change to the syntax trees of a project. */
 import type { Bug } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
-import { memberName } from './forms.ts';
+import { isAssigned, memberName, wholeChain } from './forms.ts';
 import { mappingsIn } from './mapping.ts';
 import type { Change, Context, Operator } from './operator.ts';
 import { inPlaceOperator } from './operator-in-place.ts';
@@ -62,7 +62,8 @@ function mutantsOfFile(context: Context, path: string, file: SourceFile, isPure:
     if (mappings.has(node) || (ts.isTypeNode(node) && !ts.isExpression(node))) return;
     const member = memberOf(node);
     const within = member === undefined ? above : `${above}.${member}`;
-    for (const change of operators.flatMap((operator) => operator(node))) mutants.push(mutantOf(ts, path, file, within, change, seen));
+    const changes = operators.flatMap((operator) => operator(node)).filter(({ site }) => !isAssigned(ts, site));
+    for (const change of changes) mutants.push(mutantOf(ts, path, file, within, change, seen));
     ts.forEachChild(node, (child) => visit(child, within));
   };
   /** Visits the declarations, and the functions in other statements, such as `exports.add = function () {}`. */
@@ -117,7 +118,7 @@ function mutantOf(
     lastLine: lineAt(end),
     before,
     after,
-    site: { start: site.getStart(file), end: site.end, isBlock: kind === 'swap-writes' },
+    site: { start: site.getStart(file), end: wholeChain(ts, site).end, isBlock: kind === 'swap-writes' },
   };
 }
 

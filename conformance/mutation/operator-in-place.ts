@@ -51,8 +51,9 @@ export function inPlaceOperator(context: Context): Operator {
       const opposite = LOOSE[textOf(node.operatorToken)];
       if (opposite !== undefined) return [replaced('compare', node.operatorToken, opposite, node)];
       const sign = SIGNS[textOf(node.operatorToken)];
-      // `syntaxOperator` already changes `+ 1` and `- 1`.
-      if (sign !== undefined && textOf(node.right) !== '1' && !isString(node)) return [replaced('sign', node.operatorToken, sign, node)];
+      // `syntaxOperator` already changes `+ 1` and `- 1`, and `a+-b` must not become `a--b`.
+      if (sign !== undefined && !/^(1$|[+-])/.test(textOf(node.right)) && !isString(node))
+        return [replaced('sign', node.operatorToken, sign, node)];
     }
     return ts.isExpression(node) ? effect(node) : [];
   };

@@ -6,7 +6,7 @@ import { nodeArgs, OPTIMIZE_LATER } from '../engines/threads.ts';
 import type { Catalogue, Mutant, Story } from './catalogue.ts';
 import type { Together } from './shadows.ts';
 import { type Copy, compileMutant, MutationSetupError, readSources, type Sources, writeCopy } from './sources-node.ts';
-import { type MutantReport, type NamedFinding, reportOf } from './verdict.ts';
+import { INTERRUPTED, type MutantReport, type NamedFinding, reportOf } from './verdict.ts';
 
 export interface MutationOptions {
   /** The folder that the paths of the sources and the specifications are relative to. */
@@ -42,7 +42,7 @@ export async function runMutants(
   options: MutationOptions,
 ): Promise<readonly MutantReport[]> {
   const { mutants, signal } = options;
-  if (signal.aborted) return mutants.map((mutant) => reportOf(mutant, [], 0, 'interrupted'));
+  if (signal.aborted) return mutants.map((mutant) => reportOf(mutant, [], 0, INTERRUPTED));
   const sources = options.sources ?? (await readSources(options.root, catalogue));
   // A generated mutant cannot be stale.
   for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
@@ -62,7 +62,7 @@ export async function runMutants(
   };
   const lanes = Math.min(options.workers ?? availableParallelism(), mutants.length);
   await Promise.all(Array.from({ length: lanes }, lane));
-  return mutants.map((mutant) => reports.get(mutant.id) ?? reportOf(mutant, [], 0, 'interrupted'));
+  return mutants.map((mutant) => reports.get(mutant.id) ?? reportOf(mutant, [], 0, INTERRUPTED));
 }
 
 async function runMutant(
@@ -229,7 +229,7 @@ class Child {
         running.silence = Math.max(running.silence, running.quiet);
         if (running.quiet > maxSilence) stop(`no progress for ${maxSilence} seconds`, 'hung');
       }, TICK_SECONDS * 1000);
-      const onAbort = (): void => stop('interrupted');
+      const onAbort = (): void => stop(INTERRUPTED);
       signal.addEventListener('abort', onAbort);
       const end = (): void => {
         clearTimeout(timer);
@@ -274,7 +274,7 @@ class Child {
     child.on('error', (error) => ended(`the process could not be started: ${error.message}`, false));
     child.on('close', (code, killed) => {
       // Ctrl-C reaches the child first. The wait lets this process notice it too, so that the code is not blamed.
-      if (killed === 'SIGINT') setTimeout(() => ended('interrupted', false), INTERRUPT_MS);
+      if (killed === 'SIGINT') setTimeout(() => ended(INTERRUPTED, false), INTERRUPT_MS);
       else ended(endText(code, killed, stderr), CRASH_SIGNALS.includes(killed));
     });
     return child;

@@ -57,7 +57,9 @@ export interface Watcher {
 export function cataloguesOf({ catalogues, protocol = 'all' }: Request): readonly Catalogue[] {
   const chosen = catalogues.filter((c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`));
   if (chosen.length === 0)
-    throw usageError(`There are no mutants of ${protocol}; these protocols have mutants: ${catalogues.map((c) => c.protocol).join(', ')}`);
+    throw usageError(
+      `There are no mutants of ${protocol}; these protocols have mutants: ${catalogues.map((c) => c.protocol).join(', ')}. For your own code, name a file such as ./binding.ts`,
+    );
   return chosen;
 }
 

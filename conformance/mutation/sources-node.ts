@@ -76,7 +76,7 @@ export async function loadCompiler(project: string = process.cwd()): Promise<Com
 export async function readSources(folder: string, { entry }: { readonly entry: string }): Promise<Sources> {
   const root = realpathSync(folder);
   const ts = await loadCompiler(root);
-  const tsconfig = getTsconfig(root);
+  const tsconfig = readTsconfig(root);
   const options = classOptions(tsconfig?.config.compilerOptions ?? {});
   const locate = (await import('./imports-node.ts')).resolverFor(root, tsconfig?.path);
   const texts = new Map<string, string>();
@@ -106,6 +106,16 @@ export async function readSources(folder: string, { entry }: { readonly entry: s
   };
   visit(entry);
   return { root, entry, texts, compiled, compile };
+}
+
+function readTsconfig(folder: string): ReturnType<typeof getTsconfig> {
+  try {
+    return getTsconfig(folder);
+  } catch (error) {
+    throw new MutationSetupError(
+      `The tsconfig.json of ${folder} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+    );
+  }
 }
 
 /** The options of a tsconfig.json that change what a class does. Imports of types are dropped even if they are not marked. */

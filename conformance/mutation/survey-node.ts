@@ -7,7 +7,7 @@ import { type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
 import { schemataOf } from './schemata.ts';
 import { type Compiler, loadCompiler, MutationSetupError, readSources, type Sources } from './sources-node.ts';
-import type { MutantReport } from './verdict.ts';
+import { INTERRUPTED, type MutantReport } from './verdict.ts';
 
 /** The code to mutate, and how it is bound. */
 export interface Project extends Scope {
@@ -135,9 +135,6 @@ interface Survey {
   /** Mutants in functions that no model runs. The lockstep check does not cover them. */
   readonly elsewhere: readonly GeneratedMutant[];
 }
-
-/** The message of a mutant that was still alive when the run was stopped. */
-export const INTERRUPTED = 'interrupted';
 
 /** A model, with its binding. */
 interface Place {

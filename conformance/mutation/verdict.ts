@@ -4,6 +4,9 @@ import type { Violation } from './consequence.ts';
 import type { Finding } from './judge.ts';
 import type { SharedFinding } from './shadows.ts';
 
+/** The message of a mutant that was still alive when the run was stopped. */
+export const INTERRUPTED = 'interrupted';
+
 /** The result for one mutant. It is `incomplete` if the mutant was neither caught nor shown to be identical, and `message` says why. */
 export interface MutantReport {
   readonly id: string;

@@ -5,8 +5,8 @@
 import { join, posix } from 'node:path';
 import type { GeneratedMutant } from '../mutation/generate.ts';
 import { type Changed, loadCompiler, MutationSetupError } from '../mutation/sources-node.ts';
-import { type Asked, generateAll, INTERRUPTED, survey } from '../mutation/survey-node.ts';
-import type { MutantReport } from '../mutation/verdict.ts';
+import { type Asked, generateAll, survey } from '../mutation/survey-node.ts';
+import { INTERRUPTED, type MutantReport } from '../mutation/verdict.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { LoadedVersion } from './model-node.ts';
 import { type Version, writeModules } from './versions-node.ts';

@@ -3,7 +3,7 @@ import { NO_VALUE } from '../../mutation/forbidden-steps.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
 import type { MutationResult } from '../../mutation/select-node.ts';
 import type { DeletedGuard } from '../../mutation/specification.ts';
-import { type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
+import { INTERRUPTED, type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
 import { counted, duration, joinBlocks, roundSeconds } from '../../text/format.ts';
@@ -145,7 +145,10 @@ export function generatedText(
     const listedButKilled = reports.filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined)).map((r) => r.id);
     return `${JSON.stringify({ ...document, leftOut, listedButKilled, notes })}\n`;
   }
-  const remarks = reports.flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
+  // The claim counts the mutants that an interruption has left undecided.
+  const remarks = reports
+    .filter((r) => r.message !== INTERRUPTED)
+    .flatMap((report) => generatedRemark(report, mutants.get(report.id), colorsFor(options.colors)));
   return joinBlocks([remarks, leftOutText(leftOut), notes, closing(generatedClaim(verdict, reports), reports, options)]);
 }
 

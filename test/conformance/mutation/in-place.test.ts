@@ -86,3 +86,16 @@ it('makes mutants in JavaScript', () => {
   const code = "export function ask(s, { send }) { send(s.to, { type: 'ask', from: s.id.toString() }); }";
   expect(mutantsOf(ts, 'ask.mjs', code, false).map(({ after }) => after)).toEqual(['undefined']);
 });
+
+it('records what is reached without changing patterns and optional chains', () => {
+  const code = `function f(o: number[], list?: number[]) {
+    let x = 0;
+    [x = 1] = [];
+    ({ a: o[x] } = { a: 5 });
+    o[x]!++;
+    return [o, list?.slice(0, 2).length, x+-x];
+  }`;
+  const { copy, sites } = schemataOf(ts, { texts: new Map([['f.ts', code]]) }, mutantsOf(ts, 'f.ts', code, false), false);
+  const run = new Function(SWITCH, `${transpile(ts, 'f.ts', copy.replace)}\nreturn f([0, 0]);`);
+  expect(run(new Shadows({ sites, ofMemory: [], alive: [] }).switch)).toEqual([[0, 6], undefined, 0]);
+});
