@@ -22,7 +22,9 @@ export function resolverFor(root: string, tsconfig: string | undefined): Resolve
   const jiti = createJiti(join(root, 'index.js'), { fsCache: false, tsconfigPaths: tsconfig ?? false });
   const lockstep = realpathSync(packageRoot());
   const isCopied = (file: string): boolean => {
-    if (!/\.[cm]?[jt]s$/.test(file) || relative(root, file).split(sep).includes('node_modules')) return false;
+    // The root itself is in node_modules when an installed Lockstep mutates its protocols.
+    const isPackage = (isInside(root, file) ? relative(root, file) : file).split(sep).includes('node_modules');
+    if (isPackage || !/\.[cm]?[jt]s$/.test(file)) return false;
     // A project may contain Lockstep, and Lockstep may contain a project.
     return !isInside(lockstep, file) || (isInside(lockstep, root) && isInside(root, file));
   };
@@ -30,7 +32,7 @@ export function resolverFor(root: string, tsconfig: string | undefined): Resolve
     const plain = join(dirname(from), specifier);
     if (/^\..*\.[cm]?[jt]s$/.test(specifier) && existsSync(plain)) return plain;
     if (isRequired) return createRequire(from).resolve(specifier);
-    return fileURLToPath(jiti.esmResolve(specifier, { parentURL: pathToFileURL(from).href }));
+    return fileURLToPath(jiti.esmResolve(specifier, { parentURL: pathToFileURL(from).href, conditions: ['node', 'import'] }));
   };
   return (specifier, from, isRequired) => {
     if (isBuiltin(specifier)) return undefined;
