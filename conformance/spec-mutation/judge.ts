@@ -140,7 +140,7 @@ class Judge {
       const to = round.isLast || kind === 'init' ? distinct : Math.min(round.states, distinct);
       trial.difference = original.compare(id, trial.difference, to, this.seconds(round)) ?? to;
       if (trial.difference === to && to < distinct) return;
-      if (trial.difference === distinct && !original.checksMoreThanGraph) return settle(trial, 'same', true);
+      if (trial.difference === distinct && !original.needsCheck(id)) return settle(trial, 'same', true);
     }
     // A mutant with the original's states needs no limit.
     const hasSameStates = round.isLast && (kind === 'fairness' || trial.difference === distinct);

@@ -138,7 +138,7 @@ function changeText(site: Site, text: string): string {
     case 'comparison':
       return `with ${comparisonText(site)} for ${text}`;
     case 'assignment':
-      return site.update === undefined ? `leaves ${regionText(site.target.loc)} unchanged` : `without the update ${text}`;
+      return site.update === undefined ? `leaves ${text.slice(0, text.indexOf("'")).trim()} unchanged` : `without the update ${text}`;
     default:
       return `without ${text}`;
   }

@@ -78,13 +78,12 @@ export function propertiesOf(model: Model): readonly string[] {
 
 export class Original {
   readonly properties: readonly string[];
-  /** Whether a mutant with the same state graph can still fail the check. */
-  readonly checksMoreThanGraph: boolean;
   private readonly checked: CheckedModel;
   private readonly model: Model;
   private readonly mutants: Mutants;
   private readonly permutations: readonly Permutation[];
   private readonly layout: Layout;
+  private readonly checksMoreThanGraph: boolean;
   private graph: StateGraph | undefined;
   private readonly mutated: Map<string, Model> = new Map();
 
@@ -114,6 +113,16 @@ export class Original {
 
   private get maxBytes(): number {
     return EXTRA_BYTES + 4 * this.checked.valueBytes;
+  }
+
+  /** Whether a mutant can fail the check even if it has the original's state graph. */
+  needsCheck(id: string): boolean {
+    const { model } = this;
+    const { invariants, impliedActions } = this.mutant(id);
+    const namesMutatedAction =
+      invariants.some(({ x }, i) => x !== model.invariants[i]?.x) ||
+      impliedActions.some(({ action }, i) => action !== model.impliedActions[i]?.action);
+    return this.checksMoreThanGraph || namesMutatedAction;
   }
 
   /** Checks a mutant against all properties except `ignored`. */

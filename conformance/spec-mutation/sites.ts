@@ -11,7 +11,7 @@ export type Site = { readonly x: X; readonly within: string } & (
   /** `isWeakened` is false below a negation, where a stronger comparison makes the guard weaker. */
   | { readonly k: 'comparison'; readonly x: XOf<'call'>; readonly operator: string; readonly isWeakened: boolean }
   /** An assignment, or with `update` one of the updates of its EXCEPT. */
-  | { readonly k: 'assignment'; readonly target: X; readonly update?: number }
+  | { readonly k: 'assignment'; readonly update?: number }
   /** `target` is the variable, if the conjunct gives it its value. */
   | { readonly k: 'init'; readonly target: X | undefined }
 );
@@ -112,9 +112,9 @@ class SiteFinder {
   private assignment(x: X, target: X, within: string): void {
     const value = x.k === 'prim' ? x.args[1] : undefined;
     if (value === undefined || (value.k === 'ref' && target.k === 'ref' && value.sym === target.sym)) return;
-    this.sites.push({ k: 'assignment', x, within, target });
+    this.sites.push({ k: 'assignment', x, within });
     if (value.k === 'except' && value.updates.length > 1)
-      for (const update of value.updates.keys()) this.sites.push({ k: 'assignment', x, within, target, update });
+      for (const update of value.updates.keys()) this.sites.push({ k: 'assignment', x, within, update });
     this.value(value, within);
   }
 

@@ -3,7 +3,7 @@ import { type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Finding, NO_EXHIBITS, problemFinding, type Report } from '../../report/finding.ts';
 import type { SpecMutant } from '../../spec-mutation/mutants.ts';
-import { EVALUATION_ERROR, type Path, type SpecReport } from '../../spec-mutation/report.ts';
+import { DEADLOCK, EVALUATION_ERROR, type Path, type SpecReport } from '../../spec-mutation/report.ts';
 import type { SpecResult } from '../../spec-mutation/run-node.ts';
 import { type PropertyWork, workOf } from '../../spec-mutation/summary.ts';
 import { oneLine } from '../../text/escape.ts';
@@ -170,7 +170,7 @@ function propertyTable(work: readonly PropertyWork[], hasTable: boolean, colors:
 
 /** The sentence on the properties that no mutant violates. */
 function idleText({ hasTable, reports }: SpecRun, work: readonly PropertyWork[]): readonly string[] {
-  const idle = work.filter(({ kills }) => kills === 0);
+  const idle = work.filter(({ name, kills }) => kills === 0 && name !== DEADLOCK);
   if (!hasTable || reports.length === 0 || idle.length === 0) return [];
   const unknown = Math.max(...idle.map((property) => property.unknown));
   const caveat = unknown === 0 ? '' : `, as far as they were searched: the search of ${counted(unknown, 'mutant')} ended early`;
