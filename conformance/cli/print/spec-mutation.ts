@@ -96,7 +96,10 @@ function mutantTable(rows: readonly Row[], work: readonly PropertyWork[], colors
   const legend =
     work.length === 0
       ? []
-      : ['A number gives the steps to a violation of that property; "." means that it holds, and "?" that the search ended early.'];
+      : [
+          `${work.map(({ name }, n) => `${letterOf(n)}: ${name}`).join(', ')}.`,
+          'A number gives the steps to a violation of that property; "." means that it holds, and "?" that the search ended early.',
+        ];
   return [colors.bold(head), ...lines.map((line, i) => paint(rows[i]?.[1], colors)(line)), ...legend];
 }
 
