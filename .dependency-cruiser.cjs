@@ -3,7 +3,7 @@
  * Pure code knows nothing of its checker, protocols know nothing of one another, and the engine knows nothing of either.
  */
 const protocols = '(paxos|multi-paxos|raft|pull-raft|client|storage)';
-const generic = '(adapters|lockstep|replay|validate|mutation|review|report|crosscheck|project|shards)';
+const generic = '(adapters|lockstep|replay|validate|mutation|spec-mutation|review|report|crosscheck|project|shards)';
 const phases = '^conformance/checker';
 
 /** The phases of the engine: each may import the earlier phases that are listed for it, itself and common/, nothing else of the engine. */

@@ -155,8 +155,4 @@ export interface KnownMutants {
   readonly equivalent?: readonly Equivalent[];
   /** Generated mutants that are bugs, but that the models of `conform` do not expose. */
   readonly surviving?: readonly Equivalent[];
-  /** Guards of the specification that other guards imply. Deleting one adds no step. */
-  readonly implied?: readonly Equivalent[];
-  /** Guards of the specification whose deletion adds steps but violates no property. */
-  readonly unnoticed?: readonly Equivalent[];
 }

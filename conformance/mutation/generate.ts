@@ -1,4 +1,5 @@
 /** Generates mutants by making every possible small change to the syntax trees of a project. */
+import { fingerprint } from '../text/hash.ts';
 import type { Bug } from './catalogue.ts';
 import type { Span, TextEdit } from './edit.ts';
 import { isAssigned, memberName, wholeChain } from './forms.ts';
@@ -128,11 +129,4 @@ function startsStatement(ts: Compiler, node: Node, at: number): boolean {
 
 function oneLine(text: string): string {
   return text.replace(/\s+/g, ' ').trim();
-}
-
-/** Hashes a string to five letters or digits with FNV-1a. */
-export function fingerprint(text: string): string {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return (hash >>> 0).toString(36).padStart(7, '0').slice(-5);
 }

@@ -12,7 +12,6 @@ import { locate } from './edit.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
 import { changedLines } from './sources-node.ts';
-import type { DeletedGuard } from './specification.ts';
 import { type Asked, type Generated, generateAll, type Project, projectOf, reportOf, survey } from './survey-node.ts';
 import type { MutantReport } from './verdict.ts';
 
@@ -40,7 +39,6 @@ export interface MutationResult {
   readonly generated: readonly { readonly all: readonly GeneratedMutant[]; readonly elsewhere: readonly GeneratedMutant[] }[];
   /** Names the code that could not be mutated. */
   readonly notes?: readonly string[];
-  readonly guards: readonly DeletedGuard[];
   readonly places: readonly (readonly [id: string, place: { readonly file: string; readonly line: number }])[];
 }
 
@@ -48,13 +46,13 @@ export interface MutationResult {
 export interface Watcher {
   readonly signal: AbortSignal;
   /** @param count the number of reports that will follow */
-  onSelected(count: number, guards: readonly DeletedGuard[]): void;
+  onSelected(count: number): void;
   onProgress(text: string): void;
   onReport(report: MutantReport): void;
 }
 
 /** The catalogues of the requested protocol and of its parts. */
-export function cataloguesOf({ catalogues, protocol = 'all' }: Request): readonly Catalogue[] {
+export function cataloguesOf({ catalogues, protocol = 'all' }: Pick<Request, 'catalogues' | 'protocol'>): readonly Catalogue[] {
   const chosen = catalogues.filter((c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`));
   if (chosen.length === 0)
     throw usageError(
@@ -64,7 +62,7 @@ export function cataloguesOf({ catalogues, protocol = 'all' }: Request): readonl
 }
 
 /** Applies `--only`, `--since` and `--shard`. @param unknownText the message for ids in `--only` that do not exist */
-export function chosenOf<T extends Pick<DeletedGuard, 'id' | 'file' | 'line' | 'lastLine'>>(
+function chosenOf<T extends Pick<GeneratedMutant, 'id' | 'file' | 'line' | 'lastLine'>>(
   all: readonly T[],
   { only, since, shard }: Request,
   unknownText: (ids: string) => string,
@@ -93,7 +91,7 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
     return mutants.length === 0 ? [] : [{ catalogue, mutants, usual: usualModels(catalogue, model) }];
   });
   const all = selections.flatMap(({ mutants }) => mutants);
-  watcher.onSelected(all.length, []);
+  watcher.onSelected(all.length);
   const reports: MutantReport[] = [];
   for (const { catalogue, mutants, usual } of selections) {
     const found = await runMutants(catalogue, {
@@ -111,7 +109,7 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
     });
     reports.push(...found);
   }
-  return { reports, generated: [], guards: [], places: placesOf(all, reports) };
+  return { reports, generated: [], places: placesOf(all, reports) };
 }
 
 /** Code from which mutants are generated, with its models and its lists of mutants that no model catches. */
@@ -150,7 +148,7 @@ export async function runGenerated(targets: readonly Target[], request: Request,
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
   const chosen = chosenOf(all, request, (ids) => `No mutant ${ids} can be generated from the current code`, root);
-  watcher.onSelected(chosen.size, []);
+  watcher.onSelected(chosen.size);
   const reports: MutantReport[] = [];
   const surveyed: MutationResult['generated'][number][] = [];
   for (const { generated, asked, shown } of made) {
@@ -174,7 +172,7 @@ export async function runGenerated(targets: readonly Target[], request: Request,
     chosen.size > 0 || request.shard !== undefined
       ? []
       : [`No kind of mutant applies to the ${request.since === undefined ? 'code' : `code that changed since ${request.since}`}.`];
-  return { reports, generated: surveyed, notes, guards: [], places };
+  return { reports, generated: surveyed, notes, places };
 }
 
 /** The lines that the reported bugs of a catalogue change. */
@@ -211,7 +209,7 @@ function unseenReport(mutant: GeneratedMutant, models: readonly string[]): Mutan
   return { ...reportOf(mutant), verdict, by: 'no model reaches this code', depth: undefined, models, states: 0 };
 }
 
-type Known = Pick<DeletedGuard, 'control' | 'why' | 'reason'>;
+type Known = Partial<Pick<GeneratedMutant, 'control' | 'why' | 'reason'>>;
 
 /**
  * Annotates mutants from the recorded lists: an equivalent mutant becomes a control, and a known survivor gets its reason.

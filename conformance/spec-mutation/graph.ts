@@ -90,6 +90,7 @@ export class StateGraph {
   /** The number of the first state after each level. */
   private readonly levelEnds: number[] = [];
   private readonly expander: Expander;
+  private latest: { readonly mutant: Model; readonly program: Program } | undefined;
   private values: readonly Set<number>[] | undefined;
 
   /** @param distinct the number of states that the check found @throws LayoutMismatch */
@@ -181,7 +182,7 @@ export class StateGraph {
 
   /** Returns the shortest path to a state that only the mutant reaches, if there is one among its first states. @throws LayoutMismatch */
   pathToNewState(mutant: Model, watch: Watch): Trace | undefined {
-    const program = this.compile(withoutProperties(mutant), watch);
+    const program = unjudged(this.compile(mutant, watch));
     const limits = { maxStates: this.size, maxDepth: Infinity, checkDeadlock: false, onProgress: undefined };
     const search = new Search(program, { ...limits, permutations: this.permutations });
     const { visited } = search;
@@ -199,7 +200,7 @@ export class StateGraph {
   /** Returns the path that ends with a step or an initial state that only one side has. */
   pathThrough(mutant: Model, { k, from, to }: Extract<Difference, { readonly to: number }>, watch: Watch): Trace | undefined {
     const { states, permutations } = this;
-    const program = k === 'missing' ? this.program : this.compile(withoutProperties(mutant), watch);
+    const program = k === 'missing' ? this.program : unjudged(this.compile(mutant, watch));
     const reached = {
       fingerprintA: (n: number): number => states.fingerprintA(n),
       fingerprintB: (n: number): number => states.fingerprintB(n),
@@ -211,8 +212,16 @@ export class StateGraph {
   /** Invariants matter here only in states that the constraints cut off, because the original satisfies them in all others. */
   private compile(mutant: Model, budget: Budget): Program {
     const isCut = mutant.constraints.length + mutant.actionConstraints.length > 0;
-    return compileProgram({ ...mutant, liveness: [], invariants: isCut ? mutant.invariants : [] }, this.layout, { budget });
+    if (this.latest?.mutant !== mutant) {
+      const invariants = isCut ? mutant.invariants : [];
+      this.latest = { mutant, program: compileProgram({ ...mutant, liveness: [], invariants }, this.layout, { budget }) };
+    }
+    return this.latest.program;
   }
+}
+
+function unjudged(program: Program): Program {
+  return { ...program, invariants: [], impliedInits: [], impliedActions: [] };
 }
 
 function isEqual(a: ReadonlySet<number>, b: ReadonlySet<number>): boolean {

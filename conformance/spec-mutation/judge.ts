@@ -22,6 +22,8 @@ export interface Job {
 /** Most mutants fail within the first search. Each further search is `GROWTH` times as long. */
 const FIRST_STATES = 1000;
 const GROWTH = 8;
+/** A smaller model is searched whole at once, because a shorter search would save less than starting again costs. */
+const FEW_STATES = 3000;
 /** A search for a verdict ends at ten times the original's states. A search for further properties ends at twice that number. */
 const VERDICT_LIMIT = { factor: 10, least: 20_000 };
 const TABLE_LIMIT = { factor: 2, least: 4000 };
@@ -32,6 +34,7 @@ const SLOWDOWN = 5;
 interface Round {
   readonly model: number;
   readonly states: number;
+  readonly isFirst: boolean;
   readonly isLast: boolean;
 }
 
@@ -101,11 +104,16 @@ class Judge {
   private rounds({ factor, least }: typeof VERDICT_LIMIT): readonly Round[] {
     const all = this.job.models.flatMap(({ distinct }, model) => {
       const last = this.job.maxStates ?? Math.max(least, factor * distinct);
-      const sizes = [FIRST_STATES];
+      const sizes = distinct > FEW_STATES ? [FIRST_STATES] : [];
       for (let states = GROWTH * FIRST_STATES; states < distinct / 2; states *= GROWTH) sizes.push(states);
       // Most survivors have about as many states as the original.
-      if (distinct > FIRST_STATES) sizes.push(2 * distinct);
-      return [...sizes.filter((states) => states < last), last].map((states) => ({ model, states, isLast: states === last }));
+      sizes.push(Math.max(FIRST_STATES, 2 * distinct));
+      return [...sizes.filter((states) => states < last), last].map((states, n) => ({
+        model,
+        states,
+        isFirst: n === 0,
+        isLast: states === last,
+      }));
     });
     return all.sort((a, b) => a.states - b.states);
   }
@@ -136,7 +144,7 @@ class Judge {
     const original = this.original(round);
     const { distinct } = this.checked(round);
     // A mutant cannot fail before it differs from the original, and comparing the two costs less than a search.
-    if (kind !== 'fairness' && typeof trial.difference === 'number' && (round.states > FIRST_STATES || round.isLast)) {
+    if (kind !== 'fairness' && typeof trial.difference === 'number' && (!round.isFirst || round.isLast)) {
       const to = round.isLast || kind === 'init' ? distinct : Math.min(round.states, distinct);
       trial.difference = original.compare(id, trial.difference, to, this.seconds(round)) ?? to;
       if (trial.difference === to && to < distinct) return;

@@ -1,8 +1,7 @@
 /** The mutants of a specification: their names and places, and the model that each of them gives. */
-import { basename } from 'node:path';
 import type { Loc, Model, Source } from '../checker/index.ts';
 import { algorithmPlaces, levelOfOperator, type OpSym, regionText, type X } from '../checker/internal.ts';
-import { fingerprint } from '../mutation/generate.ts';
+import { fingerprint } from '../text/hash.ts';
 import { type DefinitionOf, type Edit, Rewriter } from './rewrite.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';
 
@@ -124,7 +123,7 @@ function placeOf(site: Site): Loc {
 function describe(site: Site, place: Loc, seen: Map<string, number>): SpecMutant {
   const { within, k: kind } = site;
   const text = regionText(placeOf(site));
-  const module = basename(place.source.path, '.tla');
+  const module = place.source.path.replace(/^.*[/\\]|\.tla$/gi, '');
   const title = `${within} ${changeText(site, text)}`;
   const what = `${module}\n${within}\n${kind === 'guard' ? text : `${text}\n${title}`}`;
   const nth = seen.get(what) ?? 0;

@@ -83,6 +83,7 @@ export class Original {
   private readonly mutants: Mutants;
   private readonly permutations: readonly Permutation[];
   private readonly layout: Layout;
+  private readonly watch: Watch;
   private readonly checksMoreThanGraph: boolean;
   private graph: StateGraph | undefined;
   private readonly mutated: Map<string, Model> = new Map();
@@ -94,6 +95,7 @@ export class Original {
     // No mutant changes an assumption, so only those that set registers have to run again.
     const model = { ...loaded, assumes: loaded.assumes.filter(({ x }) => analysis.dependsOnRun(x)) };
     this.model = model;
+    this.watch = new Watch(model.heap, this.maxBytes);
     model.run.start({ mode: 'bfs', checkDeadlock: model.checkDeadlock, seed: checked.seed });
     withoutSearch(model, () => 0);
     this.permutations = permutationsOf(model);
@@ -141,7 +143,7 @@ export class Original {
     let states = 0;
     try {
       return outcomeOf(
-        this.check(model, maxStates, this.watch(seconds), (distinct) => {
+        this.check(model, maxStates, this.watch.allow(seconds), (distinct) => {
           states = distinct;
         }),
       );
@@ -168,7 +170,7 @@ export class Original {
   compare(id: string, from: number, to: number, seconds: number): Difference | 'unknown' | undefined {
     const [graph, mutant] = [this.stateGraph(), this.mutant(id)];
     try {
-      return graph.isComplete ? graph.firstDifference(mutant, from, to, this.watch(seconds)) : 'unknown';
+      return graph.isComplete ? graph.firstDifference(mutant, from, to, this.watch.allow(seconds)) : 'unknown';
     } catch (error) {
       // Most such mutants are killed, so a graph with a wider layout would be wasted.
       if (error instanceof LayoutMismatch || error instanceof TlaError) return 'unknown';
@@ -182,10 +184,10 @@ export class Original {
    */
   explain(id: string, known: Difference | 'unknown' | undefined, seconds: number): Path | 'same' | 'unknown' | undefined {
     const mutant = this.mutant(id);
-    if (mutant.next === this.model.next && mutant.init === this.model.init) return this.unfairBehaviour(mutant, this.watch(seconds));
+    if (mutant.next === this.model.next && mutant.init === this.model.init) return this.unfairBehaviour(mutant, this.watch.allow(seconds));
     for (let graph = this.stateGraph(); graph.isComplete; graph = this.stateGraph()) {
       try {
-        const watch = this.watch(seconds);
+        const watch = this.watch.allow(seconds);
         const difference = typeof known === 'object' ? known : graph.firstDifference(mutant, -1, Infinity, watch);
         return difference === undefined ? 'same' : this.pathTo(graph, mutant, difference, watch);
       } catch (error) {
@@ -215,10 +217,6 @@ export class Original {
 
   private path(trace: Trace | undefined, shows: Path['shows']): Path | undefined {
     return trace && pathOf(this.model.heap, trace, shows, this.checked.name);
-  }
-
-  private watch(seconds: number): Watch {
-    return new Watch(this.model.heap, seconds, this.maxBytes);
   }
 
   private mutant(id: string): Model {

@@ -1,10 +1,10 @@
 /** Checks the models of a specification, selects their mutants, and judges these in several threads. */
 import { availableParallelism } from 'node:os';
-import { relative, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { checkInParts } from '../checker/internal.ts';
 import { workInThreads } from '../engines/threads.ts';
-import { changedLines } from '../mutation/sources-node.ts';
+import { type Changed, changedLines, MutationSetupError } from '../mutation/sources-node.ts';
 import { boundsText } from '../project/subject.ts';
 import { type Shard, shareOf } from '../shards/index.ts';
 import { counted, sumOf } from '../text/format.ts';
@@ -123,12 +123,23 @@ function select(all: readonly SpecMutant[], { models, kinds = KINDS, modules, on
   const absent = modules?.filter((name) => !present.includes(name)) ?? [];
   if (absent.length > 0) throw usageError(`There are no mutants in module ${absent.join(', ')}; there are some in: ${present.join(', ')}`);
   const cwd = models[0]?.sources.cwd ?? '.';
-  const changed = since === undefined ? undefined : changedLines(cwd, since);
+  const changed = since === undefined ? undefined : changesSince(cwd, since, all);
   return all.filter(
     ({ id, kind, module, file, line, lastLine }) =>
       (only?.includes(id) ?? (kinds.includes(kind) && (modules?.includes(module) ?? true))) &&
-      (changed?.(relative(cwd, resolve(cwd, file)), line, lastLine) ?? true),
+      (changed?.get(dirname(file))?.(basename(file), line, lastLine) ?? true),
   );
+}
+
+/** The changed lines of each folder, because a library may lie outside the current folder. @throws TlaError `usage` */
+function changesSince(cwd: string, revision: string, mutants: readonly SpecMutant[]): ReadonlyMap<string, Changed> {
+  try {
+    return new Map(
+      [...new Set(mutants.map(({ file }) => dirname(file)))].map((folder) => [folder, changedLines(resolve(cwd, folder), revision)]),
+    );
+  } catch (error) {
+    throw error instanceof MutationSetupError ? usageError(error.message) : error;
+  }
 }
 
 /** @returns undefined if the user interrupts the check @throws TlaError */

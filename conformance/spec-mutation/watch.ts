@@ -10,13 +10,18 @@ const ITERATIONS = 4096;
 export class Watch implements Budget {
   private readonly heap: Heap;
   private readonly maxBytes: number;
-  private readonly end: number;
+  private end = 0;
   private left: number = ITERATIONS;
 
-  constructor(heap: Heap, seconds: number, maxBytes: number) {
+  constructor(heap: Heap, maxBytes: number) {
     this.heap = heap;
     this.maxBytes = maxBytes;
+  }
+
+  /** Allows this much time from now on. */
+  allow(seconds: number): this {
     this.end = performance.now() + 1000 * seconds;
+    return this;
   }
 
   /** Generated code calls it in each iteration. After the first error every call throws, because caches catch errors and try again. */

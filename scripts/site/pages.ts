@@ -135,6 +135,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/explorer.md'],
     ['docs/expected-verdicts.md'],
     ['docs/ci.md'],
+    ['docs/mutation.md'],
     ['docs/mutating-code.md'],
     ['docs/review.md'],
     ['docs/glossary.md'],

@@ -1,4 +1,4 @@
-/** The generated mutants of src/client, and the deleted guards of its specifications, that no model catches. */
+/** The generated mutants of src/client that no model catches. */
 import { alike, type KnownMutants } from '../common/known.ts';
 
 /** The lists, by catalogue. */
@@ -18,19 +18,6 @@ export const clientKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'durable-compare-vmux3',
         reason: 'The bug needs a restart of the whole cluster as one process. The specification restarts only clients and single servers.',
       },
-    ],
-    implied: [
-      ...alike('The parameter only labels the step, because the request contains its client.', [
-        'AppendEntry-01gyl',
-        'AnswerDuplicate-ojuhc',
-      ]),
-      ...alike('Dropping a request is the same as losing it, and any request may be lost.', [
-        'AnswerDuplicate-z8l7z',
-        'DropDuplicate-i044n',
-        'DropDuplicate-t6f2a',
-        'DropDuplicate-y2tme',
-      ]),
-      { id: 'ReceiveExpired-n87bl', reason: 'Clients never share a session, so the wrong client ignores the message, as if it were lost.' },
     ],
   },
 };

@@ -1,4 +1,4 @@
-/** The generated mutants of src/multi-paxos, and the deleted guards of its specifications, that no model catches. */
+/** The generated mutants of src/multi-paxos that no model catches. */
 import { alike, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
@@ -126,59 +126,6 @@ export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
         id: 'receive-no-operand-l5iam',
         reason: 'Exposing it needs a third replica, and a leader that first learns of a higher ballot from a new leader without a vote.',
       },
-    ],
-    implied: [
-      { id: 'Phase1b-fd36n', reason: 'Every other replica is sent the same 1a.' },
-      { id: 'ReceivePromise-f11db', reason: 'A promise goes to the owner of its ballot, and no other replica prepares that ballot.' },
-      {
-        id: 'BecomeLeader-xgiif',
-        reason: 'Only a replica in this phase holds promises, and the next guard needs at least one in every model.',
-      },
-      { id: 'Resend-0oanq', reason: 'If every proposal is committed, the step changes nothing.' },
-      { id: 'HandleReply-s6ix9', reason: 'A reply goes to the owner of its ballot, and no other replica leads at that ballot.' },
-    ],
-  },
-  'multi-paxos/members': {
-    implied: [
-      {
-        id: 'BecomeLeaderOfVoters-w1kjk',
-        reason: 'Only a replica in this phase holds promises, and the next guard needs at least one in every model.',
-      },
-      {
-        id: 'GoOnProposing-f4ld6',
-        reason:
-          'The next guard implies it in these models. It decides in MultiPaxosMembers_LearnedWasChosen_bug.cfg and MCMultiPaxosExtendedDeep_undo.cfg.',
-      },
-      { id: 'GoOnProposing-00lko', reason: 'If no slot can be proposed yet, the step changes nothing.' },
-    ],
-    unnoticed: [
-      { id: 'HandOver-wl9ou', reason: 'Any replica may start a ballot at any time. The guard only avoids a successor that cannot lead.' },
-      ...alike('A leader may stop at any time, as in a crash. The guards only keep it leading while it is needed.', [
-        'Retire-3g0hw',
-        'Retire-1gagy',
-        'Retire-lwhuy',
-      ]),
-      {
-        id: 'ReadOfVoters-5io5u',
-        reason: 'Exposing it needs a leader that lacks decided slots, as in MultiPaxosMembers_ReadBehind_bug.cfg.',
-      },
-      ...alike('Exposing it needs a read and two leaders, as in MultiPaxosMembers_ReadsAreLinearizable_bug.cfg.', [
-        'AnswerReadsOfVoters-216fd',
-        'AnswerReadsOfVoters-i6rv7',
-      ]),
-      { id: 'TakeSettledSnapshot-odx2s', reason: 'Only the code needs the guard, so that `best` starts at the same slot as `votes`.' },
-    ],
-  },
-  'multi-paxos/snapshots': {
-    implied: [
-      { id: 'TakeSnapshot-0fjuo', reason: 'If nothing was committed since the last snapshot, the step changes nothing.' },
-      { id: 'InstallSnapshot-zyleh', reason: 'The parameter only labels the step, because the sender of a snapshot makes no difference.' },
-    ],
-    unnoticed: [
-      { id: 'TakeSnapshot-v7xan', reason: 'Only the code needs the guard, so that `best` starts at the same slot as `votes`.' },
-      { id: 'SendSnapshot-lbyj1', reason: 'An unnecessary snapshot is harmless, because it contains only decided commands.' },
-      { id: 'InstallSnapshot-aqtf1', reason: 'Any replica can safely install any snapshot.' },
-      { id: 'InstallSnapshot-7mj40', reason: 'A leader that installs a snapshot steps down, which it may do at any time.' },
     ],
   },
 };

@@ -1,4 +1,4 @@
-/** The generated mutants of src/paxos, and the deleted guards of its specifications, that no model catches. */
+/** The generated mutants of src/paxos that no model catches. */
 import type { KnownMutants } from '../common/known.ts';
 
 /** The lists, by catalogue. */
@@ -16,7 +16,5 @@ export const paxosKnown: Readonly<Record<string, KnownMutants>> = {
         reason: 'The only other message with a ballot and a value is a 2b, and the network still contains its 2a.',
       },
     ],
-    implied: [{ id: 'ReceivePromise-tgvas', reason: 'The parameter only labels the step, because the promise names its sender.' }],
-    unnoticed: [{ id: 'ReceivePromise-6o81h', reason: 'The guard only reduces the number of states. Extra promises are harmless.' }],
   },
 };

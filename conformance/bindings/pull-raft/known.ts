@@ -1,4 +1,4 @@
-/** The generated mutants of src/pull-raft, and the deleted guards of its specifications, that no model catches. */
+/** The generated mutants of src/pull-raft that no model catches. */
 import { alike, BOUNDS, type KnownMutants, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
@@ -98,69 +98,6 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'It matters if one event both resends and changes the configuration, or ends the term of office. The specification allows either order.',
       },
       { id: 'durable-keep-field-ornr7', reason: SHORT_LOGS },
-    ],
-    implied: [
-      {
-        id: 'HandleUpdatePositionRequest-pbn8s',
-        reason: 'The sender only labels the step, because the report names the member of each position.',
-      },
-    ],
-    unnoticed: [
-      ...alike('Stepping down is safe at any time. The guard only keeps a primary from doing so without need.', [
-        'LoseQuorum-t5mp8',
-        'LoseQuorum-wfaxm',
-      ]),
-      { id: 'ChooseSyncSource-mdxvw', reason: 'A member that chooses the same source again only repeats the comparison of the logs.' },
-      { id: 'LeaveSyncSource-4zcpw', reason: 'A member may leave its source at any time, as it does when it chooses another.' },
-    ],
-  },
-  'pull-raft/initial-sync': {
-    implied: [
-      { id: 'TakeSnapshot-n8f0v', reason: 'If nothing was committed since the last snapshot, the new snapshot is identical.' },
-      {
-        id: 'SyncHandlePullEntriesRequest-f183t',
-        reason: 'The sender only labels the step, because the response goes to the sender of the query.',
-      },
-    ],
-    unnoticed: [
-      { id: 'CurrentSnapshot-74ezn', reason: 'In no small model does a snapshot arrive from a member other than the sync source.' },
-      { id: 'CurrentSnapshot-d78hq', reason: 'In the model that checks the term, the source sends the same snapshot in the newer term.' },
-    ],
-  },
-  'pull-raft/members': {
-    unnoticed: [
-      ...alike('Stepping down is safe at any time. The guard only keeps a primary from doing so without need.', [
-        'ConfigLoseQuorum-j5bqf',
-        'ConfigLoseQuorum-22dp3',
-      ]),
-      {
-        id: 'ConfigLoseQuorum-lkywj',
-        reason: 'It matters with CheckQuorum, which only the deep models and the walks of this module turn on.',
-      },
-      { id: 'BringConfig-dy7lt', reason: 'A primary that repeats the step only has to collect the confirmations again.' },
-      {
-        id: 'ConfigAdvanceCommitPoint-5xjom',
-        reason: 'An entry that a majority has reported in its own term is committed, no matter which member counts.',
-      },
-    ],
-  },
-  'pull-raft/arbiters': {
-    unnoticed: [
-      ...alike('Only a larger model exposes it: MCPullLogArbiters_elections.cfg.', [
-        'ChangeMembers-7m096',
-        'ChangeMembers-nduuu',
-        'ChangeMembers-guqjq',
-      ]),
-      { id: 'CommitData-7pjgd', reason: 'Only a larger model exposes it: MCPullLogArbiters_logs.cfg.' },
-      { id: 'StepDown-87sav', reason: 'Nothing changes when a secondary steps down.' },
-      { id: 'ChangeMembers-ohwp6', reason: 'A change to the same members only raises the version of the configuration.' },
-      { id: 'CommitData-05p86', reason: 'An entry that enough members store in its own term is committed, no matter which member counts.' },
-    ],
-  },
-  'pull-raft/reconfig': {
-    unnoticed: [
-      { id: 'BecomePrimary-32g5f', reason: 'A server that votes without being a member only learns the new term earlier.' },
-      { id: 'Commit-kx8i3', reason: 'An entry that a majority stores in its own term is committed, no matter which member counts.' },
     ],
   },
 };

@@ -1,4 +1,4 @@
-/** The generated mutants of src/raft, and the deleted guards of its specifications, that no model catches. */
+/** The generated mutants of src/raft that no model catches. */
 import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
 
 /** The lists, by catalogue. */
@@ -87,31 +87,6 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       {
         id: 'entryLimits-compare-jz0mr',
         reason: 'The models then never limit the entries of a heartbeat, so they only check fewer events.',
-      },
-    ],
-    implied: [
-      { id: 'ForgetLeader-v1gcl', reason: 'The step changes nothing on a server that has no leader.' },
-      { id: 'TakeSnapshot-ochne', reason: 'If nothing was applied since the last snapshot, the new snapshot is the same.' },
-      {
-        id: 'HandleInstallSnapshotResponse-edl1s',
-        reason: 'A server that is not the leader of its term only gets rejections, and their matchIndex of 0 changes nothing.',
-      },
-      { id: 'AbortTransfer-3xssb', reason: 'The step changes nothing if there is no transfer.' },
-    ],
-    unnoticed: [
-      { id: 'ChangeVoters-tcr0o', reason: 'A joint configuration with the same old and new voters has the same quorums as before.' },
-      { id: 'ChangeVoters-4zrqu', reason: 'The guard only bounds the model. Any server may be removed.' },
-      { id: 'ForgetLeader-af0p7', reason: 'A voter forgets its leader too when it times out.' },
-      { id: 'InstallSnapshot-irldx', reason: 'An unnecessary snapshot is harmless, because it contains only committed entries.' },
-      { id: 'Retire-jxt4t', reason: 'A follower that is not a voter would only forget its leader.' },
-      { id: 'TransferLeadership-t1f0k', reason: 'A leader may abort a transfer and start another one anyway.' },
-    ],
-  },
-  'raft/lease': {
-    unnoticed: [
-      {
-        id: 'TimedHandleRequestPreVoteRequest-9i345',
-        reason: 'The guard only avoids an election in which this server would refuse to vote.',
       },
     ],
   },

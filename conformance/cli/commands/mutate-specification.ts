@@ -1,10 +1,12 @@
 /** `lockstep mutate SPEC.tla` checks that the properties of a specification notice small changes to it. */
 import { basename, join } from 'node:path';
 import { Option } from 'commander';
+import { catalogues } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { catalogueFor } from '../../conform/load.ts';
 import { makeModel } from '../../engines/embedded/load.ts';
 import { isFile } from '../../engines/files.ts';
+import { cataloguesOf } from '../../mutation/select-node.ts';
 import { type MutationVerdict, overall, scoreOf } from '../../mutation/verdict.ts';
 import { modelsOf, pathsOf, selectModels } from '../../project/catalogue.ts';
 import { packageRoot, typedPath } from '../../project/folder.ts';
@@ -24,6 +26,7 @@ import { EXIT, type Host } from '../shared/host.ts';
 import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
 import { seedOption } from '../shared/seed.ts';
 import { keepShare, reportEmptyShare } from '../shared/shards.ts';
+import { isBindingFile } from './mutate-code.ts';
 
 export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
   readonly config?: readonly string[];
@@ -36,6 +39,7 @@ export interface SpecFlags extends Parts, Omit<SpecRequest, 'models'> {
   readonly minScore?: number;
   readonly wholeStates?: boolean;
   readonly json?: boolean;
+  readonly generated?: boolean;
 }
 
 /** The options of `mutate` that apply only to specifications. */
@@ -76,7 +80,8 @@ function kindsIn(text: string): readonly Kind[] {
 
 /** Whether the argument of `mutate` names a TLA+ module. As for `check`, its suffix is optional. */
 export function isSpecification(cwd: string, argument: string): boolean {
-  return /\.tla$/i.test(argument) || isFile(cwd, `${argument}.tla`);
+  const isProtocol = argument === 'all' || catalogues.some(({ protocol }) => protocol.split('/')[0] === argument);
+  return /\.tla$/i.test(argument) || (!isProtocol && isFile(cwd, `${argument}.tla`));
 }
 
 /** The result of a run, or of one shard of it. */
@@ -91,6 +96,7 @@ type Style = Pick<SpecFlags, 'json' | 'wholeStates'>;
 /** @param argument a specification, a file with bindings, or one of Lockstep's protocols @returns the exit code */
 export async function mutateSpecificationOf(host: Host, argument: string, flags: SpecFlags): Promise<number> {
   const { io } = host;
+  if (flags.generated === true) throw usageError('--generated applies only to code');
   const elapsed = stopwatch();
   const { files, defaults } = await subjectOf(io.cwd, argument, flags);
   const models: ModelSetup[] = [];
@@ -190,8 +196,13 @@ async function subjectOf(cwd: string, argument: string, { config, model }: SpecF
     return { files: (config ?? [undefined]).map((one) => ({ spec: argument, config: one })) };
   }
   if (config !== undefined) throw usageError('--config needs a specification; for a binding, use --model');
+  if (!isBindingFile(argument))
+    return protocolSubject(
+      cwd,
+      cataloguesOf({ catalogues, protocol: argument }).map(({ spec }) => spec),
+      model,
+    );
   const catalogue = await catalogueFor(argument, cwd);
-  if (catalogue.root === packageRoot()) return protocolSubject(cwd, [...new Set(catalogue.bindings.map(({ spec }) => spec))], model);
   const usual = modelsOf(catalogue).filter((one) => one.model.size === 'small' || one.model.size === 'default');
   const selected = model === undefined && usual.length > 0 ? usual : selectModels(catalogue, model, false);
   return { files: selected.map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) })) };

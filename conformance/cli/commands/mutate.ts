@@ -1,26 +1,25 @@
-/** `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a specification's properties catch deleted guards. */
+/** `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a specification's properties notice changes to it. */
 
 import type { Command } from 'commander';
 import { catalogues, known } from '../../bindings/mutants.ts';
 import { usageError } from '../../checker/common/errors.ts';
-import { runDeletions } from '../../mutation/deletions-node.ts';
 import { StaleMutant } from '../../mutation/edit.ts';
 import type { MutationResult, Request, Watcher } from '../../mutation/select-node.ts';
 import { MutationSetupError } from '../../mutation/sources-node.ts';
-import type { DeletedGuard } from '../../mutation/specification.ts';
 import { type MutantReport, type MutationVerdict, overall, scoreOf } from '../../mutation/verdict.ts';
 import { BINDING_FILES, bindingFileIn, isInLockstep } from '../../project/folder.ts';
 import { foundIn, inOrder, type SavedShare } from '../../shards/index.ts';
 import { shellLine } from '../../text/escape.ts';
 import { counted } from '../../text/format.ts';
 import { readingWidth } from '../print/layout.ts';
-import { deletionsText, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
+import { generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
 import { statusLine, stopwatch } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption, percentage, positiveInteger } from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { keepShare, reportEmptyShare, shardOption } from '../shared/shards.ts';
 import { isBindingFile, runCode } from './mutate-code.ts';
+import { isSpecification, mergeSpecMutation, mutateSpecificationOf, type SpecFlags, specificationOptions } from './mutate-specification.ts';
 
 interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'> {
   readonly generated?: boolean;
@@ -33,14 +32,15 @@ interface MutateFlags extends Omit<Request, 'catalogues' | 'known' | 'protocol'>
 const POLL_MS = 100;
 
 export function registerMutate(program: Command, host: Host): void {
-  program
+  const forSpecifications = specificationOptions();
+  const command: Command = program
     .command('mutate')
     .description(
-      "Plants bugs in a copy of the code, one at a time, and checks that conform kills each mutant. For a file of bindings, the mutants are generated from the code that it imports. For one of Lockstep's protocols, they are known bugs from a catalogue, which also contains controls: harmless changes that must pass. The model that the catalogue names for a mutant runs first, then the small models, then the default models.",
+      "Checks that a bug would be noticed. For a specification, it makes one small change at a time, such as a deleted guard, and checks that a property is then violated. For code, it plants bugs in a copy, one at a time, and checks that conform kills each mutant. For a file of bindings, the mutants are generated from the code that it imports. For one of Lockstep's protocols, they are known bugs from a catalogue, which also contains controls: harmless changes that must pass. The model that the catalogue names for a mutant runs first, then the small models, then the default models.",
     )
     .argument(
-      '[protocol]',
-      `a file that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
+      '[subject]',
+      `a specification, SPEC.tla; a file that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
     )
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
     .option('--model <name>', 'check only this model')
@@ -48,16 +48,13 @@ export function registerMutate(program: Command, host: Host): void {
       '--generated',
       'use generated mutants instead of the catalogue, which is the default for a file of bindings; each makes one small change, such as a deleted guard, an index that is off by one, swapped arguments, or a field that is not updated',
     )
-    .option(
-      '--specification',
-      'mutate the specification instead of the code: delete each guard in turn, and check that a model then violates a property',
-    )
-    .option(
-      '--since <revision>',
-      'with a file of bindings, --generated or --specification: mutate only lines changed since this git revision',
-    )
+    .option('--specification', 'mutate the specification of a binding or protocol instead of its code')
+    .option('--since <revision>', "mutate only lines changed since this git revision; it does not apply to a protocol's catalogue")
     .option('--trust-known', 'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly')
-    .option('--verdicts-only', 'save time by not searching for the property that each bug of the catalogue violates')
+    .option(
+      '--verdicts-only',
+      'save time by not searching for the property that each bug of the catalogue violates, or for the further properties that a mutant of a specification violates',
+    )
     .option(
       '--min-score <percent>',
       `exit with 0 if at least this share of the mutants is killed, and with ${EXIT.survived} otherwise; equivalent mutants are not counted, and undecided mutants count as not killed`,
@@ -68,7 +65,18 @@ export function registerMutate(program: Command, host: Host): void {
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (protocol: string | undefined, flags: MutateFlags) => host.exit(await mutate(host, protocol, flags)));
+    .action(async (subject: string | undefined, flags: MutateFlags & SpecFlags) => {
+      const target = subject ?? defaultTarget(host.io.cwd, flags);
+      if (flags.specification === true && flags.generated === true)
+        throw usageError('--generated and --specification cannot be used together');
+      if (flags.trustKnown === true && flags.generated !== true) throw usageError('--trust-known needs --generated');
+      if (flags.specification === true || isSpecification(host.io.cwd, target))
+        return host.exit(await mutateSpecificationOf(host, target, flags));
+      const misplaced = forSpecifications.find((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
+      if (misplaced !== undefined) throw usageError(`${misplaced.long} applies only to a specification: name one, or add --specification`);
+      host.exit(await mutateCode(host, target, flags));
+    });
+  for (const option of forSpecifications) command.addOption(option);
 }
 
 /** Parses a list such as "X1,X2". */
@@ -87,7 +95,7 @@ const CODES: Readonly<Record<MutationVerdict, number>> = {
 
 /** The result of a run, or of one shard of it. */
 interface Found extends MutationResult {
-  readonly kind: 'known' | 'generated' | 'specification';
+  readonly kind: 'known' | 'generated';
   readonly seconds: number;
   readonly minScore?: number | undefined;
   readonly isInterrupted?: boolean;
@@ -96,10 +104,7 @@ interface Found extends MutationResult {
 type Style = Pick<MutateFlags, 'json'>;
 
 /** The kind of mutants that the options select. @throws TlaError `usage` */
-function kindOf({ generated, specification, since, trustKnown }: MutateFlags, isFile: boolean): Found['kind'] {
-  if (specification === true && generated === true) throw usageError('--generated and --specification cannot be used together');
-  if (trustKnown === true && generated !== true) throw usageError('--trust-known needs --generated');
-  if (specification === true) return 'specification';
+function kindOf({ generated, since }: MutateFlags, isFile: boolean): Found['kind'] {
   if (isFile) return 'generated';
   if (since !== undefined && generated !== true) throw usageError('--since needs --generated or --specification');
   return generated === true ? 'generated' : 'known';
@@ -112,12 +117,11 @@ function defaultTarget(cwd: string, { only }: MutateFlags): string {
   // Without a binding, the ids of --only can only name Lockstep's own mutants.
   if (only !== undefined || isInLockstep(cwd)) return 'all';
   throw usageError(
-    `There is no ${BINDING_FILES.join(', ')} here. Name the file that exports your bindings: lockstep mutate FILE. To mutate Lockstep's own protocols: lockstep mutate all`,
+    `There is no ${BINDING_FILES.join(', ')} here. Name a specification, or the file that exports your bindings: lockstep mutate FILE. To mutate Lockstep's own protocols: lockstep mutate all`,
   );
 }
 
-async function mutate(host: Host, given: string | undefined, flags: MutateFlags): Promise<number> {
-  const protocol = given ?? defaultTarget(host.io.cwd, flags);
+async function mutateCode(host: Host, protocol: string, flags: MutateFlags): Promise<number> {
   const kind = kindOf(flags, isBindingFile(protocol));
   const result = await run(host, kind, { ...flags, catalogues, known, protocol }, flags);
   const found: Found = { ...result, minScore: flags.minScore, isInterrupted: host.io.interrupted() };
@@ -128,13 +132,13 @@ async function mutate(host: Host, given: string | undefined, flags: MutateFlags)
 
 /** Prints the shards as one run. */
 export function mergeMutation(host: Host, shares: readonly [SavedShare, ...SavedShare[]], flags: Style): number {
+  if (foundIn<{ readonly kind: string }>(shares)[0]?.kind === 'specification') return mergeSpecMutation(host, shares, flags);
   const found = foundIn<Found>(shares);
   const whole: Found = {
     kind: found[0]?.kind ?? 'known',
     reports: inOrder(found.map(({ reports }) => reports)),
     generated: found.flatMap(({ generated }) => generated),
     notes: found[0]?.notes ?? [],
-    guards: inOrder(found.map(({ guards }) => guards)),
     places: found.flatMap(({ places }) => places),
     seconds: Math.max(...found.map(({ seconds }) => seconds)),
     minScore: found[0]?.minScore,
@@ -144,11 +148,10 @@ export function mergeMutation(host: Host, shares: readonly [SavedShare, ...Saved
 }
 
 function textOf({ io, argv }: Host, verdict: MutationVerdict, found: Found, { json }: Style): string {
-  const { kind, reports, generated, guards, seconds, minScore } = found;
+  const { kind, reports, generated, seconds, minScore } = found;
   const widths = { columns: io.columns, reading: readingWidth(io) };
   const options = { colors: io.colors, ...widths, seconds, command: shellLine(argv), json: json === true, minScore };
   if (kind === 'generated') return generatedText(verdict, reports, generated, { ...options, notes: found.notes });
-  if (kind === 'specification') return deletionsText(verdict, reports, guards, options);
   if (json === true) return `${JSON.stringify(mutationDocument(verdict, reports, options))}\n`;
   return mutationText(verdict, reports, options);
 }
@@ -173,21 +176,19 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
   const abort = new AbortController();
   const poll = setInterval(() => io.interrupted() && abort.abort(), POLL_MS);
   const reports: MutantReport[] = [];
-  let guards: readonly DeletedGuard[] = [];
-  let [total, activity] = [0, kind === 'specification' ? '' : 'compiling'];
+  let [total, activity] = [0, 'compiling'];
   const setLastWords = (): void => {
-    const soFar = { kind, reports, generated: [], guards, places: [], seconds: seconds() };
+    const soFar = { kind, reports, generated: [], places: [], seconds: seconds() };
     io.lastWords({ stdout: textOf(host, 'incomplete', soFar, style), stderr: '', exitCode: EXIT.incomplete });
   };
   setLastWords();
-  const noun = kind === 'specification' ? 'guard' : 'mutant';
   const line = statusLine(io, (left) =>
-    total === 0 ? [activity] : [`${reports.length} of ${counted(total, noun)}`, ...left(reports.length / total), activity],
+    total === 0 ? [activity] : [`${reports.length} of ${counted(total, 'mutant')}`, ...left(reports.length / total), activity],
   );
   const watcher: Watcher = {
     signal: abort.signal,
-    onSelected(count, selected) {
-      [total, guards] = [count, selected];
+    onSelected(count) {
+      total = count;
     },
     onProgress(text) {
       activity = text;
@@ -200,7 +201,7 @@ async function run(host: Host, kind: Found['kind'], request: Request, style: Sty
     },
   };
   try {
-    const result = await (kind === 'specification' ? runDeletions(request, watcher) : runCode(io.cwd, kind, request, watcher));
+    const result = await runCode(io.cwd, kind, request, watcher);
     return { ...result, kind, seconds: seconds() };
   } catch (error) {
     throw error instanceof StaleMutant || error instanceof MutationSetupError ? usageError(error.message) : error;

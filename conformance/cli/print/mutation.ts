@@ -1,8 +1,6 @@
 /** Prints the result of `lockstep mutate` as text and as JSON, and converts it into findings. */
-import { NO_VALUE } from '../../mutation/forbidden-steps.ts';
 import type { GeneratedMutant } from '../../mutation/generate.ts';
 import type { MutationResult } from '../../mutation/select-node.ts';
-import type { DeletedGuard } from '../../mutation/specification.ts';
 import { INTERRUPTED, type MutantReport, type MutationVerdict, scoreOf } from '../../mutation/verdict.ts';
 import { type Colors, colorsFor } from '../../report/colors.ts';
 import { type Finding, NO_EXHIBITS, type Place, problemFinding, type Report, seeText } from '../../report/finding.ts';
@@ -224,55 +222,6 @@ function leftOutText({ noProgram, notRun }: LeftOut): string {
     ...(count === 0 ? [] : [`Left out: ${counted(count, 'mutant')} in functions that no model runs:`]),
     ...[...files].map(([file, names]) => `  ${file}: ${names.join(', ')}`),
   ].join('\n');
-}
-
-export function deletionsText(
-  verdict: MutationVerdict,
-  reports: readonly MutantReport[],
-  guards: readonly DeletedGuard[],
-  options: MutationTextOptions & { readonly json: boolean },
-): string {
-  const byId = new Map(guards.map((guard) => [guard.id, guard]));
-  if (options.json) {
-    const document = mutationDocument(verdict, reports, options, (id) => {
-      const { file, line, guard, why, reason } = byId.get(id) ?? {};
-      return { file, line, guard, why, ...(reason === undefined ? {} : { reason }) };
-    });
-    return `${JSON.stringify(document)}\n`;
-  }
-  const remarks = reports.flatMap((report) => guardRemark(report, byId.get(report.id), colorsFor(options.colors)));
-  return joinBlocks([remarks, closing(deletionsClaim(verdict, reports), reports, options)]);
-}
-
-/** The remark on a deleted guard whose verdict is unexpected. */
-function guardRemark(report: MutantReport, guard: DeletedGuard | undefined, colors: Colors): readonly string[] {
-  const { verdict, control, by, reason } = report;
-  if (verdict !== 'killed' || !(control || reason !== undefined)) return survivorRemark(report, guard, colors);
-  return remarkLines(
-    'killed   ',
-    report,
-    guard,
-    colors,
-    `by ${by}, although it is listed as equivalent or as a known survivor: ${guard?.why ?? reason}`,
-  );
-}
-
-function deletionsClaim(verdict: MutationVerdict, reports: readonly MutantReport[]): string {
-  const count = (wanted: MutantReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
-  const withoutValue = reports.filter((r) => r.verdict === 'killed' && r.by === NO_VALUE).length;
-  const noticed = `${count('killed') - withoutValue} killed by a property, ${withoutValue} by ${NO_VALUE}`;
-  const score = Math.floor((100 * count('killed')) / Math.max(1, count('killed') + count('survived')));
-  const rest = `${counted(reports.length, 'guard')} deleted, one at a time: ${noticed}, ${count('equivalent')} equivalent, ${count('survived')} survived, ${count('incomplete')} undecided; ${score}% killed, not counting the equivalent and undecided guards`;
-  switch (verdict) {
-    case 'ok':
-      return `Shown: every guard of the specification is needed, apart from the known exceptions: ${rest}.`;
-    case 'survived':
-      return `Not shown: a guard can be deleted without violating a property of the specification: ${rest}.`;
-    case 'false-alarm':
-      return `Not shown: a deletion that is listed as harmless was killed: ${rest}.`;
-    case 'incomplete':
-      return reports.length === 0 ? 'Not shown: nothing ran.' : `Not shown: the run did not decide every mutant: ${rest}.`;
-  }
 }
 
 /** A bug passes if it is killed, and a control passes if it is not. @param placeOf gives the location of a mutant */

@@ -1,8 +1,7 @@
-/** What is known of generated mutants and of deleted guards goes by their ids: when the text changes, the list has to change with it. */
+/** What is known of generated mutants goes by their ids: when the text changes, the list has to change with it. */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { catalogues, known } from '../../../conformance/bindings/mutants.ts';
-import { selectDeletions } from '../../../conformance/mutation/deletions-node.ts';
 import { withReasons } from '../../../conformance/mutation/select-node.ts';
 import { generateAll, projectOf } from '../../../conformance/mutation/survey-node.ts';
 
@@ -24,8 +23,4 @@ it('the lists of mutants are those of protocols that have some', () => {
   expect(protocols).toEqual(expect.arrayContaining(Object.keys(known)));
   const withCode = Object.entries(known).filter(([, lists]) => 'equivalent' in lists || 'surviving' in lists);
   expect(own.map(({ protocol }) => protocol)).toEqual(expect.arrayContaining(withCode.map(([protocol]) => protocol)));
-});
-
-it('the lists of guards have only such as can be deleted', async () => {
-  expect(await selectDeletions({ catalogues, known })).not.toEqual([]);
 });

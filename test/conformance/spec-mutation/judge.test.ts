@@ -1,9 +1,11 @@
 /** Each verdict is compared with the check of a specification whose text was edited. */
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { checkModel } from '../../../conformance/checker/index.ts';
-import { withoutProperties } from '../../../conformance/checker/internal.ts';
+import { type Program, withoutProperties } from '../../../conformance/checker/internal.ts';
+import type { SpecMutant } from '../../../conformance/spec-mutation/mutants.ts';
 import { loadSetup } from '../../../conformance/spec-mutation/original.ts';
-import { judged, setupOf, tla } from './support.ts';
+import type { SpecReport } from '../../../conformance/spec-mutation/report.ts';
+import { judged, type Modules, setupOf, tla } from './support.ts';
 
 const QUEUE = tla(
   'Queue',
@@ -50,27 +52,27 @@ Perms == Permutations(P)
 Shown == <<q, owner, on, [p \in P |-> turns[p].asked]>>`,
 );
 
-const BASE = 'CONSTANTS P = {a, b, c} None = None\nSPECIFICATION Spec\n';
 const SAFETY = ['INVARIANT Single', 'INVARIANT Few', 'INVARIANT Waits', 'PROPERTY Hands'];
 const MAX_STATES = 3000;
 
 /** The text of the specification with one mutant. */
-function edited({ kind, title, text, line, column }) {
+function edited({ kind, title, text, line, column }: SpecMutant) {
   const target = / leaves (\w+) unchanged/.exec(title)?.[1];
   const comparison = kind === 'comparison' ? title.slice(title.indexOf(' with ') + 6, -` for ${text}`.length) : undefined;
   const update = kind === 'assignment' && target === undefined ? `${text.split(' = ')[0]} = @` : undefined;
   const replacement = comparison ?? update ?? (target === undefined ? 'TRUE' : `${target}' = ${target}`);
-  const lines = QUEUE.Queue.split('\n');
-  expect(lines[line - 1].slice(column - 1).startsWith(text), title).toBe(true);
-  lines[line - 1] = lines[line - 1].slice(0, column - 1) + replacement + lines[line - 1].slice(column - 1 + text.length);
+  const lines = (QUEUE.Queue ?? '').split('\n');
+  const old = lines[line - 1] ?? '';
+  expect(old.slice(column - 1).startsWith(text), title).toBe(true);
+  lines[line - 1] = old.slice(0, column - 1) + replacement + old.slice(column - 1 + text.length);
   return { Queue: lines.join('\n') };
 }
 
 /** The states with their distances, and the steps. A symmetry or a view is not applied, but `key` merges states as the view does. */
-function graphOf(modules, config, key) {
+function graphOf(modules: Modules, config: string, key: (values: string[]) => string) {
   const model = { ...withoutProperties(loadSetup(setupOf(modules, config))), symmetry: undefined, view: undefined, checkDeadlock: false };
-  const [names, depths, steps] = [[], new Map(), new Set()];
-  const step = (program, { from, to }) => {
+  const [names, depths, steps] = [[] as string[], new Map(), new Set()];
+  const step = (program: Program, { from, to }: { from: number; to: number }) => {
     names[to] ??= key(program.readT().map((value) => model.heap.toText(value)));
     if (!depths.has(names[to])) depths.set(names[to], from < 0 ? 0 : depths.get(names[from]) + 1);
     if (names[from] !== names[to]) steps.add(`${names[from]} -> ${names[to]}`);
@@ -88,9 +90,10 @@ describe.each([
   ['a view', 'VIEW Shown', SAFETY],
   ['liveness', 'CONSTRAINT Few', ['INVARIANT Few', 'PROPERTY Served', 'PROPERTY Settles']],
 ])('with %s', (_, extra, properties) => {
-  const config = (some) => `${BASE}${extra}\n${some.join('\n')}`;
-  const key = (values) => (extra.startsWith('VIEW') ? values.join().replace(/had \|-> \d+/g, '') : values.join());
-  const check = (modules, some) => checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
+  const config = (some: string[]) =>
+    `CONSTANTS P = {${extra.startsWith('SYMMETRY') ? 'a, b, c' : 'a, b'}} None = None\nSPECIFICATION Spec\n${extra}\n${some.join('\n')}`;
+  const key = (values: string[]) => (extra.startsWith('VIEW') ? values.join().replace(/had \|-> \d+/g, '') : values.join());
+  const check = (modules: Modules, some: string[]) => checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
 
   it('each mutant ends as the edited text does', () => {
     const reports = judged([setupOf(QUEUE, config(properties))], { maxStates: MAX_STATES, only: /^(?!Init|Spec)/ });
@@ -102,10 +105,15 @@ describe.each([
       const result = check(modules, properties);
       if (result.verdict !== 'ok' && result.verdict !== 'incomplete') {
         const wanted = result.property ?? (result.verdict === 'error' ? 'an evaluation error' : 'deadlock');
-        expect({ title, verdict, by, depth }).toEqual({ title, verdict: 'killed', by: wanted, depth: result.trace.states.length - 1 });
+        expect({ title, verdict, by, depth }).toEqual({
+          title,
+          verdict: 'killed',
+          by: wanted,
+          depth: (result.trace?.states.length ?? 0) - 1,
+        });
         for (const property of isExhaustive ? properties : []) {
           const alone = checkModel(loadSetup(setupOf(modules, config([property]))), { checkDeadlock: false });
-          expect(noticedBy[property.split(' ')[1]], `${title}, ${property}`).toBe(alone.trace && alone.trace.states.length - 1);
+          expect(noticedBy[property.replace(/^\w+ /, '')], `${title}, ${property}`).toBe(alone.trace && alone.trace.states.length - 1);
         }
         continue;
       }
@@ -113,6 +121,7 @@ describe.each([
       const isSame = steps.size === original.steps.size && [...steps].every((step) => original.steps.has(step));
       expect({ title, verdict }).toEqual({ title, verdict: isSame ? 'equivalent' : 'survived' });
       if (isSame) continue;
+      assert(path !== undefined, title);
       const nearest = Math.min(...[...depths].filter(([state]) => !original.depths.has(state)).map(([, distance]) => distance));
       const states = path.steps.map(({ state }) => key(Object.values(state)));
       const last = states.slice(-2).join(' -> ');
@@ -123,8 +132,8 @@ describe.each([
   });
 });
 
-const said = (reports) => reports.map(({ title, verdict, by }) => `${title}: ${verdict}, ${by}`);
-const small = (body, config, options?) =>
+const said = (reports: readonly SpecReport[]) => reports.map(({ title, verdict, by }) => `${title}: ${verdict}, ${by}`);
+const small = (body: string, config: string, options: Parameters<typeof judged>[1]) =>
   judged([setupOf(tla('M', body), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}`)], options);
 
 describe('a dropped fairness condition', () => {
@@ -151,7 +160,7 @@ describe('a dropped conjunct of Init', () => {
     const body =
       "VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == x < 2 /\\ x' = x + 1 /\\ y' = y + 1 /\\ z' = z\nInv == y <= x";
     const reports = small(body, 'INVARIANT Inv', { only: /^Init/ });
-    expect(reports.map(({ verdict, depth, path }) => [verdict, depth, path?.steps[0].state])).toEqual([
+    expect(reports.map(({ verdict, depth, path }) => [verdict, depth, path?.steps[0]?.state])).toEqual([
       ['survived', undefined, { x: '1', y: '0', z: '0' }],
       ['killed', 0, undefined],
       ['equivalent', undefined, undefined],

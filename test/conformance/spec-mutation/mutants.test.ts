@@ -1,9 +1,9 @@
 /** Which mutants a specification has. */
 import { describe, expect, it } from 'vitest';
 import { translatePlusCal } from '../../../conformance/checker/internal.ts';
-import { mutantsOf, setupOf, tla } from './support.ts';
+import { type Modules, mutantsOf, setupOf, tla } from './support.ts';
 
-const listed = (modules, config = 'INIT Init\nNEXT Next') =>
+const listed = (modules: Modules, config = 'INIT Init\nNEXT Next') =>
   mutantsOf(setupOf(modules, config)).map(({ kind, title }) => `${kind}: ${title}`);
 
 describe('the mutants of a specification', () => {
@@ -74,7 +74,7 @@ Next == Put(x, x') \/ Both(x = 2, x' = 0)`;
 
   it('keep their ids when other lines change', () => {
     const body = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x # 7 /\\ x' = x + 1";
-    const ids = (text) => mutantsOf(setupOf(tla('M', text), 'INIT Init\nNEXT Next')).map(({ id }) => id);
+    const ids = (text: string) => mutantsOf(setupOf(tla('M', text), 'INIT Init\nNEXT Next')).map(({ id }) => id);
     const [before, after] = [ids(body), ids(`\n\n${body.replace('# 7', '# 8')}`)];
     expect(new Set(before).size).toBe(5);
     expect(after.filter((id) => before.includes(id))).toHaveLength(4);
@@ -86,7 +86,7 @@ variables n = 0;
 { a: while (n < 3) {
        await n # 7;
        n := n + 1 } } } *)`;
-    const { text } = translatePlusCal({ path: 'M.tla', text: tla('M', algorithm).M }, []);
+    const { text } = translatePlusCal({ path: 'M.tla', text: tla('M', algorithm).M ?? '' }, []);
     expect(mutantsOf(setupOf({ M: text }, 'SPECIFICATION Spec')).map(({ line, title }) => `${line} ${title}`)).toEqual([
       '4 Init without n = 0',
       '5 a with n <= 3 for n < 3',
