@@ -163,7 +163,7 @@ function printResult(host: Host, found: Found, style: Style): number {
   const places = new Map(found.places);
   host.io.out(textOf(host, verdict, found, style));
   host.report(mutationReport(verdict, programs, shellLine(host.argv), (id) => places.get(id)));
-  if (found.minScore === undefined) return CODES[verdict];
+  if (found.minScore === undefined || verdict === 'false-alarm') return CODES[verdict];
   const score = scoreOf(programs);
   if (score === undefined || found.isInterrupted === true) return EXIT.incomplete;
   return score >= found.minScore ? EXIT.ok : EXIT.survived;
