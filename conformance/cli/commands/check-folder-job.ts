@@ -34,6 +34,8 @@ export async function work(job: Job, workplace: Workplace<number>): Promise<Row>
     refuseImpossible(model.expectation, task.subject, model.loc);
     const answer = await task.engine.check({
       ...task.question,
+      // Only a model that holds gets vacuity warnings.
+      vacuity: task.question.vacuity === true && model.expectation.verdict === 'holds',
       ...((model.counts.distinct ?? FEW_STATES) < FEW_STATES && { layout: 'plain' }),
       onProgress: ({ distinct }) => workplace.mention(distinct),
     });
