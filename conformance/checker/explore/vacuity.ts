@@ -80,8 +80,9 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
   const warnings = reported.flatMap(({ witness, n }): readonly VacuityWarning[] => {
     const { kind, part } = witness;
     if (!isMissing(witness, n) || !isSymmetric(g, witness.absent)) return [];
-    const tested = reported.find((other) => other.witness.part === part && watch.status(other.n) !== watch.status(n))?.witness;
-    const call = tested && witness.calls.find((x, i) => x !== tested.calls[i]);
+    const uses = reported.filter((other) => other.witness.part === part);
+    const tested = uses.find((other) => watch.status(other.n) !== watch.status(n))?.witness;
+    const call = callOf(witness, tested, uses.length);
     const where = call === undefined ? '' : `in the call ${quoted(call)} at ${formatLoc(call.loc)}, `;
     if (watch.status(n) === 'absent')
       return [{ kind: kind === 'set' ? 'empty-set' : 'premise', property, message: where + absenceText(witness), loc: part.loc }];
@@ -93,11 +94,21 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
   return [...distinct.values(), ...(truncated.has(property) ? [{ kind: 'undecided', property, message, loc } as const] : [])];
 }
 
+/** The call that a message names, because a helper may be vacuous in one call only. @param tested another use of the same part */
+function callOf({ calls }: Witness, tested: Witness | undefined, uses: number): X | undefined {
+  if (tested !== undefined) return calls.find((x, i) => x !== tested.calls[i]);
+  return uses === 1 ? calls.find((x) => x.k === 'call' && x.args.length > 0) : undefined;
+}
+
 function isReported({ kind }: Witness): boolean {
   return kind !== 'branch' && kind !== 'disabled';
 }
 
-const TIMES = { initial: 'every initial state', state: 'every checked state', step: 'every checked step that is not stuttering' } as const;
+const TIMES = {
+  initial: 'every initial state',
+  state: 'every checked state',
+  step: 'every checked step that changes the subscript',
+} as const;
 
 function absenceText({ kind, part, time, isGuarded }: Witness): string {
   const when = `${TIMES[time]}${isGuarded ? ' where the enclosing conditions hold' : ''}`;

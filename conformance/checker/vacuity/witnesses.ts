@@ -22,9 +22,11 @@ export interface Witness {
   readonly property: string;
   /** The premise, the set or the action. */
   readonly part: X;
-  /** A closed formula that is false exactly where the witness is found. */
+  /** A closed formula that is false where the witness is found. */
   readonly absent: X;
   readonly time: Time;
+  /** For a step, the subscript of the action property. A step that does not change it is no witness. */
+  readonly subscript: X | undefined;
   /** Whether it belongs to a temporal property, which sees only the states within the constraints. */
   readonly isTemporal: boolean;
   /** The numbers of the witnesses of all enclosing parts. */
@@ -55,7 +57,7 @@ interface Frame {
 }
 
 /** Where a part of a property stands. */
-interface Place extends Pick<Witness, 'property' | 'time' | 'isTemporal' | 'outer' | 'implied' | 'calls'> {
+interface Place extends Pick<Witness, 'property' | 'time' | 'subscript' | 'isTemporal' | 'outer' | 'implied' | 'calls'> {
   readonly scope: Scope;
   readonly frames: readonly Frame[];
   /** Whether the part stands under an odd number of negations. */
@@ -71,8 +73,7 @@ export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
   const finder = new Finder(model, analysis);
   for (const invariant of model.invariants) finder.property(invariant, 'state', false);
   for (const predicate of model.impliedInits) finder.property(predicate, 'initial', false);
-  for (const { name, action, sub } of model.impliedActions)
-    finder.property({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }, 'step', false);
+  for (const { name, action, sub } of model.impliedActions) finder.property({ name, x: action }, 'step', false, sub);
   for (const formula of model.liveness) finder.property(formula, 'initial', true);
   return finder;
 }
@@ -94,10 +95,10 @@ class Finder implements Witnesses {
     this.analysis = analysis;
   }
 
-  property({ name, x }: Named, time: Time, isTemporal: boolean): void {
+  property({ name, x }: Named, time: Time, isTemporal: boolean, subscript?: X): void {
     this.visits = 0;
     this.first = this.all.length;
-    const outside = { scope: undefined, frames: [], outer: [], implied: [], calls: [] };
+    const outside = { subscript, scope: undefined, frames: [], outer: [], implied: [], calls: [] };
     this.visit(x, { ...outside, property: name, time, isTemporal, isNegated: false, isAlternative: false, isInBranch: false });
   }
 
@@ -162,6 +163,8 @@ class Finder implements Witnesses {
     if (x.body.k === 'bool' || (!isForAll && at.time === 'step')) return;
     const frames = [...at.frames, { wrap: (body: X): X => ({ ...x, q: 'A', body }) }];
     if (!isForAll) return this.visit(x.body, { ...at, frames, isAlternative: true, isInBranch: true });
+    // `P => ~\E x \in S : Q` often says that S has been cleared by then, so an empty S is the expected case.
+    if (at.isNegated && isGuarded(at)) return this.visit(x.body, { ...at, frames, isInBranch: true });
     const place = this.reached(at, x);
     const sets = x.bounds.map((bound) => {
       const absent: X = { ...x, q: 'A', bounds: [bound], body: never(x) };
@@ -236,13 +239,16 @@ class Finder implements Witnesses {
 
   /** Adds a witness. @returns its number */
   private add(kind: Witness['kind'], part: X, formula: X, at: Place): number {
-    const { property, time, isTemporal, outer, implied, calls, frames } = at;
+    const { property, time, subscript, isTemporal, outer, implied, calls, frames } = at;
     const absent = frames.reduceRight((body, { wrap }) => wrap(body), formula);
-    const conditions = frames.filter(({ guard }) => guard !== undefined).length;
-    // The first condition of a step is that it changes the subscript.
-    const isGuarded = conditions > (time === 'step' ? 1 : 0);
-    return this.all.push({ kind, property, part, absent, time, isTemporal, outer, implied, isGuarded, calls }) - 1;
+    return (
+      this.all.push({ kind, property, part, absent, time, subscript, isTemporal, outer, implied, isGuarded: isGuarded(at), calls }) - 1
+    );
   }
+}
+
+function isGuarded({ frames }: Place): boolean {
+  return frames.some(({ guard }) => guard !== undefined);
 }
 
 /** The place within the parts that have these witnesses. */

@@ -62,8 +62,8 @@ describe('vacuity', () => {
       x = 7 => (x = 8 => \A n \in lost : n > y) -- premise x = 7
       LET Is(n) == x = n IN \A m \in {8} : Is(m) => y = 5 -- premise Is(m)
       LET F(n) == x = n => y < 2 IN F(1) /\ F(7) -- premise F(7) x = n
-      \A n \in {7} : Implies(x = n, y = 5) -- premise x = n
-      \A n \in {1} : Implies(x = n, x = n + 1 => y = 5) -- premise x = n + 1
+      \A n \in {7} : Implies(x = n, y = 5) -- premise Implies(x = n, y = 5) x = n
+      \A n \in {1} : Implies(x = n, x = n + 1 => y = 5) -- premise Implies(x = n, x = n + 1 => y = 5) x = n + 1
       Implies(y = 0, Implies(x = 3, y < 2))
       Implies(FALSE, y = 5) /\ x < 9
       (x = 7 => y = 5) => x < 9
@@ -78,8 +78,9 @@ describe('vacuity', () => {
       \A m \in seen \cap {x}, n \in seen : n > m -- empty-set seen \cap {x}
       ~\E n \in lost : n > x -- empty-set lost
       ~\E n \in lost : TRUE
+      x = 0 => ~\E n \in seen : n > x
       x < 9 \/ \E n \in lost : n > x
-      Small(seen) /\ Small(lost) -- empty-set lost
+      Small(seen) /\ Small(lost) -- empty-set Small(lost) lost
       x < 9 /\ (N > 5 => y = 5) -- premise N > 5
       N > 1 -- constant
       N > 5 => y = 5 -- constant
@@ -114,6 +115,8 @@ describe('vacuity', () => {
       [][x' < x => y = 5]_vars -- premise x' < x
       [][x' > x => y' = y]_vars
       [][x = 0 /\ y = 1 /\ y' = 0 => x' = 0]_vars
+      [][x = 1 /\ y = 0 => y' >= 0]_<<x > 2, y>>
+      [][x = 0 /\ x' = 1 => y = 5]_<<x > 2, y>> -- premise x = 0 /\ x' = 1
       [][x' = x => y = 5]_x -- premise x' = x
       \A n \in {7} : [][x = n => y = 5]_x -- premise x = n
       Init /\ [][Next \/ (x = 7 /\ \A n \in lost : n > x')]_vars
