@@ -127,6 +127,7 @@ const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?
     ['docs/getting-started.md'],
     ['docs/library.md'],
     ['docs/four-checks.md'],
+    ['docs/vacuity.md'],
     ['docs/cli.md', 'Command reference'],
     ['docs/bindings.md'],
     ['docs/pure-bindings.md'],

@@ -10,10 +10,10 @@ import { loaded } from './support.ts';
 const SPEC = String.raw`EXTENDS Naturals
 VARIABLES x, y
 Init == x = 0 /\ y = 0
-Next == \E dx, dy \in 0..3 : x' = (x + dx) % 200 /\ y' = (y + dy) % 200
+Next == \E dx, dy \in 0..3 : x' = (x + dx) % 100 /\ y' = (y + dy) % 100
 First == x + y = 0 => x = 0
-Never == x = 200 => y = 0
-Rare == ${Array.from({ length: 20 }, (_, i) => String.raw`(x = ${199 - i} /\ y = ${9 * i + 1} => y > 0)`).join(' /\\ ')}`;
+Never == x = 100 => y = 0
+Rare == ${Array.from({ length: 20 }, (_, i) => String.raw`(x = ${99 - i} /\ y = ${4 * i + 1} => y > 0)`).join(' /\\ ')}`;
 const CFG = 'INIT Init\nNEXT Next\nINVARIANT First Never Rare';
 
 function warnings(options: ParallelOptions): readonly string[] | undefined {
