@@ -144,6 +144,22 @@ describe('vacuity', () => {
     expect(vacuity?.map(({ property }) => property)).toEqual(['L']);
   });
 
+  it('counts a step to a known state that changes nothing that the action reads', () => {
+    const body = `${BASE}Either == x = 0 /\\ y \\in {0, 1} /\\ seen = {} /\\ lost = {}\nP == [][x = 0 => x' = 0]_vars`;
+    expect(summary(check(body, 'INIT Either\nNEXT Flip\nPROPERTY P'))).toEqual([]);
+  });
+
+  it('looks into an instance, with its substitutions', () => {
+    const inner = '---- MODULE Inner ----\nCONSTANT Top\nVARIABLE v\nSafe == v = Top => v # 5\nLive == v = Top ~> v # 5\n====';
+    const body = `${BASE}I(n) == INSTANCE Inner WITH Top <- n, v <- x + y\nGood == I(4)!Safe\nBad == I(6)!Safe\nLive == \\A n \\in 6..7 : I(n)!Live`;
+    const model = loadModel(
+      { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` },
+      { path: 'M.cfg', text: 'SPECIFICATION Spec\nINVARIANT Good Bad\nPROPERTY Live' },
+      (name) => (name === 'Inner' ? { path: 'Inner.tla', text: inner } : undefined),
+    );
+    expect(summary(checkModel(model, { vacuity: true }))).toEqual(['premise I(6)!Safe v = Top', 'premise I(n)!Live v = Top']);
+  });
+
   it('claims nothing after a violation or an incomplete search, or unless it is asked', () => {
     const body = `${BASE}P == x = 3 => y < 2`;
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P Low').vacuity).toBeUndefined();
