@@ -1,9 +1,10 @@
 /** The mutants of a specification: their names and places, and the model that each of them gives. */
 import type { Loc, Model, Source } from '../checker/index.ts';
-import { algorithmPlaces, levelOfOperator, type OpSym, regionText, type X } from '../checker/internal.ts';
+import { algorithmPlaces, levelOfOperator, type OpSym, type X } from '../checker/internal.ts';
 import { fingerprint } from '../text/hash.ts';
 import { type DefinitionOf, type Edit, Rewriter } from './rewrite.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';
+import { operandPlaces, writtenText } from './written.ts';
 
 export const KINDS = ['guard', 'condition', 'comparison', 'assignment', 'init', 'fairness'] as const;
 export type Kind = (typeof KINDS)[number];
@@ -45,7 +46,7 @@ export class Mutants {
       const loc = placeOf(site);
       const place = algorithms.get(loc.source.path)?.(loc) ?? loc;
       if (place === 'generated') return [];
-      const mutant = describe(site, place, seen);
+      const mutant = describe(site, place, model, seen);
       this.sites.set(mutant.id, site);
       return [mutant];
     });
@@ -59,9 +60,14 @@ export class Mutants {
     const site = this.sites.get(id);
     if (site === undefined) throw new Error(`internal: the model has no mutant ${id}`);
     const values = new Map(model.values);
-    const starts = site.k === 'init' && site.target?.k === 'ref' && site.target.sym.k === 'var' ? valuesOf(site.target.sym.index) : [];
-    const constants = starts.map((value) => constantOf(value, site.x.loc, values));
-    const mutated = new Rewriter(definitionOf, (x) => (isSame(x, site.x) ? replacementOf(x, site, model, constants) : undefined));
+    const starts = (v: number, loc: Loc): readonly X[] => valuesOf(v).map((value) => constantOf(value, loc, values));
+    const isSite = (x: X): boolean => isSame(x, site.x) || (site.k === 'fairness' && standsFor(x, site.x, definitionOf));
+    // Each replacement is made once, because one for Init adds constants.
+    const replaced = new Map<X, X>();
+    const mutated = new Rewriter(definitionOf, (x) => {
+      if (isSite(x) && !replaced.has(x)) replaced.set(x, replacementOf(x, site, model, starts));
+      return replaced.get(x);
+    });
     const inFormula = <T extends { readonly x: X }>(formula: T): T => ({ ...formula, x: mutated.expression(formula.x) });
     if (site.k === 'init') return { ...model, values, init: model.init && inFormula(model.init) };
     const fairness = model.fairness.map((x) => mutated.expression(x));
@@ -101,6 +107,13 @@ function isSame(a: X, b: X): boolean {
   return isThere && p.source.path === q.source.path && a.k === b.k && (a.k !== 'prim' || b.k !== 'prim' || a.op === b.op);
 }
 
+/** Whether `x` only wraps `inner`. The checker refuses what is left of `Fair(A)` if `Fair` is no longer a temporal formula. */
+function standsFor(x: X, inner: X, definitionOf: DefinitionOf): boolean {
+  const op = x.k === 'call' ? definitionOf(x.op) : undefined;
+  const body = x.k === 'let' ? x.body : op?.recursive === false ? op.body : undefined;
+  return body !== undefined && (isSame(body, inner) || standsFor(body, inner, definitionOf));
+}
+
 /** Keeps one site for each change of the text, in the order of the text. A guard wins over the same expression as a condition. */
 function distinct(sites: readonly Site[]): readonly Site[] {
   const byChange = new Map<string, Site>();
@@ -114,17 +127,18 @@ function distinct(sites: readonly Site[]): readonly Site[] {
 }
 
 function placeOf(site: Site): Loc {
+  if (site.conjunct !== undefined && site.x.k === 'prim') return operandPlaces(site.x)[site.conjunct] ?? site.x.loc;
   const value = site.k === 'assignment' && site.x.k === 'prim' ? site.x.args[1] : undefined;
   const update = value?.k === 'except' && site.k === 'assignment' ? value.updates[site.update ?? -1] : undefined;
   return (update ?? site.x).loc;
 }
 
 /** @param seen counts the equal changes in each definition, which get different ids */
-function describe(site: Site, place: Loc, seen: Map<string, number>): SpecMutant {
+function describe(site: Site, place: Loc, model: Model, seen: Map<string, number>): SpecMutant {
   const { within, k: kind } = site;
-  const text = regionText(placeOf(site));
+  const text = writtenText(placeOf(site));
   const module = place.source.path.replace(/^.*[/\\]|\.tla$/gi, '');
-  const title = `${within} ${changeText(site, text)}`;
+  const title = `${within} ${changeText(site, text, model)}`;
   const what = `${module}\n${within}\n${kind === 'guard' ? text : `${text}\n${title}`}`;
   const nth = seen.get(what) ?? 0;
   seen.set(what, nth + 1);
@@ -132,15 +146,24 @@ function describe(site: Site, place: Loc, seen: Map<string, number>): SpecMutant
   return { id, kind, title, text, module, file: place.source.path, line: place.line, column: place.col, lastLine: place.endLine };
 }
 
-function changeText(site: Site, text: string): string {
+function changeText(site: Site, text: string, { module }: Model): string {
   switch (site.k) {
+    case 'init':
+      return site.variable === undefined
+        ? `without ${text}`
+        : `lets ${assignedName(site.x) ?? module.variables[site.variable]?.name} start with a later value`;
     case 'comparison':
       return `with ${comparisonText(site)} for ${text}`;
     case 'assignment':
-      return site.update === undefined ? `leaves ${text.slice(0, text.indexOf("'")).trim()} unchanged` : `without the update ${text}`;
+      return site.update === undefined ? `leaves ${assignedName(site.x)} unchanged` : `without the update ${text}`;
     default:
       return `without ${text}`;
   }
+}
+
+/** The `v` of `v = e` or `v' = e`, as it is written. */
+function assignedName(x: X): string | undefined {
+  return x.k === 'prim' ? /\w+/.exec(writtenText(x.loc))?.[0] : undefined;
 }
 
 type Comparison = Extract<Site, { readonly k: 'comparison' }>;
@@ -152,19 +175,26 @@ function increasedOperand({ operator, isWeakened }: Comparison): number {
 
 function comparisonText(site: Comparison): string {
   const { x, operator, isWeakened } = site;
-  const operands = x.args.map((arg) =>
-    arg.k === 'if' || arg.k === 'case' || arg.k === 'choose' ? `(${regionText(arg.loc)})` : regionText(arg.loc),
-  );
+  const operands = operandPlaces(x).map((place) => asSummand(writtenText(place)));
   const isStrict = operator.length === 1;
   if (isStrict === isWeakened) return operands.join(` ${isStrict ? `${operator}=` : operator.slice(0, 1)} `);
   return operands.map((text, i) => (i === increasedOperand(site) ? `${text} + 1` : text)).join(` ${operator} `);
 }
 
-/** Returns the mutated form of `x`, which is the site's expression or a copy of it. @param starts the further initial values */
-function replacementOf(x: X, site: Site, model: Model, starts: readonly X[]): X {
+/** Adds parentheses unless the text binds at least as tightly as `+`. */
+function asSummand(text: string): string {
+  let outer = text.replace(/"(?:[^"\\]|\\.)*"|\\div\b/g, ' ');
+  for (let before = ''; before !== outer; ) [before, outer] = [outer, outer.replace(/[([{][^()[\]{}]*[)\]}]/g, ' ')];
+  return /\b(IF|CASE|LET|CHOOSE)\b|\+\+|[^\w\s.!'@+*^-]/.test(outer) ? `(${text})` : text;
+}
+
+/** Returns the mutated form of `x`, which is the site's expression or a copy of it. @param starts gives a variable's further initial values */
+function replacementOf(x: X, site: Site, model: Model, starts: (variable: number, loc: Loc) => readonly X[]): X {
   const { loc } = x;
   const equal = (left: X, right: X): X => ({ k: 'prim', op: '=', args: [left, right], loc });
   const [left, right] = x.k === 'prim' ? x.args : [];
+  const always: X = { k: 'bool', value: true, loc };
+  if (site.conjunct !== undefined && x.k === 'prim') return { ...x, args: x.args.map((arg, i) => (i === site.conjunct ? always : arg)) };
   if (site.k === 'comparison' && x.k === 'call') {
     const plus = model.module.definitionIn('Naturals', '+');
     if (plus === undefined) throw new Error('internal: a comparison without the module Naturals');
@@ -175,10 +205,11 @@ function replacementOf(x: X, site: Site, model: Model, starts: readonly X[]): X 
     const isPartial = site.update !== undefined && right?.k === 'except';
     return equal(left, isPartial ? { ...right, updates: right.updates.filter((_, i) => i !== site.update) } : left.args[0]);
   }
-  // A variable needs some value. It may now start with the values that it reaches later.
-  if (site.k === 'init' && site.target !== undefined && left !== undefined)
-    return { k: 'prim', op: '\\/', args: [x, ...starts.map((value) => equal(left, value))], loc };
-  return { k: 'bool', value: true, loc };
+  if (site.k !== 'init' || site.variable === undefined) return always;
+  // A variable needs some value. It may now start with the values that it reaches later. Each instance has a variable of its own.
+  const sym = left?.k === 'ref' && left.sym.k === 'var' ? left.sym : model.module.variables[site.variable];
+  if (sym === undefined) throw new Error(`internal: there is no variable ${site.variable}`);
+  return { k: 'prim', op: '\\/', args: [x, ...starts(sym.index, loc).map((value) => equal({ k: 'ref', sym, loc }, value))], loc };
 }
 
 /** An expression for a value of the heap. It adds the value to `values`. */

@@ -2,18 +2,22 @@
 import type { Model } from '../checker/index.ts';
 import { Analysis, type Callee, forEachChild, levelOf, type OpSym, type X } from '../checker/internal.ts';
 import { calleesOf, type DefinitionOf } from './rewrite.ts';
+import { contains } from './written.ts';
 
 type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
 
-/** An expression, and the way to change it. `within` names the definition that contains it. */
-export type Site = { readonly x: X; readonly within: string } & (
+/**
+ * An expression, and the way to change it. `within` names the definition that contains it. With `conjunct`, `x` is a conjunction and only
+ * that conjunct changes: it is a name that INSTANCE substitutes, and all uses of such a name share one expression.
+ */
+export type Site = { readonly x: X; readonly within: string; readonly conjunct?: number } & (
   | { readonly k: 'guard' | 'condition' | 'fairness' }
   /** `isWeakened` is false below a negation, where a stronger comparison makes the guard weaker. */
   | { readonly k: 'comparison'; readonly x: XOf<'call'>; readonly operator: string; readonly isWeakened: boolean }
   /** An assignment, or with `update` one of the updates of its EXCEPT. */
   | { readonly k: 'assignment'; readonly update?: number }
-  /** `target` is the variable, if the conjunct gives it its value. */
-  | { readonly k: 'init'; readonly target: X | undefined }
+  /** `variable` is the index of the variable that the conjunct gives its value, if it does. */
+  | { readonly k: 'init'; readonly variable?: number }
 );
 
 /** Whether making an expression true more often makes its guard true more often (1), less often (-1), or either (0). */
@@ -51,14 +55,24 @@ export function definitionsOf(model: Model, files: ReadonlySet<string>): Definit
 export function sitesOf(model: Model, definitionOf: DefinitionOf): readonly Site[] {
   const finder = new SiteFinder(model, definitionOf);
   const { init, next, fairness } = model;
-  if (init !== undefined) finder.initial(init.x, init.name, new Set(), true);
+  if (init !== undefined) finder.initial(init.x, nameAt(model, init.x, init.name), new Set(), true);
   if (next !== undefined) finder.action(next.x, next.name, new Set(), false);
-  for (const x of fairness) finder.fairness(x, 'Spec');
-  return finder.sites;
+  for (const x of fairness) finder.fairness(x, nameAt(model, x, 'Spec'));
+  return finder.sites.filter(
+    ({ k, x, conjunct }) => (k !== 'guard' && k !== 'condition') || conjunct !== undefined || !finder.assigning.has(x),
+  );
+}
+
+/** The model keeps the parts of its SPECIFICATION without the names of the definitions that they came from. */
+function nameAt({ module }: Model, x: X, otherwise: string): string {
+  return module.allDefinitions.find(({ body }) => body !== undefined && contains(body.loc, x.loc))?.name ?? otherwise;
 }
 
 class SiteFinder {
   readonly sites: Site[] = [];
+  /** The formulas that may assign a variable in some call. Without one, the action would only fail for lack of a value. */
+  readonly assigning: Set<X> = new Set();
+  private readonly model: Model;
   private readonly analysis: Analysis;
   private readonly definitionOf: DefinitionOf;
   private readonly entered: Map<OpSym, Set<string>> = new Map();
@@ -67,6 +81,7 @@ class SiteFinder {
   private readonly primedDefinitions: Map<OpSym, boolean> = new Map();
 
   constructor(model: Model, definitionOf: DefinitionOf) {
+    this.model = model;
     this.analysis = new Analysis(model);
     this.definitionOf = definitionOf;
   }
@@ -80,33 +95,57 @@ class SiteFinder {
       return assigned;
     }
     const parts = branchesOf(x);
+    const isCall = x.k === 'call' && !COMPARISON.test(nativeOf(x));
+    if (parts !== undefined || isCall) {
+      if (this.mayAssign(x)) this.assigning.add(x);
+      else if (isConjunct && parts?.isConjunction !== true) this.sites.push({ k: 'guard', x, within });
+    }
     if (parts !== undefined) {
       for (const value of parts.values) this.value(value, within);
-      const visit = (before: Assigned, part: X): Assigned => this.action(part, within, before, parts.isConjunction);
-      return parts.isConjunction ? parts.branches.reduce(visit, assigned) : common(parts.branches.map((part) => visit(assigned, part)));
+      if (!parts.isConjunction) return common(parts.branches.map((part) => this.action(part, within, assigned, false)));
+      return parts.branches.reduce((before, part, i) => this.action(part, within, before, this.isWritten(x, i, 'guard', within)), assigned);
     }
-    if (x.k === 'call' && !COMPARISON.test(nativeOf(x))) return this.calledAction(x, within, assigned);
+    if (isCall) return this.calledAction(x, within, assigned);
     const target = targetOf(x, true);
     if (target?.k === 'ref' && !assigned.has(target.sym)) {
+      this.assigning.add(x);
       this.assignment(x, target, within);
       return new Set([...assigned, target.sym]);
     }
-    // Without a conjunct that may assign a variable, the action would only fail for lack of a value.
-    this.condition(x, { ...guard, isConjunct: isConjunct && !this.mayAssign(x) });
+    if (target?.k !== 'ref' && this.mayAssign(x)) this.assigning.add(x);
+    this.condition(x, guard);
     return assigned;
+  }
+
+  /** Returns whether a conjunct is written where it stands. If it is a substituted name instead, this adds its site. */
+  private isWritten(conjunction: X, conjunct: number, k: 'guard' | 'condition' | 'init', within: string): boolean {
+    const part = conjunction.k === 'prim' ? conjunction.args[conjunct] : undefined;
+    // The model joins the initial parts of a SPECIFICATION into a conjunction of its own.
+    if (part === undefined || conjunction === this.model.init?.x || contains(conjunction.loc, part.loc)) return true;
+    this.sites.push({ k, x: conjunction, within, conjunct });
+    return false;
   }
 
   private calledAction(x: XOf<'call'>, within: string, assigned: Assigned): Assigned {
     const op = this.definitionOf(x.op);
+    const primed: number[] = [];
     x.args.forEach((arg, i) => {
       const body = arg.k === 'opArg' ? this.definitionOf(arg.op)?.body : arg;
       if (body === undefined) return;
       if (!this.hasPrime(body)) return this.value(body, within);
       const parameter = op?.params[i];
-      if (parameter !== undefined) this.primedParameters.add(parameter);
+      if (parameter !== undefined) this.addPrimed(parameter);
+      primed.push(i);
       this.action(body, within, assigned, false);
     });
-    return op !== undefined && this.enters(op, 'action') ? this.action(op.body, nameOf(op, within), assigned, false) : assigned;
+    // The same `v' = e` is an assignment in one call, and a guard in another.
+    const role = `action ${primed} ${[...assigned].map(({ name }) => name).sort()}`;
+    return op !== undefined && this.enters(op, role) ? this.action(op.body, nameOf(op, within), assigned, false) : assigned;
+  }
+
+  private addPrimed(parameter: Name): void {
+    if (!this.primedParameters.has(parameter)) this.primedDefinitions.clear();
+    this.primedParameters.add(parameter);
   }
 
   private assignment(x: X, target: X, within: string): void {
@@ -127,9 +166,10 @@ class SiteFinder {
   private condition(x: X, at: Position): void {
     const { within, polarity, isGuard } = at;
     if (isIgnored(x)) return;
-    if (x.k === 'let') return this.condition(x.body, at);
+    if (x.k === 'let') return this.condition(x.body, { ...at, isConjunct: at.isConjunct && contains(x.loc, x.body.loc) });
     if (x.k === 'prim' && x.op === '/\\') {
-      for (const part of x.args) this.condition(part, { ...at, isConjunct: true });
+      for (const [i, part] of x.args.entries())
+        this.condition(part, { ...at, isConjunct: polarity === 1 && this.isWritten(x, i, isGuard ? 'guard' : 'condition', within) });
       return;
     }
     if (at.isConjunct && polarity === 1) this.sites.push({ k: isGuard ? 'guard' : 'condition', x, within });
@@ -159,26 +199,35 @@ class SiteFinder {
       this.condition(op.body, { ...at, within: nameOf(op, within), isConjunct: false });
   }
 
-  /** Visits a part of the initial predicate. @returns the variables that are assigned afterwards */
-  initial(x: X, within: string, assigned: Assigned, isConjunct: boolean): Assigned {
-    if (isIgnored(x)) return assigned;
-    const target = targetOf(x, false);
-    if (target?.k === 'ref' && target.sym.k === 'var' && !assigned.has(target.sym)) {
-      this.sites.push({ k: 'init', x, within, target });
-      return new Set([...assigned, target.sym]);
-    }
-    const variables = this.analysis.variables(x);
-    const known = new Set([...assigned].map((sym) => (sym.k === 'var' ? sym.index : -1)));
-    if (variables.every((v) => known.has(v)) && !(x.k === 'prim' && x.op === '/\\')) {
-      if (isConjunct) this.sites.push({ k: 'init', x, within, target: undefined });
-      return assigned;
-    }
-    const op = x.k === 'call' ? this.definitionOf(x.op) : undefined;
-    if (op !== undefined) return this.enters(op, 'init') ? this.initial(op.body, nameOf(op, within), assigned, false) : assigned;
+  /** Visits a part of the initial predicate. @param known the variables that have their values @returns those that have them afterwards */
+  initial(x: X, within: string, known: ReadonlySet<number>, isConjunct: boolean): ReadonlySet<number> {
+    if (isIgnored(x)) return known;
+    const unknownIn = (y: X): readonly number[] => this.analysis.variables(y).filter((v) => !known.has(v));
+    const unknown = unknownIn(x);
+    const [variable] = unknown;
     const parts = branchesOf(x);
-    if (parts === undefined) return assigned;
-    const visit = (before: Assigned, part: X): Assigned => this.initial(part, within, before, parts.isConjunction);
-    return parts.isConjunction ? parts.branches.reduce(visit, assigned) : common(parts.branches.map((part) => visit(assigned, part)));
+    const target = targetOf(x, false);
+    const op = x.k === 'call' ? this.definitionOf(x.op) : undefined;
+    // Inside a definition that gets the variable as an argument, an assignment looks like a test.
+    const isPassed = x.k === 'call' && x.args.some((arg) => arg.k !== 'opArg' && unknownIn(arg).length > 0);
+    if (parts?.isConjunction === true) {
+      const visit = (before: ReadonlySet<number>, part: X, i: number): ReadonlySet<number> =>
+        this.initial(
+          part,
+          x === this.model.init?.x ? nameAt(this.model, part, within) : within,
+          before,
+          this.isWritten(x, i, 'init', within),
+        );
+      parts.branches.reduce(visit, known);
+    } else if (variable === undefined) {
+      if (isConjunct) this.sites.push({ k: 'init', x, within });
+      if (op !== undefined && this.enters(op, 'init')) this.initial(op.body, nameOf(op, within), known, false);
+    } else if (isPassed || (target?.k === 'ref' && unknownIn(target).length > 0)) {
+      if (unknown.length === 1) this.sites.push({ k: 'init', x, within, variable });
+    } else if (op !== undefined) {
+      if (this.enters(op, 'init')) this.initial(op.body, nameOf(op, within), known, false);
+    } else for (const part of parts?.branches ?? []) this.initial(part, within, known, false);
+    return new Set([...known, ...unknown]);
   }
 
   /** Visits a temporal conjunct of the specification. */
@@ -204,43 +253,57 @@ class SiteFinder {
 
   /** Whether an expression speaks of the next state. `ENABLED` does not. */
   private hasPrime(x: X): boolean {
-    if (x.k === 'ref') return this.primedParameters.has(x.sym);
-    if (x.k === 'let') return this.hasPrime(x.body);
-    if (x.k === 'prim' && x.op === 'ENABLED') return false;
-    let found = x.k === 'boxAction' || x.k === 'angleAction' || (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
-    forEachChild(x, (part) => {
-      found ||= this.hasPrime(part);
-    });
-    return found || calleesOf(x).some((callee) => this.callsPrime(callee));
-  }
-
-  private callsPrime(callee: Callee): boolean {
-    const op = this.definitionOf(callee);
-    if (op === undefined) return this.primedParameters.has(callee);
-    const known = this.primedDefinitions.get(op);
-    if (known !== undefined) return known;
-    // A recursive definition gets its answer from the rest of its body.
-    this.primedDefinitions.set(op, false);
-    const found = this.hasPrime(op.body);
-    this.primedDefinitions.set(op, found);
+    const seen = new Set<OpSym>();
+    const found = this.findsPrime(x, seen);
+    // Of recursive definitions, it is known only now that they have none.
+    if (!found) for (const op of seen) this.primedDefinitions.set(op, false);
     return found;
   }
 
-  /** Whether a primed formula may give a variable its value in a way that `action` does not follow. */
-  private mayAssign(x: X): boolean {
-    if (x.k !== 'prim') return x.k !== 'call';
+  private findsPrime(x: X, seen: Set<OpSym>): boolean {
+    if (x.k === 'ref') return this.primedParameters.has(x.sym);
+    if (x.k === 'let') return this.findsPrime(x.body, seen);
+    if (x.k === 'prim' && x.op === 'ENABLED') return false;
+    let found = x.k === 'boxAction' || x.k === 'angleAction' || (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
+    forEachChild(x, (part) => {
+      found ||= this.findsPrime(part, seen);
+    });
+    return found || calleesOf(x).some((callee) => this.callsPrime(callee, seen));
+  }
+
+  private callsPrime(callee: Callee, seen: Set<OpSym>): boolean {
+    const op = this.definitionOf(callee);
+    if (op === undefined) return this.primedParameters.has(callee);
+    const known = this.primedDefinitions.get(op);
+    if (known !== undefined || seen.has(op)) return known === true;
+    seen.add(op);
+    const found = this.findsPrime(op.body, seen);
+    if (found) this.primedDefinitions.set(op, true);
+    return found;
+  }
+
+  /** Whether a formula may give a variable its next value. */
+  private mayAssign(x: X, seen: Set<OpSym> = new Set()): boolean {
+    if (!this.hasPrime(x) || (x.k === 'call' && COMPARISON.test(nativeOf(x)))) return false;
+    if (x.k === 'ref' || x.k === 'boxAction') return true;
+    if (x.k === 'call') {
+      const op = this.definitionOf(x.op);
+      if (op === undefined || x.args.some((arg) => arg.k === 'opArg' || this.hasPrime(arg))) return true;
+      return !seen.has(op) && this.mayAssign(op.body, seen.add(op));
+    }
+    const parts = branchesOf(x);
+    if (parts !== undefined) return parts.branches.some((part) => this.mayAssign(part, seen));
+    if (x.k !== 'prim') return false;
     const [left] = x.args;
+    if (x.op === 'UNCHANGED') return true;
     if (!ASSIGNING.has(x.op) || left === undefined) return false;
-    return left.k === 'ref' ? this.hasPrime(left) : left.k === 'call' ? this.hasPrime(left) && left.args.length === 0 : isPrimedCall(left);
+    // A parameter, or a definition without parameters, may stand for a variable with or without its prime.
+    const name = targetOf(x, true) ?? left;
+    return this.hasPrime(left) && (name.k === 'ref' || (name.k === 'call' && (name !== left || name.args.length === 0)));
   }
 }
 
 const ASSIGNING: ReadonlySet<string> = new Set(['=', '\\in', '\\subseteq']);
-
-/** `v'`, where `v` is a definition that may stand for a variable. */
-function isPrimedCall(x: X): boolean {
-  return x.k === 'prim' && x.op === "'" && x.args[0]?.k === 'call';
-}
 
 /** The `v` of `v = e`, `v \in S` or `v \subseteq S`, or of the same with `v'`. */
 function targetOf(x: X, isPrimed: boolean): X | undefined {

@@ -36,7 +36,7 @@ function rowsOf({ mutants, reports }: SpecResult): readonly Row[] {
 }
 
 export function specDocument(run: SpecRun): object {
-  const { verdict, reports, models, properties, notes, seconds, command } = run;
+  const { verdict, reports, models, properties, hasTable, notes, seconds, command } = run;
   const mutants = rowsOf(run).map(([{ kind, text, file, line, column }, report]) => {
     const { by = null, depth = null, violation = null, message = null, path = null } = report;
     const guard = kind === 'guard' ? { guard: text } : {};
@@ -56,7 +56,7 @@ export function specDocument(run: SpecRun): object {
       column,
     };
   });
-  const summary = { score: scoreOf(reports) ?? null, properties: workOf(properties, reports), leftOut: leftOut(run), notes };
+  const summary = { score: scoreOf(reports) ?? null, hasTable, properties: workOf(properties, reports), leftOut: leftOut(run), notes };
   return { verdict, ...summary, models, mutants, seconds: roundSeconds(seconds), command };
 }
 
@@ -153,7 +153,7 @@ function survivorLines({ by = '', path, models }: SpecReport, wholeStates: boole
   const end =
     loop === undefined
       ? []
-      : [loop === steps.length - 1 ? 'The last state repeats for ever.' : `The states from number ${loop + 1} on repeat for ever.`];
+      : [loop === steps.length - 1 ? 'The last state repeats for ever.' : `The last ${steps.length - loop} states repeat for ever.`];
   const where = models.length > 1 ? ` (model ${model})` : '';
   return [
     `${verdict} ${SHOWN[shows][steps.length === 1 ? 1 : 0]}${where}`,
@@ -192,8 +192,8 @@ function leftOut(run: SpecRun): readonly string[] {
   return [run.reports.length === 0 ? 'The run was interrupted.' : `Left out: ${what}. The run was interrupted.`];
 }
 
-function claim({ verdict, reports, models, minScore }: SpecRun): string {
-  if (reports.length === 0) return 'Not shown: no mutant ran.';
+function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
+  if (reports.length === 0) return stop === undefined ? 'Not shown: there is no mutant to run.' : 'Not shown: no mutant ran.';
   const count = (wanted: SpecReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
   const errors = reports.filter(({ by }) => by === EVALUATION_ERROR).length;
   const score = scoreOf(reports);

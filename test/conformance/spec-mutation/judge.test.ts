@@ -153,9 +153,27 @@ Done == <>(x = 1)`;
     const [survivor] = judged([setupOf(fewer, 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_y/ });
     expect(survivor).toMatchObject({ verdict: 'survived', path: { shows: 'behaviour', loop: 1, steps: [{}, { action: 'A' }] } });
   });
+
+  it('is decided if it takes its action as an argument', () => {
+    const body = "VARIABLE x\nA == x' = 1\nFair(B) == WF_x(B)\nSpec == x = 0 /\\ [][A]_x /\\ Fair(A)\nDone == <>(x = 1)";
+    const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_/ });
+    expect(said(reports)).toEqual(['Fair without WF_x(B): killed, Done']);
+  });
 });
 
 describe('a dropped conjunct of Init', () => {
+  it('gives the variable of each instance its own later values', () => {
+    const modules = {
+      ...tla(
+        'M',
+        "VARIABLES a, b\nA == INSTANCE C WITH c <- a\nB == INSTANCE C WITH c <- b\nInit == A!Zero /\\ B!Zero\nNext == a' = 1 /\\ b' = 2\nInv == b # 1",
+      ),
+      ...tla('C', 'VARIABLE c\nZero == c = 0'),
+    };
+    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv')], { only: /^Zero/ });
+    expect(reports).toMatchObject([{ verdict: 'survived' }]);
+  });
+
   it('lets the variable start with the values that it reaches later', () => {
     const body =
       "VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == x < 2 /\\ x' = x + 1 /\\ y' = y + 1 /\\ z' = z\nInv == y <= x";
@@ -198,6 +216,15 @@ describe('a property', () => {
 });
 
 describe('a mutant', () => {
+  it('deletes only one use of a name that INSTANCE substitutes', () => {
+    const modules = {
+      ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
+      ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = (IF on THEN 1 ELSE 7) /\\ on' = on"),
+    };
+    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE')], { only: /^Up without/ });
+    expect(said(reports)).toEqual(['Up without on: killed, Inv']);
+  });
+
   it('with infinitely many states is bounded by its states or by its depth', () => {
     const wide = "VARIABLE s\nInit == s = <<>>\nNext == Len(s) # 2 /\\ \\E v \\in 1..2 : s' = Append(s, v)";
     expect(said(small(wide, '', { only: /# 2/, maxStates: 500 }))).toEqual([
