@@ -88,7 +88,7 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   options.onSearch?.();
   const watch = options.vacuity === true ? new Watch(model) : undefined;
   const result = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch }, explore, seconds);
-  if (watch === undefined || result.verdict !== 'ok' || result.initial === 0) return result;
+  if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
   return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined) };
 }
 

@@ -86,7 +86,7 @@ function missingWitnesses(g: Gen, watch: Watch, property: string, loc: Loc): rea
     const where = call === undefined ? '' : `in the call ${quoted(call)} at ${formatLoc(call.loc)}, `;
     if (watch.status(n) === 'absent')
       return [{ kind: kind === 'set' ? 'empty-set' : 'premise', property, message: where + absenceText(witness), loc: part.loc }];
-    const message = `${where}the checkpoint does not record whether ${quoted(part)} was ever ${kind === 'set' ? 'non-empty' : 'true'}; search again without --resume`;
+    const message = `${where}the checkpoint does not record whether ${quoted(part)} was ever ${kind === 'set' ? 'non-empty' : kind === 'subscript' ? 'changed' : 'true'}; search again without --resume`;
     return [{ kind: 'undecided', property, message, loc: part.loc }];
   });
   const distinct = new Map(warnings.map((warning) => [`${formatLoc(warning.loc)} ${warning.message}`, warning]));
@@ -111,7 +111,9 @@ const TIMES = {
 } as const;
 
 function absenceText({ kind, part, time, isGuarded }: Witness): string {
-  const when = `${TIMES[time]}${isGuarded ? ' where the enclosing conditions hold' : ''}`;
+  const condition = isGuarded ? ' where the enclosing conditions hold' : '';
+  if (kind === 'subscript') return `no checked step changes this subscript${condition}, so the action was never tested`;
+  const when = TIMES[time] + condition;
   if (kind === 'set') return `${quoted(part)} is empty in ${when}, so the body of the quantifier was never tested`;
   return `${quoted(part)} is false in ${when}, so the right side of ${kind} was never tested`;
 }

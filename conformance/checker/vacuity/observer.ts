@@ -144,6 +144,7 @@ export class Observer {
   private compiled({ kind, part, absent, time }: Witness, isOptimized: boolean): () => boolean {
     const { program } = this;
     const { heap } = program.model;
+    if (absent.k === 'bool') return () => absent.value;
     // Most sets are constants, and need no code.
     const set = kind === 'set' ? program.constant(part) : undefined;
     if (set !== undefined && heap.isSet(set) && heap.isSettled(set) && heap.size(set) > 0) return () => false;

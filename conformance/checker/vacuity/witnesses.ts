@@ -15,12 +15,12 @@ export type Time = 'initial' | 'state' | 'step';
 
 export interface Witness {
   /**
-   * `=>` and `~>` need a true premise, and `set` needs an element. The other two are never reported: `branch` needs its conditions to hold, and
-   * `disabled` needs a state in which the action of `<<A>>_v` is disabled.
+   * `=>` and `~>` need a true premise, `set` needs an element, and `subscript` needs a step that changes the v of `[A]_v`. The other two are
+   * never reported: `branch` needs its conditions to hold, and `disabled` needs a state in which the action of `<<A>>_v` is disabled.
    */
-  readonly kind: '=>' | '~>' | 'set' | 'branch' | 'disabled';
+  readonly kind: '=>' | '~>' | 'set' | 'subscript' | 'branch' | 'disabled';
   readonly property: string;
-  /** The premise, the set or the action. */
+  /** The premise, the set, the subscript or the action. */
   readonly part: X;
   /** A closed formula that is false where the witness is found. */
   readonly absent: X;
@@ -99,7 +99,8 @@ class Finder implements Witnesses {
     this.visits = 0;
     this.first = this.all.length;
     const outside = { subscript, scope: undefined, frames: [], outer: [], implied: [], calls: [] };
-    this.visit(x, { ...outside, property: name, time, isTemporal, isNegated: false, isAlternative: false, isInBranch: false });
+    const at: Place = { ...outside, property: name, time, isTemporal, isNegated: false, isAlternative: false, isInBranch: false };
+    this.visit(x, subscript === undefined ? at : inside(at, [this.add('subscript', subscript, never(x), at)]));
   }
 
   private visit(x: X, at: Place): void {
@@ -115,8 +116,7 @@ class Finder implements Witnesses {
       case 'case':
         return this.arms(x.arms, x.other, at);
       case 'boxAction':
-        if (at.time === 'step') this.visit(x.action, this.guarded(at, not(prim('UNCHANGED', x.sub))));
-        return;
+        return this.boxAction(x, at);
       case 'angleAction':
         return this.angleAction(x, at);
       default:
@@ -190,6 +190,13 @@ class Finder implements Witnesses {
     // The copy is a local definition, because a part that was passed as an argument uses the caller's names.
     const copy: OpSym = { ...op, name: 'WITNESS', module: '', body: part, captures: true };
     return { k: 'let', defs: [copy], body: { ...around, op: copy }, loc: around.loc };
+  }
+
+  private boxAction({ action, sub }: XOf<'boxAction'>, at: Place): void {
+    if (at.time !== 'step' || at.isNegated) return;
+    const place = this.reached(at, sub);
+    const same = prim('UNCHANGED', sub);
+    this.visit(action, this.guarded(inside(place, [this.add('subscript', sub, same, place)]), not(same)));
   }
 
   /** `[]<><<A>>_v` restates `WF_v(A)` if A has no guard and always changes v. */

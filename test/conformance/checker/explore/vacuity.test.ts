@@ -117,6 +117,8 @@ describe('vacuity', () => {
       [][x = 0 /\ y = 1 /\ y' = 0 => x' = 0]_vars
       [][x = 1 /\ y = 0 => y' >= 0]_<<x > 2, y>>
       [][x = 0 /\ x' = 1 => y = 5]_<<x > 2, y>> -- premise x = 0 /\ x' = 1
+      [][\A n \in 1..N : x > n]_lost -- premise
+      \A m \in 1..N : [][\A n \in 1..m : x > n]_lost -- premise
       [][x' = x => y = 5]_x -- premise x' = x
       \A n \in {7} : [][x = n => y = 5]_x -- premise x = n
       Init /\ [][Next \/ (x = 7 /\ \A n \in lost : n > x')]_vars
