@@ -37,7 +37,7 @@ export {
   successorsOf,
   withProgram,
 } from './explore/stepper.ts';
-export { permutationsOf, symmetricLayout } from './explore/symmetry.ts';
+export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.ts';
 export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';

@@ -3,11 +3,10 @@ import type { Model, Trace } from '../checker/index.ts';
 import {
   type ActionInstance,
   Analysis,
-  type Budget,
+  Canonical,
   compileProgram,
   Expander,
   Frontier,
-  type Known,
   type Layout,
   type Permutation,
   type Program,
@@ -16,66 +15,29 @@ import {
   Visited,
   withoutProperties,
 } from '../checker/internal.ts';
+import { Fingerprints, NEW, StateNumbers, type StoredState, type Targets, UNCHANGED } from './steps.ts';
 import type { Watch } from './watch.ts';
 
-/**
- * How a mutant differs from the original. `from` is -1 for an initial state.
- * - `new`: the mutant steps from a state of the original to a state that the original lacks.
- * - `extra`, `missing`: only the mutant, or only the original, has a step between two states of the original.
- * - `failure`: a step of the mutant fails or violates a property, or the mutant deadlocks.
- */
-export type Difference =
-  | { readonly k: 'new' | 'failure'; readonly from: number }
-  | { readonly k: 'extra' | 'missing'; readonly from: number; readonly to: number };
+/** The target of a step that only one side takes. */
+interface Difference {
+  readonly only: 'mutant' | 'original';
+  readonly to: number;
+}
+
+/** Shows how a mutant differs from the original. */
+export interface Evidence {
+  readonly shows: 'state' | 'step' | 'lost';
+  readonly trace: Trace | undefined;
+}
+
+/** The steps of the action instances that a mutant replaces, of their replacements, and of the instances that it keeps. */
+type Sides = Readonly<Record<'old' | 'now' | 'kept', Targets>>;
 
 /** The rows of the states may take 1 GB in each thread. */
 const MAX_WORDS = 2 ** 28;
 /** The values of variables are taken from at most this many states, which are spread over the whole graph. */
 const SAMPLED_STATES = 50_000;
 const MAX_VALUES = 12;
-/** The number of a state that the original lacks. */
-const NEW = -1;
-
-/** Collects the targets of some actions' steps. It stores no state, so the expander offers it every step. */
-class Targets implements Known {
-  readonly found: Set<number> = new Set();
-  /** The number of steps, including those that the constraints cut off. */
-  steps = 0;
-  hasFailed = false;
-  readonly expander: Expander;
-  private readonly program: Program;
-  private readonly states: Visited;
-
-  constructor(program: Program, instances: readonly number[], states: Visited, permutations: readonly Permutation[]) {
-    this.program = program;
-    this.states = states;
-    const next = (): void => {
-      for (const i of instances) program.step(i);
-    };
-    // With a witness, the expander does not skip steps to states that it has seen recently.
-    const witness = permutations.length > 0 || program.view !== undefined ? { step: (): void => {} } : undefined;
-    this.expander = new Expander({ ...program, next }, { checkDeadlock: false, permutations, witness }, this, { push: () => {} });
-  }
-
-  /** Collects the initial states, or with a row the successors of that state. */
-  collect(state?: Parameters<Expander['expand']>): void {
-    const { expander } = this;
-    const before = expander.generated;
-    this.found.clear();
-    this.program.setSink(expander);
-    this.hasFailed = (state === undefined ? expander.init() : expander.expand(...state)) !== undefined;
-    this.steps = expander.generated - before;
-  }
-
-  add(a: number, b: number): number {
-    this.found.add(this.states.find(a, b));
-    return -1;
-  }
-
-  find(): number {
-    return -1;
-  }
-}
 
 export class StateGraph {
   /** False if the graph is too large to keep, or if the steps depend on the run, so that this search found other states than the check. */
@@ -90,7 +52,8 @@ export class StateGraph {
   /** The number of the first state after each level. */
   private readonly levelEnds: number[] = [];
   private readonly expander: Expander;
-  private latest: { readonly mutant: Model; readonly program: Program } | undefined;
+  /** Whether the actions draw random values or use registers, so that one action's steps depend on the others. */
+  private readonly isEntangled: boolean;
   private values: readonly Set<number>[] | undefined;
 
   /** @param distinct the number of states that the check found @throws LayoutMismatch */
@@ -99,6 +62,7 @@ export class StateGraph {
     this.layout = layout;
     this.permutations = permutations;
     this.program = compileProgram(withoutProperties(model), layout);
+    this.isEntangled = model.next !== undefined && new Analysis(model).dependsOnRun(model.next.x);
     const push = (program: Program): void => {
       this.offsets.push(this.rows.top);
       this.rows.push(program);
@@ -123,7 +87,7 @@ export class StateGraph {
     return true;
   }
 
-  private state(n: number, level: number): Parameters<Expander['expand']> {
+  private state(n: number, level: number): StoredState {
     const { states } = this;
     return [this.rows.rows, this.offsets[n] ?? 0, n, states.fingerprintA(n), states.fingerprintB(n), level];
   }
@@ -149,40 +113,101 @@ export class StateGraph {
   }
 
   /**
-   * Compares a mutant with the original in the states from `from` up to `to`, exclusive. Start at -1, which compares the initial states.
-   * Steps that change nothing do not count. Only the changed actions are evaluated, until they differ. @throws LayoutMismatch
+   * Returns the first state from `from` up to `to`, exclusive, in which a mutant takes other steps than the original. The state -1 stands
+   * for the initial states. Constraints, symmetry and views are not applied, so the two may still have the same graph. @throws LayoutMismatch
    */
-  firstDifference(mutant: Model, from: number, to: number, watch: Watch): Difference | undefined {
-    const { program, states, permutations, levelEnds } = this;
-    const mutated = this.compile(mutant, watch);
-    const targets = (of: Program, instances: readonly number[]): Targets => new Targets(of, instances, states, permutations);
-    const { replaced, kept, added } = changedInstances(program, mutated);
-    const [old, now, others] = [targets(program, replaced), targets(mutated, added), targets(program, kept)];
+  firstChange(mutant: Model, from: number, to: number, watch: Watch): number | undefined {
+    if (this.comparesWhole(mutant)) return from;
+    const sides = this.sides(mutant, watch, (program, instances) => new Fingerprints(program, instances));
+    return this.compare(mutant, sides, [from, to], watch, (n) => {
+      // A step that changes nothing only matters because it prevents a deadlock.
+      const isStuck = sides.now.found.size + sides.kept.found.size === 0;
+      return isStuck || differenceOf(sides, n < 0 ? undefined : UNCHANGED) !== undefined ? n : undefined;
+    })?.at;
+  }
+
+  /**
+   * Compares the graphs, from the first state in which the steps changed. Steps that change nothing do not count.
+   * @returns `unknown` if an evaluation fails @throws LayoutMismatch, LostPath
+   */
+  evidence(mutant: Model, from: number, watch: Watch): Evidence | 'same' | 'unknown' {
+    const { states, permutations } = this;
+    const sides = this.sides(mutant, watch, (program, instances) => new StateNumbers(program, instances, states, permutations));
+    const stop = this.compare(mutant, sides, [from, this.size], watch, (n) => differenceOf(sides, n < 0 ? undefined : n));
+    if (stop?.found === undefined) return stop === undefined ? 'same' : 'unknown';
+    const program = compileProgram(withoutProperties(mutant), this.layout, { budget: watch });
+    const toNew = this.pathToNewState(program, watch);
+    if (toNew !== undefined) return { shows: 'state', trace: toNew };
+    const { only, to } = stop.found;
+    if (to === NEW) return 'unknown';
+    const reached = {
+      fingerprintA: (n: number): number => states.fingerprintA(n),
+      fingerprintB: (n: number): number => states.fingerprintB(n),
+      path: (): number[] => [...states.path(stop.at), to],
+    };
+    const taker = only === 'mutant' ? program : this.program;
+    const canonical = permutations.length === 0 ? undefined : new Canonical(taker, permutations);
+    return { shows: only === 'mutant' ? 'step' : 'lost', trace: traceOf(taker, reached, canonical, { verdict: 'ok', at: to }) };
+  }
+
+  /**
+   * Finds the first state in a range in which an evaluation fails, or for which `judge` returns something. Only the changed actions are
+   * evaluated, and `judge` is called only where they differ.
+   */
+  private compare<T>(
+    mutant: Model,
+    { old, now, kept }: Sides,
+    [from, to]: readonly [number, number],
+    watch: Watch,
+    judge: (n: number) => T | undefined,
+  ): { readonly at: number; readonly found?: T } | undefined {
+    const hasOtherInit = mutant.init?.x !== this.model.init?.x;
     this.model.run.restore();
-    if (from < 0 && mutant.init?.x !== this.model.init?.x) {
-      old.collect();
-      now.collect();
-      return differenceOf(-1, old, now, others);
-    }
-    let level = 1;
-    for (let n = Math.max(0, from); n < Math.min(to, this.size); n++) {
-      while (n >= (levelEnds[level - 1] ?? Infinity)) level += 1;
+    // A mutant of Init has the steps of the original.
+    for (let n = hasOtherInit ? -1 : Math.max(0, from), level = 1; n < (hasOtherInit ? 0 : Math.min(to, this.size)); n++) {
+      while (n >= (this.levelEnds[level - 1] ?? Infinity)) level += 1;
       watch.spend();
-      const state = this.state(n, level);
-      old.collect(state);
-      now.collect(state);
-      if (!now.hasFailed && old.steps > 0 === now.steps > 0 && isEqual(old.found, now.found)) continue;
-      others.collect(state);
-      const difference = differenceOf(n, old, now, others);
-      if (difference !== undefined) return difference;
-      if (mutant.checkDeadlock && now.steps + others.steps === 0) return { k: 'failure', from: n };
+      const state = n < 0 ? undefined : this.state(n, level);
+      if (!old.collect(state) || !now.collect(state)) return { at: n };
+      if (isEqual(old.found, now.found)) continue;
+      if (state !== undefined) kept.collect(state);
+      const found = judge(n);
+      if (found !== undefined) return { at: n, found };
     }
     return undefined;
   }
 
-  /** Returns the shortest path to a state that only the mutant reaches, if there is one among its first states. @throws LayoutMismatch */
-  pathToNewState(mutant: Model, watch: Watch): Trace | undefined {
-    const program = unjudged(this.compile(mutant, watch));
+  /** Whether the unchanged actions may behave differently in the mutant, too. A constraint on steps may name the mutated action. */
+  private comparesWhole(mutant: Model): boolean {
+    return this.isEntangled || this.model.actionConstraints.some(({ x }, i) => x !== mutant.actionConstraints[i]?.x);
+  }
+
+  /** Compiles only the action instances that the mutant changes. */
+  private sides(mutant: Model, budget: Watch, targets: (program: Program, instances: readonly number[]) => Targets): Sides {
+    const numbers = new Map<unknown, number>();
+    const keyOf = ({ x, bindings }: ActionInstance): string => {
+      numbers.set(x, numbers.get(x) ?? numbers.size);
+      return `${numbers.get(x)} ${bindings.map(({ value }) => value).join()}`;
+    };
+    const keys = this.program.instances.map(keyOf);
+    const known = new Set(this.comparesWhole(mutant) ? [] : keys);
+    const shared = new Set<string>();
+    const isWanted = (instance: ActionInstance): boolean => {
+      const key = keyOf(instance);
+      if (known.has(key)) shared.add(key);
+      return !known.has(key);
+    };
+    const mutated = compileProgram(withoutProperties(mutant), this.layout, { budget, isWanted });
+    const where = (isShared: boolean): readonly number[] => keys.flatMap((key, i) => (shared.has(key) === isShared ? [i] : []));
+    return {
+      old: targets(this.program, where(false)),
+      now: targets(mutated, [...mutated.instances.keys()]),
+      kept: targets(this.program, where(true)),
+    };
+  }
+
+  /** Returns the shortest path to a state that only the mutant reaches. */
+  private pathToNewState(program: Program, watch: Watch): Trace | undefined {
     const limits = { maxStates: this.size, maxDepth: Infinity, checkDeadlock: false, onProgress: undefined };
     const search = new Search(program, { ...limits, permutations: this.permutations });
     const { visited } = search;
@@ -192,36 +217,10 @@ export class StateGraph {
       isOver = parts.next().done === true;
       for (; n < visited.count; n++)
         if (this.states.find(visited.fingerprintA(n), visited.fingerprintB(n)) === NEW)
-          return { variables: mutant.module.variables.map(({ name }) => name), states: search.behaviour(visited.path(n)) };
+          return { variables: this.model.module.variables.map(({ name }) => name), states: search.behaviour(visited.path(n)) };
     }
     return undefined;
   }
-
-  /** Returns the path that ends with a step or an initial state that only one side has. */
-  pathThrough(mutant: Model, { k, from, to }: Extract<Difference, { readonly to: number }>, watch: Watch): Trace | undefined {
-    const { states, permutations } = this;
-    const program = k === 'missing' ? this.program : unjudged(this.compile(mutant, watch));
-    const reached = {
-      fingerprintA: (n: number): number => states.fingerprintA(n),
-      fingerprintB: (n: number): number => states.fingerprintB(n),
-      path: (): number[] => [...states.path(from), to],
-    };
-    return traceOf(program, reached, new Targets(program, [], states, permutations).expander.canonical, { verdict: 'ok', at: to });
-  }
-
-  /** Invariants matter here only in states that the constraints cut off, because the original satisfies them in all others. */
-  private compile(mutant: Model, budget: Budget): Program {
-    const isCut = mutant.constraints.length + mutant.actionConstraints.length > 0;
-    if (this.latest?.mutant !== mutant) {
-      const invariants = isCut ? mutant.invariants : [];
-      this.latest = { mutant, program: compileProgram({ ...mutant, liveness: [], invariants }, this.layout, { budget }) };
-    }
-    return this.latest.program;
-  }
-}
-
-function unjudged(program: Program): Program {
-  return { ...program, invariants: [], impliedInits: [], impliedActions: [] };
 }
 
 function isEqual(a: ReadonlySet<number>, b: ReadonlySet<number>): boolean {
@@ -230,33 +229,11 @@ function isEqual(a: ReadonlySet<number>, b: ReadonlySet<number>): boolean {
   return true;
 }
 
-/** Compares the steps from one state. `others` are the steps of the actions that the mutant did not change. */
-function differenceOf(from: number, old: Targets, now: Targets, others: Targets): Difference | undefined {
-  if (now.found.has(NEW)) return { k: 'new', from };
-  if (now.hasFailed) return { k: 'failure', from };
+/** Compares the steps that were collected in one state. @param self the target of a step that changes nothing */
+function differenceOf({ old, now, kept }: Sides, self: number | undefined): Difference | undefined {
   const onlyIn = (one: Targets, other: Targets): number | undefined =>
-    [...one.found].find((to) => to !== from && !other.found.has(to) && !others.found.has(to));
+    [...one.found].find((to) => to !== self && !other.found.has(to) && !kept.found.has(to));
   const [extra, missing] = [onlyIn(now, old), onlyIn(old, now)];
-  if (extra !== undefined) return { k: 'extra', from, to: extra };
-  return missing === undefined ? undefined : { k: 'missing', from, to: missing };
-}
-
-/** The action instances of the original that a mutant replaces and keeps, and the mutant's instances that take their place. */
-function changedInstances(original: Program, mutant: Program): Readonly<Record<'replaced' | 'kept' | 'added', readonly number[]>> {
-  const { next, actionConstraints } = original.model;
-  // Actions that draw random values or set registers affect each other. A constraint on steps may name the mutated action.
-  const isEntangled =
-    (next !== undefined && new Analysis(original.model).dependsOnRun(next.x)) ||
-    actionConstraints.some(({ x }, i) => x !== mutant.model.actionConstraints[i]?.x);
-  const numbers = new Map<unknown, number>();
-  const keyOf = ({ x, bindings }: ActionInstance): string => {
-    numbers.set(x, numbers.get(x) ?? numbers.size);
-    return `${numbers.get(x)} ${bindings.map(({ value }) => value).join()}`;
-  };
-  const [before, after] = [original.instances.map(keyOf), mutant.instances.map(keyOf)];
-  const where = (keys: readonly string[], others: readonly string[], isShared: boolean): readonly number[] => {
-    const shared = new Set(isEntangled ? [] : others);
-    return [...keys.keys()].filter((i) => shared.has(keys[i] ?? '') === isShared);
-  };
-  return { replaced: where(before, after, false), kept: where(before, after, true), added: where(after, before, false) };
+  if (extra !== undefined) return { only: 'mutant', to: extra };
+  return missing === undefined ? undefined : { only: 'original', to: missing };
 }

@@ -4,7 +4,6 @@
  */
 import type { Workplace } from '../engines/threads.ts';
 import { counted, sumOf } from '../text/format.ts';
-import type { Difference } from './graph.ts';
 import type { SpecMutant } from './mutants.ts';
 import { type CheckedModel, Original, type Outcome } from './original.ts';
 import { ASSERTION, EVALUATION_ERROR, type Path, type SpecReport } from './report.ts';
@@ -34,15 +33,15 @@ const SLOWDOWN = 5;
 interface Round {
   readonly model: number;
   readonly states: number;
-  readonly isFirst: boolean;
   readonly isLast: boolean;
 }
 
 /** What is known about one mutant in one model. */
 interface Trial {
   verdict: 'open' | 'absent' | 'killed' | 'survived' | 'equivalent' | 'undecidable';
-  /** The first difference from the original, or else the number of states up to which there is none. */
-  difference: Difference | 'unknown' | number;
+  /** The mutant takes the original's steps in the states before this one. `isChanged` says that it does not in this one. */
+  compared: number;
+  isChanged: boolean;
   states: number;
   /** `ended` if no further search can find another violated property, although not all states were searched. */
   search: 'partial' | 'ended' | 'exhaustive';
@@ -77,7 +76,13 @@ class Judge {
     this.job = job;
     this.onReport = onReport;
     const trialsOf = ({ id }: SpecMutant): readonly Trial[] =>
-      job.models.map(({ mutants }) => ({ verdict: mutants.has(id) ? 'open' : 'absent', difference: -1, states: 0, search: 'partial' }));
+      job.models.map(({ mutants }) => ({
+        verdict: mutants.has(id) ? 'open' : 'absent',
+        compared: -1,
+        isChanged: false,
+        states: 0,
+        search: 'partial',
+      }));
     this.entries = job.mutants.map((mutant) => ({ mutant, trials: trialsOf(mutant), noticedBy: new Map(), seconds: 0 }));
   }
 
@@ -108,10 +113,9 @@ class Judge {
       for (let states = GROWTH * FIRST_STATES; states < distinct / 2; states *= GROWTH) sizes.push(states);
       // Most survivors have about as many states as the original.
       sizes.push(Math.max(FIRST_STATES, 2 * distinct));
-      return [...sizes.filter((states) => states < last), last].map((states, n) => ({
+      return [...sizes.filter((states) => states < last), last].map((states) => ({
         model,
         states,
-        isFirst: n === 0,
         isLast: states === last,
       }));
     });
@@ -144,23 +148,23 @@ class Judge {
     const original = this.original(round);
     const { distinct } = this.checked(round);
     // A mutant cannot fail before it differs from the original, and comparing the two costs less than a search.
-    if (kind !== 'fairness' && typeof trial.difference === 'number' && (!round.isFirst || round.isLast)) {
+    if (kind !== 'fairness' && !trial.isChanged && trial.compared < distinct) {
       const to = round.isLast || kind === 'init' ? distinct : Math.min(round.states, distinct);
-      trial.difference = original.compare(id, trial.difference, to, this.seconds(round)) ?? to;
-      if (trial.difference === to && to < distinct) return;
-      if (trial.difference === distinct && !original.needsCheck(id)) return settle(trial, 'same', true);
+      const change = original.firstChange(id, trial.compared, to, this.seconds({ ...round, states: to }));
+      [trial.compared, trial.isChanged] = [change ?? to, change !== undefined];
+      if (!trial.isChanged && to < distinct) return;
     }
+    const isSame = trial.compared === distinct;
+    if (isSame && !original.needsCheck(id)) return settle(trial, 'same', true);
     // A mutant with the original's states needs no limit.
-    const hasSameStates = round.isLast && (kind === 'fairness' || trial.difference === distinct);
+    const hasSameStates = round.isLast && (kind === 'fairness' || isSame);
     const outcome = this.search(entry, trial, hasSameStates ? { ...round, states: Infinity } : round);
     if (outcome.k === 'fails') trial.verdict = 'killed';
     if (outcome.k === 'unsupported') trial.verdict = 'undecidable';
     // A search that slows down after it has passed the size of the original is bounded like any other.
     const isBounded = outcome.k === 'limit' ? round.isLast : outcome.k === 'costly' && outcome.states > distinct && !hasSameStates;
     if (outcome.k !== 'holds' && !isBounded) return;
-    const { difference } = trial;
-    const known = typeof difference === 'number' ? undefined : difference;
-    const found = difference === distinct ? 'same' : this.original(round).explain(id, known, this.seconds({ ...round, states: Infinity }));
+    const found = isSame ? 'same' : this.original(round).explain(id, trial.compared, this.seconds({ ...round, states: Infinity }));
     // A different number of states also shows that the mutant is not equivalent.
     const hasOtherSize = outcome.k === 'holds' ? outcome.states !== distinct : outcome.states > distinct;
     settle(trial, found === 'unknown' && hasOtherSize ? undefined : found, outcome.k === 'holds');

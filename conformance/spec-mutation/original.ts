@@ -18,7 +18,7 @@ import { allowEffects } from '../engines/embedded/effects.ts';
 import { modelAgain } from '../engines/embedded/load.ts';
 import type { ModelSources } from '../engines/engine.ts';
 import { outOfMemory } from '../engines/threads.ts';
-import { type Difference, StateGraph } from './graph.ts';
+import { StateGraph } from './graph.ts';
 import { Mutants } from './mutants.ts';
 import { ASSERTION, DEADLOCK, EVALUATION_ERROR, type Path, pathOf } from './report.ts';
 import { TooCostly, Watch } from './watch.ts';
@@ -163,33 +163,29 @@ export class Original {
     );
   }
 
-  /**
-   * Compares a mutant's steps with the original's, in a range of the original's states (see `StateGraph.firstDifference`).
-   * @returns `unknown` if the graph cannot tell @throws TooCostly
-   */
-  compare(id: string, from: number, to: number, seconds: number): Difference | 'unknown' | undefined {
+  /** Returns the first state of a range in which a mutant may take other steps (see `StateGraph.firstChange`). @throws TooCostly */
+  firstChange(id: string, from: number, to: number, seconds: number): number | undefined {
     const [graph, mutant] = [this.stateGraph(), this.mutant(id)];
     try {
-      return graph.isComplete ? graph.firstDifference(mutant, from, to, this.watch.allow(seconds)) : 'unknown';
+      return graph.isComplete ? graph.firstChange(mutant, from, to, this.watch.allow(seconds)) : from;
     } catch (error) {
       // Most such mutants are killed, so a graph with a wider layout would be wasted.
-      if (error instanceof LayoutMismatch || error instanceof TlaError) return 'unknown';
+      if (error instanceof LayoutMismatch || error instanceof TlaError) return from;
       throw error;
     }
   }
 
   /**
-   * Shows how a mutant that passed the check differs from the original.
-   * @returns `same` if it does not, and `unknown` if the graph cannot tell @throws TooCostly
+   * Shows how a mutant that passed the check differs from the original. It takes the same steps in the states before `from`.
+   * @returns `same` if it does not differ, and `unknown` if the graph cannot tell @throws TooCostly
    */
-  explain(id: string, known: Difference | 'unknown' | undefined, seconds: number): Path | 'same' | 'unknown' | undefined {
+  explain(id: string, from: number, seconds: number): Path | 'same' | 'unknown' | undefined {
     const mutant = this.mutant(id);
     if (mutant.next === this.model.next && mutant.init === this.model.init) return this.unfairBehaviour(mutant, this.watch.allow(seconds));
     for (let graph = this.stateGraph(); graph.isComplete; graph = this.stateGraph()) {
       try {
-        const watch = this.watch.allow(seconds);
-        const difference = typeof known === 'object' ? known : graph.firstDifference(mutant, -1, Infinity, watch);
-        return difference === undefined ? 'same' : this.pathTo(graph, mutant, difference, watch);
+        const evidence = graph.evidence(mutant, from, this.watch.allow(seconds));
+        return typeof evidence === 'string' ? evidence : this.path(evidence.trace, evidence.shows);
       } catch (error) {
         // A VIEW may merge states whose steps differ, and then no path leads through the recorded states.
         if (error instanceof LostPath) return undefined;
@@ -198,13 +194,6 @@ export class Original {
       }
     }
     return 'unknown';
-  }
-
-  private pathTo(graph: StateGraph, mutant: Model, difference: Difference, watch: Watch): Path | 'unknown' | undefined {
-    const toNew = graph.pathToNewState(mutant, watch);
-    if (toNew !== undefined) return this.path(toNew, 'state');
-    if (!('to' in difference)) return 'unknown';
-    return this.path(graph.pathThrough(mutant, difference, watch), difference.k === 'extra' ? 'step' : 'lost');
   }
 
   /** A mutant without a fairness condition is equivalent if it still satisfies that condition. */

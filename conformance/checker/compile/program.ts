@@ -101,6 +101,8 @@ export interface ProgramOptions {
   /** Set it to false for a program that evaluates too few states to gain from a cache. */
   readonly cached?: boolean | undefined;
   readonly budget?: Budget | undefined;
+  /** Compiles only these action instances. */
+  readonly isWanted?: (instance: ActionInstance) => boolean;
   /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
   readonly heavy?: number | undefined;
 }
@@ -118,7 +120,7 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   valuesCode(g);
   initCode(g);
   const guards = options.coverage ? new GuardTable(g, options.coverage === 'decisive') : undefined;
-  const instances = nextCode(g, guards);
+  const instances = nextCode(g, guards, options.isWanted);
   const predicates = (items: readonly Named[], prefix: string, mode: Mode): void =>
     items.forEach((p, i) => parts.set(`${prefix}${i}`, predicate(g, p.x, mode)));
   const boxed = model.impliedActions.map(
@@ -300,13 +302,13 @@ function initCode(g: Gen): void {
   g.link.globals.line('}');
 }
 
-function nextCode(g: Gen, guards: GuardTable | undefined): readonly ActionInstance[] {
+function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptions['isWanted'] = () => true): readonly ActionInstance[] {
   const { next } = g.model;
   if (next === undefined) {
     g.link.globals.line('function run() {}');
     return [];
   }
-  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env));
+  const instances = splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env)).filter(isWanted);
   const groups: ActionInstance[][] = [];
   const byText = new Map<X, ActionInstance[][]>();
   for (const inst of instances) {
