@@ -207,8 +207,8 @@ function replacementOf(x: X, site: Site, model: Model, starts: (variable: number
   }
   if (site.k !== 'init' || site.variable === undefined) return always;
   // A variable needs some value. It may now start with the values that it reaches later. Each instance has a variable of its own.
-  const sym = left?.k === 'ref' && left.sym.k === 'var' ? left.sym : model.module.variables[site.variable];
-  if (sym === undefined) throw new Error(`internal: there is no variable ${site.variable}`);
+  const sym = x.k === 'call' ? model.module.variables[site.variable] : left?.k === 'ref' ? left.sym : undefined;
+  if (sym?.k !== 'var') return x;
   return { k: 'prim', op: '\\/', args: [x, ...starts(sym.index, loc).map((value) => equal({ k: 'ref', sym, loc }, value))], loc };
 }
 

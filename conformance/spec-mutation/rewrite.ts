@@ -88,6 +88,8 @@ export function calleesOf(x: X): readonly Callee[] {
   return x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
 }
 
+type OwnAction = NonNullable<Extract<X, { readonly k: 'fairness' }>['own']>;
+
 interface Mapping {
   part(x: X): X;
   callee<T extends Callee>(op: T): T | OpSym;
@@ -97,6 +99,7 @@ interface Mapping {
 function mapParts(x: X, { part, callee }: Mapping): X {
   const bound = (b: Binder): Binder => ({ ...b, set: part(b.set) });
   const argument = (a: Arg): Arg => (a.k === 'opArg' ? { ...a, op: callee(a.op) } : part(a));
+  const own = (o: OwnAction): OwnAction => ({ ...o, action: part(o.action), values: o.values.map(part) });
   switch (x.k) {
     case 'num':
     case 'str':
@@ -106,7 +109,7 @@ function mapParts(x: X, { part, callee }: Mapping): X {
     case 'call':
       return { ...x, op: callee(x.op), args: x.args.map(argument) };
     case 'prim':
-      return { ...x, args: x.args.map(part), own: x.own && { ...x.own, action: part(x.own.action) } };
+      return { ...x, args: x.args.map(part), own: x.own && own(x.own) };
     case 'fcnApply':
       return { ...x, fn: part(x.fn), arg: part(x.arg) };
     case 'dot':
@@ -151,6 +154,6 @@ function mapParts(x: X, { part, callee }: Mapping): X {
     case 'angleAction':
       return { ...x, action: part(x.action), sub: part(x.sub) };
     case 'fairness':
-      return { ...x, action: part(x.action), sub: part(x.sub), own: x.own && { ...x.own, action: part(x.own.action) } };
+      return { ...x, action: part(x.action), sub: part(x.sub), own: x.own && own(x.own) };
   }
 }

@@ -206,8 +206,10 @@ function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
     return `Not shown: ${count('incomplete') > 0 ? 'the run did not decide every mutant' : score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
   if (minScore !== undefined)
     return `${verdict === 'ok' ? 'Shown: the score reaches' : 'Not shown: the score is below'} ${minScore}%. ${rest}`;
-  if (verdict !== 'ok') return `Not shown: the specification can be changed without violating a property. ${rest}`;
-  return `Shown: the check notices every mutant that differs from the original${count('survived') > 0 ? ', except the accepted survivors' : ''}. ${rest}`;
+  const isBounded = !reports.some((r) => r.verdict === 'survived' && r.reason === undefined && r.isExhaustive);
+  if (verdict !== 'ok')
+    return `Not shown: the specification can be changed without violating a property${isBounded ? ' in the states that were searched' : ''}. ${rest}`;
+  return `Shown: the check notices every mutant of this run that differs from the original${count('survived') > 0 ? ', except the accepted survivors' : ''}. ${rest}`;
 }
 
 /** A mutant passes if it is killed or equivalent. A survivor is only a remark if it is accepted, or if the required score is reached. */

@@ -216,6 +216,15 @@ describe('a property', () => {
 });
 
 describe('a mutant', () => {
+  it('of an expression that INSTANCE substitutes also applies below ENABLED', () => {
+    const modules = {
+      ...tla('M', "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0"),
+      ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = 1\nGo == ENABLED Up /\\ Up"),
+    };
+    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE')], { only: /m >= 0/ });
+    expect(reports).toMatchObject([{ verdict: 'killed', by: 'Inv' }]);
+  });
+
   it('deletes only one use of a name that INSTANCE substitutes', () => {
     const modules = {
       ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
