@@ -282,20 +282,34 @@ export class Analysis {
   }
 
   /** Whether `test` holds for the expression, one of its parts, or the body of an operator that it calls. */
-  deep(x: X, known: WeakMap<X, boolean>, test: (x: X) => boolean): boolean {
-    const before = known.get(x);
+  deep(root: X, known: WeakMap<X, boolean>, test: (x: X) => boolean): boolean {
+    const before = known.get(root);
     if (before !== undefined) return before;
-    known.set(x, false);
-    let out = test(x);
-    forEachChild(x, (c) => {
-      out ||= this.deep(c, known, test);
-    });
-    for (const op of calledBy(x)) {
-      const t = this.target(op);
-      if (t.k === 'op' && t.body !== undefined && !this.model.values.has(t)) out ||= this.deep(t.body, known, test);
-    }
-    known.set(x, out);
-    return out;
+    const open = new Set<X>();
+    // After a recursive call has met an open expression, FALSE is only certain if it is also the answer for the root.
+    let uncertain: X[] | undefined;
+    const visit = (x: X): boolean => {
+      const answer = known.get(x);
+      if (open.has(x)) uncertain ??= [];
+      if (answer !== undefined) return answer;
+      known.set(x, false);
+      open.add(x);
+      let out = test(x);
+      forEachChild(x, (c) => {
+        out ||= visit(c);
+      });
+      for (const op of calledBy(x)) {
+        const t = this.target(op);
+        if (t.k === 'op' && t.body !== undefined && !this.model.values.has(t)) out ||= visit(t.body);
+      }
+      open.delete(x);
+      known.set(x, out);
+      if (!out) uncertain?.push(x);
+      return out;
+    };
+    const found = visit(root);
+    if (found) for (const x of uncertain ?? []) known.delete(x);
+    return found;
   }
 
   /** Number of nodes. */

@@ -35,6 +35,16 @@ Next == \E n \in 0..3 : A(n) /\ (x' = x \/ x' = 0 \/ x' = 1) /\ (y' = y \/ y' = 
     8,
   ],
   [
+    'assigns only through another one, which calls it',
+    String.raw`Init == x = 0 /\ y = 0 /\ z = 0
+RECURSIVE Up(_), Down(_)
+Up(n) == IF n > 0 THEN x < 2 /\ Down(n - 1) ELSE x' = x + 1
+Down(n) == x # 3 /\ Up(n)
+Next == Up(1) /\ UNCHANGED <<y, z>>`,
+    3,
+    3,
+  ],
+  [
     'is followed by what it has left open',
     String.raw`Init == x = 0 /\ y = 0 /\ z = 0
 RECURSIVE Twice(_)
