@@ -107,7 +107,10 @@ function tableLines(rows: readonly Row[], colors: Colors): readonly string[] {
 
 function warningLines(rows: readonly Row[], colors: Colors): readonly string[] {
   const all = rows.flatMap(({ config, warnings }) =>
-    warnings.map(({ message }) => `${colors.yellow('Warning')} ${oneLine(config)}: ${message}`),
+    warnings.map(({ message, places: [place] }) => {
+      const at = place === undefined || place.file === config ? '' : `${oneLine(place.file)}:${place.line}: `;
+      return `${colors.yellow('Warning')} ${oneLine(config)}: ${at}${message}`;
+    }),
   );
   const more = all.length - MAX_WARNINGS;
   return more > 0 ? [...all.slice(0, MAX_WARNINGS), `and ${counted(more, 'more warning')}, which --json lists`] : all;

@@ -1,5 +1,6 @@
 /** Presents the vacuity warnings of a check as text, as JSON and as findings. */
 import { formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
+import { algorithmPlaces } from '../../checker/internal.ts';
 import type { Answer } from '../../engines/engine.ts';
 import type { Subject } from '../../project/subject.ts';
 import type { Colors } from '../../report/colors.ts';
@@ -18,7 +19,13 @@ export function vacuityOf({ verdict, search }: Answer, subject: Subject): readon
     message: NO_FAIR_BEHAVIOUR,
     loc: subject.definitionOf(property),
   }));
-  return [...(search?.vacuity ?? []), ...unfair];
+  return [...(search?.vacuity ?? []).map(inAlgorithm), ...unfair];
+}
+
+/** The user edits a PlusCal algorithm, and not its translation. */
+function inAlgorithm(warning: VacuityWarning): VacuityWarning {
+  const loc = algorithmPlaces(warning.loc.source)?.(warning.loc);
+  return typeof loc === 'object' ? { ...warning, loc } : warning;
 }
 
 function vacuityLine({ property, message, loc }: Warning): string {
@@ -41,7 +48,8 @@ export function vacuityClaim({ search }: Answer): string {
   return ` But ${names.join(', ')} may hold vacuously (${counted(warnings.length, 'warning')}).`;
 }
 
-export function vacuityDocument({ kind, property, message, loc }: VacuityWarning): object {
+export function vacuityDocument(warning: VacuityWarning): object {
+  const { kind, property, message, loc } = inAlgorithm(warning);
   return { kind, property, message, file: loc.source.path, line: loc.line, col: loc.col };
 }
 

@@ -137,7 +137,7 @@ describe('lockstep check FOLDER', () => {
 
   it('warns of vacuity, and fails at it on request', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
-    expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: Idle: .*1 warning\)/ms) });
+    expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms) });
     expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
   });
 

@@ -45,6 +45,13 @@ describe('check', () => {
     expect(out).toContain('Error Light.tla:12:1: Again: no fair behaviour stays within the constraint');
   });
 
+  it('points into a PlusCal algorithm, and not into its translation', async () => {
+    const algorithm = '(* --algorithm A { variable n = 0;\ndefine { Never == n = 7 => FALSE }\n{ a: n := 1 } } *)';
+    folder.write({ 'A.tla': `---- MODULE A ----\n${algorithm}\n====\n` });
+    await folder.run(['pcal', 'A.tla']);
+    expect((await folder.run(['check', 'A.tla', '--invariant', 'Never'])).out).toContain('Warning A.tla:3:19: Never: `n = 7`');
+  });
+
   it('has the warnings in its JSON', async () => {
     expect(JSON.parse((await check('--json')).out).vacuity).toMatchObject([
       { kind: 'premise', property: 'Never', file: 'Light.tla', line: 7, col: 10 },
