@@ -216,6 +216,24 @@ describe('a property', () => {
 });
 
 describe('a mutant', () => {
+  it('is equivalent if another action already takes its new steps', () => {
+    const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B";
+    expect(small(body, '', { only: /^A / })).toMatchObject([{ verdict: 'equivalent' }, { verdict: 'equivalent' }]);
+  });
+
+  it('deadlocks if it loses a step that changes nothing', () => {
+    const body = "VARIABLE x\nInit == x = 0\nNext == \\E k \\in 0..0 : x' = k /\\ IF x < 0 THEN FALSE ELSE TRUE";
+    const reports = judged([setupOf(tla('M', body), 'INIT Init\nNEXT Next')], { only: /<=/ });
+    expect(said(reports)).toEqual(['Next with x <= 0 for x < 0: killed, deadlock']);
+  });
+
+  it('may allow the steps of other actions, if an action constraint names its action', () => {
+    const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
+    expect(small(body, 'ACTION_CONSTRAINT OnlyA', { only: /^A without/ })).toMatchObject([
+      { verdict: 'survived', path: { shows: 'step' } },
+    ]);
+  });
+
   it('of an expression that INSTANCE substitutes also applies below ENABLED', () => {
     const modules = {
       ...tla('M', "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0"),
