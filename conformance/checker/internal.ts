@@ -7,7 +7,7 @@
 export { Analysis, hasEffects } from './compile/analysis.ts';
 export { drawConstants } from './compile/evaluate.ts';
 export type { Budget } from './compile/gen.ts';
-export { type Counted, regionText } from './compile/guards.ts';
+export type { Counted } from './compile/guards.ts';
 export { toJavaBytes } from './compile/java-values.ts';
 export { ATOM, coversDomains, type Layout, LayoutMismatch, layoutOf, learnShape, movedLayout, plainLayout } from './compile/layout.ts';
 export { json } from './compile/natives-json.ts';

@@ -222,7 +222,7 @@ function inText(a: Entry, b: Entry): number {
 const texts = new WeakMap<Loc, string>();
 
 /** The text of an expression on one line. It is remembered, as the explorer asks for the counts after each step. */
-export function regionText(loc: Loc): string {
+function regionText(loc: Loc): string {
   const text = texts.get(loc) ?? textOf(loc);
   texts.set(loc, text);
   return text;
