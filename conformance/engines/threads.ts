@@ -164,7 +164,7 @@ export async function inThreads<Job, Message, Answer>(
   const threads = new Set<Worker>();
   const end = (): Promise<unknown> => Promise.all([...threads].map((thread) => thread.terminate()));
   const look = setInterval(() => {
-    if (!pool.interrupted()) return;
+    if (Atomics.load(stop, 0) !== 0 || !pool.interrupted()) return;
     Atomics.store(stop, 0, 1);
     if (pool.endsAtOnce === true) void end();
   }, LOOK);
