@@ -3,6 +3,8 @@
  * `common/errors.ts`, which has no imports and so loads quickly.
  */
 
+// The text of expressions.
+export { codeOf, writtenText } from './common/source-text.ts';
 // The compiler.
 export { Analysis, hasEffects } from './compile/analysis.ts';
 export { drawConstants } from './compile/evaluate.ts';

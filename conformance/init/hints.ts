@@ -1,7 +1,6 @@
 /** Advice for the author of a binding about how the specification's actions are written. */
-import type { Loc } from '../checker/common/errors.ts';
 import type { Model } from '../checker/index.ts';
-import { forEachChild, levelOf, type OpSym, withoutProperties, withProgram, type X } from '../checker/internal.ts';
+import { forEachChild, levelOf, type OpSym, withoutProperties, withProgram, writtenText, type X } from '../checker/internal.ts';
 import type { Learned } from '../tla-to-ts/learn.ts';
 import { type ConstantSet, smallestWith } from './constant-sets.ts';
 
@@ -20,8 +19,8 @@ export function unnamedSteps(model: Model, learned: Learned, sets: readonly Cons
     const seen = variable?.shape.set?.known;
     const wider = (seen?.size ? smallestWith(sets, seen)?.name : undefined) ?? 'a constant set';
     const names = syms.map((sym) => sym.name);
-    const guard = (tuple ? [`<<${names.join(', ')}>>`] : names).map((name) => `${name} \\in ${textAt(set.loc)}`).join(' /\\ ');
-    return `${x.op.name} is chosen from ${textAt(set.loc)}, which changes: choose from ${wider}, and keep ${guard} as a guard.`;
+    const guard = (tuple ? [`<<${names.join(', ')}>>`] : names).map((name) => `${name} \\in ${writtenText(set.loc)}`).join(' /\\ ');
+    return `${x.op.name} is chosen from ${writtenText(set.loc)}, which changes: choose from ${wider}, and keep ${guard} as a guard.`;
   });
   // A relation that is a single formula is one action, and its own name is enough.
   return parts.length === 1 && instances.length === 1 && parts[0]?.x.k !== 'call' ? [] : [...new Set(hints)];
@@ -32,13 +31,6 @@ function alternatives(x: X, binders: readonly Binder[]): readonly { readonly x: 
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((part) => alternatives(part, binders));
   if (x.k === 'quant' && x.q === 'E') return alternatives(x.body, [...binders, ...x.bounds]);
   return [{ x, binders }];
-}
-
-/** The source text at a location, on one line. */
-function textAt({ source, line, col, endLine, endCol }: Loc): string {
-  const lines = source.text.split(/\r?\n/).slice(line - 1, endLine);
-  const parts = lines.map((text, i) => text.slice(i === 0 ? col - 1 : 0, i === lines.length - 1 ? endCol - 1 : undefined));
-  return parts.map((text) => text.replace(/\\\*.*/, '').trim()).join(' ');
 }
 
 /** The variables that an action binds with an existential quantifier around a primed expression. */

@@ -1,10 +1,10 @@
 /** The mutants of a specification: their names and places, and the model that each of them gives. */
 import type { Loc, Model, Source } from '../checker/index.ts';
-import { algorithmPlaces, levelOfOperator, type OpSym, type X } from '../checker/internal.ts';
+import { algorithmPlaces, levelOfOperator, type OpSym, writtenText, type X } from '../checker/internal.ts';
 import { fingerprint } from '../text/hash.ts';
 import { type DefinitionOf, type Edit, Rewriter } from './rewrite.ts';
 import { definitionsOf, type Site, sitesOf } from './sites.ts';
-import { operandPlaces, writtenText } from './written.ts';
+import { operandPlaces } from './written.ts';
 
 export const KINDS = ['guard', 'condition', 'comparison', 'assignment', 'init', 'fairness'] as const;
 export type Kind = (typeof KINDS)[number];

@@ -7,6 +7,7 @@
  * guard, however it is made: a disjunction, a quantifier, a call. The condition of an IF, a CASE or an implication around actions is a guard of the kind `branch`.
  */
 import { evaluationError, formatLoc, type Loc, TlaError } from '../common/errors.ts';
+import { writtenText } from '../common/source-text.ts';
 import type { X } from '../semantics/ir.ts';
 import type { Analysis } from './analysis.ts';
 import { primed } from './arguments.ts';
@@ -124,7 +125,7 @@ export class GuardTable {
       guards: [...guards.values()].sort(inText).map((e) => ({
         at: formatLoc(e.loc),
         ...(e.calls.length === 0 ? {} : { via: e.calls.map(formatLoc) }),
-        text: regionText(e.loc),
+        text: textAt(e.loc),
         kind: e.kind,
         true: count(e.index),
         false: count(e.index + 1),
@@ -222,22 +223,10 @@ function inText(a: Entry, b: Entry): number {
 const texts = new WeakMap<Loc, string>();
 
 /** The text of an expression on one line. It is remembered, as the explorer asks for the counts after each step. */
-function regionText(loc: Loc): string {
-  const text = texts.get(loc) ?? textOf(loc);
+function textAt(loc: Loc): string {
+  const text = texts.get(loc) ?? writtenText(loc);
   texts.set(loc, text);
   return text;
-}
-
-/** The text of a region on one line, without comments. */
-export function textOf(loc: Loc): string {
-  const lines = loc.source.text.split(/\r?\n/).slice(loc.line - 1, loc.endLine);
-  return lines
-    .map((line, i) => line.slice(i === 0 ? loc.col - 1 : 0, i === lines.length - 1 ? loc.endCol - 1 : undefined))
-    .map((line) => line.replace(/\\\*.*$/, ''))
-    .join(' ')
-    .replace(/\(\*.*?\*\)/g, ' ')
-    .replace(/\s+/g, ' ')
-    .trim();
 }
 
 // The code around one guard. It also finds out whether the guard matters: where the guard is false, the rest of the action is tried all the same. If a

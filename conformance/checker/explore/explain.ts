@@ -2,6 +2,7 @@
 
 import { nth } from '../common/cast.ts';
 import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
+import { writtenText } from '../common/source-text.ts';
 import { plainLayout } from '../compile/layout.ts';
 import { compileProgram } from '../compile/program.ts';
 import { type Binder, bodyOf, type ConstSym, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
@@ -242,15 +243,8 @@ function operator(name: string, params: readonly ParamSym[], body: X, captures: 
 }
 
 /** The text of a place, without comments, on one line. */
-function textAt({ source, line, col, endLine, endCol }: Loc): string {
-  const lines = source.text.split(/\r?\n/).slice(line - 1, endLine);
-  const cut = lines.map((text, i) => text.slice(i === 0 ? col - 1 : 0, i === lines.length - 1 ? endCol - 1 : undefined));
-  const text = cut
-    .map((one) => one.replace(/\\\*.*$/, ''))
-    .join(' ')
-    .replace(/\(\*.*?\*\)/g, ' ')
-    .replace(/\s+/g, ' ')
-    .trim();
+function textAt(loc: Loc): string {
+  const text = writtenText(loc);
   return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text;
 }
 

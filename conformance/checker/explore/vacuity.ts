@@ -1,8 +1,8 @@
 /** Turns what a successful check has seen into warnings about properties that hold without testing anything. */
 import { formatLoc, type Loc } from '../common/errors.ts';
+import { writtenText } from '../common/source-text.ts';
 import { createGen } from '../compile/evaluate.ts';
 import type { Gen } from '../compile/gen.ts';
-import { textOf } from '../compile/guards.ts';
 import { plainLayout } from '../compile/layout.ts';
 import { both, type Formula } from '../compile/temporal.ts';
 import { attempt } from '../compile/tentative.ts';
@@ -119,7 +119,7 @@ function absenceText({ kind, part, time, isGuarded }: Witness): string {
 }
 
 function quoted({ loc }: X): string {
-  const text = textOf(loc);
+  const text = writtenText(loc);
   return `\`${text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT - 3)}...` : text}\``;
 }
 
