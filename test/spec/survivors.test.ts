@@ -1,0 +1,21 @@
+/** The accepted survivors go by their ids, so a list has to change when its guard does. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { assert, expect, it } from 'vitest';
+import { loadSpec } from '../../conformance/project/spec-files.ts';
+import { Mutants } from '../../conformance/spec-mutation/mutants.ts';
+import { filesOf } from '../../conformance/spec-mutation/original.ts';
+import { folders, modelsOf, root } from '../../scripts/models/manifest.ts';
+
+const SUFFIX = '.survivors.json';
+const lists = folders.flatMap((folder) =>
+  readdirSync(join(root, folder)).flatMap((name) => (name.endsWith(SUFFIX) ? [[folder, name.slice(0, -SUFFIX.length)] as const] : [])),
+);
+
+it.each(lists)('the accepted survivors of %s/%s exist', async (folder, module) => {
+  const entry = modelsOf(folder).find((one) => one.module === `MC${module}` && one.result === 'ok');
+  assert(entry !== undefined);
+  const { model, sources } = await loadSpec(join(root, folder), `${entry.module}.tla`, { config: entry.config });
+  const listed = Object.keys(JSON.parse(readFileSync(join(root, folder, module + SUFFIX), 'utf8')));
+  expect(new Mutants(model, filesOf(sources)).all.map(({ id }) => id)).toEqual(expect.arrayContaining(listed));
+});
