@@ -31,7 +31,7 @@ export const RULES = {
   incomplete: 'The run ended before it had checked everything. States that it did not reach were not checked.',
   coverage: 'An action was never taken, or a guard was never true or never false.',
   vacuity: 'A property holds, but all or a part of it was never tested.',
-  'mutant-survived': 'No check caught a bug that was planted in the code.',
+  'mutant-survived': 'No check caught a bug that was planted in the code or in the specification.',
   'false-alarm': 'A harmless change was reported as a bug.',
   usage: 'The command line is invalid, or names a file that cannot be used.',
   parse: 'The specification has an error.',
