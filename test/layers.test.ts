@@ -33,6 +33,7 @@ const planted: readonly (readonly [rule: string, from: string, to: string])[] = 
   ['phase-syntax', 'conformance/checker/syntax/a.ts', '../semantics/index.ts'],
   ['phase-modules', 'conformance/checker/modules/a.ts', '../compile/index.ts'],
   ['phase-semantics', 'conformance/checker/semantics/a.ts', '../compile/index.ts'],
+  ['phase-vacuity', 'conformance/checker/vacuity/a.ts', '../explore/index.ts'],
   ['phase-compile', 'conformance/checker/compile/a.ts', '../explore/index.ts'],
   ['phase-explore', 'conformance/checker/explore/c.ts', '../index.ts'],
   ['errors-first', 'conformance/checker/common/errors.ts', '../values/index.ts'],

@@ -91,7 +91,7 @@ export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readon
   'replay binding': async () => ['all', ...(await protocols())],
   'replay --model': ([protocol]) => models(protocol),
   'explore subject': async () => (await import('../../explorer/open/subjects-node.ts')).protocolNames(),
-  'mutate protocol': async () => (await catalogues()).map((c) => c.protocol),
+  'mutate target': async () => (await catalogues()).map((c) => c.protocol),
   'mutate --model': async ([protocol]) => [...new Set((await catalogues(protocol)).flatMap((c) => c.models.map((m) => m.name)))],
   'mutate --only': async ([protocol]) => (await catalogues(protocol)).flatMap((c) => c.mutants.map((m) => m.id)),
   'simulate protocol': async () => ['all', ...(await import('../../../src/replica/protocols/index.ts')).PROTOCOLS],
@@ -124,7 +124,7 @@ function filesFor(taker: Argument | Option): string | undefined {
   if (/^(dir|folder)\b/.test(placeholder)) return ':dir';
   if (/^(spec|subject|models)$/.test(placeholder) || name === '--spec') return ':file tla';
   if (name === '--config') return ':file cfg';
-  return /^(file|logs|protocol)\b/.test(placeholder) ? ':file' : undefined;
+  return /^(file|logs|protocol|target)\b/.test(placeholder) ? ':file' : undefined;
 }
 
 /** A template tag for shell scripts. It keeps backslashes, and turns `%{` into `${`, which JavaScript would interpolate. */

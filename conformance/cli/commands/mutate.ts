@@ -39,7 +39,7 @@ export function registerMutate(program: Command, host: Host): void {
       "Checks that a bug would be noticed. For a specification, it makes one small change at a time, such as a deleted guard, and checks that a property is then violated. For code, it plants bugs in a copy, one at a time, and checks that conform kills each mutant. For a file of bindings, the mutants are generated from the code that it imports. For one of Lockstep's protocols, they are known bugs from a catalogue, which also contains controls: harmless changes that must pass. The model that the catalogue names for a mutant runs first, then the small models, then the default models.",
     )
     .argument(
-      '[subject]',
+      '[target]',
       `a specification, SPEC.tla; a file that exports bindings (default: binding.ts, .mts, .js or .mjs in the current folder), or one of Lockstep's protocols: ${catalogues.map((c) => c.protocol).join(', ')}, or all (the default in Lockstep's repository)`,
     )
     .option('--only <ids>', 'plant only these mutants, such as X1,X2', ids)
