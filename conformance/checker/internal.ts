@@ -9,9 +9,19 @@ export { codeOf, writtenText } from './common/source-text.ts';
 export { Analysis, hasEffects } from './compile/analysis.ts';
 export { drawConstants } from './compile/evaluate.ts';
 export type { Budget } from './compile/gen.ts';
-export type { Counted } from './compile/guards.ts';
+export { type Counted, neverDecides } from './compile/guards.ts';
 export { toJavaBytes } from './compile/java-values.ts';
-export { ATOM, coversDomains, type Layout, LayoutMismatch, layoutOf, learnShape, movedLayout, plainLayout } from './compile/layout.ts';
+export {
+  ATOM,
+  coversDomains,
+  type Layout,
+  LayoutMismatch,
+  layoutOf,
+  learnShape,
+  movedLayout,
+  plainLayout,
+  widened,
+} from './compile/layout.ts';
 export { json } from './compile/natives-json.ts';
 export { recordOf, setOf } from './compile/natives-support.ts';
 export { decisiveVariables } from './compile/possible.ts';
@@ -53,12 +63,14 @@ export {
   type Binder,
   bodyOf,
   type Callee,
+  calledBy,
   forEachChild,
   levelOf,
   levelOfOperator,
   type OpSym,
   type ResolvedModule,
   type X,
+  type XOf,
 } from './semantics/ir.ts';
 export { buildModel, hasBehaviour, withoutProperties } from './semantics/model.ts';
 export type { RunOptions } from './semantics/run.ts';

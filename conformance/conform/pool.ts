@@ -1,7 +1,15 @@
 /** Runs jobs in this thread or in a pool of threads. */
 
 import type { Worker } from 'node:worker_threads';
-import { CONFORM_LIMITS, Interrupted, type PackedError, type PoolStart, startThread, unpackError } from '../engines/threads.ts';
+import {
+  CONFORM_LIMITS,
+  Interrupted,
+  type PackedError,
+  type PoolStart,
+  startThread,
+  threadOutOfMemory,
+  unpackError,
+} from '../engines/threads.ts';
 import type { LockstepProgress } from '../lockstep/result.ts';
 import { type Job, type Outcome, outOfMemoryOutcome, perform } from './job.ts';
 import type { ModelReport } from './result.ts';
@@ -154,7 +162,7 @@ class Pool {
   /** Handles a thread that died of an error. */
   private onCrash(thread: Worker, index: number, error: unknown): void {
     const job = this.jobs[index];
-    if (isOutOfMemory(error) && job !== undefined) {
+    if (threadOutOfMemory(error) && job !== undefined) {
       this.listener.outOfMemory();
       this.outcomes[index] = outOfMemoryOutcome(job, this.soFar[index]);
     } else this.fail(index, error instanceof Error ? error : new Error(String(error)));
@@ -176,10 +184,6 @@ class Pool {
       void thread.terminate();
     }
   }
-}
-
-function isOutOfMemory(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
 }
 
 export type ThreadMessage =

@@ -2,7 +2,7 @@
 import { totalmem } from 'node:os';
 import type { Worker } from 'node:worker_threads';
 import { messageOf } from '../text/message.ts';
-import { moduleAddress, type PoolStart, type Said, startThread, unpackError } from './threads.ts';
+import { moduleAddress, type PoolStart, type Said, startThread, threadOutOfMemory, unpackError } from './threads.ts';
 
 /** Why a job has no answer. */
 export type Loss = { readonly k: 'interrupted' | 'time' | 'memory' } | { readonly k: 'crash'; readonly message: string };
@@ -101,6 +101,5 @@ function newThread(): Worker {
 }
 
 function lossOf(error: unknown): Loss {
-  const isFull = error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-  return isFull ? { k: 'memory' } : { k: 'crash', message: messageOf(error) };
+  return threadOutOfMemory(error) ? { k: 'memory' } : { k: 'crash', message: messageOf(error) };
 }

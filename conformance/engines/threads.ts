@@ -86,6 +86,11 @@ export function outOfMemory(error: unknown): boolean {
   return error instanceof RangeError && /array length|allocation|maximum size exceeded|invalid string length/i.test(error.message);
 }
 
+/** Whether a thread ended because its heap was full. */
+export function threadOutOfMemory(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+}
+
 export function stackOverflow(error: unknown): boolean {
   return error instanceof RangeError && /call stack/i.test(error.message);
 }

@@ -2,15 +2,14 @@
 import { type CheckResult, learnLayout, type Model, type Source, TlaError, type Trace } from '../checker/index.ts';
 import {
   Analysis,
-  ATOM,
   checkInParts,
   type Layout,
   LayoutMismatch,
   LostPath,
-  layoutOf,
   type Permutation,
   permutationsOf,
   symmetricLayout,
+  widened,
   withoutProperties,
   withoutSearch,
 } from '../checker/internal.ts';
@@ -227,10 +226,6 @@ export class Original {
       return this.explored(widened(layout, error));
     }
   }
-}
-
-function widened({ shapes }: Layout, { variable }: LayoutMismatch): Layout {
-  return layoutOf(shapes.map((shape, v) => (v === variable ? ATOM : shape)));
 }
 
 function outcomeOf({ verdict, property, error, trace, distinct: states }: CheckResult): Outcome {

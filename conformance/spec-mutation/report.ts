@@ -1,6 +1,8 @@
 /** The result for one mutant of a specification, as plain data. */
-import type { ActionLabel, Heap, Trace } from '../checker/index.ts';
+
+import type { Heap, Trace } from '../checker/index.ts';
 import type { MutantReport } from '../mutation/verdict.ts';
+import { actionText } from '../report/action.ts';
 import { stateDifferences } from '../report/diff.ts';
 
 /** These names stand in place of a property when something else makes the check of a mutant fail. */
@@ -45,11 +47,7 @@ export function pathOf(heap: Heap, { variables, states, loop }: Trace, shows: Pa
       return right === undefined ? `${path} is gone` : `${path} = ${heap.toText(right)}`;
     });
     const state = Object.fromEntries(variables.map((name, v) => [name, heap.toText(values[v] ?? 0)]));
-    return { action: action === undefined ? null : labelOf(heap, action), changes, state };
+    return { action: action === undefined ? null : actionText(heap, action), changes, state };
   });
   return { shows, model, steps, ...(loop === undefined ? {} : { loop }) };
-}
-
-function labelOf(heap: Heap, { name, parameters }: ActionLabel): string {
-  return parameters.length === 0 ? name : `${name}(${parameters.map(({ value }) => heap.toText(value)).join(', ')})`;
 }

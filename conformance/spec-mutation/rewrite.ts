@@ -1,5 +1,5 @@
 /** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
-import { type Arg, type Binder, type Callee, forEachChild, type OpSym, type X } from '../checker/internal.ts';
+import { type Arg, type Binder, type Callee, calledBy, forEachChild, type OpSym, type X } from '../checker/internal.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
 export type Edit = (x: X) => X | undefined;
@@ -58,7 +58,7 @@ export class Rewriter {
       return this.affected.get(op) ?? containsEdit(op.body);
     };
     const containsEdit = (x: X): boolean => {
-      let found = this.edit(x) !== undefined || calleesOf(x).some(leadsToEdit);
+      let found = this.edit(x) !== undefined || calledBy(x).some(leadsToEdit);
       forEachChild(x, (part) => {
         found ||= containsEdit(part);
       });
@@ -81,11 +81,6 @@ export class Rewriter {
     });
     return isChanged ? copy : x;
   }
-}
-
-/** The operators that an expression calls or passes on. */
-export function calleesOf(x: X): readonly Callee[] {
-  return x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
 }
 
 type OwnAction = NonNullable<Extract<X, { readonly k: 'fairness' }>['own']>;

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 import { usageError } from '../checker/common/errors.ts';
 import { checkInParts } from '../checker/internal.ts';
-import { workInThreads } from '../engines/threads.ts';
+import { threadOutOfMemory, workInThreads } from '../engines/threads.ts';
 import { type Changed, changedLines, MutationSetupError } from '../mutation/sources-node.ts';
 import { boundsText } from '../project/subject.ts';
 import { type Shard, shareOf } from '../shards/index.ts';
@@ -187,7 +187,7 @@ async function judgeInThreads(
     if (ended.every((isDone) => isDone)) return undefined;
     return watcher.interrupted() ? { k: 'interrupted' } : { k: 'time', seconds };
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY') return { k: 'memory' };
+    if (threadOutOfMemory(error)) return { k: 'memory' };
     throw error;
   }
 }

@@ -1,10 +1,8 @@
 /** Finds the expressions of a specification that can be mutated. */
 import type { Model } from '../checker/index.ts';
-import { Analysis, type Callee, forEachChild, levelOf, type OpSym, type X } from '../checker/internal.ts';
-import { calleesOf, type DefinitionOf } from './rewrite.ts';
+import { Analysis, type Callee, calledBy, forEachChild, levelOf, neverDecides, type OpSym, type X, type XOf } from '../checker/internal.ts';
+import type { DefinitionOf } from './rewrite.ts';
 import { contains } from './written.ts';
-
-type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
 
 /**
  * An expression, and the way to change it. `within` names the definition that contains it. With `conjunct`, `x` is a conjunction and only
@@ -36,8 +34,6 @@ type Assigned = ReadonlySet<Name>;
 type Name = XOf<'ref'>['sym'];
 
 const COMPARISON = /^Naturals!([<>]=?)$/;
-/** An assertion is a property and not a guard, and printing decides nothing. */
-const NOT_MUTATED: ReadonlySet<string> = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) => `TLC!${name}`));
 /** The resolver gives these names to definitions that the user did not write. */
 const UNNAMED: ReadonlySet<string> = new Set(['LAMBDA', 'WITH']);
 
@@ -89,7 +85,7 @@ class SiteFinder {
   /** Visits a part of the next-state relation. @returns the variables that are assigned afterwards */
   action(x: X, within: string, assigned: Assigned, isConjunct: boolean): Assigned {
     const guard: Position = { within, polarity: 1, isConjunct, isGuard: true };
-    if (isIgnored(x)) return assigned;
+    if (neverDecides(x)) return assigned;
     if (!this.hasPrime(x)) {
       this.condition(x, guard);
       return assigned;
@@ -165,7 +161,7 @@ class SiteFinder {
   /** Visits an expression that assigns nothing. */
   private condition(x: X, at: Position): void {
     const { within, polarity, isGuard } = at;
-    if (isIgnored(x)) return;
+    if (neverDecides(x)) return;
     if (x.k === 'let') return this.condition(x.body, { ...at, isConjunct: at.isConjunct && contains(x.loc, x.body.loc) });
     if (x.k === 'prim' && x.op === '/\\') {
       for (const [i, part] of x.args.entries())
@@ -201,7 +197,7 @@ class SiteFinder {
 
   /** Visits a part of the initial predicate. @param known the variables that have their values @returns those that have them afterwards */
   initial(x: X, within: string, known: ReadonlySet<number>, isConjunct: boolean): ReadonlySet<number> {
-    if (isIgnored(x)) return known;
+    if (neverDecides(x)) return known;
     const unknownIn = (y: X): readonly number[] => this.analysis.variables(y).filter((v) => !known.has(v));
     const unknown = unknownIn(x);
     const [variable] = unknown;
@@ -268,7 +264,7 @@ class SiteFinder {
     forEachChild(x, (part) => {
       found ||= this.findsPrime(part, seen);
     });
-    return found || calleesOf(x).some((callee) => this.callsPrime(callee, seen));
+    return found || calledBy(x).some((callee) => this.callsPrime(callee, seen));
   }
 
   private callsPrime(callee: Callee, seen: Set<OpSym>): boolean {
@@ -314,10 +310,6 @@ function targetOf(x: X, isPrimed: boolean): X | undefined {
 
 function nativeOf({ op }: XOf<'call'>): string {
   return (op.k === 'op' ? op.native : undefined) ?? '';
-}
-
-function isIgnored(x: X): boolean {
-  return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED') || (x.k === 'call' && NOT_MUTATED.has(nativeOf(x)));
 }
 
 function nameOf(op: OpSym, within: string): string {

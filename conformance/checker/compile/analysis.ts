@@ -1,5 +1,5 @@
 /** What the text of an expression tells before it is compiled: what it reads, and what it needs of the run. Every answer is computed once. */
-import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X } from '../semantics/ir.ts';
+import { boundBy, type Callee, calledBy, forEachChild, type OpSym, type ParamSym, type X } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
 import type { Effects, RunOptions } from '../semantics/run.ts';
 import { GrowingMap } from './growing-map.ts';
@@ -457,12 +457,6 @@ function callsIn(x: X, op: OpSym): boolean {
 export function isAction(x: X): boolean {
   if (x.k === 'prim') return x.op === "'" || x.op === 'UNCHANGED' || x.op === 'ENABLED' || x.op === '\\cdot';
   return x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness';
-}
-
-/** The operators that a node calls or passes on. */
-function calledBy(x: X): readonly Callee[] {
-  if (x.k !== 'call') return [];
-  return x.args.some((a) => a.k === 'opArg') ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [x.op];
 }
 
 /**

@@ -171,7 +171,7 @@ export class ActionCounters {
 const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) => `TLC!${name}`));
 
 /** A conjunct that is there for what it does, or says nothing. */
-function neverDecides(x: X): boolean {
+export function neverDecides(x: X): boolean {
   if (x.k === 'call') return x.op.k === 'op' && x.op.native !== undefined && ALWAYS_TRUE.has(x.op.native);
   return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
 }

@@ -53,6 +53,11 @@ export function layoutOf(shapes: readonly Shape[]): Layout {
   return { shapes, base, slots, sets: shapes.flatMap((s, i) => (s.k === 'set' ? [i] : [])) };
 }
 
+/** The layout in which the variable that did not fit has one slot. */
+export function widened({ shapes }: Layout, { variable }: LayoutMismatch): Layout {
+  return layoutOf(shapes.map((shape, v) => (v === variable ? ATOM : shape)));
+}
+
 /** A layout with one slot for each variable. It is used when states are given as values, or when there are no sample states to learn from. */
 export function plainLayout({ variables }: { readonly variables: readonly unknown[] }): Layout {
   return layoutOf(variables.map(() => ATOM));

@@ -5,7 +5,7 @@ import { hasEffects } from '../compile/analysis.ts';
 import { drawConstants } from '../compile/evaluate.ts';
 import type { Budget } from '../compile/gen.ts';
 import type { Counted } from '../compile/guards.ts';
-import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
+import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/layout.ts';
 import { actionOf, specificationOf } from '../compile/natives-run.ts';
 import { recordOf, sequenceOf, setOf } from '../compile/natives-support.ts';
 import { stateRecord } from '../compile/natives-tools.ts';
@@ -179,7 +179,7 @@ function* explored(model: Model, options: Settings, explore: Explore | undefined
       return withPostconditions(model, yield* searched(program, search, explore, seconds), seconds, options.onPrint);
     } catch (e) {
       if (!(e instanceof LayoutMismatch)) throw e;
-      layout = layoutOf(layout.shapes.map((s, v) => (v === e.variable ? ATOM : s)));
+      layout = widened(layout, e);
     }
   }
 }

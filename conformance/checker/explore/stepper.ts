@@ -5,7 +5,7 @@
 
 import { evaluationError, TlaError } from '../common/errors.ts';
 import { createGen, evaluateConstant } from '../compile/evaluate.ts';
-import { ATOM, type Layout, LayoutMismatch, layoutOf, plainLayout } from '../compile/layout.ts';
+import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/layout.ts';
 import { compileProgram, type Program, type ProgramOptions, type Sink } from '../compile/program.ts';
 import type { ActionInstance } from '../compile/split.ts';
 import type { X } from '../semantics/ir.ts';
@@ -63,7 +63,7 @@ export class KeptProgram {
         return body(this.program);
       } catch (e) {
         if (!(e instanceof LayoutMismatch)) throw e;
-        this.layout = layoutOf(this.layout.shapes.map((s, v) => (v === e.variable ? ATOM : s)));
+        this.layout = widened(this.layout, e);
         this.program = undefined;
       }
     }

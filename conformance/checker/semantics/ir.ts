@@ -230,6 +230,12 @@ function childrenOf(x: X): readonly (X | undefined)[] {
   }
 }
 
+/** The operators that a node calls or passes on. */
+export function calledBy(x: X): readonly Callee[] {
+  if (x.k !== 'call') return [];
+  return x.args.some((a) => a.k === 'opArg') ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [x.op];
+}
+
 /** The symbols that a node binds. */
 export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
   switch (x.k) {
@@ -261,8 +267,7 @@ export function isClosed(x: X): boolean {
   const visit = (y: X): void => {
     for (const sym of boundBy(y)) bound.add(sym);
     if (y.k === 'ref' && y.sym.k === 'param') used.add(y.sym);
-    const called = y.k === 'call' ? [y.op, ...y.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
-    for (const op of called) if (op.k === 'param' || (op.k === 'op' && op.captures && op.name !== 'LAMBDA')) used.add(op);
+    for (const op of calledBy(y)) if (op.k === 'param' || (op.k === 'op' && op.captures && op.name !== 'LAMBDA')) used.add(op);
     forEachChild(y, visit);
   };
   visit(x);
@@ -282,8 +287,7 @@ function freeParameters(x: X): ReadonlySet<ParamSym> {
     add(x.body, []);
     return free;
   }
-  const called = x.k === 'call' ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [];
-  for (const op of called) if (op.k === 'param') free.add(op);
+  for (const op of calledBy(x)) if (op.k === 'param') free.add(op);
   const bound = boundBy(x);
   forEachChild(x, (part) => add(part, bound));
   return free;

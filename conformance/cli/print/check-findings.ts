@@ -4,6 +4,7 @@ import { summarizeCoverage } from '../../checker/index.ts';
 import { type CoverageDemand, meetsDemand } from '../../checker/internal.ts';
 import type { Answer, EngineFailure } from '../../engines/engine.ts';
 import type { Subject, Wanted } from '../../project/subject.ts';
+import { actionText } from '../../report/action.ts';
 import { colorsFor } from '../../report/colors.ts';
 import { coverageTable } from '../../report/coverage.ts';
 import {
@@ -21,7 +22,7 @@ import {
 import { type SpaceTime, spaceTime } from '../../report/index.ts';
 import { claimText, ENGINE_TITLES, reasonLines, reasonText, shownTrace, unevaluated, withoutTemporal } from './check.ts';
 import { vacuityFindings } from './check-vacuity.ts';
-import { actionText, traceText } from './trace.ts';
+import { traceText } from './trace.ts';
 
 export interface CheckReportOptions {
   /** Whether the engine only checks behaviours up to a length. */

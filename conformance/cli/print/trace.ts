@@ -1,7 +1,8 @@
 /** Prints a trace for a terminal, with the action of each step and its changes. Long values are broken across lines. */
 
-import type { ActionLabel, Heap, Trace } from '../../checker/index.ts';
+import type { Heap, Trace } from '../../checker/index.ts';
 import { K_FN, K_REC, K_SEQ, K_SET } from '../../checker/internal.ts';
+import { actionText } from '../../report/action.ts';
 import type { Colors } from '../../report/colors.ts';
 import { type Difference, differences, messageText } from '../../report/index.ts';
 import { oneLine } from '../../text/escape.ts';
@@ -16,13 +17,6 @@ interface TraceStyle {
 interface StepStyle extends TraceStyle {
   /** The process that took the step, which is the action's first parameter. */
   readonly actor: number | undefined;
-}
-
-/** For example, `Phase1b(a1, 2)`. */
-export function actionText(heap: Heap, action: ActionLabel | undefined): string {
-  if (action === undefined) return 'initial state';
-  const { name, parameters } = action;
-  return parameters.length === 0 ? name : `${name}(${parameters.map((p) => heap.toText(p.value)).join(', ')})`;
 }
 
 /** Prints the first state in full, and the changes for the other states. */
