@@ -2,7 +2,7 @@
 
 export type { NewVoters, Runnable } from '../replica/contract/runnable.ts';
 export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols/index.ts';
-export type { Application, LogFormats } from './server/application.ts';
+export type { Application, Loader, LogFormats } from './server/application.ts';
 export { createServer } from './server/create-server.ts';
 export { StoreError } from './server/disk/identity.ts';
 export { OptionError, type ServerOptions } from './server/options.ts';

@@ -29,8 +29,20 @@ export interface Application<V, O, R> {
   save(value: V): Iterable<unknown>;
   /** Restores the state from all pieces, which are untrusted data. Returns `undefined` if they are invalid. */
   load(pieces: readonly unknown[]): V | undefined;
+  /** Like `load`, but one piece at a time. With it, a large snapshot is never whole in memory, and loading it does not block the server. */
+  loader?(): Loader<V>;
+  /** Estimates the size of the state in constant time, in any unit. With it, the server frees disk space soon after the state has shrunk. */
+  size?(value: V): number;
   /** Lets servers of different versions of the application run together. Without it, a server stops at a command that it cannot decode. */
   readonly formats?: LogFormats<V, O>;
+}
+
+/** Restores a state from the pieces that `save` gave, in order. The pieces are untrusted data. */
+export interface Loader<V> {
+  /** Returns false if the piece is invalid. */
+  add(piece: unknown): boolean;
+  /** Returns `undefined` if the pieces are not a whole state. */
+  finish(): V | undefined;
 }
 
 /** Numbers the sets of operations that the versions of an application support, from 1. Each format includes the earlier ones. */
