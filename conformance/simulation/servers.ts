@@ -171,11 +171,12 @@ function compared<V, O, R>(
   executed: readonly string[][],
   groupOf: (key: string) => number,
 ): Application<Counted<V>, O, R> {
-  const { formats, ...rest } = app;
+  const { formats, loader: _, size, ...rest } = app;
   const { machine } = app;
   return {
     ...rest,
     ...(formats && { formats: { ...formats, ofValue: ({ value }) => formats.ofValue(value) } }),
+    size: ({ value }) => size?.(value) ?? 0,
     machine: {
       init: { count: 0, value: machine.init },
       execute: ({ count, value }, op, time) => {

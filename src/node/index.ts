@@ -10,7 +10,7 @@ export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest,
 export { type RunningServer, startServer } from './server/start.ts';
 export type { Certificates } from './server/tcp/peers.ts';
 export type { Envelope } from './server/world/envelope.ts';
-export type { Disk, World } from './server/world/world.ts';
+export type { ChunkStore, Disk, World } from './server/world/world.ts';
 export { keyValue } from './store/kv/key-value.ts';
 export type { KvOp, KvResponse } from './store/kv/operations.ts';
 export { type NodeOptions, type RunningNode, startNode } from './store/start-node.ts';

@@ -154,6 +154,16 @@ export class Loop<T> {
     return this.timers.hears(server);
   }
 
+  /** A server has sent something other than a message of the protocol. That shows a leader that the server is up. */
+  heard(from: string): void {
+    this.timers.heard(from);
+  }
+
+  /** Restarts the election timer. */
+  postponeElection(): void {
+    this.timers.restart();
+  }
+
   receive(from: string, body: Body): void {
     if (body.kind === 'protocol') {
       this.replica.meet(from);
@@ -377,7 +387,7 @@ export class Loop<T> {
     [this.outgoing, this.notices] = [[], []];
     const from = this.timing.self;
     const sendNow: Message[] = [];
-    for (const { to, m, isEarly, missed } of this.mail.sorted(outgoing, this.clock.now(), view.term))
+    for (const { to, m, isEarly, missed } of this.mail.sorted(outgoing, this.clock.now(), view.term, view.first))
       (isEarly ? sendNow : sendAfterWrite).push({
         from,
         to,

@@ -43,6 +43,7 @@ export class Mail {
   private readonly missed: Map<string, readonly Missed[]> = new Map();
   private readonly patience: number;
   private term = 0;
+  private first = 1;
 
   /** @param patience milliseconds after which a server that does not answer is sent heavy messages again */
   constructor(patience: number) {
@@ -54,10 +55,14 @@ export class Mail {
     this.silences.delete(from);
   }
 
-  /** Selects the messages of a turn that are worth sending. A new term invalidates the missed entries in flight. */
-  sorted(messages: readonly Outgoing[], now: number, term: number = this.term): readonly Outgoing[] {
+  /**
+   * Selects the messages of a turn that are worth sending. A new term invalidates the missed entries in flight.
+   * @param first the index after the snapshot. A new snapshot is sent at once, or a follower of a busy leader would always get one that is outdated.
+   */
+  sorted(messages: readonly Outgoing[], now: number, term: number = this.term, first: number = this.first): readonly Outgoing[] {
     if (term !== this.term) this.missed.clear();
-    this.term = term;
+    if (first !== this.first) this.snapshots.clear();
+    [this.term, this.first] = [term, first];
     const last = new Map<string, Outgoing>();
     const kindOf = ({ to, replaceable }: Outgoing): string =>
       replaceable === 'question' || replaceable === 'snapshot' ? `${replaceable} ${to}` : to;

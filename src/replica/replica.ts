@@ -53,6 +53,8 @@ export interface Replica {
   /** From now on the replica exchanges messages with this server, if it accepts servers that were not listed. */
   meet(server: string): void;
   readonly hasSnapshots: boolean;
+  /** See `Runnable.snapshotPath`. */
+  readonly snapshotPath: readonly string[] | undefined;
   /** See `Runnable.hasPreVote`. */
   readonly hasPreVote: boolean;
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
@@ -89,6 +91,7 @@ export interface ReplicaParts<C, S, M, I extends Tagged, D> {
 class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   readonly hasPreVote: boolean;
   readonly hasSnapshots: boolean;
+  readonly snapshotPath: readonly string[] | undefined;
   private readonly p: Omit<ReplicaParts<C, S, M, I, D>, 'records'>;
   private readonly pieces: Pieces;
   private servers: readonly string[];
@@ -118,6 +121,7 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     this.viewed = { state, view: runnable.view(config, self, state) };
     this.hasPreVote = runnable.hasPreVote === true;
     this.hasSnapshots = own.machine !== undefined;
+    this.snapshotPath = runnable.snapshotPath;
     p.tracer?.restarted(group, state);
   }
 

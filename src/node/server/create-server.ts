@@ -2,13 +2,16 @@ import type { LoggedRequest, Reply } from '../../client/index.ts';
 import { asGiven } from '../../core/assert.ts';
 import { assert, type Tagged } from '../../core/index.ts';
 import type { LeaseTimes, NewVoters, Runnable, View } from '../../replica/contract/runnable.ts';
+import { electors } from '../../replica/elections.ts';
 import { openReplica } from '../../replica/replica.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
 import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
+import { ChunkError, DiskError } from './chunks/chunks.ts';
 import { Cuts } from './consistent-cuts.ts';
 import type { Withdraw } from './gateway.ts';
 import { Group, type Parts } from './group.ts';
 import { type Goal, Membership, type Progress } from './membership.ts';
+import { type Position, Reports } from './reports.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, replicated } from './state-machine.ts';
 import { isFormatRecord, Versions } from './versions.ts';
@@ -57,6 +60,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private readonly failureListeners: ((error: Error) => void)[] = [];
   private failure: Error | undefined;
   private readonly versions: Versions<V, O> | undefined;
+  private readonly reports: Reports;
   private readonly flush: () => void;
   private readonly outbox: Map<string, Envelope[]> = new Map();
   private state: 'running' | 'stopping' | 'stopped' = 'running';
@@ -81,6 +85,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     const send = (to: string, envelope: Envelope): void => this.send(to, envelope);
     const groups = (): readonly { readonly view: View; readonly value: V }[] => this.groups.map((g) => g.current());
     this.versions = app.formats && new Versions({ formats: app.formats, settings, world, stored: storedFormat, groups, send });
+    const positions = (): readonly Position[] => this.groups.map((g) => g.position());
+    this.reports = new Reports({ world, others: () => this.others(), positions, send });
     this.groups = open({
       settings,
       app,
@@ -88,6 +94,9 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       send,
       admit: (kind, op, leader) => this.versions?.admit(kind, op, leader) ?? 'send',
       wake: () => this.wake(),
+      guard: (f) => (this.state === 'stopped' ? undefined : this.guard(f)),
+      sendAtOnce: (to, envelope) => this.transmit(to, [envelope]),
+      knowsChunks: (server) => this.reports.of(server) !== undefined,
     });
     this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups: this.groups, world, send });
     this.membership = new Membership({ settings, group: this.first(), world, send, wake: () => this.wake() });
@@ -207,6 +216,12 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     return group;
   }
 
+  /** All other servers that are listed, or are members of a group. */
+  private others(): readonly string[] {
+    const members = this.groups.flatMap(({ loop: { view } }) => [...electors(view), ...view.learners]);
+    return [...new Set([...this.settings.servers, ...members])].filter((name) => name !== this.settings.self);
+  }
+
   private show(): void {
     const group = this.first();
     this.observer(group.loop.status(), group.current().value);
@@ -268,11 +283,15 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     const drop = (): void => {
       this.counts.dropped += 1;
     };
-    if (this.versions?.heard(from, envelope) === true) return;
+    if (this.versions?.heard(from, envelope) === true || this.reports.heard(from, envelope)) return;
     if (group === undefined) return drop();
     switch (envelope.kind) {
       case 'protocol':
         return group.receive(from, envelope);
+      case 'offer':
+      case 'fetch':
+      case 'chunk':
+        return group.snapshots.receive(from, envelope) ? undefined : drop();
       case 'request': {
         if (this.cuts.surveys.request(from, envelope) || this.membership.request(from, envelope)) return;
         const { request } = envelope;
@@ -307,12 +326,14 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     if (this.outbox.size === 0) return;
     const mail = [...this.outbox];
     this.outbox.clear();
-    for (const [to, all] of mail) {
-      const envelopes = this.versions?.outgoing(to, all) ?? all;
-      if (envelopes.length === 0) continue;
-      this.counts.sent += envelopes.length;
-      this.world.send(to, envelopes);
-    }
+    for (const [to, all] of mail) this.transmit(to, all);
+  }
+
+  private transmit(to: string, all: readonly Envelope[]): void {
+    const envelopes = this.versions?.outgoing(to, all) ?? all;
+    if (envelopes.length === 0) return;
+    this.counts.sent += envelopes.length;
+    this.world.send(to, envelopes);
   }
 
   private wake(): void {
@@ -326,7 +347,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     try {
       f();
     } catch (error) {
-      if (error instanceof UnreadableError || error instanceof ApplyError) return this.fail(error);
+      if (error instanceof UnreadableError || error instanceof ApplyError || error instanceof ChunkError) return this.fail(error);
+      if (error instanceof DiskError) return this.fail(error.cause);
       // The message includes the stack, because the operator has no other way to locate the bug.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
     }
@@ -378,7 +400,9 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       if (beat) this.beatAt += heartbeat * Math.ceil((this.world.now() - this.beatAt + 1) / heartbeat);
       this.guard(() => {
         for (const g of this.groups) g.tick(beat, period);
-        if (beat) this.versions?.beat();
+        if (!beat) return;
+        this.versions?.beat();
+        this.reports.beat();
       });
       if (this.state === 'running') this.tickLater();
     });

@@ -4,14 +4,14 @@ import type { View } from '../../replica/contract/runnable.ts';
 import { type Body, type ClusterChange, Loop, type Message, type Turn } from '../../replica/loop.ts';
 import { isMember } from '../../replica/outsiders.ts';
 import type { Replica } from '../../replica/replica.ts';
-import type { Application } from './application.ts';
 import { encodeBatch, encodeEntry } from './batch.ts';
 import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
 import { Commands, LogClock, Origins, Pace } from './leader.ts';
-import type { Result, Settings } from './server.ts';
-import type { Replicated } from './state-machine.ts';
-import type { ProtocolEnvelope, RefusalEnvelope, ReplyEnvelope, RequestEnvelope } from './world/envelope.ts';
-import type { Change, World } from './world/world.ts';
+import type { Position } from './reports.ts';
+import type { GroupStatus, Result } from './server.ts';
+import { type SnapshotParts, Snapshots } from './snapshots.ts';
+import type { Envelope, RefusalEnvelope } from './world/envelope.ts';
+import type { Change } from './world/world.ts';
 
 /**
  * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and the state machine. A request passes through these
@@ -25,20 +25,12 @@ import type { Change, World } from './world/world.ts';
  */
 
 /** Sends an envelope of this group to another server. */
-type Send = (to: string, envelope: ProtocolEnvelope | RequestEnvelope | ReplyEnvelope | RefusalEnvelope) => void;
+type Send = (to: string, envelope: Envelope) => void;
 
 /** The dependencies of a group. */
-export interface Parts<V, O, R> {
-  readonly group: number;
-  readonly settings: Settings;
-  readonly app: Application<V, O, R>;
-  readonly world: World;
-  readonly replica: Replica;
-  readonly machine: Replicated<O, R, V>;
+export interface Parts<V, O, R> extends SnapshotParts<V, O, R> {
   readonly send: Send;
   readonly admit: Admit<O>;
-  /** Schedules a turn. */
-  readonly wake: () => void;
 }
 
 /** A client's read that waits for its answer, and the server that it came from. */
@@ -70,6 +62,7 @@ const NO_MEMBER = 'it was not executed: this server is no longer a member of the
 export class Group<V, O, R> {
   readonly loop: Loop<Reader<O> | Surveyor>;
   readonly replica: Replica;
+  readonly snapshots: Snapshots<V, O, R>;
   private readonly gateway: Gateway<O, R>;
   private readonly p: Parts<V, O, R>;
   private asked: Asked[] = [];
@@ -90,13 +83,13 @@ export class Group<V, O, R> {
   constructor(p: Parts<V, O, R>) {
     this.p = p;
     const { settings, world, replica } = p;
-    const at = replica.machineAt();
-    if (at !== undefined) p.machine.install(at);
     this.replica = replica;
     this.loop = new Loop(replica, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new LogClock(world);
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
+    const touchLog = (): void => this.relay(registerRequest(`${settings.gateway.client}.snapshots`), () => {});
+    this.snapshots = new Snapshots(p, { loop: this.loop, loaded: () => this.show(), touchLog });
   }
 
   private get view(): View {
@@ -193,18 +186,19 @@ export class Group<V, O, R> {
   /** Time has passed. See `Timers.due`. */
   tick(beat: boolean, period: number): void {
     this.isTicked = true;
+    this.snapshots.tick();
     this.loop.tick(beat, period);
     this.p.wake();
   }
 
   /** Handles all pending input, and returns the changes to write. Call `release` when they are durable, and then `advance`. */
   turn(): readonly Change[] {
-    const { loop } = this;
-    const { replica, machine, settings } = this.p;
+    const { loop, snapshots } = this;
     assert(this.work === undefined, 'a turn begins before the last one has ended');
     this.forward();
-    if (replica.hasSnapshots && machine.isLong(settings)) this.shorten();
+    snapshots.shorten();
     loop.takeEvents();
+    snapshots.follow();
     for (const { change, done } of this.asked.splice(0)) {
       const outcome = loop.change(change);
       this.decided.push(() => done(outcome.accepted ? undefined : outcome.reason));
@@ -230,11 +224,16 @@ export class Group<V, O, R> {
     assert(work !== undefined && !this.loop.isWriting, 'clients would be answered before the disk has what that rests on');
     this.work = undefined;
     for (const say of this.decided.splice(0)) say();
+    this.snapshots.collect();
     this.apply(work);
     if (work.reads.length > 0) this.answerReads(work.reads);
     this.forward();
     this.isTicked &&= this.loop.applied < this.view.commit;
     if (this.hasWork()) this.p.wake();
+  }
+
+  position(): Position {
+    return { commit: this.view.commit, applied: this.p.machine.applied() };
   }
 
   current(): { readonly view: View; readonly value: V } {
@@ -248,24 +247,26 @@ export class Group<V, O, R> {
     this.gateway.stop(message);
   }
 
-  status(): View & { readonly applied: number; readonly commands: number; readonly sessions: number } {
+  status(): Omit<GroupStatus, 'group' | 'from'> {
     const { machine } = this.p;
-    return { ...this.loop.status(), applied: machine.applied(), commands: machine.commands(), sessions: machine.sessions() };
+    return {
+      ...this.loop.status(),
+      applied: machine.applied(),
+      commands: machine.commands(),
+      sessions: machine.sessions(),
+      snapshot: this.snapshots.status(),
+    };
   }
 
   private post(messages: readonly Message[]): void {
     const { group, send } = this.p;
-    for (const { to, body } of messages)
-      send(to, body.kind === 'protocol' ? { ...body, group } : { kind: 'refusal', group, client: '', [body.kind]: true });
-  }
-
-  /** Compacts the log into a snapshot. A large state is first written one piece per turn, so that the server stays responsive. */
-  private shorten(): void {
-    const { replica, machine } = this.p;
-    const piece = machine.prepare();
-    if (piece !== undefined) return replica.keep(piece);
-    const at = this.loop.takeSnapshot(() => machine.nextSnapshot());
-    if (at !== undefined) machine.install(at);
+    for (const { to, body } of messages) {
+      if (body.kind !== 'protocol') send(to, { kind: 'refusal', group, client: '', [body.kind]: true });
+      else {
+        const kind = this.snapshots.kindFor(to, body.m);
+        if (kind !== undefined) send(to, { ...body, kind, group });
+      }
+    }
   }
 
   /** The leader appends a batch, as soon as its pace allows that. */
@@ -287,16 +288,14 @@ export class Group<V, O, R> {
     this.origins.clear();
   }
 
-  private apply({ snapshot, apply }: Turn<unknown>): void {
+  private apply({ apply }: Turn<unknown>): void {
     const { machine } = this.p;
-    if (snapshot !== undefined && snapshot.index > machine.applied()) {
-      machine.install(snapshot);
-      this.show();
-    }
     const leads = this.view.role === 'leader';
     for (const { index, value } of apply) {
       assert(index === machine.applied() + 1, 'an entry is applied out of order');
+      const before = machine.commands();
       for (const reply of machine.apply(value)) if (leads) this.answer(this.origins.get(reply.client), reply);
+      if (value !== undefined) this.snapshots.applied(value, before);
       this.show();
     }
   }
@@ -343,12 +342,12 @@ export class Group<V, O, R> {
 
   /** Whether to apply committed entries in this turn. Followers apply them in bulk, which is cheaper, because clients wait only for the leader. */
   private isApplying(): boolean {
-    const behind = this.view.commit - this.loop.applied;
+    const behind = this.snapshots.isLoading ? 0 : this.view.commit - this.loop.applied;
     return behind > 0 && (this.view.role === 'leader' || this.isTicked || this.watchers.size > 0 || behind >= MAX_BEHIND);
   }
 
   private hasWork(): boolean {
-    if (this.isApplying() || this.loop.hasWork() || this.asked.length > 0 || this.p.machine.isPreparing()) return true;
+    if (this.isApplying() || this.loop.hasWork() || this.asked.length > 0 || this.snapshots.hasWork()) return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
   }
 

@@ -1,5 +1,6 @@
 import type { Reply, Serial } from '../../client/index.ts';
 import type { NewVoters, View } from '../../replica/contract/runnable.ts';
+import type { Receiving } from './chunks/transfer.ts';
 import type { Envelope } from './world/envelope.ts';
 
 /** The settings of the server's built-in client. */
@@ -40,7 +41,7 @@ export interface Settings {
   readonly batchSize: number;
   /** A snapshot is taken once the entries applied since the last one reach this size. */
   readonly snapshotSize: number;
-  /** A lower threshold for small states, whose snapshots are cheap and speed up restarts. Default: `snapshotSize`. */
+  /** A lower threshold for cheap snapshots: those in chunks, and those of small states. Default: `snapshotSize`. */
   readonly leastSnapshotSize?: number;
   /** A session expires after this time without a command. It must be the same on all servers. */
   readonly sessionTimeout: number;
@@ -59,6 +60,22 @@ export interface SessionRequest<O> {
   readonly command?: { readonly session: number; readonly serial: Serial; readonly lowest: Serial; readonly op: O };
 }
 
+/** The snapshot of one group on this server. */
+export interface SnapshotStatus {
+  /** The index of its last entry, or 0 if there is none. */
+  readonly index: number;
+  /** Its size on the disk. */
+  readonly bytes: number;
+  /** False while a member may run a release before 0.2.0, which needs the whole snapshot in one message. */
+  readonly isChunked: boolean;
+  /** Whether the state machine is still loading it. */
+  readonly isLoading: boolean;
+  /** Set while a newer snapshot arrives from another server. */
+  readonly receiving?: Receiving;
+  /** The members that need the snapshot but are not known to support chunks. They are down, or must be upgraded. */
+  readonly withheldFrom: readonly string[];
+}
+
 /** One group, as this server sees it. */
 export interface GroupStatus extends View {
   readonly group: number;
@@ -68,6 +85,8 @@ export interface GroupStatus extends View {
   /** Commands (not entries) that the state machine has executed or answered. */
   readonly commands: number;
   readonly sessions: number;
+  /** Every server of this release sets it. */
+  readonly snapshot?: SnapshotStatus;
 }
 
 /** The progress of a rolling upgrade. */

@@ -2,11 +2,12 @@ import type { Machine, Response, Session } from '../../client/index.ts';
 import { asGiven } from '../../core/assert.ts';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
-import { type Application, UnreadableError } from './application.ts';
+import { type Application, type Loader, UnreadableError } from './application.ts';
 import { encodeBatch } from './batch.ts';
+import { MAX_VALUES } from './chunks/builder.ts';
 
 /**
- * A snapshot stores a group's state machine as a list of JSON strings:
+ * A whole snapshot stores a group's state machine as a list of JSON strings:
  *
  *     {"count":9,"time":1700000000000,"sessions":{...},"pieces":2}     the head: everything but the application's state
  *     ["key","value",...]                                              the application's state, in pieces
@@ -14,6 +15,8 @@ import { encodeBatch } from './batch.ts';
  *     [["x",1700000000001,4,7,7,{"type":"set",...}],...]               the entries applied since, one batch per snapshot
  *
  * Most snapshots only append a batch to the previous snapshot, so they are cheap. The pieces are rebuilt once the batches are as long as the pieces.
+ *
+ * In chunks (chunks/manifest.ts), a base has the same head and pieces, one per line, but its head does not count the pieces.
  */
 
 /** A state machine, with the number of client entries that it has applied. */
@@ -21,9 +24,6 @@ export interface Counted<V, R> {
   readonly machine: Machine<V, R>;
   readonly count: number;
 }
-
-/** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
-const MAX_VALUES = 5000;
 
 const { all, fieldsOf, index, list, peek, record } = read;
 
@@ -71,6 +71,15 @@ export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): 
   return [headOf(at, pieces.length), ...pieces];
 }
 
+/** Serializes a state machine lazily, as the lines of a base. The first call of `next` already starts `Application.save`. */
+export function* linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Generator<string, undefined> {
+  const pieces = piecesOf(app, at.machine.value);
+  const first = pieces.next().value;
+  yield headOf(at, 0);
+  if (first !== undefined) yield first;
+  return yield* pieces;
+}
+
 function sessionReader<V, O, R>(app: Application<V, O, R>): (x: unknown) => Session<R> | undefined {
   const response = (x: unknown): Response<R> | undefined => {
     // JSON leaves out a response that is `undefined`.
@@ -89,8 +98,41 @@ function sessionReader<V, O, R>(app: Application<V, O, R>): (x: unknown) => Sess
   };
 }
 
+/** For an application that loads only all pieces at once. */
+function collector<V, O, R>(app: Application<V, O, R>): Loader<V> {
+  const pieces: unknown[] = [];
+  return { add: (piece) => pieces.push(piece) > 0, finish: () => app.load(pieces) };
+}
+
+function unreadable(): never {
+  throw new UnreadableError('a snapshot is not one of this application');
+}
+
+/** Decodes a head and the pieces that follow it. Each method throws UnreadableError if the application cannot load them. */
+export class BaseReader<V, O, R> {
+  private readonly head: readonly [count: number, time: number, sessions: Machine<V, R>['sessions']];
+  private readonly loader: Loader<V>;
+
+  constructor(app: Application<V, O, R>, head: string) {
+    const fields = fieldsOf(parsed(head), ['count', 'time', 'sessions', 'pieces']) ?? [];
+    const found = [index(fields[0]), index(fields[1]), record(sessionReader(app))(fields[2])] as const;
+    this.head = all(found) && index(fields[3]) !== undefined ? found : unreadable();
+    this.loader = app.loader?.() ?? collector(app);
+  }
+
+  add(piece: string): void {
+    if (!this.loader.add(parsed(piece))) unreadable();
+  }
+
+  finish(): Counted<V, R> {
+    const [count, time, sessions] = this.head;
+    const value = this.loader.finish();
+    return value === undefined ? unreadable() : { count, machine: { time, sessions, value } };
+  }
+}
+
 /**
- * Decodes a snapshot into a state machine and the batches to apply to it. A snapshot without a head contains only batches.
+ * Decodes a whole snapshot into a state machine and the batches to apply to it. A snapshot without a head contains only batches.
  * @throws UnreadableError if the application cannot load it
  */
 export function readTexts<V, O, R>(
@@ -99,14 +141,10 @@ export function readTexts<V, O, R>(
 ): { readonly start?: Counted<V, R>; readonly batches: readonly string[] } {
   const [head] = texts;
   if (!isHead(head)) return { batches: texts };
-  const fields = fieldsOf(parsed(head), ['count', 'time', 'sessions', 'pieces']) ?? [];
-  const found = [index(fields[0]), index(fields[1]), record(sessionReader(app))(fields[2]), index(fields[3])] as const;
-  if (all(found)) {
-    const [count, time, sessions, pieces] = found;
-    const value = texts.length > pieces ? app.load(texts.slice(1, pieces + 1).map(parsed)) : undefined;
-    if (value !== undefined) return { start: { count, machine: { time, sessions, value } }, batches: texts.slice(pieces + 1) };
-  }
-  throw new UnreadableError('a snapshot is not one of this application');
+  const [reader, length] = [new BaseReader(app, head), headLength(texts)];
+  if (texts.length < length) unreadable();
+  for (const piece of texts.slice(1, length)) reader.add(piece);
+  return { start: reader.finish(), batches: texts.slice(length) };
 }
 
 /** A serialization in progress. The state machine `of` is immutable, so it can be serialized across turns. */
@@ -134,6 +172,11 @@ export class SnapshotTexts<V, O, R> {
 
   constructor(app: Application<V, O, R>) {
     this.app = app;
+  }
+
+  /** The length of the last snapshot. */
+  get length(): number {
+    return this.lengths.pieces + this.lengths.batches;
   }
 
   /** Records an applied value. @param isBatch whether it contains any entries */

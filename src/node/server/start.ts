@@ -4,6 +4,7 @@ import { isMember } from '../../replica/outsiders.ts';
 import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createTracer } from '../../replica/trace/tracer.ts';
 import { type Application, UnreadableError } from './application.ts';
+import { ChunkError } from './chunks/chunks.ts';
 import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './create-server.ts';
 import { Directory } from './directory.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
@@ -163,6 +164,19 @@ async function handOver<O, R>(server: Server<O, R>, peers: Peers, patience: numb
   while (isWorthWaiting && led().length > 0 && performance.now() < end) await sleep(POLL_MS);
 }
 
+/** Waits until all groups have loaded their snapshots. The server already votes and stores entries meanwhile. @throws Error if it fails */
+async function untilLoaded<V, O, R>(server: Embedded<V, O, R>, signal: AbortSignal | undefined): Promise<void> {
+  let failure: Error | undefined;
+  server.onFailure((error) => {
+    failure = error;
+  });
+  while (server.status().groups.some(({ snapshot }) => snapshot?.isLoading)) {
+    if (signal?.aborted === true) throw new Error('stopped before it had loaded its data');
+    await sleep(POLL_MS);
+    if (failure !== undefined) throw failure;
+  }
+}
+
 /**
  * Starts a server that replicates an application, with a data folder and connections to the other servers. At its first start a server waits for all
  * others, so start the servers of a new cluster concurrently.
@@ -246,6 +260,7 @@ export async function startEmbedded<V, O, R>(
     });
     const world: World = {
       ...realWorld(store.disk, (to, envelopes) => peers.send(to, envelopes), fail),
+      chunks: store.chunks,
       upgraded: () => store.raiseFormat(),
       introduce: (name, address) => directory.introduce(name, address),
     };
@@ -254,6 +269,7 @@ export async function startEmbedded<V, O, R>(
     closing.add(() => new Promise((done) => server.stop(done)));
     directory.serve(peers, server);
     peers.dial(party);
+    await untilLoaded(server, options.signal);
     const stop = async (handedOver?: () => void): Promise<void> => {
       await handOver(server, peers, settings.election);
       handedOver?.();
@@ -262,6 +278,6 @@ export async function startEmbedded<V, O, R>(
     return { server, directory, failed, stop };
   } catch (error) {
     await closing.run();
-    throw error instanceof UnreadableError ? new StoreError(`${options.data}: ${error.message}`) : error;
+    throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${options.data}: ${error.message}`) : error;
   }
 }

@@ -7,14 +7,12 @@ import {
   type SessionConfig,
   TableReplies,
 } from '../../client/index.ts';
+import { assert } from '../../core/index.ts';
 import type { Condense, MachineAt } from '../../replica/contract/runnable.ts';
 import { type Application, ApplyError, UnreadableError } from './application.ts';
 import { decodeBatch } from './batch.ts';
-import type { Settings } from './server.ts';
-import { type Counted, readTexts, SnapshotTexts, textsOf } from './snapshot-format.ts';
-
-/** The thresholds at which a snapshot is due. */
-type SnapshotSizes = Pick<Settings, 'snapshotSize' | 'leastSnapshotSize'>;
+import type { Restorer } from './chunks/loader.ts';
+import { BaseReader, type Counted, readTexts, textsOf } from './snapshot-format.ts';
 
 /**
  * One group's state machine on one server. It applies committed entries to the application, and executes each client command once
@@ -33,16 +31,12 @@ export interface Replicated<O, R, V = unknown> {
    * @throws UnreadableError, ApplyError
    */
   apply(value: string | undefined): readonly Reply<R>[];
-  /** Replaces the state with a snapshot. @throws Error if the application cannot load it */
+  /** The state with its sessions. Later commands do not change it, unless the application changes its state in place. */
+  current(): Counted<V, R>;
+  /** Replaces the state with a whole snapshot. @throws Error if the application cannot load it */
   install(at: MachineAt): void;
-  /** Whether a snapshot is due. */
-  isLong(when: SnapshotSizes): boolean;
-  /** See `SnapshotTexts.prepare`. */
-  prepare(): string | undefined;
-  /** Whether `prepare` has more pieces to return. */
-  isPreparing(): boolean;
-  /** Returns the contents of the next snapshot. */
-  nextSnapshot(): readonly string[];
+  /** Starts to load a snapshot in chunks. @param fromLive whether to start from the current state instead of a base */
+  restorer(fromLive: boolean): Restorer;
   /** The latest time in the log. */
   time(): number;
   /** See `Application.isEarly`. */
@@ -101,13 +95,11 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
   /** The state machine after the entry at index `last`. */
   private live: Counted<V, R>;
   private last = 0;
-  private readonly texts: SnapshotTexts<V, O, R>;
 
   constructor(app: Application<V, O, R>, timeout: number) {
     this.app = app;
     this.config = configOf(app, timeout);
     this.live = { machine: InitMachine(this.config), count: 0 };
-    this.texts = new SnapshotTexts(app);
   }
 
   applied(): number {
@@ -135,7 +127,6 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
     const replies: Reply<R>[] = [];
     this.live = execute(this.config, this.live, entries, replies, this.last + 1);
     this.last += 1;
-    if (value !== undefined) this.texts.add(value, entries.length > 0);
     return replies;
   }
 
@@ -153,27 +144,38 @@ class StateMachine<V, O, R> implements Replicated<O, R, V> {
     return TableReplies(this.live.machine, request);
   }
 
+  current(): Counted<V, R> {
+    return this.live;
+  }
+
   install({ index, machine }: MachineAt): void {
-    // A snapshot of the current state need not be decoded.
-    if (index !== this.last) this.live = machineOf(this.app, this.config, machine);
-    this.last = index;
-    this.texts.begin(machine);
+    [this.live, this.last] = [machineOf(this.app, this.config, machine), index];
   }
 
-  isLong({ snapshotSize, leastSnapshotSize = snapshotSize }: SnapshotSizes): boolean {
-    return this.texts.isLong(snapshotSize, leastSnapshotSize);
-  }
-
-  prepare(): string | undefined {
-    return this.texts.prepare(this.live);
-  }
-
-  isPreparing(): boolean {
-    return this.texts.isPreparing();
-  }
-
-  nextSnapshot(): readonly string[] {
-    return this.texts.next(this.live);
+  restorer(fromLive: boolean): Restorer {
+    const { app, config } = this;
+    let at = fromLive ? this.live : undefined;
+    let reader: BaseReader<V, O, R> | undefined;
+    const restored = (): Counted<V, R> => {
+      at ??= reader?.finish();
+      assert(at !== undefined, 'a snapshot has no base');
+      return at;
+    };
+    return {
+      addBase: (line) => {
+        if (reader === undefined) reader = new BaseReader(app, line);
+        else reader.add(line);
+      },
+      addCommands: (value, from) => {
+        const [before, entries] = [restored(), entriesOf(app, value)];
+        assert(from <= before.count, 'the commands of a snapshot have a gap');
+        at = execute(config, before, entries.slice(before.count - from), []);
+        return from + entries.length;
+      },
+      finish: (index) => {
+        [this.live, this.last] = [restored(), index];
+      },
+    };
   }
 }
 

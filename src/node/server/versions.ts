@@ -88,7 +88,8 @@ export class Versions<V, O> {
   outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
     const formats = [this.p.formats.latest, this.enabled] as const;
     // The leader has the entries already, and may need this server's answers before it can answer a probe.
-    const isWithheld = ({ kind, group }: Envelope): boolean => kind === 'protocol' && this.p.groups()[group]?.view.leader !== to;
+    const isWithheld = ({ kind, group }: Envelope): boolean =>
+      (kind === 'protocol' || kind === 'offer') && this.p.groups()[group]?.view.leader !== to;
     const sent = this.supportOf(to) >= this.enabled ? envelopes : envelopes.filter((envelope) => !isWithheld(envelope));
     return sent.map((envelope) => ({ ...envelope, formats }));
   }

@@ -160,6 +160,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
   value(state: S, k: number): string | undefined;
   /** Returns the snapshot, if there is one. */
   machineAt(state: S): MachineAt | undefined;
+  /** The fields that lead from a message to its snapshot's state machine. With them, a server can send the state outside the message. */
+  readonly snapshotPath?: readonly string[];
   stored(durable: D): Stored;
   /** The inverse of `stored`, for untrusted data. Returns `undefined` if the data is invalid. */
   restored(c: C, x: Stored): D | undefined;

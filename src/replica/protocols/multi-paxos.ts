@@ -167,6 +167,7 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
     return val?.type === 'value' && val.members === undefined ? val.value : undefined;
   },
   machineAt: ({ snapshot }) => (snapshot === undefined ? undefined : { index: snapshot.slot, machine: snapshot.machine }),
+  snapshotPath: ['machine'],
   stored: ({ votes, snapshot, ...meta }) => ({
     meta,
     snapshot: { lastIncludedIndex: snapshot?.slot ?? 0, ...(snapshot?.members && { members: snapshot.members }) },

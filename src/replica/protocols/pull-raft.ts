@@ -128,6 +128,7 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
   }),
   value: (s, k) => EntryAt(s, k)?.value,
   machineAt: ({ snapshot }) => snapshot && { index: snapshot.position.index, machine: snapshot.machine },
+  snapshotPath: ['snapshot', 'machine'],
   stored: ({ log, snapshot, ...meta }) => ({
     meta,
     snapshot: { lastIncludedIndex: snapshot?.position.index ?? 0, lastIncludedTerm: snapshot?.position.term ?? 0 },

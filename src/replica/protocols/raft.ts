@@ -151,6 +151,7 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftD
     return entry?.type === 'value' ? entry.value : undefined;
   },
   machineAt: ({ snapshot: { lastIncludedIndex: index, machine } }) => (index === 0 ? undefined : { index, machine }),
+  snapshotPath: ['data', 'machine'],
   stored: ({ log, snapshot: { machine, ...snapshot }, ...meta }) => ({
     meta,
     snapshot,

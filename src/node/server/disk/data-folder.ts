@@ -4,6 +4,7 @@ import { createConnection, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { type Draft, produce } from '../../../core/index.ts';
+import { ChunkFolder } from './chunk-folder.ts';
 import { syncFolder } from './files.ts';
 import { foreignFiles } from './foreign-files.ts';
 import { FILE, FORMAT, type Identity, type Listed, newIdentity, readIdentity, StoreError, writeIdentity } from './identity.ts';
@@ -76,12 +77,15 @@ interface Owner {
 
 export class DataFolder {
   readonly disk: LogDisk;
+  readonly chunks: ChunkFolder;
   private readonly folder: string;
   private readonly unlock: () => Promise<void>;
   private known: Identity;
 
   constructor(folder: string, identity: Identity, disk: LogDisk, unlock: () => Promise<void>) {
     [this.folder, this.known, this.disk, this.unlock] = [folder, identity, disk, unlock];
+    // Earlier releases would take a manifest of chunks for an empty snapshot.
+    this.chunks = new ChunkFolder(folder, () => this.raiseFormat());
   }
 
   get identity(): Identity {
@@ -122,6 +126,7 @@ export class DataFolder {
 
   /** Closes the files and unlocks the folder. */
   async close(): Promise<void> {
+    await this.chunks.close();
     await this.disk.closed();
     await this.unlock();
   }

@@ -43,12 +43,17 @@ export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error
 }
 
 /** Creates a file atomically and durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
-export async function makeFile(folder: string, name: string, portions: AsyncIterable<Buffer> | Iterable<Buffer>, size = 0): Promise<void> {
+export async function makeFile(
+  folder: string,
+  name: string,
+  portions: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  size = 0,
+): Promise<void> {
   const temporary = join(folder, `${name}.new`);
   const file = await open(temporary, 'w');
   try {
     let [length, synced] = [0, 0];
-    const add = async (bytes: Buffer): Promise<void> => {
+    const add = async (bytes: Uint8Array): Promise<void> => {
       length += await writeAll(file, bytes);
       if (length - synced < PORTION) return;
       synced = length;
@@ -74,7 +79,7 @@ export async function makeFile(folder: string, name: string, portions: AsyncIter
   }
 }
 
-async function writeAll(file: FileHandle, bytes: Buffer): Promise<number> {
+async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<number> {
   for (let done = 0; done < bytes.length; ) done += (await file.write(bytes, done)).bytesWritten;
   return bytes.length;
 }

@@ -9,8 +9,8 @@ import { syncFolder } from './files.ts';
 /** The JSON file that says which server and cluster a data folder belongs to. */
 
 /**
- * The newest format of a folder. A folder begins with format 1. Format 2 has the same files, and keeps out the releases before 0.2.0, which skip
- * commands that they cannot decode.
+ * The newest format of a folder. A folder begins with format 1. Format 2 may also have chunks of snapshots. It keeps out the releases before
+ * 0.2.0, which skip what they cannot decode.
  */
 export const FORMAT = 2;
 export const FILE = 'server.json';

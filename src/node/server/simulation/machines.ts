@@ -1,6 +1,6 @@
 import { type Random, randomOf } from '../../../replica/random.ts';
 import type { Envelope } from '../world/envelope.ts';
-import type { Cancel, Change, Key, World } from '../world/world.ts';
+import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
 
 /** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
 
@@ -98,6 +98,8 @@ interface Run<P> {
 interface Machine<P> {
   readonly name: string;
   readonly records: Records;
+  /** The chunks of snapshots, which belong to the same disk as the records. */
+  readonly chunks: Map<string, Uint8Array>;
   clock: Clock;
   run: Run<P> | undefined;
   /** The fault to inject into the next write. */
@@ -131,7 +133,7 @@ export class Machines<P extends Process> {
   /** Adds a machine with an empty disk. */
   add(name: string): void {
     const clock = { rate: 1, ahead: 0 };
-    this.machines.set(name, { name, records: new Records(), clock, run: undefined, fault: undefined, starts: 0 });
+    this.machines.set(name, { name, records: new Records(), chunks: new Map(), clock, run: undefined, fault: undefined, starts: 0 });
   }
 
   /** Milliseconds since the simulation started. */
@@ -296,7 +298,31 @@ export class Machines<P extends Process> {
         write: (changes, done) => this.write(machine, run, changes, done),
         close: () => {},
       },
+      chunks: this.chunkStore(machine, run),
       fail: (error) => this.end(machine, error),
+    };
+  }
+
+  /** Simulates the files of snapshots. Each operation takes effect some time before the process is told. Chunks are not compressed. */
+  private chunkStore(machine: Machine<P>, run: Run<P>): ChunkStore {
+    const { chunks } = machine;
+    const random = randomOf(this.seed, `${machine.name}.${machine.starts}.chunks`);
+    let free = 0;
+    const onDisk = <T>(effect: () => T | Error, done: Done<T>): void => {
+      free = Math.max(this.time, free) + random.between(...this.latency) / 4;
+      this.events.push(free, undefined, () => {
+        if (machine.run !== run) return;
+        const result = effect();
+        this.events.push(this.time + random.next() * 0.1, run, () => done(result));
+      });
+    };
+    return {
+      names: () => [...chunks.keys()],
+      write: (name, bytes, done) => onDisk(() => void chunks.set(name, bytes), done),
+      read: (name, done) => onDisk(() => chunks.get(name) ?? new Error('no such file'), done),
+      remove: (name, done) => onDisk(() => void chunks.delete(name), done),
+      compress: (text, done) => this.events.push(this.time, run, () => done(Buffer.from(text))),
+      expand: (bytes, done) => this.events.push(this.time, run, () => done(Buffer.from(bytes).toString())),
     };
   }
 

@@ -11,7 +11,7 @@ interface Handlers {
 
 /** The maximum frame size before the handshake completes, in bytes. */
 const MAX_STRANGERS_FRAME = 8192;
-/** The maximum frame size after the handshake, in bytes. It also limits the size of a snapshot. */
+/** The maximum frame size after the handshake, in bytes. It also limits a snapshot that is sent whole, to an earlier release. */
 const MAX_FRAME: number = 256 * 2 ** 20;
 /**
  * Messages are dropped while more than this many bytes are queued. A longer queue would delay heartbeats to a recovering server so much that it would

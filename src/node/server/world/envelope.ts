@@ -12,6 +12,28 @@ export interface ProtocolEnvelope {
   readonly isPatient?: true;
 }
 
+/** A message of the protocol whose snapshot is a manifest of chunks. Releases before 0.2.0 reject this kind and the next two. */
+export interface OfferEnvelope {
+  readonly kind: 'offer';
+  readonly group: number;
+  readonly m: unknown;
+}
+
+/** A request for chunks of a snapshot. */
+export interface FetchEnvelope {
+  readonly kind: 'fetch';
+  readonly group: number;
+  readonly names: readonly string[];
+}
+
+export interface ChunkEnvelope {
+  readonly kind: 'chunk';
+  readonly group: number;
+  readonly name: string;
+  /** The file, in Base64. */
+  readonly data: string;
+}
+
 /** A request that the sender forwards for its client. The application decodes the operation. */
 export interface RequestEnvelope {
   readonly kind: 'request';
@@ -40,14 +62,28 @@ export interface RefusalEnvelope {
   readonly removed?: boolean;
   /** A leader's notice that it hears no majority, so the others should elect a new leader. Older servers treat it as an ordinary refusal. */
   readonly deaf?: boolean;
+  /** The sender's progress (../reports.ts). The envelope's group is `NO_GROUP`. */
+  readonly report?: unknown;
 }
+
+/** A group that no server has. Every release ignores the envelopes of such a group. */
+export const NO_GROUP = 1_000_000;
 
 /** The sender's log formats, attached to envelopes of every kind. Releases before 0.2.0 neither send nor read them. */
 interface Announcement {
   readonly formats?: readonly [supported: number, enabled: number];
 }
 
-export type Envelope = (ProtocolEnvelope | RequestEnvelope | ReplyEnvelope | RefusalEnvelope) & Announcement;
+export type Envelope = (
+  | ProtocolEnvelope
+  | RequestEnvelope
+  | ReplyEnvelope
+  | RefusalEnvelope
+  | OfferEnvelope
+  | FetchEnvelope
+  | ChunkEnvelope
+) &
+  Announcement;
 
 const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x) >= 0;
 
@@ -73,12 +109,17 @@ function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, un
 
 function isEnvelope(x: unknown): x is Envelope {
   if (typeof x !== 'object' || x === null) return false;
-  const { kind, group, m, request, reply, failure, formats } = asRecord(x);
+  const { kind, group, m, request, reply, failure, formats, names, name, data } = asRecord(x);
   if (!isIndex(group)) return false;
   if (formats !== undefined && !(Array.isArray(formats) && isIndex(formats[0]) && isIndex(formats[1]))) return false;
   switch (kind) {
     case 'protocol':
+    case 'offer':
       return m !== undefined;
+    case 'fetch':
+      return Array.isArray(names) && names.every((one) => typeof one === 'string');
+    case 'chunk':
+      return typeof name === 'string' && typeof data === 'string';
     case 'request':
       return isRequest(Object(request));
     case 'reply':

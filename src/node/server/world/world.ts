@@ -15,6 +15,22 @@ export interface Disk {
   close(): void;
 }
 
+/** Receives the result of background work, or its error. It is never called synchronously. */
+export type Done<T> = (result: T | Error) => void;
+
+/** The immutable files that hold snapshots. Writes and removals take effect in the order of their calls. */
+export interface ChunkStore {
+  /** The chunks that were on the disk when the server started. */
+  names(): readonly string[];
+  /** Calls `done` when the chunk is durable. A crash leaves the whole chunk or none of it. */
+  write(name: string, bytes: Uint8Array, done: Done<void>): void;
+  read(name: string, done: Done<Uint8Array>): void;
+  remove(name: string, done: Done<void>): void;
+  /** Encodes text for a chunk. All servers of a cluster must use the same encoding. */
+  compress(text: string, done: Done<Uint8Array>): void;
+  expand(bytes: Uint8Array, done: Done<string>): void;
+}
+
 /** Cancels a timer. */
 export type Cancel = () => void;
 
@@ -35,6 +51,8 @@ export interface World {
   /** Sends envelopes to another server. They may be delayed, duplicated, reordered or lost, but never corrupted. */
   send(to: string, envelopes: readonly Envelope[]): void;
   readonly disk: Disk;
+  /** Without it, a snapshot stays in memory and is sent as one message. All servers of a cluster must have it, or none. */
+  readonly chunks?: ChunkStore;
   /** Called once every member announces its log formats. From then on, releases that skip unknown commands must not run on this disk. */
   upgraded?(): void;
   /** The leader has accepted a new member that listens at this address. Called before any message about that member is sent. */

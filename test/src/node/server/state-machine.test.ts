@@ -2,8 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../src/client/index.ts';
 import { decodeBatch, encodeBatch, encodeEntry } from '../../../../src/node/server/batch.ts';
+import { SnapshotTexts } from '../../../../src/node/server/snapshot-format.ts';
 import { condenser, type Replicated, replicated } from '../../../../src/node/server/state-machine.ts';
-import { type Add, type Counters, counters } from '../cluster.ts';
+import { type Add, counters } from '../cluster.ts';
 
 const TIMEOUT = 1_000_000;
 
@@ -50,9 +51,29 @@ describe('a batch', () => {
   );
 });
 
-/** Another server's machine, from what a snapshot has. */
-function loaded(index: number, machine: readonly string[]): Replicated<Add, number, Counters> {
+/** A state machine that builds whole snapshots. */
+function withTexts() {
   const m = replicated(counters, TIMEOUT);
+  const texts = new SnapshotTexts(counters);
+  const [apply, install] = [m.apply.bind(m), m.install.bind(m)];
+  return Object.assign(m, {
+    apply(value: string | undefined) {
+      if (value !== undefined) texts.add(value, value !== '[]');
+      return apply(value);
+    },
+    install(at: { index: number; machine: readonly string[] }) {
+      if (at.index !== m.applied()) install(at);
+      texts.begin(at.machine);
+    },
+    isLong: (sizes: { snapshotSize: number; leastSnapshotSize: number }) => texts.isLong(sizes.snapshotSize, sizes.leastSnapshotSize),
+    prepare: () => texts.prepare(m.current()),
+    nextSnapshot: () => texts.next(m.current()),
+  });
+}
+
+/** Another server's machine, from what a snapshot has. */
+function loaded(index: number, machine: readonly string[]) {
+  const m = withTexts();
   m.install({ index, machine });
   return m;
 }
@@ -64,7 +85,7 @@ describe('a replicated state machine', () => {
     fc.assert(
       fc.property(deeds, (all) => {
         const reference = replicated(counters, TIMEOUT);
-        let one = replicated(counters, TIMEOUT);
+        let one = withTexts();
         let machine: readonly string[] = [];
         for (const [log, deed] of all) {
           for (const v of log) expect(one.apply(v)).toEqual(reference.apply(v));
@@ -85,7 +106,7 @@ describe('a replicated state machine', () => {
   });
 
   it('writes the pieces of its value anew only when as much has followed them', () => {
-    const m = replicated(counters, TIMEOUT);
+    const m = withTexts();
     const add = (serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);
     m.apply(encodeBatch([encodeEntry({ type: 'register', client: 'x', time: 1 })]));
@@ -106,7 +127,7 @@ describe('a replicated state machine', () => {
   });
 
   it('has a snapshot sooner while it is small', () => {
-    const m = replicated(counters, TIMEOUT);
+    const m = withTexts();
     const add = (session: number, serial: number, key: string): string =>
       encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session, serial, lowest: serial, op: { key, n: 1 } })]);
     const sizes = { snapshotSize: 100_000, leastSnapshotSize: 1000 };

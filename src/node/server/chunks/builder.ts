@@ -1,0 +1,173 @@
+import { type Applied, type Base, type Chunk, type Commands, type Files, type Manifest, total } from './manifest.ts';
+import { ChunkWriter, type WriterParts } from './writer.ts';
+
+/** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
+export const MAX_VALUES = 5000;
+/** The base is rebuilt when it is only this many times as long as the commands after it. That bounds the folder's size and the time to start. */
+const BASE_TO_COMMANDS = 4;
+/** The base is also rebuilt when the state has shrunk to this share of it. */
+const SHRUNK = 0.75;
+/** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
+const PACE = 8;
+/** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
+const HISTORY = 3;
+/** While another server fetches chunks, this many snapshots are skipped, so that the log after the fetched snapshot is still there. */
+const SKIPPED = 4;
+
+/** The state machine as it is now. */
+export interface Live {
+  /** The number of commands applied. */
+  count(): number;
+  size(): number;
+  /** Serializes this version of the state lazily. */
+  lines(): Iterator<string>;
+}
+
+/** Prepares snapshots in the background. Most of them only add chunks with the latest commands. Now and then the base is rebuilt from the live state. */
+export class Builder {
+  private readonly p: WriterParts;
+  private readonly live: Live;
+  private readonly threshold: number;
+  /** There is no base before the first snapshot, nor while a small one is being replaced. */
+  private base: Base | undefined;
+  private commands: readonly Commands[] = [];
+  /** The lengths of the base, of the chunks after it, and of `pending`. */
+  private lengths = { base: 0, commands: 0, pending: 0 };
+  /** The values that are in no durable chunk yet. */
+  private pending: Applied[] = [];
+  private flush: ChunkWriter | undefined;
+  private rebuild: (Omit<Base, 'chunks'> & { readonly writer: ChunkWriter }) | undefined;
+  /** How often the files have changed since the last snapshot. */
+  private changes = 0;
+
+  /** @param threshold a snapshot is due when the values applied since the last one are this long */
+  constructor(p: WriterParts, live: Live, threshold: number) {
+    [this.p, this.live, this.threshold] = [p, live, threshold];
+  }
+
+  /** The durable chunks that the next snapshot will use. */
+  files(): Files | undefined {
+    return this.base && { base: this.base, commands: this.commands };
+  }
+
+  /** All chunks that must not be deleted. */
+  used(): readonly Chunk[] {
+    const written = [this.flush, this.rebuild?.writer].flatMap((writer) => writer?.written() ?? []);
+    return [...(this.base?.chunks ?? []), ...this.commands, ...written.map(({ chunk }) => chunk)];
+  }
+
+  add(applied: Applied): void {
+    this.pending.push(applied);
+    this.lengths.pending += applied.value.length;
+    for (const writer of [this.flush, this.rebuild?.writer]) writer?.hurry(PACE * applied.value.length);
+  }
+
+  /** Continues from a snapshot that was just loaded. A rebuild goes on if the snapshot's commands cover all that follows it. */
+  adopt({ base, commands, tail }: Manifest): void {
+    if (this.rebuild !== undefined && this.rebuild.count <= base.count) this.cancelRebuild();
+    this.reset(base, commands, tail);
+  }
+
+  /** Drops all files, and builds a base from the live state. */
+  startOver(): void {
+    this.cancelRebuild();
+    this.reset(undefined, [], []);
+    this.startRebuild();
+  }
+
+  /**
+   * Starts and finishes background work. Returns true if the base has changed.
+   * @param isLent whether another server is fetching chunks. It would have to start again if the base changed.
+   */
+  work(isLent: boolean): boolean {
+    const { lengths, threshold } = this;
+    const isHeld = isLent && this.base !== undefined && lengths.commands < 2 * Math.max(lengths.base, SKIPPED * threshold);
+    if (this.flush?.isDone === true) this.finishFlush(this.flush, isHeld);
+    const isRebuilt = !isHeld && this.finishRebuild();
+    if (this.rebuild === undefined && !isHeld && this.isWasteful()) {
+      // Writing the commands is not worth it if the whole state is shorter.
+      if (this.lengths.base <= this.lengths.pending) this.startOver();
+      else this.startRebuild();
+    }
+    if (this.flush === undefined && this.isDue()) this.flush = new ChunkWriter(this.p, this.pending.map(({ value }) => value).values());
+    return isRebuilt;
+  }
+
+  /** Whether the files have changed enough for a snapshot. */
+  isReady(isLent: boolean): boolean {
+    return this.base !== undefined && this.changes > (isLent ? SKIPPED : 0);
+  }
+
+  /** The snapshot of the live state, which has applied the log up to `index`. */
+  manifest(index: number): Manifest | undefined {
+    const files = this.files();
+    return files && { index, ...files, tail: [...this.pending] };
+  }
+
+  /** The protocol has taken the snapshot. */
+  taken(): void {
+    this.changes = 0;
+  }
+
+  private isDue(): boolean {
+    return this.lengths.pending >= this.threshold || this.pending.length >= MAX_VALUES;
+  }
+
+  private isWasteful(): boolean {
+    const { base, lengths, threshold } = this;
+    if (base === undefined) return this.isDue();
+    if (this.live.count() === base.count) return false;
+    if (lengths.base > threshold && this.live.size() < SHRUNK * base.size) return true;
+    const after = lengths.commands + lengths.pending;
+    return (after >= threshold || this.isDue()) && BASE_TO_COMMANDS * after >= lengths.base;
+  }
+
+  private startRebuild(): void {
+    const { live } = this;
+    this.rebuild = { count: live.count(), size: live.size(), writer: new ChunkWriter(this.p, live.lines()) };
+  }
+
+  private cancelRebuild(): void {
+    this.rebuild?.writer.cancel();
+    this.rebuild = undefined;
+  }
+
+  private finishRebuild(): boolean {
+    if (this.rebuild?.writer.isDone !== true) return false;
+    const { writer, ...base } = this.rebuild;
+    this.rebuild = undefined;
+    this.change({ ...base, chunks: writer.written().map(({ chunk }) => chunk) }, this.commands, false);
+    return true;
+  }
+
+  private finishFlush(flush: ChunkWriter, isHeld: boolean): void {
+    const added = flush.written().map(({ chunk, lines }): Commands => {
+      const values = this.pending.splice(0, lines);
+      for (const { value } of values) this.lengths.pending -= value.length;
+      return { ...chunk, from: values[0]?.from ?? 0, to: values.at(-1)?.to ?? 0 };
+    });
+    this.flush = undefined;
+    this.change(this.base, [...this.commands, ...added], isHeld);
+  }
+
+  private reset(base: Base | undefined, commands: readonly Commands[], tail: readonly Applied[]): void {
+    this.flush?.cancel();
+    this.flush = undefined;
+    this.pending = [...tail];
+    this.lengths.pending = tail.reduce((sum, { value }) => sum + value.length, 0);
+    this.change(base, commands, true);
+    this.changes = 0;
+  }
+
+  /** @param keepsHistory whether to keep all commands that the base includes */
+  private change(base: Base | undefined, commands: readonly Commands[], keepsHistory: boolean): void {
+    let first = commands.findIndex(({ to }) => to > (base?.count ?? -1));
+    if (first < 0) first = commands.length;
+    this.lengths.base = total(base?.chunks ?? [], 'length');
+    this.lengths.commands = total(commands.slice(first), 'length');
+    const history = keepsHistory ? Number.POSITIVE_INFINITY : Math.min(HISTORY * this.threshold, this.lengths.base);
+    for (let kept = this.lengths.commands; first > 0 && kept < history; first--) kept += commands[first - 1]?.length ?? 0;
+    [this.base, this.commands] = [base, commands.slice(first)];
+    this.changes += 1;
+  }
+}

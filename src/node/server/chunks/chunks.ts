@@ -1,0 +1,116 @@
+import { createHash } from 'node:crypto';
+import type { ChunkStore, Done } from '../world/world.ts';
+import type { Chunk } from './manifest.ts';
+
+/** A chunk is missing from the disk, or has changed since it was written. */
+export class ChunkError extends Error {
+  constructor(name: string, how: string) {
+    super(`the snapshot is damaged: chunk-${name} ${how}`);
+    this.name = 'ChunkError';
+  }
+}
+
+/** Runs background work, unless the server has stopped. An exception stops the server. */
+export type Guard = (f: () => void) => void;
+
+/** The chunks of one group on this server's disk. A chunk's name is a hash of its bytes, which are verified whenever they are read or received. */
+export class Chunks {
+  private readonly store: ChunkStore;
+  private readonly prefix: string;
+  private readonly guard: Guard;
+  /** The chunks that are durable. */
+  private readonly stored: Set<string>;
+
+  constructor(store: ChunkStore, group: number, guard: Guard) {
+    [this.store, this.prefix, this.guard] = [store, `${group}-`, guard];
+    this.stored = new Set(store.names().filter((name) => name.startsWith(this.prefix)));
+  }
+
+  has(name: string): boolean {
+    return this.stored.has(name);
+  }
+
+  /** Writes lines as a chunk. The next `keepOnly` must list the chunk, or it is deleted. */
+  write(lines: readonly string[], done: (chunk: Chunk) => void): void {
+    const text = lines.join('\n');
+    const { length } = text;
+    const written = (bytes: Uint8Array): void => {
+      const name = this.nameOf(bytes);
+      this.keep(name, bytes, () => done({ name, length, bytes: bytes.length }));
+    };
+    this.store.compress(text, this.checked(written));
+  }
+
+  /** Writes a chunk from another server. Returns false if the bytes do not match the name. */
+  accept(name: string, bytes: Uint8Array, done: () => void): boolean {
+    if (this.nameOf(bytes) !== name) return false;
+    this.keep(name, bytes, done);
+    return true;
+  }
+
+  /** Reads a chunk's file. `done` is not called if the chunk was deleted in the meantime. */
+  bytes(name: string, done: (bytes: Uint8Array) => void): void {
+    this.store.read(name, (result) =>
+      this.guard(() => {
+        if (!this.has(name)) return;
+        if (result instanceof Error) throw new ChunkError(name, `cannot be read (${result.message})`);
+        if (this.nameOf(result) !== name) throw new ChunkError(name, 'has changed on the disk since it was written');
+        done(result);
+      }),
+    );
+  }
+
+  lines(name: string, done: (lines: readonly string[]) => void): void {
+    const split = this.checked((text: string) => done(text.split('\n')));
+    this.bytes(name, (bytes) => this.store.expand(bytes, split));
+  }
+
+  /** @throws ChunkError unless all these chunks are on the disk */
+  require(chunks: readonly Chunk[]): void {
+    const lost = chunks.find(({ name }) => !this.has(name));
+    if (lost !== undefined) throw new ChunkError(lost.name, 'is missing');
+  }
+
+  /** Deletes all other chunks. */
+  keepOnly(chunks: readonly Chunk[]): void {
+    const kept = new Set(chunks.map(({ name }) => name));
+    for (const name of this.stored) {
+      if (kept.has(name)) continue;
+      this.stored.delete(name);
+      this.store.remove(
+        name,
+        this.checked(() => {}),
+      );
+    }
+  }
+
+  private keep(name: string, bytes: Uint8Array, done: () => void): void {
+    if (this.has(name)) return done();
+    const written = (): void => {
+      this.stored.add(name);
+      done();
+    };
+    this.store.write(name, bytes, this.checked(written));
+  }
+
+  private nameOf(bytes: Uint8Array): string {
+    return this.prefix + createHash('sha256').update(bytes).digest('hex').slice(0, 32);
+  }
+
+  private checked<T>(done: (result: T) => void): Done<T> {
+    return (result) =>
+      this.guard(() => {
+        if (result instanceof Error) throw new DiskError(result);
+        done(result);
+      });
+  }
+}
+
+/** The disk has refused to write or delete a chunk. */
+export class DiskError extends Error {
+  declare readonly cause: Error;
+
+  constructor(cause: Error) {
+    super(cause.message, { cause });
+  }
+}

@@ -1,0 +1,108 @@
+import type { World } from '../world/world.ts';
+import type { Chunks, Guard } from './chunks.ts';
+import type { Chunk } from './manifest.ts';
+
+/** The most chunks that wait for the disk. */
+const MAX_WRITING = 4;
+/** One step takes at least this many characters, and at most `MAX_STEP` more than its last line. */
+const LEAST_STEP = 2 ** 16;
+const MAX_STEP = 2 ** 21;
+
+export interface WriterParts {
+  readonly chunks: Chunks;
+  readonly world: Pick<World, 'after' | 'soon'>;
+  readonly guard: Guard;
+  /** Schedules a turn. */
+  readonly wake: () => void;
+  /** A chunk is full at this many characters. */
+  readonly chunkLength: number;
+}
+
+/** A chunk that is written, and the number of its lines. */
+export interface Written {
+  readonly chunk: Chunk;
+  readonly lines: number;
+}
+
+/** Writes lines into chunks in the background, a few lines per step, so that the server stays responsive and few lines are in memory. */
+export class ChunkWriter {
+  private readonly p: WriterParts;
+  private readonly source: Iterator<string>;
+  /** In the order of the lines. A chunk that is still being written is `undefined`. */
+  private readonly all: (Written | undefined)[] = [];
+  private lines: string[] = [];
+  private length = 0;
+  private writing = 0;
+  /** How many characters to write without pausing. */
+  private debt = 0;
+  private state: 'scheduled' | 'waiting' | 'read' | 'cancelled' = 'scheduled';
+
+  /** Takes the first lines at once, because an application may rely on the state not changing before that. */
+  constructor(p: WriterParts, source: Iterator<string>) {
+    [this.p, this.source] = [p, source];
+    this.step();
+  }
+
+  get isDone(): boolean {
+    return this.state === 'read' && this.writing === 0;
+  }
+
+  /** The chunks that are durable so far. */
+  written(): readonly Written[] {
+    return this.all.filter((one) => one !== undefined);
+  }
+
+  /** Asks for this many more characters to be written without pausing. */
+  hurry(length: number): void {
+    this.debt += length;
+  }
+
+  cancel(): void {
+    this.state = 'cancelled';
+  }
+
+  private step(): void {
+    const goal = Math.min(MAX_STEP, Math.max(this.debt, Math.min(LEAST_STEP, this.p.chunkLength)));
+    let taken = 0;
+    while (taken < goal && this.state === 'scheduled') taken += this.take();
+    this.debt = Math.max(0, this.debt - taken);
+    if (this.state === 'scheduled') this.schedule();
+    else if (this.isDone) this.p.wake();
+  }
+
+  /** Takes the next line, and returns its length. */
+  private take(): number {
+    const next = this.source.next();
+    if (next.done === true) {
+      this.state = 'read';
+      if (this.lines.length > 0) this.write();
+      return 0;
+    }
+    this.lines.push(next.value);
+    this.length += next.value.length + 1;
+    if (this.length >= this.p.chunkLength) this.write();
+    if (this.writing >= MAX_WRITING) this.state = 'waiting';
+    return next.value.length + 1;
+  }
+
+  private schedule(): void {
+    const { world, guard } = this.p;
+    const step = (): void => guard(() => this.step());
+    this.state = 'scheduled';
+    if (this.debt > 0) world.soon(step);
+    else world.after(1, step);
+  }
+
+  private write(): void {
+    const { lines } = this;
+    const [place, count] = [this.all.push(undefined) - 1, lines.length];
+    [this.lines, this.length] = [[], 0];
+    this.writing += 1;
+    this.p.chunks.write(lines, (chunk) => {
+      this.all[place] = { chunk, lines: count };
+      this.writing -= 1;
+      if (this.state === 'waiting') this.schedule();
+      else if (this.isDone) this.p.wake();
+    });
+  }
+}

@@ -1,0 +1,80 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { brotliCompress, brotliDecompress, constants } from 'node:zlib';
+import type { ChunkStore, Done } from '../world/world.ts';
+import { makeFile } from './files.ts';
+
+const PREFIX = 'chunk-';
+
+/** Brotli's fastest level. JSON inflates binary values, and compression takes that back. The large buffer saves round trips to the thread pool. */
+const OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 0 }, chunkSize: 2 ** 19 };
+
+const [compress, expand] = [promisify(brotliCompress), promisify(brotliDecompress)];
+
+/** Runs jobs one after another, so that they leave threads of the pool for the log's writes. */
+class Queue {
+  private last: Promise<void> = Promise.resolve();
+  private isClosed = false;
+
+  add<T>(job: () => Promise<T>, done: Done<T>): void {
+    this.last = this.last.then(async () => {
+      if (!this.isClosed) done(await job().catch((error: Error) => error));
+    });
+  }
+
+  /** Finishes the current job, and drops the others. */
+  close(): Promise<void> {
+    this.isClosed = true;
+    return this.last;
+  }
+}
+
+/** The chunks of all groups, as files in the data folder. */
+export class ChunkFolder implements ChunkStore {
+  private readonly folder: string;
+  private readonly beforeWrite: () => void;
+  private readonly found: readonly string[];
+  private readonly changes: Queue = new Queue();
+  private readonly reads: Queue = new Queue();
+  private readonly codec: Queue = new Queue();
+
+  constructor(folder: string, beforeWrite: () => void) {
+    [this.folder, this.beforeWrite] = [folder, beforeWrite];
+    const files = readdirSync(folder).filter((file) => file.startsWith(PREFIX));
+    for (const file of files) if (file.endsWith('.new')) rmSync(join(folder, file));
+    this.found = files.filter((file) => !file.endsWith('.new')).map((file) => file.slice(PREFIX.length));
+  }
+
+  names(): readonly string[] {
+    return this.found;
+  }
+
+  write(name: string, bytes: Uint8Array, done: Done<void>): void {
+    this.changes.add(async () => {
+      this.beforeWrite();
+      await makeFile(this.folder, PREFIX + name, [bytes]);
+    }, done);
+  }
+
+  remove(name: string, done: Done<void>): void {
+    this.changes.add(() => rm(join(this.folder, PREFIX + name), { force: true }), done);
+  }
+
+  read(name: string, done: Done<Uint8Array>): void {
+    this.reads.add(() => readFile(join(this.folder, PREFIX + name)), done);
+  }
+
+  compress(text: string, done: Done<Uint8Array>): void {
+    this.codec.add(() => compress(text, OPTIONS), done);
+  }
+
+  expand(bytes: Uint8Array, done: Done<string>): void {
+    this.codec.add(async () => (await expand(bytes, { chunkSize: OPTIONS.chunkSize })).toString(), done);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.changes, this.reads, this.codec].map((queue) => queue.close()));
+  }
+}

@@ -1,0 +1,67 @@
+import { read } from '../../core/index.ts';
+import { type Envelope, NO_GROUP } from './world/envelope.ts';
+import type { World } from './world/world.ts';
+
+/**
+ * Every server tells every other how far it is, a few times a second. Reports do not take part in consensus. Releases before 0.2.0 send none, and
+ * ignore them.
+ */
+
+/** A server's progress in one group. */
+export interface Position {
+  readonly commit: number;
+  readonly applied: number;
+}
+
+/** Another server's latest report. */
+export interface Report {
+  /** When it arrived, by `World.now`. */
+  readonly at: number;
+  readonly groups: readonly Position[];
+}
+
+/** A report is sent with one of this many heartbeats. */
+const BEATS = 3;
+
+/** Later releases may add fields. */
+function positionOf(x: unknown): Position | undefined {
+  const [commit, applied] = [read.index(read.peek(x, 'commit')), read.index(read.peek(x, 'applied'))];
+  return commit === undefined || applied === undefined ? undefined : { commit, applied };
+}
+
+interface Parts {
+  readonly world: Pick<World, 'now'>;
+  /** The servers to report to. */
+  readonly others: () => readonly string[];
+  readonly positions: () => readonly Position[];
+  readonly send: (to: string, envelope: Envelope) => void;
+}
+
+export class Reports {
+  private readonly p: Parts;
+  private readonly latest: Map<string, Report> = new Map();
+  private beats = 0;
+
+  constructor(p: Parts) {
+    this.p = p;
+  }
+
+  /** Returns `undefined` if the server has sent no report since this one started. */
+  of(server: string): Report | undefined {
+    return this.latest.get(server);
+  }
+
+  /** Call it with each heartbeat. */
+  beat(): void {
+    if (this.beats++ % BEATS > 0) return;
+    const report = { groups: this.p.positions() };
+    for (const to of this.p.others()) this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', report });
+  }
+
+  /** Returns true if the envelope is a report. */
+  heard(from: string, envelope: Envelope): boolean {
+    const groups = envelope.kind === 'refusal' ? read.list(positionOf)(read.peek(envelope.report, 'groups')) : undefined;
+    if (groups !== undefined) this.latest.set(from, { at: this.p.world.now(), groups });
+    return groups !== undefined;
+  }
+}

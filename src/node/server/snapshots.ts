@@ -1,0 +1,283 @@
+import { assert, read } from '../../core/index.ts';
+import type { MachineAt } from '../../replica/contract/runnable.ts';
+import { electors } from '../../replica/elections.ts';
+import type { Loop } from '../../replica/loop.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { type Application, UnreadableError } from './application.ts';
+import { Builder } from './chunks/builder.ts';
+import { Chunks, type Guard } from './chunks/chunks.ts';
+import { load } from './chunks/loader.ts';
+import { chunksOf, decodeManifest, encodeManifest, isManifest, type Manifest, total } from './chunks/manifest.ts';
+import { Transfer } from './chunks/transfer.ts';
+import type { Settings, SnapshotStatus } from './server.ts';
+import { linesOf, SnapshotTexts } from './snapshot-format.ts';
+import type { Replicated } from './state-machine.ts';
+import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from './world/envelope.ts';
+import type { ChunkStore, World } from './world/world.ts';
+
+/** The most characters in a chunk, unless one line is longer. */
+const MAX_CHUNK = 2 ** 20;
+/** A snapshot in one message may have this many characters, which leaves room for escapes in a frame. A longer one moves to chunks in any case. */
+const MAX_WHOLE = 200_000_000;
+
+/** What the snapshots of a group need from the server. */
+export interface SnapshotParts<V, O, R> {
+  readonly group: number;
+  readonly settings: Settings;
+  readonly app: Application<V, O, R>;
+  readonly world: World;
+  readonly replica: Replica;
+  readonly machine: Replicated<O, R, V>;
+  readonly guard: Guard;
+  /** Schedules a turn. */
+  readonly wake: () => void;
+  /** Sends an envelope without waiting for a turn. */
+  readonly sendAtOnce: (to: string, envelope: FetchEnvelope | ChunkEnvelope) => void;
+  /** Whether the server is known to run a release with chunks. */
+  readonly knowsChunks: (server: string) => boolean;
+}
+
+/** What they need from the group. */
+interface Owner {
+  readonly loop: Loop<unknown>;
+  /** The state machine was replaced. */
+  loaded(): void;
+  /** Gets some entry appended to the log. */
+  touchLog(): void;
+}
+
+/** The parts that exist only if the world has a store for chunks. */
+interface OnDisk {
+  readonly chunks: Chunks;
+  readonly builder: Builder;
+  readonly transfer: Transfer;
+}
+
+/**
+ * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md). Snapshots are whole texts inside the protocol's state while a
+ * member may run an earlier release, and chunks on the disk from then on.
+ */
+export class Snapshots<V, O, R> {
+  private readonly p: SnapshotParts<V, O, R>;
+  private readonly owner: Owner;
+  private readonly disk: OnDisk | undefined;
+  /** Builds whole snapshots. It is `undefined` once the group uses chunks. */
+  private texts: SnapshotTexts<V, O, R> | undefined;
+  /** The protocol's snapshot, and its manifest if it is one. */
+  private held: { readonly at: MachineAt | undefined; readonly manifest?: Manifest } = { at: undefined };
+  private loading: Manifest | undefined;
+  /** The manifests in messages that the protocol has not handled yet. */
+  private delivered: Manifest[] = [];
+  private hasGarbage = false;
+  private readonly withheld: Set<string> = new Set();
+
+  /** Loads a whole snapshot at once, and starts to load one in chunks. @throws Error if it is damaged */
+  constructor(p: SnapshotParts<V, O, R>, owner: Owner) {
+    [this.p, this.owner] = [p, owner];
+    this.texts = new SnapshotTexts(p.app);
+    this.disk = p.world.chunks && p.replica.snapshotPath && this.open(p.world.chunks);
+    this.follow();
+    // Unused chunks stay for now, because they may belong to a transfer that will resume.
+    this.hasGarbage = false;
+  }
+
+  /** Whether the state machine is behind the protocol's snapshot. Entries must not be applied until then. */
+  get isLoading(): boolean {
+    return this.loading !== undefined;
+  }
+
+  /** Whether another turn would make progress. */
+  hasWork(): boolean {
+    return this.texts?.isPreparing() === true;
+  }
+
+  /** Records a log value that was just applied. @param from the number of commands before it */
+  applied(value: string, from: number): void {
+    const to = this.p.machine.commands();
+    if (this.texts !== undefined) this.texts.add(value, to > from);
+    else this.disk?.builder.add({ value, from, to });
+  }
+
+  /** Compacts the log if a snapshot is due. Call it at the start of a turn. */
+  shorten(): void {
+    const { texts, disk } = this;
+    if (!this.p.replica.hasSnapshots || this.isLoading) return;
+    if (texts === undefined) return disk && this.shortenToChunks(disk);
+    const { snapshotSize, leastSnapshotSize = snapshotSize } = this.p.settings;
+    const isDue = texts.isLong(snapshotSize, leastSnapshotSize);
+    if (disk !== undefined && (isDue || this.held.at !== undefined) && this.mayUseChunks(texts)) {
+      this.texts = undefined;
+      disk.builder.startOver();
+    } else if (isDue) this.shortenToTexts(texts);
+  }
+
+  /** Brings the state machine up to the protocol's snapshot. Call it after the protocol has handled the turn's messages. @throws Error if it is damaged */
+  follow(): void {
+    this.look();
+    if (this.delivered.length > 0) this.delivered = [];
+    this.install();
+  }
+
+  /** Deletes unused chunks. Call it when the protocol's state is durable. */
+  collect(): void {
+    if (!this.hasGarbage || this.disk === undefined) return;
+    this.hasGarbage = false;
+    const { chunks, builder, transfer } = this.disk;
+    const manifests = [this.held.manifest, this.loading, ...this.delivered].filter((one) => one !== undefined);
+    chunks.keepOnly([...manifests.flatMap(chunksOf), ...builder.used(), ...transfer.used()]);
+  }
+
+  tick(): void {
+    // A leader that is still loading would keep all clients waiting.
+    if (this.isLoading) this.owner.loop.postponeElection();
+    this.disk?.transfer.tick(this.owner.loop.view.commit);
+  }
+
+  /** The kind of envelope for a protocol's message. Returns `undefined` if the message must be dropped, because the receiver might misread its manifest. */
+  kindFor(to: string, m: unknown): 'protocol' | 'offer' | undefined {
+    if (!isManifest(this.snapshotIn(m))) return 'protocol';
+    if (this.p.knowsChunks(to)) return 'offer';
+    this.withheld.add(to);
+    return undefined;
+  }
+
+  /** Returns false if the envelope is invalid or of no use. */
+  receive(from: string, envelope: OfferEnvelope | FetchEnvelope | ChunkEnvelope): boolean {
+    const { disk } = this;
+    const { loop } = this.owner;
+    if (disk === undefined) return false;
+    loop.heard(from);
+    if (envelope.kind === 'offer') return this.offered(disk, from, envelope.m);
+    if (envelope.kind === 'fetch') disk.transfer.serve(from, envelope);
+    else if (!disk.transfer.received(envelope)) return false;
+    // This server gets no heartbeats before it has the snapshot, and could not win an election anyway.
+    else loop.postponeElection();
+    return true;
+  }
+
+  status(): SnapshotStatus {
+    const { at, manifest } = this.held;
+    const { view } = this.owner.loop;
+    const members = [...electors(view), ...view.learners];
+    const receiving = this.disk?.transfer.progress();
+    return {
+      index: at?.index ?? 0,
+      bytes: manifest ? total(chunksOf(manifest), 'bytes') : (at?.machine.reduce((sum, text) => sum + text.length, 0) ?? 0),
+      isChunked: manifest !== undefined,
+      isLoading: this.isLoading,
+      ...(receiving && { receiving }),
+      withheldFrom: [...this.withheld].filter((name) => members.includes(name) && !this.p.knowsChunks(name)),
+    };
+  }
+
+  private open(store: ChunkStore): OnDisk {
+    const { group, settings, app, world, machine, guard, wake, sendAtOnce: send } = this.p;
+    const threshold = Math.min(settings.snapshotSize, settings.leastSnapshotSize ?? settings.snapshotSize);
+    const chunks = new Chunks(store, group, guard);
+    const live = {
+      count: () => machine.commands(),
+      size: () => Math.max(0, Math.round(app.size?.(machine.value()) || 0)),
+      lines: () => linesOf(app, machine.current()),
+    };
+    const builder = new Builder({ chunks, world, guard, wake, chunkLength: Math.min(MAX_CHUNK, threshold / 4) }, live, threshold);
+    // While a snapshot loads, the builder still has the files of the one before.
+    const own = (): ReturnType<Builder['files']> => (this.isLoading ? this.held.manifest : builder.files());
+    return { chunks, builder, transfer: new Transfer({ group, chunks, world, election: settings.election, own, send }) };
+  }
+
+  private mayUseChunks(texts: SnapshotTexts<V, O, R>): boolean {
+    const { settings, knowsChunks } = this.p;
+    const { view } = this.owner.loop;
+    return texts.length > MAX_WHOLE || [...electors(view), ...view.learners].every((name) => name === settings.self || knowsChunks(name));
+  }
+
+  /** A large state is first written one piece per turn, so that the server stays responsive. */
+  private shortenToTexts(texts: SnapshotTexts<V, O, R>): void {
+    const { replica, machine } = this.p;
+    const piece = texts.prepare(machine.current());
+    if (piece !== undefined) return replica.keep(piece);
+    const at = this.owner.loop.takeSnapshot(() => texts.next(machine.current()));
+    if (at !== undefined) texts.begin(at.machine);
+  }
+
+  private shortenToChunks({ builder, transfer }: OnDisk): void {
+    const { loop } = this.owner;
+    const { isLending } = transfer;
+    const isRebuilt = builder.work(isLending);
+    if (loop.applied < loop.view.first) {
+      // A snapshot needs a new entry. Without one, an idle server would keep both bases.
+      if (isRebuilt) this.owner.touchLog();
+      return;
+    }
+    const manifest = builder.isReady(isLending) && loop.applied === loop.view.commit ? builder.manifest(loop.applied) : undefined;
+    const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
+    if (manifest === undefined || at === undefined) return;
+    builder.taken();
+    [this.held, this.hasGarbage] = [{ at, manifest }, true];
+  }
+
+  /** Notices a new snapshot of the protocol. @throws Error unless all its chunks are on the disk */
+  private look(): void {
+    const at = this.p.replica.machineAt();
+    if (at?.index === this.held.at?.index) return;
+    [this.held, this.hasGarbage] = [{ at }, true];
+    if (at === undefined || !isManifest(at.machine)) return;
+    const manifest = decodeManifest(at.machine);
+    if (manifest === undefined || this.disk === undefined) throw new UnreadableError('a snapshot names files that this server cannot read');
+    assert(manifest.index === at.index, 'a snapshot has the manifest of another index');
+    this.disk.chunks.require(chunksOf(manifest));
+    this.held = { at, manifest };
+  }
+
+  private install(): void {
+    const { machine } = this.p;
+    const { at, manifest } = this.held;
+    if (at === undefined || at.index <= machine.applied() || this.isLoading) return;
+    if (manifest !== undefined && this.disk !== undefined) return this.load(this.disk, manifest);
+    machine.install(at);
+    if (this.texts !== undefined) this.texts.begin(at.machine);
+    else this.disk?.builder.startOver();
+    this.owner.loaded();
+  }
+
+  private load({ chunks, builder }: OnDisk, manifest: Manifest): void {
+    const { world, guard, machine, wake } = this.p;
+    // A state that is newer than the base needs only the commands that it lacks.
+    const known = machine.commands() >= manifest.base.count ? machine.commands() : undefined;
+    [this.loading, this.texts] = [manifest, undefined];
+    load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
+      builder.adopt(manifest);
+      [this.loading, this.hasGarbage] = [undefined, true];
+      this.install();
+      this.owner.loaded();
+      wake();
+    });
+  }
+
+  private offered({ transfer }: OnDisk, from: string, m: unknown): boolean {
+    const { loop } = this.owner;
+    const manifest = decodeManifest(this.snapshotIn(m));
+    if (manifest === undefined) return false;
+    const deliver = (equal: Manifest): void => {
+      this.delivered.push(equal);
+      loop.receive(from, { kind: 'protocol', m: replaced(m, this.p.replica.snapshotPath ?? [], encodeManifest(equal)) });
+      this.p.wake();
+    };
+    // No protocol installs a snapshot of entries that it knows to be committed, but it may have to answer.
+    if (manifest.index <= loop.view.commit) deliver(manifest);
+    else transfer.offered({ from, manifest, deliver });
+    this.hasGarbage = true;
+    return true;
+  }
+
+  private snapshotIn(m: unknown): unknown {
+    let x = m;
+    for (const field of this.p.replica.snapshotPath ?? []) x = read.peek(x, field);
+    return x;
+  }
+}
+
+/** Copies plain data, with another value at this path. */
+function replaced(x: unknown, [field, ...rest]: readonly string[], value: unknown): unknown {
+  return field === undefined ? value : { ...Object(x), [field]: replaced(read.peek(x, field), rest, value) };
+}
