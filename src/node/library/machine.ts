@@ -1,11 +1,12 @@
 import { asGiven } from '../../core/assert.ts';
-import { assert, read } from '../../core/index.ts';
+import { assert } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
-import type { Application } from '../server/application.ts';
+import type { Application, Loader } from '../server/application.ts';
 import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/json.ts';
 import { OptionError } from '../server/options.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';
+import { Joiner, split } from './pieces.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
 
@@ -86,9 +87,6 @@ const MAX_INITIAL = 2 ** 24;
 
 /** How many commands `checkIgnoredWrites` checks at most. */
 const MAX_RECHECKS = 10;
-
-/** The length of a snapshot piece, in characters. */
-const PIECE = 2 ** 20;
 
 function decoded<T>(data: unknown, codec: Codec<T> | undefined): T {
   return codec === undefined ? asGiven(data) : codec.decode(data);
@@ -186,17 +184,46 @@ function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | undefine
   return state.fault === undefined ? { state: asGiven(state.copy) } : undefined;
 }
 
+/** Splits the encoded state in one go, because it may share objects with the state, which `apply` changes in place. */
+function captured<S>(state: S, codec: Codec<S>): readonly unknown[] {
+  try {
+    return [...split(codec.encode(state), 'encode(state)')];
+  } catch (error) {
+    throw new Error(`the state cannot be saved: ${messageOf(error)}. Correct the codec, and start the member again`, { cause: error });
+  }
+}
+
 /**
- * Serializes the state in one go, because a state with a codec may change in place.
+ * Saves a state that has a codec, as it is when the first piece is taken. The last step tries `decode`, so that the two pauses do not add up.
  * @throws Error if the state could not be loaded again. The log is still complete at that point.
  */
-function saved<S>(state: S, codec: Codec<S> | undefined): readonly string[] {
-  const data = codec === undefined ? { copy: state } : jsonCopy(codec.encode(state), 'encode(state)');
-  if (data.fault !== undefined)
-    throw new Error(`the state cannot be saved: ${data.fault.message}. Correct the codec, and start the member again`);
-  const text = JSON.stringify(data.copy);
-  if (codec !== undefined) decoded(data.copy, codec);
-  return Array.from({ length: Math.ceil(text.length / PIECE) }, (_, n) => text.slice(n * PIECE, (n + 1) * PIECE));
+function* savedWith<S>(state: S, codec: Codec<S>): Generator<unknown, undefined> {
+  const joiner = new Joiner(false);
+  for (const piece of captured(state, codec)) {
+    joiner.add(piece);
+    yield piece;
+  }
+  codec.decode(joiner.finish());
+}
+
+/** @param init the state of a snapshot without pieces */
+function loaderOf<S>(init: Box<S>, codec: Codec<S> | undefined): Loader<Box<S>> {
+  const joiner = new Joiner(codec === undefined);
+  // Older snapshots contain one JSON string, cut into pieces.
+  const texts: string[] = [];
+  let count = 0;
+  return {
+    add: (piece) => {
+      count += 1;
+      return typeof piece === 'string' ? texts.push(piece) === count : texts.length === 0 && joiner.add(piece);
+    },
+    finish: () => {
+      if (count === 0) return init;
+      if (texts.length > 0) return loaded(texts.join(''), codec);
+      const data = joiner.finish();
+      return data === undefined ? undefined : { state: decoded(data, codec) };
+    },
+  };
 }
 
 /** @throws OptionError */
@@ -246,8 +273,15 @@ export function prepare<S, C>(machine: Machine<S, C>): Prepared<S, C> {
     key: () => '',
     decode: (x) => (Array.isArray(x) && (x[0] === null || typeof x[0] === 'string') ? [x[0], ...x.slice(1)] : undefined),
     decodeResponse: (x) => (Array.isArray(x) ? x : undefined),
-    save: ({ state, isLocal }) => (isLocal ? [] : saved(state, codec?.state)),
-    load: (pieces) => (pieces.length === 0 ? init : loaded(read.list(read.text)(pieces)?.join('') ?? '', codec?.state)),
+    save: ({ state, isLocal }) => {
+      if (isLocal) return [];
+      return codec?.state === undefined ? split(state, 'state') : savedWith(state, codec.state);
+    },
+    load: (pieces) => {
+      const loader = loaderOf(init, codec?.state);
+      return pieces.every(loader.add) ? loader.finish() : undefined;
+    },
+    loader: () => loaderOf(init, codec?.state),
   };
   return { app, codec, initial };
 }

@@ -34,7 +34,8 @@ function step(path: string, key: string | number): string {
   return typeof key === 'string' && /^[A-Za-z_$][\w$]*$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`;
 }
 
-function isPlain(x: object): boolean {
+/** Whether the object is no instance of a class. */
+export function isPlain(x: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(x);
   // Test runners may load code in another context, which has its own Object.prototype.
   return (
@@ -47,8 +48,55 @@ function notJson(x: unknown): NotJson {
   return new NotJson(`is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`);
 }
 
-/** The depth of each frozen copy. A new state shares most objects with the previous one, and these are not copied again. */
-const depths: WeakMap<object, number> = new WeakMap();
+/** Its constructor returns the given object, so a subclass adds its private fields to that object. */
+class Adopter {
+  constructor(x: object) {
+    // biome-ignore lint/correctness/noConstructorReturn: this is the only way to give a plain object a private field
+    return x;
+  }
+}
+
+/**
+ * Marks a frozen copy with its depth. A new state shares most objects with the previous one, and marked objects are not copied again. The mark is a
+ * private field, which users cannot see, because a WeakMap with millions of keys stalls the process.
+ */
+class Mark extends Adopter {
+  readonly #depth: number;
+
+  constructor(x: object, depth: number) {
+    super(x);
+    this.#depth = depth;
+  }
+
+  static depthOf(x: object): number | undefined {
+    return #depth in x ? x.#depth : undefined;
+  }
+}
+
+/**
+ * The frozen copies with more than `WIDE` keys. They have no `Mark`, which would make `{ ...x }` slower. Their keys are kept, because `Object.keys`
+ * sorts them on every call, which would pause a snapshot.
+ */
+const wide: WeakMap<object, { readonly depth: number; readonly keys: readonly string[] }> = new WeakMap();
+const WIDE = 48;
+
+/** Freezes a new list or object whose items are frozen, so that `frozenCopy` reuses it. @param keys all keys of an object, in order */
+export function freezeJson(x: object, depth: number, keys: readonly string[] | undefined): void {
+  if (keys !== undefined && keys.length > WIDE) wide.set(Object.freeze(x), { depth, keys });
+  else Object.freeze(new Mark(x, depth));
+}
+
+/** Like `Object.keys`, but in constant time for a wide frozen copy. */
+export function keysOf(x: object): readonly string[] {
+  return wide.get(x)?.keys ?? Object.keys(x);
+}
+
+/** Adds a property as `JSON.parse` does. */
+export function setField(target: Record<string, unknown>, key: string, value: unknown): void {
+  // An assignment to this key would set the prototype.
+  if (key === '__proto__') Object.defineProperty(target, key, { value, enumerable: true, writable: true, configurable: true });
+  else target[key] = value;
+}
 
 /** `check` walks a value without copying its contents. */
 type Mode = 'check' | 'copy' | 'freeze';
@@ -69,16 +117,15 @@ class Copier {
     if (typeof x === 'string' || typeof x === 'boolean' || x === null) return x;
     if (typeof x === 'number' && Number.isFinite(x)) return x + 0;
     if (typeof x !== 'object') throw notJson(x);
-    const known = this.freezes ? depths.get(x) : undefined;
+    const known = this.freezes ? (Mark.depthOf(x) ?? wide.get(x)?.depth) : undefined;
     if (level + (known ?? 1) > MAX_DEPTH) throw new NotJson(TOO_DEEP);
     if (known !== undefined) {
       this.depth = known;
       return x;
     }
-    if (!Array.isArray(x) && !isPlain(x)) throw notJson(x);
-    const copy = Array.isArray(x) ? this.copyList(x, level) : this.copyObject(asRecord(x), level);
-    if (this.freezes) depths.set(Object.freeze(copy), this.depth);
-    return copy;
+    if (Array.isArray(x)) return this.copyList(x, level);
+    if (!isPlain(x)) throw notJson(x);
+    return this.copyObject(asRecord(x), level);
   }
 
   private copyList(x: readonly unknown[], level: number): object {
@@ -95,20 +142,21 @@ class Copier {
       throw error;
     }
     this.depth = deepest + 1;
+    if (this.freezes) freezeJson(copy, this.depth, undefined);
     return copy;
   }
 
   private copyObject(x: Readonly<Record<string, unknown>>, level: number): object {
     const copy: Record<string, unknown> = {};
-    let deepest = 0;
-    for (const key of Object.keys(x)) {
+    const keys = Object.keys(x);
+    let [deepest, hasAllKeys] = [0, true];
+    for (const key of keys) {
       const part = x[key];
+      hasAllKeys &&= part !== undefined;
       if (part === undefined) continue;
       try {
         const value = this.copy(part, level + 1);
-        // An assignment to this key would set the prototype.
-        if (key === '__proto__') Object.defineProperty(copy, key, { value, enumerable: true, writable: true, configurable: true });
-        else if (this.copies) copy[key] = value;
+        if (this.copies) setField(copy, key, value);
       } catch (error) {
         if (error instanceof NotJson) error.keys.push(key);
         throw error;
@@ -116,6 +164,7 @@ class Copier {
       if (this.depth > deepest) deepest = this.depth;
     }
     this.depth = deepest + 1;
+    if (this.freezes) freezeJson(copy, this.depth, hasAllKeys ? keys : keys.filter((key) => Object.hasOwn(copy, key)));
     return copy;
   }
 }
