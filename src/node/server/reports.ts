@@ -40,6 +40,8 @@ interface Parts {
 export class Reports {
   private readonly p: Parts;
   private readonly latest: Map<string, Report> = new Map();
+  /** The servers that have reported since this one did. They get an answer, because a new member does not know yet who the others are. */
+  private readonly callers: Set<string> = new Set();
   private beats = 0;
 
   constructor(p: Parts) {
@@ -54,14 +56,21 @@ export class Reports {
   /** Call it with each heartbeat. */
   beat(): void {
     if (this.beats++ % BEATS > 0) return;
-    const report = { groups: this.p.positions() };
-    for (const to of this.p.others()) this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', report });
+    const [groups, others] = [this.p.positions(), this.p.others()];
+    for (const to of new Set([...others, ...this.callers])) {
+      const report = { groups, ...(!others.includes(to) && { isAnswer: true }) };
+      this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', report });
+    }
+    this.callers.clear();
   }
 
   /** Returns true if the envelope is a report. */
   heard(from: string, envelope: Envelope): boolean {
-    const groups = envelope.kind === 'refusal' ? read.list(positionOf)(read.peek(envelope.report, 'groups')) : undefined;
-    if (groups !== undefined) this.latest.set(from, { at: this.p.world.now(), groups });
-    return groups !== undefined;
+    if (envelope.kind !== 'refusal') return false;
+    const groups = read.list(positionOf)(read.peek(envelope.report, 'groups'));
+    if (groups === undefined) return false;
+    this.latest.set(from, { at: this.p.world.now(), groups });
+    if (read.peek(envelope.report, 'isAnswer') !== true) this.callers.add(from);
+    return true;
   }
 }
