@@ -69,6 +69,7 @@ export class Snapshots<V, O, R> {
   /** The manifests in messages that the protocol has not handled yet. */
   private delivered: Manifest[] = [];
   private hasGarbage = false;
+  private readonly isStarted: boolean = false;
   private readonly withheld: Set<string> = new Set();
 
   /** Loads a whole snapshot at once, and starts to load one in chunks. @throws Error if it is damaged */
@@ -79,6 +80,7 @@ export class Snapshots<V, O, R> {
     this.follow();
     // Unused chunks stay for now, because they may belong to a transfer that will resume.
     this.hasGarbage = false;
+    this.isStarted = true;
   }
 
   /** Whether the state machine is behind the protocol's snapshot. Entries must not be applied until then. */
@@ -244,10 +246,12 @@ export class Snapshots<V, O, R> {
     const { world, guard, machine, wake } = this.p;
     // A state that is newer than the base needs only the commands that it lacks.
     const known = machine.commands() >= manifest.base.count ? machine.commands() : undefined;
+    const isStart = !this.isStarted;
     [this.loading, this.texts] = [manifest, undefined];
     load({ chunks, world, guard }, manifest, known, machine.restorer(known !== undefined), () => {
       builder.adopt(manifest);
-      [this.loading, this.hasGarbage] = [undefined, true];
+      this.loading = undefined;
+      this.hasGarbage ||= !isStart;
       this.install();
       this.owner.loaded();
       wake();

@@ -20,6 +20,10 @@ export class Chunks {
   private readonly guard: Guard;
   /** The chunks that are durable. */
   private readonly stored: Set<string>;
+  /** The callbacks of each write under way. A second write of the same chunk could land before the removal that follows the first. */
+  private readonly writing: Map<string, (() => void)[]> = new Map();
+  /** The reads under way. A removal cancels them. */
+  private readonly reading: Set<{ readonly name: string }> = new Set();
 
   constructor(store: ChunkStore, group: number, guard: Guard) {
     [this.store, this.prefix, this.guard] = [store, `${group}-`, guard];
@@ -50,9 +54,11 @@ export class Chunks {
 
   /** Reads a chunk's file. `done` is not called if the chunk was deleted in the meantime. */
   bytes(name: string, done: (bytes: Uint8Array) => void): void {
+    const read = { name };
+    this.reading.add(read);
     this.store.read(name, (result) =>
       this.guard(() => {
-        if (!this.has(name)) return;
+        if (!this.reading.delete(read)) return;
         if (result instanceof Error) throw new ChunkError(name, `cannot be read (${result.message})`);
         if (this.nameOf(result) !== name) throw new ChunkError(name, 'has changed on the disk since it was written');
         done(result);
@@ -74,6 +80,7 @@ export class Chunks {
   /** Deletes all other chunks. */
   keepOnly(chunks: readonly Chunk[]): void {
     const kept = new Set(chunks.map(({ name }) => name));
+    for (const read of this.reading) if (!kept.has(read.name)) this.reading.delete(read);
     for (const name of this.stored) {
       if (kept.has(name)) continue;
       this.stored.delete(name);
@@ -86,9 +93,14 @@ export class Chunks {
 
   private keep(name: string, bytes: Uint8Array, done: () => void): void {
     if (this.has(name)) return done();
+    const waiting = this.writing.get(name);
+    if (waiting !== undefined) return void waiting.push(done);
+    const all = [done];
+    this.writing.set(name, all);
     const written = (): void => {
+      this.writing.delete(name);
       this.stored.add(name);
-      done();
+      for (const tell of all) tell();
     };
     this.store.write(name, bytes, this.checked(written));
   }

@@ -5,7 +5,7 @@ import { type Chunk, chunksOf, type Files, type Manifest, onOwnFiles, total } fr
 
 /** The most chunks that are requested but not yet durable. They must fit into a connection's queue. */
 const WINDOW = 4;
-/** Requests are repeated after one election timeout without a chunk. On a slow link that time doubles, up to this many timeouts. */
+/** Requests are repeated after one election timeout without a chunk. On a slow link that time grows, up to this many timeouts. */
 const MAX_PATIENCE = 8;
 /** A transfer is given up after this many election timeouts without a word from the sender. */
 const GIVE_UP = 20;
@@ -43,8 +43,9 @@ interface Incoming {
   plan: Manifest;
   missing: Set<string>;
   patience: number;
-  /** When the last chunk arrived or the requests were last repeated. `heardAt` is the last word from the sender. */
-  movedAt: number;
+  /** When the last chunk arrived, when the requests were last repeated, and when the sender was last heard. */
+  arrivedAt: number;
+  repeatedAt: number;
   heardAt: number;
 }
 
@@ -85,11 +86,19 @@ export class Transfer {
     const { incoming } = this;
     const isSameSender = incoming?.offer.from === offer.from;
     if (incoming !== undefined && isSameSender) {
-      incoming.heardAt = now;
-      if (offer.manifest.index >= incoming.offer.manifest.index) incoming.offer = offer;
+      if (offer.manifest.index < incoming.offer.manifest.index) return;
+      [incoming.offer, incoming.heardAt] = [offer, now];
     } else if (incoming === undefined || now - incoming.heardAt >= incoming.patience) {
       this.forgetRequests();
-      this.incoming = { offer, plan: offer.manifest, missing: new Set(), patience: this.p.election, movedAt: now, heardAt: now };
+      this.incoming = {
+        offer,
+        plan: offer.manifest,
+        missing: new Set(),
+        patience: this.p.election,
+        arrivedAt: now,
+        repeatedAt: now,
+        heardAt: now,
+      };
     } else return;
     this.replan();
     this.proceed();
@@ -114,7 +123,7 @@ export class Transfer {
       this.incoming?.missing.delete(name);
       this.proceed();
     });
-    if (isGood) incoming.movedAt = incoming.heardAt = this.p.world.now();
+    if (isGood) this.arrived(incoming);
     else this.asked.set(name, 'requested');
     return isGood;
   }
@@ -126,12 +135,19 @@ export class Transfer {
     const { election, world } = this.p;
     const now = world.now();
     if (commit >= incoming.offer.manifest.index || now - incoming.heardAt >= GIVE_UP * election) this.incoming = undefined;
-    else if (now - incoming.movedAt >= incoming.patience) {
+    else if (now - Math.max(incoming.arrivedAt, incoming.repeatedAt) >= incoming.patience) {
       incoming.patience = Math.min(2 * incoming.patience, MAX_PATIENCE * election);
-      incoming.movedAt = now;
+      incoming.repeatedAt = now;
       this.forgetRequests();
       this.proceed();
     }
+  }
+
+  private arrived(incoming: Incoming): void {
+    const { election, world } = this.p;
+    const now = world.now();
+    incoming.patience = Math.min(MAX_PATIENCE * election, Math.max(election, incoming.patience / 2, 2 * (now - incoming.arrivedAt)));
+    [incoming.arrivedAt, incoming.heardAt] = [now, now];
   }
 
   private forgetRequests(): void {

@@ -1,0 +1,253 @@
+import { describe, expect, it } from 'vitest';
+import { Chunks } from '../../../../src/node/server/chunks/chunks.ts';
+import { createServer } from '../../../../src/node/server/create-server.ts';
+import type { Server } from '../../../../src/node/server/server.ts';
+import { Machines } from '../../../../src/node/server/simulation/machines.ts';
+import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
+import type { ChunkStore, World } from '../../../../src/node/server/world/world.ts';
+import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import { type Add, type Counters, counters } from '../cluster.ts';
+
+const NAMES = ['n1', 'n2', 'n3'];
+const KEYS = 300;
+const keyOf = (n: number): string => `${n % KEYS}`.padEnd(400, '.');
+/** About the size of the state, once all keys are there. */
+const DATA = KEYS * 400;
+
+/** Counters, where a negative number deletes all of them. */
+const app: typeof counters = {
+  ...counters,
+  machine: { ...counters.machine, execute: (value, op) => (op.n < 0 ? { value: {}, response: 0 } : counters.machine.execute(value, op)) },
+  size: (value) => Object.keys(value).length,
+};
+
+/** Three simulated servers, whose envelopes and chunks a test can see and change. */
+function clusterOf(protocol: ProtocolName) {
+  const sent: { from: string; to: string; envelope: Envelope }[] = [];
+  const files = new Map(NAMES.map((name) => [name, new Map<string, number>()]));
+  const values = new Map<string, Counters>();
+  const failures: string[] = [];
+  const hooks = {
+    send: (_from: string, _to: string, envelope: Envelope): Envelope | undefined => envelope,
+    store: (_self: string, store: ChunkStore): ChunkStore => store,
+  };
+  let starts = 0;
+  const watched = (self: string, world: World): World => {
+    const [store, own] = [hooks.store(self, world.chunks as ChunkStore), files.get(self)];
+    return {
+      ...world,
+      send: (to, all) => {
+        const envelopes = all.flatMap((envelope) => hooks.send(self, to, envelope) ?? []);
+        sent.push(...envelopes.map((envelope) => ({ from: self, to, envelope })));
+        world.send(to, envelopes);
+      },
+      chunks: {
+        ...store,
+        write: (name, bytes, done) => [own?.set(name, bytes.length), store.write(name, bytes, done)],
+        remove: (name, done) => [own?.delete(name), store.remove(name, done)],
+      },
+    };
+  };
+  const machines = new Machines<Server<Add, number>>(
+    1,
+    NAMES,
+    (self, world) => {
+      const times = { heartbeat: 50, election: 300, sessionTimeout: 1e6 };
+      const gateway = { client: `${self}.${starts++}`, window: 100, patience: 5000, retry: 300 };
+      const settings = { self, members: NAMES, servers: NAMES, boundaries: [], pipeline: 1, batchSize: 2000, snapshotSize: 8000 };
+      const server = withProtocol(protocol, (runnable) =>
+        createServer({ ...settings, ...times, gateway }, runnable, app, watched(self, world)),
+      );
+      server.watch(0, (value) => values.set(self, value));
+      return server;
+    },
+    { handled: () => {}, ended: (_, error) => void (error && failures.push(error.message)) },
+  );
+  const status = (name: string) => machines.process(name)?.status().groups[0];
+  const until = (isDone: () => boolean): void => {
+    for (const end = machines.now + 20_000; !isDone(); machines.run(2)) expect(machines.now, failures.join()).toBeLessThan(end);
+  };
+  const leader = (): string => NAMES.find((name) => status(name)?.role === 'leader') ?? '';
+  let written = 0;
+  const submit = (op: Add): void => {
+    let result: string | undefined;
+    machines.process(leader())?.submit(op, ({ type }) => {
+      result = type;
+    });
+    until(() => result !== undefined);
+    expect(result).toBe('done');
+  };
+  return {
+    machines,
+    sent,
+    values,
+    failures,
+    hooks,
+    status,
+    until,
+    leader,
+    submit,
+    /** Starts all servers, and returns a follower. */
+    start(): string {
+      for (const name of NAMES) machines.boot(name);
+      until(() => leader() !== '');
+      machines.run(500);
+      return NAMES.find((name) => name !== leader()) ?? '';
+    },
+    write(count: number, after = (): void => {}): void {
+      for (let n = 0; n < count; n++, after()) submit({ key: keyOf(written++), n: 1 });
+    },
+    catchUp(name: string): void {
+      until(() => NAMES.every((one) => status(one)?.applied === status(leader())?.last));
+      expect(values.get(name)).toEqual(values.get(leader()));
+      expect(Object.values(values.get(name) ?? {}).reduce((sum, n) => sum + n, 0)).toBe(written);
+    },
+    chunksTo: (name: string) => sent.flatMap(({ to, envelope }) => (to === name && envelope.kind === 'chunk' ? [envelope] : [])),
+    onDisk: (name: string): number => [...(files.get(name)?.values() ?? [])].reduce((sum, bytes) => sum + bytes, 0),
+  };
+}
+
+/** A cluster whose follower was down while all keys were written. */
+function withFollowerAway(protocol: ProtocolName) {
+  const c = clusterOf(protocol);
+  const away = c.start();
+  c.write(30);
+  c.machines.run(100);
+  c.machines.crash(away);
+  c.write(KEYS);
+  return { c, away };
+}
+
+describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
+  it('reach a follower in small messages, and resume after its restart', () => {
+    const { c, away } = withFollowerAway(protocol);
+    c.machines.boot(away);
+    c.until(() => (c.status(away)?.snapshot?.receiving?.bytes ?? 0) > DATA / 2);
+    c.machines.crash(away);
+    c.machines.boot(away);
+    c.catchUp(away);
+    const names = c.chunksTo(away).map(({ name }) => name);
+    expect(names.length).toBeGreaterThan(40);
+    // Only the chunks that were on their way are sent twice.
+    expect(names.length - new Set(names).size).toBeLessThanOrEqual(4);
+    expect(Math.max(...c.sent.map(({ envelope }) => JSON.stringify(envelope).length))).toBeLessThan(DATA / 8);
+  });
+
+  it('reach a follower over a slow and lossy link while the leader keeps writing', () => {
+    const { c, away } = withFollowerAway(protocol);
+    let count = 0;
+    c.hooks.send = (_, __, envelope) => (envelope.kind === 'chunk' && ++count % 9 === 0 ? undefined : envelope);
+    c.machines.boot(away);
+    const goal = c.status(c.leader())?.commit ?? 0;
+    for (let n = 0; n < 600 && (c.status(away)?.applied ?? 0) < goal; n++) c.write(1, () => c.machines.run(20));
+    expect(count).toBeGreaterThan(40);
+    expect(c.status(away)?.applied).toBeGreaterThanOrEqual(goal);
+    c.catchUp(away);
+  });
+
+  it('cost a follower that is a little behind only the commands that it lacks', () => {
+    const c = clusterOf(protocol);
+    const away = c.start();
+    c.write(KEYS + 100);
+    c.catchUp(away);
+    c.machines.crash(away);
+    const last = c.status(c.leader())?.last ?? 0;
+    while ((c.status(c.leader())?.snapshot?.index ?? 0) <= last + 2) c.write(1);
+    c.sent.length = 0;
+    c.machines.boot(away);
+    c.catchUp(away);
+    const fetched = c.chunksTo(away).reduce((sum, { data }) => sum + data.length, 0);
+    expect(fetched).toBeGreaterThan(0);
+    expect(fetched).toBeLessThan(DATA / 4);
+    // The snapshot that the follower has put together can be loaded.
+    c.machines.crash(away);
+    c.machines.boot(away);
+    c.catchUp(away);
+  });
+
+  it('stay whole while a member may run an earlier release, and move to chunks afterwards', () => {
+    const c = clusterOf(protocol);
+    c.hooks.send = (from, _, envelope) => (from === 'n3' && 'report' in envelope ? undefined : envelope);
+    c.start();
+    c.write(60);
+    expect(c.status('n1')?.snapshot).toMatchObject({ index: expect.toSatisfy((index) => index > 0), isChunked: false });
+    expect(c.onDisk('n1')).toBe(0);
+    c.hooks.send = (_, __, envelope) => envelope;
+    c.until(() => NAMES.every((name) => c.status(name)?.snapshot?.isChunked));
+    c.machines.crash('n1');
+    c.machines.boot('n1');
+    c.until(() => c.leader() !== '');
+    c.catchUp('n1');
+  });
+});
+
+describe('the chunks on the disk', () => {
+  it('are written once if two writers produce the same one, so that no removal can land between the writes', () => {
+    const writes: (() => void)[] = [];
+    const store = {
+      names: () => [],
+      compress: (text, done) => done(Buffer.from(text)),
+      write: (_, __, done) => void writes.push(() => done()),
+    } satisfies Partial<ChunkStore>;
+    const chunks = new Chunks(store as unknown as ChunkStore, 0, (f) => f());
+    const names: string[] = [];
+    for (const _ of [1, 2]) chunks.write(['x'], ({ name }) => names.push(name));
+    expect(writes).toHaveLength(1);
+    writes[0]?.();
+    expect(names.filter((name) => chunks.has(name))).toHaveLength(2);
+  });
+
+  it('take at most three times the data while it is overwritten, and are freed when it is deleted', () => {
+    const c = clusterOf('raft');
+    const follower = c.start();
+    let most = 0;
+    c.write(3 * KEYS, () => {
+      most = Math.max(most, c.onDisk(follower));
+    });
+    expect(most).toBeGreaterThan(DATA);
+    expect(most).toBeLessThan(3 * DATA);
+    c.submit({ key: '', n: -1 });
+    c.machines.run(1000);
+    expect(c.onDisk(follower)).toBeLessThan(DATA / 10);
+  });
+
+  const flipped = (bytes: Uint8Array): Buffer => Buffer.from(bytes.map((byte, n) => (n === 9 ? byte ^ 1 : byte)));
+
+  it('are fetched again if they arrive damaged', () => {
+    const { c, away } = withFollowerAway('raft');
+    let count = 0;
+    c.hooks.send = (_, __, envelope) =>
+      envelope.kind === 'chunk' && count++ < 3
+        ? { ...envelope, data: flipped(Buffer.from(envelope.data, 'base64')).toString('base64') }
+        : envelope;
+    c.machines.boot(away);
+    c.catchUp(away);
+    expect(c.machines.process(away)?.status().dropped).toBe(3);
+  });
+
+  it('stop a server that finds one changed or missing', () => {
+    const c = clusterOf('raft');
+    const follower = c.start();
+    c.write(60);
+    c.machines.crash(follower);
+    c.hooks.store = (_, store) => ({
+      ...store,
+      read: (name, done) => store.read(name, (bytes) => done(bytes instanceof Error ? bytes : flipped(bytes))),
+    });
+    c.machines.boot(follower);
+    c.machines.run(100);
+    expect(c.failures).toEqual([expect.stringMatching(/^the snapshot is damaged: chunk-0-\w+ has changed on the disk/)]);
+    c.hooks.store = (_, store) => ({ ...store, names: () => store.names().slice(1) });
+    expect(() => c.machines.boot(follower)).toThrow(/chunk-0-\w+ is missing/);
+  });
+
+  it('are not offered to a server that is not known to understand them', () => {
+    const { c, away } = withFollowerAway('raft');
+    for (const name of NAMES) c.machines.crash(name);
+    c.hooks.send = (from, _, envelope) => (from === away && 'report' in envelope ? undefined : envelope);
+    c.sent.length = 0;
+    c.start();
+    c.until(() => c.status(c.leader())?.snapshot?.withheldFrom.includes(away) === true);
+    expect(c.sent.filter(({ to, envelope }) => to === away && JSON.stringify(envelope).includes('"#'))).toEqual([]);
+  });
+});
