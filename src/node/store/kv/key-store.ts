@@ -1,9 +1,8 @@
-import { asRecord } from '../../../core/assert.ts';
 import type { Application } from '../../server/application.ts';
 import { matcher } from '../parsing/pattern.ts';
 import { TOO_LONG } from './commands/call.ts';
 import { Keys, Refusal } from './commands/keys.ts';
-import { decodePart, partsOf, withPart } from './commands/serialize.ts';
+import { withPart } from './commands/serialize.ts';
 import { calls } from './commands/table.ts';
 import { NEVER, Store, type Value, WrongType } from './data/store.ts';
 import { formats } from './formats.ts';
@@ -26,6 +25,7 @@ import {
   type StoreTransaction,
   type TransactionResponse,
 } from './operations.ts';
+import { loadAll, loader, save } from './pieces.ts';
 
 type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
 
@@ -174,69 +174,6 @@ function countOf(op: StoreOp): number {
   return 'ops' in op ? op.ops.reduce((sum, one) => sum + countOf(one), 0) : 1;
 }
 
-/** The target length of a snapshot piece, in characters. */
-const PIECE = 131_072;
-
-/**
- * Serializes the store. Plain strings are alternating keys and values, as in log format 1. Expiring strings and parts of structures have their own
- * pieces. The last piece holds the revision, if it is above 0.
- */
-function* save(store: Store): Generator<readonly string[] | Readonly<Record<string, unknown>>> {
-  let [plain, expiring, length]: [string[], (string | number)[], number] = [[], [], 0];
-  for (const [key, value, due, revision] of store) {
-    if (typeof value !== 'string') {
-      for (const part of partsOf(value, PIECE)) yield { key, revision, part, ...(due !== NEVER && { until: due }) };
-      continue;
-    }
-    if (due === NEVER) plain.push(key, value);
-    else expiring.push(key, value, due);
-    length += key.length + value.length;
-    if (length < PIECE) continue;
-    if (plain.length > 0) yield plain;
-    if (expiring.length > 0) yield { due: expiring };
-    [plain, expiring, length] = [[], [], 0];
-  }
-  if (plain.length > 0) yield plain;
-  if (expiring.length > 0) yield { due: expiring };
-  if (store.revision > 0) yield { revisions: store.revision };
-}
-
-/** Loads a piece of strings. Returns `undefined` if it is invalid. @param size the number of elements per key, including the key */
-function withTexts(store: Store, piece: readonly unknown[], size: 2 | 3): Store | undefined {
-  let filled = store;
-  if (piece.length % size > 0) return undefined;
-  for (let n = 0; n < piece.length; n += size) {
-    const [key, value, due] = [piece[n], piece[n + 1], size === 3 ? piece[n + 2] : NEVER];
-    if (typeof key !== 'string' || typeof value !== 'string' || typeof due !== 'number') return undefined;
-    filled = filled.set(key, value, due);
-  }
-  return filled;
-}
-
-function withStructure(store: Store, { key, revision, part, until = NEVER }: Readonly<Record<string, unknown>>): Store | undefined {
-  const found = decodePart(part);
-  if (typeof key !== 'string' || typeof revision !== 'number' || typeof until !== 'number' || found === undefined) return undefined;
-  const before = store.value(key);
-  const value = withPart(typeof before === 'string' ? undefined : before, found);
-  return value && store.withHeld(key, value, revision, until);
-}
-
-function withPiece(store: Store, piece: unknown): Store | undefined {
-  if (Array.isArray(piece)) return withTexts(store, piece, 2);
-  const fields = asRecord(Object(piece));
-  if (Array.isArray(fields.due)) return withTexts(store, fields.due, 3);
-  return typeof fields.revisions === 'number' ? store.withRevision(fields.revisions) : withStructure(store, fields);
-}
-
-function load(pieces: readonly unknown[]): Store | undefined {
-  let store: Store | undefined = Store.EMPTY;
-  for (const piece of pieces) {
-    store = withPiece(store, piece);
-    if (store === undefined) return undefined;
-  }
-  return store;
-}
-
 /** The store that a node replicates. Its messages and stored data match those of `keyValue` as long as only `KvOp` is used. */
 export const keyStore: Application<Store, StoreOp, KvResponse> = {
   machine: {
@@ -251,6 +188,8 @@ export const keyStore: Application<Store, StoreOp, KvResponse> = {
   decode: decodeStoreOp,
   decodeResponse,
   save,
-  load,
+  load: (pieces) => loadAll(loader(), pieces),
+  loader,
+  size: (store) => store.weight(),
   formats,
 };

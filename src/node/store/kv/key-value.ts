@@ -1,5 +1,5 @@
 import { Map as ImmutableMap } from 'immutable';
-import type { Application } from '../../server/application.ts';
+import type { Application, Loader } from '../../server/application.ts';
 import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
 import { TOO_LONG } from './commands/call.ts';
 import {
@@ -17,6 +17,7 @@ import {
   type Transaction,
   type TransactionResponse,
 } from './operations.ts';
+import { loadAll, PIECE } from './pieces.ts';
 
 /** Executes the basic operations on any map, and provides `keyValue`, a simple store for programs that run their own servers. */
 
@@ -139,33 +140,31 @@ function execute(store: KvValue, op: KvOp): Executed<KvValue, KvResponse> {
   return op.type === 'pipeline' ? executePipeline(store, op.ops, executeUnit) : executeUnit(store, op);
 }
 
-/** The target length of a snapshot piece, in characters. */
-const PIECE = 131_072;
-
 /** Each piece holds alternating keys and values. */
 function* save(store: KvValue): Generator<readonly string[]> {
   let [piece, length]: [string[], number] = [[], 0];
   for (const [key, value] of store) {
     piece.push(key, value);
     length += key.length + value.length;
-    if (length < PIECE) continue;
+    if (length < PIECE.length && piece.length < 2 * PIECE.keys) continue;
     yield piece;
     [piece, length] = [[], 0];
   }
   if (piece.length > 0) yield piece;
 }
 
-function load(pieces: readonly unknown[]): KvValue | undefined {
+function loader(): Loader<KvValue> {
   const store = ImmutableMap<string, string>().asMutable();
-  for (const piece of pieces) {
-    if (!Array.isArray(piece) || piece.length % 2 === 1) return undefined;
+  const add = (piece: unknown): boolean => {
+    if (!Array.isArray(piece) || piece.length % 2 === 1) return false;
     for (let n = 0; n < piece.length; n += 2) {
       const [key, value]: readonly unknown[] = [piece[n], piece[n + 1]];
-      if (typeof key !== 'string' || typeof value !== 'string') return undefined;
+      if (typeof key !== 'string' || typeof value !== 'string') return false;
       store.set(key, value);
     }
-  }
-  return store.asImmutable();
+    return true;
+  };
+  return { add, finish: () => store.asImmutable() };
 }
 
 /** A simple key-value store as an `Application`, for programs that run their own servers. Nodes use `keyStore` instead. */
@@ -176,5 +175,6 @@ export const keyValue: Application<KvValue, KvOp, KvResponse> = {
   decode,
   decodeResponse,
   save,
-  load,
+  load: (pieces) => loadAll(loader(), pieces),
+  loader,
 };

@@ -1,7 +1,8 @@
 import { isNumber } from '../../parsing/long-double.ts';
 import { integerOf } from '../../parsing/numbers.ts';
-import { entriesOf, find, withEntry, withoutEntry } from '../data/trie.ts';
-import type { Field, Hash } from '../data/types.ts';
+import { countOf, entriesOf, find, withEntry, withoutEntry } from '../data/hash-table.ts';
+import type { Entry as Field } from '../data/page.ts';
+import type { Hash } from '../data/types.ts';
 import { type Call, draws, integer, OK, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { drawn } from './random.ts';
@@ -10,21 +11,18 @@ import { longDouble, summed } from './string.ts';
 
 /** The commands of Redis on hashes. */
 
-export function withField(hash: Hash | undefined, key: string, value: string): Hash {
-  const isNew = find(hash?.fields, key) === undefined;
-  return {
-    type: 'hash',
-    fields: withEntry(hash?.fields, key, (next) => ({ key, value, next })),
-    size: (hash?.size ?? 0) + (isNew ? 1 : 0),
-  };
+function withField(hash: Hash | undefined, key: string, value: string): Hash {
+  return { type: 'hash', fields: withEntry(hash?.fields, key, value) };
 }
 
 function withoutField(hash: Hash | undefined, key: string): Hash | undefined {
-  if (hash === undefined || find(hash.fields, key) === undefined) return hash;
-  return hash.size === 1 ? undefined : { type: 'hash', fields: withoutEntry(hash.fields, key), size: hash.size - 1 };
+  const fields = withoutEntry(hash?.fields, key);
+  return fields === hash?.fields ? hash : fields && { type: 'hash', fields };
 }
 
-const valueIn = (hash: Hash | undefined, field: string): string | undefined => find(hash?.fields, field)?.value;
+const sizeOf = (hash: Hash | undefined): number => countOf(hash?.fields);
+
+const valueIn = (hash: Hash | undefined, field: string): string | undefined => find(hash?.fields, field);
 
 /** @param say builds the reply from the number of new fields */
 function set(command: string, say: (added: number) => Said): Call {
@@ -34,7 +32,7 @@ function set(command: string, say: (added: number) => Said): Call {
     let hash = before;
     for (let n = 0; n < words.length; n += 2) hash = withField(hash, words[n] ?? '', words[n + 1] ?? '');
     keys.put(key, hash);
-    return say((hash?.size ?? 0) - (before?.size ?? 0));
+    return say(sizeOf(hash) - sizeOf(before));
   });
 }
 
@@ -49,7 +47,7 @@ function remove(keys: Keys, [key = '', ...fields]: readonly string[]): Said {
   const before = keys.get(key, 'hash');
   const hash = fields.reduce(withoutField, before);
   if (hash !== before) keys.put(key, hash);
-  return (before?.size ?? 0) - (hash?.size ?? 0);
+  return sizeOf(before) - sizeOf(hash);
 }
 
 function increment(keys: Keys, [key = '', field = '', by = '']: readonly string[]): Said {
@@ -76,15 +74,15 @@ function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Sai
   const name = ({ key }: Field): readonly string[] => [key];
   if (count === undefined) {
     const hash = keys.get(key, 'hash');
-    return (hash && drawn(hash.fields, hash.size, 1, keys.seed, name)[0]) ?? null;
+    return (hash && drawn(hash.fields, 1, keys.seed, name)[0]) ?? null;
   }
   const n = integer(count);
   const [option] = options;
   if (options.length > 1 || (option !== undefined && option.toLowerCase() !== 'withvalues')) throw new Refusal(SYNTAX);
   const hash = keys.get(key, 'hash');
   if (hash === undefined) return [];
-  if (option === undefined) return drawn(hash.fields, hash.size, n, keys.seed, name);
-  return { pairs: drawn(hash.fields, hash.size, n, keys.seed, withValue) };
+  if (option === undefined) return drawn(hash.fields, n, keys.seed, name);
+  return { pairs: drawn(hash.fields, n, keys.seed, withValue) };
 }
 
 /** Builds a command that lists all fields. */
@@ -110,10 +108,10 @@ export const hashCalls: readonly (readonly [name: string, call: Call])[] = [
   ['hvals', all(({ value }) => [value])],
   ['hdel', writes(-3, remove)],
   ['hexists', reads(3, (keys, [key = '', field = '']) => (valueIn(keys.get(key, 'hash'), field) === undefined ? 0 : 1))],
-  ['hlen', reads(2, (keys, [key = '']) => keys.get(key, 'hash')?.size ?? 0)],
+  ['hlen', reads(2, (keys, [key = '']) => sizeOf(keys.get(key, 'hash')))],
   ['hstrlen', reads(3, (keys, [key = '', field = '']) => valueIn(keys.get(key, 'hash'), field)?.length ?? 0)],
   ['hincrby', writes(4, increment)],
   ['hincrbyfloat', writes(4, incrementFloat)],
   ['hrandfield', draws(reads(-2, draw))],
-  ['hscan', scans('hash', ({ fields, size }, words) => scanElements(fields, size, words, withValue))],
+  ['hscan', scans('hash', ({ fields }, words) => scanElements(fields, words, withValue))],
 ];

@@ -1,4 +1,5 @@
-import { entriesOf, itemAfter, type Keyed, type Trie } from '../data/trie.ts';
+import { countOf, entriesAt, entriesOf, type HashTable, hashAfter } from '../data/hash-table.ts';
+import type { Entry } from '../data/page.ts';
 import { MAX_ANSWER, TOO_LONG } from './call.ts';
 import { Refusal } from './keys.ts';
 
@@ -25,23 +26,19 @@ class Chance {
 const NEIGHBOURS = 64;
 
 /** Draws one entry. The choice is uniform for up to 64 entries, and nearly uniform for more. */
-function oneOf<E extends Keyed<E>>(table: Trie<E>, size: number, chance: Chance): E | undefined {
-  let entry = itemAfter(table, chance.below(2 ** 32), chance.below(Math.min(size, NEIGHBOURS)));
+function oneOf(table: HashTable, size: number, chance: Chance): Entry | undefined {
+  const hash = hashAfter(table, chance.below(2 ** 32), chance.below(Math.min(size, NEIGHBOURS)));
+  if (hash === undefined) return undefined;
   // Choose among the few keys that share this hash.
-  let seen = 1;
-  for (let other = entry?.next; other !== undefined; other = other.next) {
-    seen += 1;
-    if (chance.below(seen) === 0) entry = other;
-  }
-  return entry;
+  return entriesAt(table, hash).reduce((chosen, other, n) => (chance.below(n + 1) === 0 ? other : chosen));
 }
 
 /** One draw costs as much as iterating over this many entries. */
 const PASSED = 50;
 
 /** Draws distinct entries. */
-function several<E extends Keyed<E>>(table: Trie<E>, size: number, count: number, chance: Chance): readonly E[] {
-  const found = new Map<string, E>();
+function several(table: HashTable, size: number, count: number, chance: Chance): readonly Entry[] {
+  const found = new Map<string, Entry>();
   if (count >= size / PASSED) {
     let seen = 0;
     for (const entry of entriesOf(table)) {
@@ -61,7 +58,7 @@ function several<E extends Keyed<E>>(table: Trie<E>, size: number, count: number
 const WORD = 64;
 
 /** Draws entries with repetition. */
-function* repeated<E extends Keyed<E>>(table: Trie<E>, size: number, count: number, chance: Chance): Generator<E> {
+function* repeated(table: HashTable, size: number, count: number, chance: Chance): Generator<Entry> {
   const all = count >= size / PASSED ? [...entriesOf(table)] : undefined;
   for (let n = 0; n < count; n++) {
     const entry = all === undefined ? oneOf(table, size, chance) : all[chance.below(size)];
@@ -71,17 +68,10 @@ function* repeated<E extends Keyed<E>>(table: Trie<E>, size: number, count: numb
 
 /**
  * Draws entries, and returns their words.
- * @param size the number of entries in the table
  * @param count the maximum number of distinct entries. If it is negative, exactly `-count` entries are drawn with repetition.
  */
-export function drawn<E extends Keyed<E>>(
-  table: Trie<E>,
-  size: number,
-  count: number,
-  seed: number,
-  show: (entry: E) => readonly string[],
-): readonly string[] {
-  const chance = new Chance(seed);
+export function drawn(table: HashTable, count: number, seed: number, show: (entry: Entry) => readonly string[]): readonly string[] {
+  const [chance, size] = [new Chance(seed), countOf(table)];
   if (count >= 0) return several(table, size, count, chance).flatMap(show);
   const said: string[] = [];
   let length = 0;

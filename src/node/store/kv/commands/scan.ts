@@ -1,6 +1,7 @@
 import { NO_INTEGER } from '../../parsing/numbers.ts';
 import { matcher } from '../../parsing/pattern.ts';
-import { type Keyed, scanned, type Trie } from '../data/trie.ts';
+import { countOf, type HashTable, scanned } from '../data/hash-table.ts';
+import type { Entry } from '../data/page.ts';
 import type { Of, StructureType } from '../data/types.ts';
 import { type Call, integer, reads, type Said, SYNTAX } from './call.ts';
 import { Refusal } from './keys.ts';
@@ -47,20 +48,18 @@ function optionsOf(words: readonly string[]): Options {
 
 /**
  * Returns the next cursor and some elements.
- * @param size the number of entries in the table
  * @param words the cursor and the options
  * @param show returns the words for an element
  */
-export function scanElements<E extends Keyed<E>>(
-  table: Trie<E>,
-  size: number,
+export function scanElements(
+  table: HashTable,
   [cursor = '', ...words]: readonly string[],
-  show: (entry: E) => readonly string[],
+  show: (entry: Entry) => readonly string[],
 ): Said {
   const from = placeOf(cursor);
   const { count, isWanted } = optionsOf(words);
-  const shown = (entry: E): readonly string[] => (isWanted(entry.key) ? show(entry) : []);
-  const all = size <= SMALL ? scanned(table, 0, SMALL, LONGEST, shown) : undefined;
+  const shown = (entry: Entry): readonly string[] => (isWanted(entry.key) ? show(entry) : []);
+  const all = countOf(table) <= SMALL ? scanned(table, 0, SMALL, LONGEST, shown) : undefined;
   if (all !== undefined && all.next === undefined) return ['0', all.found];
   if (from >= 2 ** 32) return NOTHING_LEFT;
   const { found, next = 0 } = scanned(table, from, count, LONGEST, shown);

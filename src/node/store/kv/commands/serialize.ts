@@ -1,23 +1,22 @@
 import { asRecord } from '../../../../core/assert.ts';
-import { concat, itemsOf, type Sequence, sequenceOf, slice } from '../data/sequence.ts';
-import { entriesOf } from '../data/trie.ts';
+import { countOf, entriesOf, hashOf, withEntries } from '../data/hash-table.ts';
+import type { Entry } from '../data/page.ts';
+import { concat, itemAt, itemsOf, lengthOf, type Sequence, sequenceOf, slice } from '../data/sequence.ts';
 import {
   type Group,
-  type Hash,
   isOf,
-  type Members,
   type Of,
   type Pending,
+  type Scored,
   type SortedSet,
   type Stream,
   type StreamEntry,
   type StreamId,
   type Structure,
   type StructureType,
+  streamEntry,
 } from '../data/types.ts';
-import { withField } from './hash.ts';
-import { withMember } from './set.ts';
-import { withScore } from './sorted-set.ts';
+import { indexed, isBefore, withScore } from './sorted-set.ts';
 import { groupOf, owed, pendingAt, seen, withGroup } from './stream-groups.ts';
 
 /**
@@ -45,7 +44,9 @@ const isText = (x: unknown): x is string => typeof x === 'string';
 function entryIn(x: unknown): StreamEntry | undefined {
   const [id, ...fields]: readonly unknown[] = Array.isArray(x) ? x : [];
   const found = idIn(id);
-  return found !== undefined && fields.length > 0 && fields.length % 2 === 0 && fields.every(isText) ? { id: found, fields } : undefined;
+  return found !== undefined && fields.length > 0 && fields.length % 2 === 0 && fields.every(isText)
+    ? streamEntry(found, fields)
+    : undefined;
 }
 
 /** Decodes all items. Returns `undefined` if any is invalid. */
@@ -64,16 +65,30 @@ const extended = <T>(before: Sequence<T>, from: number, items: readonly T[]): Se
   concat(slice(before, 0, from), sequenceOf(items));
 
 const textIn = (x: unknown): string | undefined => (isText(x) ? x : undefined);
-const fieldIn = (x: unknown): readonly [string, string] | undefined =>
-  Array.isArray(x) && x.length === 2 && isText(x[0]) && isText(x[1]) ? [x[0], x[1]] : undefined;
+const fieldIn = (x: unknown): Entry | undefined =>
+  Array.isArray(x) && x.length === 2 && isText(x[0]) && isText(x[1]) ? { hash: hashOf(x[0]), key: x[0], value: x[1] } : undefined;
+const memberIn = (x: unknown): Entry | undefined => (isText(x) ? { hash: hashOf(x), key: x, value: '' } : undefined);
 
 /** JSON cannot represent infinity. */
 const scoreOut = (score: number): number | string => (Number.isFinite(score) ? score : score > 0 ? 'inf' : '-inf');
 
-function scoredIn(x: unknown): readonly [string, number] | undefined {
+function scoredIn(x: unknown): Scored | undefined {
   const [key, text, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
   const score = text === 'inf' ? Number.POSITIVE_INFINITY : text === '-inf' ? Number.NEGATIVE_INFINITY : text;
-  return isText(key) && typeof score === 'number' && more.length === 0 ? [key, score] : undefined;
+  return isText(key) && typeof score === 'number' && more.length === 0 ? { key, score: score + 0 } : undefined;
+}
+
+/** Adds members to a sorted set. New members that continue its order are appended at once, which is much faster. */
+function withScores(before: SortedSet | undefined, added: readonly Scored[]): SortedSet | undefined {
+  const last = itemAt(before?.order, lengthOf(before?.order) - 1);
+  const isSorted = added.every((one, n) => {
+    const previous = n === 0 ? last : added[n - 1];
+    return previous === undefined || isBefore(previous, one);
+  });
+  const members = isSorted ? indexed(before?.members, added) : undefined;
+  if (members !== undefined && countOf(members) === countOf(before?.members) + added.length)
+    return { type: 'zset', members, order: concat(before?.order, sequenceOf(added)) };
+  return added.reduce((set, { key, score }) => withScore(set, key, score), before);
 }
 
 const FORMS: { readonly [T in StructureType]: Form<Of<T>> } = {
@@ -88,20 +103,30 @@ const FORMS: { readonly [T in StructureType]: Form<Of<T>> } = {
     *items({ fields }) {
       for (const { key, value } of entriesOf(fields)) yield [key, value];
     },
-    add: (before, { items }) => all(items, fieldIn)?.reduce<Hash | undefined>((hash, [key, value]) => withField(hash, key, value), before),
+    add: (before, { items }) => {
+      const found = all(items, fieldIn);
+      const fields = found && withEntries(before?.fields, found);
+      return fields && { type: 'hash', fields };
+    },
   },
   set: {
     *items({ members }) {
       for (const { key } of entriesOf(members)) yield key;
     },
-    add: (before, { items }) => all(items, textIn)?.reduce<Members | undefined>(withMember, before),
+    add: (before, { items }) => {
+      const found = all(items, memberIn);
+      const members = found && withEntries(before?.members, found);
+      return members && { type: 'set', members };
+    },
   },
   zset: {
     *items({ order }) {
       for (const { key, score } of itemsOf(order)) yield [key, scoreOut(score)];
     },
-    add: (before, { items }) =>
-      all(items, scoredIn)?.reduce<SortedSet | undefined>((set, [key, score]) => withScore(set, key, score), before),
+    add: (before, { items }) => {
+      const found = all(items, scoredIn);
+      return found && withScores(before, found);
+    },
   },
   stream: {
     *items(stream) {
@@ -122,6 +147,7 @@ const FORMS: { readonly [T in StructureType]: Form<Of<T>> } = {
 };
 
 function sizeOf(x: unknown): number {
+  if (Array.isArray(x)) return x.reduce<number>((sum, one) => sum + sizeOf(one), 0);
   if (typeof x === 'object' && x !== null) return Object.values(x).reduce<number>((sum, one) => sum + sizeOf(one), 0);
   return isText(x) ? x.length : 8;
 }

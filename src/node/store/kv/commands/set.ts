@@ -1,5 +1,6 @@
-import { entriesOf, find, withEntry, withoutEntry } from '../data/trie.ts';
-import type { Member, Members } from '../data/types.ts';
+import { countOf, entriesOf, find, withEntry, withoutEntry } from '../data/hash-table.ts';
+import type { Entry } from '../data/page.ts';
+import type { Members } from '../data/types.ts';
 import { atLeast, type Call, draws, integer, type KeyPlaces, popCount, positive, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { drawn } from './random.ts';
@@ -9,17 +10,18 @@ import { scanElements, scans } from './scan.ts';
 
 const has = (set: Members | undefined, member: string): boolean => find(set?.members, member) !== undefined;
 
-export function withMember(set: Members | undefined, key: string): Members {
-  if (set !== undefined && has(set, key)) return set;
-  return { type: 'set', members: withEntry(set?.members, key, (next) => ({ key, next })), size: (set?.size ?? 0) + 1 };
+const sizeOf = (set: Members | undefined): number => countOf(set?.members);
+
+function withMember(set: Members | undefined, key: string): Members {
+  return set !== undefined && has(set, key) ? set : { type: 'set', members: withEntry(set?.members, key, '') };
 }
 
 function withoutMember(set: Members | undefined, key: string): Members | undefined {
-  if (set === undefined || !has(set, key)) return set;
-  return set.size === 1 ? undefined : { type: 'set', members: withoutEntry(set.members, key), size: set.size - 1 };
+  const members = withoutEntry(set?.members, key);
+  return members === set?.members ? set : members && { type: 'set', members };
 }
 
-const nameOf = ({ key }: Member): readonly string[] => [key];
+const nameOf = ({ key }: Entry): readonly string[] => [key];
 
 function* namesIn(set: Members | undefined): Generator<string> {
   for (const { key } of entriesOf(set?.members)) yield key;
@@ -35,7 +37,7 @@ function changed(
   const before = keys.get(key, 'set');
   const set = members.reduce(change, before);
   if (set !== before) keys.put(key, set);
-  return Math.abs((set?.size ?? 0) - (before?.size ?? 0));
+  return Math.abs(sizeOf(set) - sizeOf(before));
 }
 
 function areMembers(keys: Keys, [key = '', ...members]: readonly string[]): Said {
@@ -58,8 +60,8 @@ function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
   if (more.length > 0) throw new Refusal(SYNTAX);
   const n = count === undefined ? 1 : popCount(count);
   const set = keys.get(key, 'set');
-  const members = set === undefined ? [] : drawn(set.members, set.size, n, keys.seed, nameOf);
-  if (members.length > 0) keys.put(key, members.length === set?.size ? undefined : members.reduce(withoutMember, set));
+  const members = set === undefined ? [] : drawn(set.members, n, keys.seed, nameOf);
+  if (members.length > 0) keys.put(key, members.length === sizeOf(set) ? undefined : members.reduce(withoutMember, set));
   return count === undefined ? (members[0] ?? null) : { set: members };
 }
 
@@ -67,14 +69,14 @@ function draw(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
   if (more.length > 0) throw new Refusal(SYNTAX);
   const n = count === undefined ? 1 : integer(count);
   const set = keys.get(key, 'set');
-  const members = set === undefined ? [] : drawn(set.members, set.size, n, keys.seed, nameOf);
+  const members = set === undefined ? [] : drawn(set.members, n, keys.seed, nameOf);
   return count === undefined ? (members[0] ?? null) : members;
 }
 
 type Sets = readonly (Members | undefined)[];
 
 const setsAt = (keys: Keys, names: readonly string[]): Sets => names.map((key) => keys.get(key, 'set'));
-const bySize = (sets: Sets): Sets => sets.toSorted((a, b) => (a?.size ?? 0) - (b?.size ?? 0));
+const bySize = (sets: Sets): Sets => sets.toSorted((a, b) => sizeOf(a) - sizeOf(b));
 
 /** Yields the intersection, by testing the members of the smallest set. */
 function* common(sets: Sets): Generator<string> {
@@ -98,10 +100,10 @@ function union(sets: Sets): Members | undefined {
 
 /** Computes the difference by iterating over the first set or over the others, whichever is smaller. */
 function difference([first, ...others]: Sets): Members | undefined {
-  const size = others.reduce((sum, set) => sum + (set?.size ?? 0), 0);
+  const size = others.reduce((sum, set) => sum + sizeOf(set), 0);
   if (first === undefined || size === 0) return first;
   let rest: Members | undefined = first;
-  if (size < first.size) {
+  if (size < sizeOf(first)) {
     for (const set of others) for (const name of namesIn(set)) rest = withoutMember(rest, name);
     return rest;
   }
@@ -120,7 +122,7 @@ function stored(combine: (sets: Sets) => Members | undefined): Call {
   const store = (keys: Keys, [to = '', ...names]: readonly string[]): Said => {
     const set = combine(setsAt(keys, names));
     keys.replace(to, set);
-    return set?.size ?? 0;
+    return sizeOf(set);
   };
   return writes(-3, store, ALL);
 }
@@ -147,7 +149,7 @@ export const setCalls: readonly (readonly [name: string, call: Call])[] = [
   ['srem', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withoutMember))],
   ['sismember', reads(3, (keys, [key = '', member = '']) => (has(keys.get(key, 'set'), member) ? 1 : 0))],
   ['smismember', reads(-3, areMembers)],
-  ['scard', reads(2, (keys, [key = '']) => keys.get(key, 'set')?.size ?? 0)],
+  ['scard', reads(2, (keys, [key = '']) => sizeOf(keys.get(key, 'set')))],
   ['smembers', reads(2, (keys, [key = '']) => ({ set: [...namesIn(keys.get(key, 'set'))] }))],
   ['spop', draws(writes(-2, pop))],
   ['srandmember', draws(reads(-2, draw))],
@@ -159,5 +161,5 @@ export const setCalls: readonly (readonly [name: string, call: Call])[] = [
   ['sunionstore', stored(union)],
   ['sdiff', told(difference)],
   ['sdiffstore', stored(difference)],
-  ['sscan', scans('set', ({ members, size }, words) => scanElements(members, size, words, nameOf))],
+  ['sscan', scans('set', ({ members }, words) => scanElements(members, words, nameOf))],
 ];

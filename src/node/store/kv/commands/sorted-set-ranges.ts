@@ -1,11 +1,10 @@
 import { nearestDoubleOf } from '../../parsing/numbers.ts';
 import { countWhile, itemAt, itemsOf, lengthOf, type Sequence, slice } from '../data/sequence.ts';
-import { withEntry } from '../data/trie.ts';
 import type { Scored, SortedSet } from '../data/types.ts';
 import { type Call, integer, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { rangeOf } from './list.ts';
-import { show, withoutPlaces } from './sorted-set.ts';
+import { indexed, show, withoutPlaces } from './sorted-set.ts';
 
 /** The commands of Redis on ranges of sorted sets: by place, by score, and by name. */
 
@@ -177,9 +176,7 @@ const range = (own: Ranging): Call =>
 
 /** Builds a sorted set from members that are already in order. */
 export function sortedSetOf(order: Order): SortedSet | undefined {
-  let members: SortedSet['members'];
-  for (const one of itemsOf(order)) members = withEntry(members, one.key, (next) => ({ ...one, next }));
-  return order && { type: 'zset', members, order };
+  return order && { type: 'zset', members: indexed(undefined, itemsOf(order)), order };
 }
 
 function store(keys: Keys, [to = '', ...args]: readonly string[]): Said {

@@ -1,10 +1,11 @@
+import { countOf, entriesOf, find } from '../data/hash-table.ts';
+import { detached } from '../data/page.ts';
 import { itemsOf, lengthOf, sequenceOf } from '../data/sequence.ts';
 import { WrongType } from '../data/store.ts';
-import { entriesOf, find } from '../data/trie.ts';
 import type { Scored } from '../data/types.ts';
 import { atLeast, type Call, integer, type KeyPlaces, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
-import { double, isBefore, show } from './sorted-set.ts';
+import { double, isBefore, memberOf, show } from './sorted-set.ts';
 import { sortedSetOf } from './sorted-set-ranges.ts';
 
 /** The Redis commands that combine sorted sets. A plain set may be an input, and its members then have the score 1. */
@@ -12,12 +13,10 @@ import { sortedSetOf } from './sorted-set-ranges.ts';
 type Operation = 'union' | 'inter' | 'diff';
 type Aggregate = 'SUM' | 'MIN' | 'MAX';
 
-type Member = Pick<Scored, 'key' | 'score'>;
-
 interface Source {
   readonly size: number;
   scoreOf(member: string): number | undefined;
-  members(): Iterable<Member>;
+  members(): Iterable<Scored>;
 }
 
 const NOTHING: Source = { size: 0, scoreOf: () => undefined, members: () => [] };
@@ -27,19 +26,20 @@ function sourceOf({ store }: Keys, key: string): Source {
   if (value === undefined) return NOTHING;
   if (typeof value === 'string' || (value.type !== 'zset' && value.type !== 'set')) throw new WrongType();
   if (value.type === 'set') {
-    const { members, size } = value;
+    const { members } = value;
+    const size = countOf(members);
     return {
       size,
-      scoreOf: (member) => find(members, member) && 1,
+      scoreOf: (member) => (find(members, member) === undefined ? undefined : 1),
       *members() {
         for (const { key: member } of entriesOf(members)) yield { key: member, score: 1 };
       },
     };
   }
-  const { members, order } = value;
+  const { order } = value;
   return {
     size: lengthOf(order),
-    scoreOf: (member) => find(members, member)?.score,
+    scoreOf: (member) => memberOf(value, member)?.score,
     members: () => itemsOf(order),
   };
 }
@@ -91,7 +91,7 @@ function aggregated(a: number, b: number, how: Aggregate): number {
 
 type Weighted = readonly [source: Source, weight: number];
 
-function union(all: readonly Weighted[], how: Aggregate): readonly Member[] {
+function union(all: readonly Weighted[], how: Aggregate): readonly Scored[] {
   const scores = new Map<string, number>();
   for (const [source, weight] of all) {
     for (const { key, score: own } of source.members()) {
@@ -103,7 +103,7 @@ function union(all: readonly Weighted[], how: Aggregate): readonly Member[] {
   return Array.from(scores, ([key, score]) => ({ key, score }));
 }
 
-function* inter([first, ...others]: readonly Weighted[], how: Aggregate): Generator<Member> {
+function* inter([first, ...others]: readonly Weighted[], how: Aggregate): Generator<Scored> {
   if (first === undefined) return;
   const [smallest, itsWeight] = first;
   for (const { key, score: own } of smallest.members()) {
@@ -117,7 +117,7 @@ function* inter([first, ...others]: readonly Weighted[], how: Aggregate): Genera
   }
 }
 
-function* diff([first, ...others]: readonly Weighted[]): Generator<Member> {
+function* diff([first, ...others]: readonly Weighted[]): Generator<Scored> {
   for (const one of first?.[0].members() ?? []) if (others.every(([source]) => source.scoreOf(one.key) === undefined)) yield one;
 }
 
@@ -128,7 +128,7 @@ function combined(
   name: string,
   operation: Operation,
   known: Known,
-): readonly [Iterable<Member>, Options] {
+): readonly [Iterable<Scored>, Options] {
   const n = integer(count);
   if (n < 1) throw new Refusal(`at least 1 input key is needed for '${name}' command`);
   if (n > words.length) throw new Refusal(SYNTAX);
@@ -142,7 +142,7 @@ function combined(
   return [operation === 'union' ? union(sorted, aggregate) : inter(sorted, aggregate), options];
 }
 
-const ordered = (members: Iterable<Member>): readonly Member[] => [...members].sort((a, b) => (isBefore(a, b) ? -1 : 1));
+const ordered = (members: Iterable<Scored>): readonly Scored[] => [...members].sort((a, b) => (isBefore(a, b) ? -1 : 1));
 
 const COUNTED: KeyPlaces = { count: 1 };
 
@@ -158,7 +158,7 @@ function stores(name: string, operation: Operation): readonly [string, Call] {
   const run: Call['run'] = (keys, [to = '', ...args]) => {
     const [members] = combined(keys, args, name, operation, { isStored: true });
     // Adding 0 turns -0 into 0.
-    const set = sortedSetOf(sequenceOf(ordered(members).map(({ key, score }) => ({ key, score: score + 0, next: undefined }))));
+    const set = sortedSetOf(sequenceOf(ordered(members).map(({ key, score }) => ({ key: detached(key), score: score + 0 }))));
     keys.replace(to, set);
     return lengthOf(set?.order);
   };

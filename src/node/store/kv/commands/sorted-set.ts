@@ -1,6 +1,8 @@
 import { doubleOf, doubleText, NO_DOUBLE } from '../../parsing/numbers.ts';
+import { numberAt, packedNumber } from '../data/bytes.ts';
+import { find, hashOf, withEntries, withEntry, withoutEntry } from '../data/hash-table.ts';
+import type { Entry } from '../data/page.ts';
 import { countWhile, itemsOf, lengthOf, type Sequence, slice, withItem, without } from '../data/sequence.ts';
-import { find, withEntry, withoutEntry } from '../data/trie.ts';
 import type { Scored, SortedSet } from '../data/types.ts';
 import { type Call, draws, integer, popCount, positive, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
@@ -10,7 +12,7 @@ import { scanElements, scans } from './scan.ts';
 /** Sorted sets, and the commands of Redis on their members. */
 
 /** Orders members by score, and then by their bytes. */
-export function isBefore(a: Pick<Scored, 'key' | 'score'>, b: Pick<Scored, 'key' | 'score'>): boolean {
+export function isBefore(a: Scored, b: Scored): boolean {
   return a.score < b.score || (a.score === b.score && a.key < b.key);
 }
 
@@ -19,15 +21,28 @@ function placeOf(order: Sequence<Scored>, one: Scored): number {
   return countWhile(order, (other) => isBefore(other, one));
 }
 
+export function memberOf(set: SortedSet | undefined, key: string): Scored | undefined {
+  const packed = find(set?.members, key);
+  return packed === undefined ? undefined : { key, score: numberAt(packed) };
+}
+
+/** Adds members to the index by name. */
+export function indexed(members: SortedSet['members'], added: Iterable<Scored>): SortedSet['members'] {
+  return withEntries(
+    members,
+    Array.from(added, ({ key, score }) => ({ hash: hashOf(key), key, value: packedNumber(score) })),
+  );
+}
+
 export function withScore(set: SortedSet | undefined, key: string, score: number): SortedSet {
-  const old = find(set?.members, key);
+  const old = memberOf(set, key);
   if (set !== undefined && old?.score === score) return set;
   // Adding 0 turns -0 into 0.
-  const one: Scored = { key, score: score + 0, next: undefined };
+  const one: Scored = { key, score: score + 0 };
   const rest = old === undefined ? set?.order : without(set?.order, placeOf(set?.order, old));
   return {
     type: 'zset',
-    members: withEntry(set?.members, key, (next) => ({ ...one, next })),
+    members: withEntry(set?.members, key, packedNumber(one.score)),
     order: withItem(rest, placeOf(rest, one), one),
   };
 }
@@ -42,7 +57,7 @@ export function withoutPlaces(set: SortedSet, from: number, to: number): SortedS
 }
 
 /** Builds the reply for members, with or without their scores. */
-export function show(members: Iterable<Pick<Scored, 'key' | 'score'>>, hasScores: boolean): Said {
+export function show(members: Iterable<Scored>, hasScores: boolean): Said {
   const shown: Said[] = [];
   for (const { key, score } of members) {
     shown.push(key);
@@ -51,7 +66,7 @@ export function show(members: Iterable<Pick<Scored, 'key' | 'score'>>, hasScores
   return hasScores ? { pairs: shown } : shown;
 }
 
-const shownInScan = ({ key, score }: Scored): readonly string[] => [key, doubleText(score)];
+const shownInScan = ({ key, value }: Entry): readonly string[] => [key, doubleText(numberAt(value))];
 
 const said = (score: number): Said => ({ double: doubleText(score) });
 
@@ -105,7 +120,7 @@ function add(keys: Keys, [key = '', ...words]: readonly string[], own: readonly 
   let [set, changed, last]: [SortedSet | undefined, number, number | undefined] = [before, 0, undefined];
   for (const [n, given] of scores.entries()) {
     const member = pairs[2 * n + 1] ?? '';
-    const score = scoreOf(find(set?.members, member)?.score, given, options);
+    const score = scoreOf(memberOf(set, member)?.score, given, options);
     if (score === undefined) continue;
     const next = withScore(set, member, score);
     if (next !== set) changed += 1;
@@ -120,7 +135,7 @@ function remove(keys: Keys, [key = '', ...members]: readonly string[]): Said {
   const before = keys.get(key, 'zset');
   let set = before;
   for (const member of members) {
-    const old = find(set?.members, member);
+    const old = memberOf(set, member);
     if (set === undefined || old === undefined) continue;
     const place = placeOf(set.order, old);
     set = withoutPlaces(set, place, place + 1);
@@ -132,14 +147,14 @@ function remove(keys: Keys, [key = '', ...members]: readonly string[]): Said {
 function score(keys: Keys, key: string, members: readonly string[]): readonly Said[] {
   const set = keys.get(key, 'zset');
   return members.map((member) => {
-    const found = find(set?.members, member);
+    const found = memberOf(set, member);
     return found === undefined ? null : said(found.score);
   });
 }
 
 function rank(keys: Keys, [key = '', member = '']: readonly string[], isBackwards: boolean): Said {
   const set = keys.get(key, 'zset');
-  const found = find(set?.members, member);
+  const found = memberOf(set, member);
   if (set === undefined || found === undefined) return null;
   const place = placeOf(set.order, found);
   return isBackwards ? lengthOf(set.order) - 1 - place : place;
@@ -191,10 +206,10 @@ function draw(keys: Keys, [key = '', count, option, ...more]: readonly string[])
   const n = count === undefined ? 1 : integer(count);
   if (more.length > 0 || (option !== undefined && option.toUpperCase() !== 'WITHSCORES')) throw new Refusal(SYNTAX);
   const set = keys.get(key, 'zset');
-  const names = set === undefined ? [] : drawn(set.members, lengthOf(set.order), n, keys.seed, (one) => [one.key]);
+  const names = set === undefined ? [] : drawn(set.members, n, keys.seed, (one) => [one.key]);
   if (count === undefined) return names[0] ?? null;
   return show(
-    names.flatMap((name) => find(set?.members, name) ?? []),
+    names.flatMap((name) => memberOf(set, name) ?? []),
     option !== undefined,
   );
 }
@@ -212,5 +227,5 @@ export const sortedSetCalls: readonly (readonly [name: string, call: Call])[] = 
   ['zpopmax', writes(-2, pop('max'))],
   ['zmpop', writes(-4, popFirst, { count: 1 })],
   ['zrandmember', draws(reads(-2, draw))],
-  ['zscan', scans('zset', ({ members, order }, words) => scanElements(members, lengthOf(order), words, shownInScan))],
+  ['zscan', scans('zset', ({ members }, words) => scanElements(members, words, shownInScan))],
 ];

@@ -1,5 +1,5 @@
 import { itemAt, itemsOf, lengthOf, slice, withItem } from '../data/sequence.ts';
-import type { Stream, StreamEntry, StreamId } from '../data/types.ts';
+import { type Stream, type StreamEntry, type StreamId, streamEntry } from '../data/types.ts';
 import { type Call, integer, OK, reads, type Said, SYNTAX, writes } from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import {
@@ -36,7 +36,7 @@ function add(keys: Keys, [key = '', ...words]: readonly string[]): Said {
   const stream = keys.get(key, 'stream') ?? (mustBe ? undefined : EMPTY);
   if (stream === undefined) return null;
   const id = addedId(wanted, stream.last, keys.now);
-  const entries = withItem(stream.entries, lengthOf(stream.entries), { id, fields });
+  const entries = withItem(stream.entries, lengthOf(stream.entries), streamEntry(id, fields));
   const more = { ...stream, entries, last: id, added: oneMore(stream.added) };
   keys.put(key, trim === undefined ? more : trimmed(more, trim));
   return idText(id);

@@ -10,17 +10,35 @@ interface Tree<T> {
   readonly item: T;
   readonly after: Sequence<T>;
   readonly size: number;
+  readonly weight: number;
 }
 
 export function lengthOf(s: Sequence<unknown>): number {
   return s === undefined ? 0 : s.size;
 }
 
-function tree<T>(before: Sequence<T>, item: T, after: Sequence<T>): Tree<T> {
-  return { before, item, after, size: lengthOf(before) + lengthOf(after) + 1 };
+/** The approximate size of the items, in bytes. */
+export function weightOf(s: Sequence<unknown>): number {
+  return s === undefined ? 0 : s.weight;
 }
 
-/** Each subtree must have at least this share of the weight, which is the length plus one. Values from 2/11 to 1 - 1/sqrt(2) work. */
+/** An item counts a few bytes, plus its length if it is a string, or its `weight` if it has one. */
+function weightOfItem(item: unknown): number {
+  if (typeof item === 'string') return 4 + item.length;
+  return 4 + (typeof item === 'object' && item !== null && 'weight' in item && typeof item.weight === 'number' ? item.weight : 0);
+}
+
+function tree<T>(before: Sequence<T>, item: T, after: Sequence<T>): Tree<T> {
+  return {
+    before,
+    item,
+    after,
+    size: lengthOf(before) + lengthOf(after) + 1,
+    weight: weightOf(before) + weightOf(after) + weightOfItem(item),
+  };
+}
+
+/** Each subtree must have at least this share of the tree, where each counts as its length plus one. Values from 2/11 to 1 - 1/sqrt(2) work. */
 const SHARE = 0.29;
 
 function areBalanced(a: number, b: number): boolean {
@@ -120,9 +138,9 @@ export function withItem<T>(s: Sequence<T>, place: number, item: T): Sequence<T>
 export function replaced<T>(s: Sequence<T>, place: number, item: T): Sequence<T> {
   if (s === undefined) return undefined;
   const own = lengthOf(s.before);
-  if (place === own) return { ...s, item };
-  if (place < own) return { ...s, before: replaced(s.before, place, item) };
-  return { ...s, after: replaced(s.after, place - own - 1, item) };
+  if (place === own) return tree(s.before, item, s.after);
+  if (place < own) return tree(replaced(s.before, place, item), s.item, s.after);
+  return tree(s.before, s.item, replaced(s.after, place - own - 1, item));
 }
 
 /** Builds a balanced sequence from an array. */

@@ -1,5 +1,5 @@
+import type { HashTable } from './hash-table.ts';
 import type { Sequence } from './sequence.ts';
-import type { Keyed, Trie } from './trie.ts';
 
 /** A value other than a string. The type names are those of Redis. Only a stream can be empty, because other empty structures are deleted. */
 export type Structure = List | Hash | Members | SortedSet | Stream;
@@ -15,32 +15,27 @@ export interface List {
   readonly items: Sequence<string>;
 }
 
-export interface Field extends Keyed<Field> {
-  readonly value: string;
-}
-
 export interface Hash {
   readonly type: 'hash';
-  readonly fields: Trie<Field>;
-  readonly size: number;
+  readonly fields: HashTable;
 }
-
-export interface Member extends Keyed<Member> {}
 
 export interface Members {
   readonly type: 'set';
-  readonly members: Trie<Member>;
-  readonly size: number;
+  /** The values are empty. */
+  readonly members: HashTable;
 }
 
-export interface Scored extends Keyed<Scored> {
+export interface Scored {
+  readonly key: string;
   readonly score: number;
 }
 
 /** Members with their scores, indexed by name and by rank. */
 export interface SortedSet {
   readonly type: 'zset';
-  readonly members: Trie<Scored>;
+  /** The values are packed scores. */
+  readonly members: HashTable;
   readonly order: Sequence<Scored>;
 }
 
@@ -51,6 +46,12 @@ export interface StreamEntry {
   readonly id: StreamId;
   /** Alternating names and values. */
   readonly fields: readonly string[];
+  /** The approximate size, in bytes. */
+  readonly weight: number;
+}
+
+export function streamEntry(id: StreamId, fields: readonly string[]): StreamEntry {
+  return { id, fields, weight: fields.reduce((sum, field) => sum + 4 + field.length, 16) };
 }
 
 /** An entry that was delivered to a consumer but not acknowledged. */

@@ -1,0 +1,98 @@
+import { NUMBER, numberAt, packedNumber } from './bytes.ts';
+import type { HashTable } from './hash-table.ts';
+import { detached, MAX_PACKED_VALUE, pageOf } from './page.ts';
+import { weightOf } from './sequence.ts';
+import type { Structure, StructureType } from './types.ts';
+
+/** The expiry time of a key that does not expire. */
+export const NEVER: number = Number.POSITIVE_INFINITY;
+
+/** The value of a key. */
+export type Value = string | Structure;
+
+/**
+ * A key's value, expiry time and revision, as the store's table holds them. Short strings, small hashes and small sets are packed into a string:
+ *
+ *     tag [expiry time] value                      a string
+ *     tag [expiry time] revision count page        a hash or a set whose table is one page
+ */
+export type Stored = string | Boxed;
+
+export interface Boxed {
+  readonly value: Value;
+  /** The expiry time in milliseconds since 1970, or `undefined`, which unlike `NEVER` needs no object. */
+  readonly due: number | undefined;
+  /** The store's revision at the last change of a structure. It identifies this state of the key. */
+  readonly revision: number;
+  readonly weight: number;
+}
+
+/** The bits of a tag. */
+const EXPIRES = 1;
+const HASH = 2;
+const SET = 4;
+
+/** The longest value or page that is packed. */
+const ROOM = MAX_PACKED_VALUE - 2 * NUMBER - 2;
+
+function headOf(kind: number, due: number): string {
+  return due === NEVER ? String.fromCharCode(kind) : String.fromCharCode(kind | EXPIRES) + packedNumber(due);
+}
+
+const headLength = (stored: string): number => (stored.charCodeAt(0) & EXPIRES ? 1 + NUMBER : 1);
+
+function packedTable(kind: number, table: HashTable, due: number, revision: number): string | undefined {
+  if (table === undefined || table.nodes !== undefined || table.large.length > 0 || table.text.length > ROOM) return undefined;
+  return headOf(kind, due) + packedNumber(revision) + String.fromCharCode(table.count) + table.text;
+}
+
+function packedStructure(value: Structure, due: number, revision: number): string | undefined {
+  if (value.type === 'hash') return packedTable(HASH, value.fields, due, revision);
+  return value.type === 'set' ? packedTable(SET, value.members, due, revision) : undefined;
+}
+
+/** The approximate size of a structure, in bytes. It leaves out the consumer groups of a stream. */
+function weightOfStructure(value: Structure): number {
+  switch (value.type) {
+    case 'list':
+      return weightOf(value.items);
+    case 'hash':
+      return value.fields?.weight ?? 0;
+    case 'stream':
+      return weightOf(value.entries);
+    default:
+      return value.members?.weight ?? 0;
+  }
+}
+
+export function storedOf(value: Value, due: number, revision: number): Stored {
+  const time = due === NEVER ? undefined : due;
+  if (typeof value !== 'string')
+    return packedStructure(value, due, revision) ?? { value, due: time, revision, weight: weightOfStructure(value) };
+  return value.length <= ROOM ? headOf(0, due) + value : { value: detached(value), due: time, revision: 0, weight: value.length };
+}
+
+export function dueIn(stored: Stored): number {
+  if (typeof stored !== 'string') return stored.due ?? NEVER;
+  return stored.charCodeAt(0) & EXPIRES ? numberAt(stored, 1) : NEVER;
+}
+
+export function typeIn(stored: Stored): StructureType | 'string' {
+  if (typeof stored !== 'string') return typeof stored.value === 'string' ? 'string' : stored.value.type;
+  const tag = stored.charCodeAt(0);
+  return tag & HASH ? 'hash' : tag & SET ? 'set' : 'string';
+}
+
+/** For a packed hash or set, each call returns a new object. */
+export function valueIn(stored: Stored): Value {
+  if (typeof stored !== 'string') return stored.value;
+  const [type, at] = [typeIn(stored), headLength(stored)];
+  if (type === 'string') return stored.slice(at);
+  const page = pageOf(stored.slice(at + NUMBER + 1), stored.charCodeAt(at + NUMBER));
+  return type === 'hash' ? { type, fields: page } : { type: 'set', members: page };
+}
+
+/** Only a structure has a revision. */
+export function revisionIn(stored: Stored): number {
+  return typeof stored === 'string' ? numberAt(stored, headLength(stored)) : stored.revision;
+}

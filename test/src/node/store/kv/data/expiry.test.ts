@@ -1,0 +1,45 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import {
+  countExpired,
+  type Expiries,
+  expiredHashes,
+  firstExpiry,
+  withExpiry,
+  withoutExpiry,
+} from '../../../../../../src/node/store/kv/data/expiry.ts';
+import '../../../../../seed.ts';
+import { seeded } from './keys.ts';
+
+type Pair = readonly [due: number, hash: number];
+
+it.each([
+  [1e9, 2 ** 32],
+  [3, 2 ** 32],
+  [5, 4],
+])('the index of expiry times holds what a sorted list holds, and never changes (%i times, %i hashes)', (times, hashes) => {
+  const check = (seed: number): void => {
+    const below = seeded(seed);
+    const pairs: Pair[] = [];
+    const kept: [Expiries, readonly Pair[]][] = [];
+    let index: Expiries;
+    for (let step = 0; step < 4000 || pairs.length > 0; step++) {
+      const [gone] = step >= 4000 || (step > 2000 && below(3) === 0) ? pairs.splice(below(pairs.length), 1) : [];
+      if (gone === undefined) {
+        const pair: Pair = [1.8e12 + below(times), below(hashes)];
+        pairs.push(pair);
+        index = withExpiry(index, ...pair, step < 2000);
+      } else index = withoutExpiry(index, ...gone);
+      if (step >= 2000 && step % 500 === 0) kept.push([index, pairs.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])]);
+    }
+    expect(index).toBeUndefined();
+    for (const [version, all] of kept) {
+      const time = all[below(all.length)]?.[0] ?? 0;
+      const expired = all.filter(([due]) => due <= time).map(([, hash]) => hash);
+      expect([firstExpiry(version), countExpired(version, time)]).toEqual([all[0]?.[0] ?? Number.POSITIVE_INFINITY, expired.length]);
+      expect(expiredHashes(version, time, 1e9)).toEqual(expired);
+      expect(expiredHashes(version, time, 60)).toEqual(expired.slice(0, 60));
+    }
+  };
+  fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });
+});
