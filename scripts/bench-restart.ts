@@ -1,125 +1,144 @@
-/**
- * How long a server takes to serve again after very many small commands, and how long its folder is: `npm run bench-restart`. Where there are several
- * servers, one is away meanwhile: how long does it take to have everything?
- */
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { connect } from 'node:net';
+/** Measures memory, disk space, restarts and catching up with a large data set: `npm run bench-restart`. docs/benchmarks.md gives the method. */
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { commitText, machineText } from './bench/process.ts';
-import { median } from './bench/runs.ts';
-import { Cluster } from './nemesis/cluster/cluster.ts';
-import { RedisClient } from './nemesis/cluster/redis-client.ts';
+import { keyOf } from './cluster-bench/load.ts';
+import { Nodes, SERVERS, until } from './cluster-bench/nodes.ts';
+import { type DataSet, fill, Writers } from './cluster-bench/writers.ts';
 
-const PROGRAM = fileURLToPath(new URL('../dist/conformance/cli/main.js', import.meta.url));
-const KEYS = 40;
-const CLIENTS = 50;
-/** So many commands a client sends before it waits for their answers. */
-const PIPELINE = 200;
+type Figures = Readonly<Record<string, string | number>>;
 
-/** Is a read answered with a value, or with none? */
-async function reads(port: number): Promise<boolean> {
-  const client = await RedisClient.open(port);
-  const reply = await client?.ask('GET', 'key:1');
-  client?.close();
-  return reply !== undefined && reply.type !== 'error';
-}
+const megabytes = (bytes: number): number => Math.round(bytes / 1e6);
 
-async function untilItReads(port: number): Promise<void> {
-  while (!(await reads(port))) await sleep(5);
-}
+const isReady = async (nodes: Nodes, server: number): Promise<boolean> => (await nodes.get(server, '/ready')) !== undefined;
 
-const OK = '+OK\r\n';
-
-/** One client sends so many commands. @throws Error where one fails */
-async function write(port: number, commands: number): Promise<void> {
-  const socket = connect({ port, host: '127.0.0.1', noDelay: true }).setEncoding('latin1');
-  let [sent, waiting] = [0, 0];
-  const send = (): void => {
-    const count = Math.min(PIPELINE, commands - sent);
-    const all = Array.from({ length: count }, (_, n) => `SET key:${(sent + n) % KEYS} ${sent + n}\r\n`);
-    sent += count;
-    waiting = count * OK.length;
-    if (count > 0) socket.write(all.join(''));
-    else socket.end();
+/** Overwrites every key, and samples the largest memory and folder of any server. Then kills all servers, and times the first read. */
+async function size(nodes: Nodes, data: DataSet): Promise<Figures> {
+  let [memory, disk] = [0, 0];
+  const timer = setInterval(() => {
+    memory = Math.max(memory, ...SERVERS.map((server) => nodes.memory(server)));
+    disk = Math.max(disk, ...SERVERS.map((server) => nodes.disk(server)));
+  }, 100).unref();
+  await fill(nodes.respPort(await nodes.leader()), data);
+  await until('all have caught up', () => isReady(nodes, 0));
+  clearInterval(timer);
+  await Promise.all(SERVERS.map((server) => nodes.stop(server, 'SIGKILL')));
+  for (const server of SERVERS) nodes.start(server);
+  const first = await until('a server reads', async () => (await Promise.all(SERVERS.map((server) => nodes.reads(server)))).includes(true));
+  return {
+    'peak memory, MB': megabytes(memory),
+    'peak folder, MB': megabytes(disk),
+    'first read after all were killed, s': first.toFixed(1),
   };
-  send();
-  for await (const text of socket) {
-    if (!/^[+OK\r\n]*$/.test(text)) throw new Error(`a write was answered with ${text}`);
-    waiting -= text.length;
-    if (waiting === 0) send();
+}
+
+/** The smallest bucket of the event loop's histogram that holds 99.9 percent of a server's samples, in milliseconds. */
+async function loopDelay(nodes: Nodes, server: number): Promise<number> {
+  const metrics = (await nodes.get(server, '/metrics')) ?? '';
+  const buckets = [...metrics.matchAll(/^lockstep_event_loop_delay_seconds_bucket\{.*le="(.+)"\} (\d+)$/gm)];
+  const bound = buckets.find(([, , count]) => Number(count) >= 0.999 * Number(buckets.at(-1)?.[2]))?.[1];
+  if (bound === undefined) throw new Error(`n${server} has no histogram of its event loop`);
+  return bound === '+Inf' ? Number.POSITIVE_INFINITY : 1000 * Number(bound);
+}
+
+/** Restarts the servers one by one as the manual says, during 500 writes a second. The leader comes first. */
+async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
+  const writers = new Writers(nodes, data, 500);
+  const leader = await nodes.leader();
+  let [start, ready] = [0, 0];
+  await sleep(5000);
+  for (const server of SERVERS.map((n) => (leader + n) % SERVERS.length)) {
+    await nodes.stop(server, 'SIGTERM');
+    nodes.start(server);
+    const serves = await until(`n${server} reads`, () => nodes.reads(server));
+    start = Math.max(start, serves);
+    ready = Math.max(ready, serves + (await until(`n${server} is ready`, () => isReady(nodes, server))));
   }
-  if (waiting > 0) throw new Error('a connection ended before all was written');
+  await sleep(30_000);
+  const delay = Math.max(...(await Promise.all(SERVERS.map((server) => loopDelay(nodes, server)))));
+  const memory = Math.max(...SERVERS.map((server) => nodes.memory(server)));
+  const { longest, unknown } = await writers.stop();
+  return {
+    'lost writes': await writers.lost(0),
+    'unknown outcomes': unknown,
+    'longest write, ms': Math.round(longest),
+    'longest start, s': start.toFixed(1),
+    'longest wait for /ready, s': ready.toFixed(1),
+    'event loop p99.9 at most, ms': delay,
+    'memory, MB': megabytes(memory),
+  };
 }
 
-/** Kills a server and starts it again. @returns seconds until it answers a read */
-async function restarted(cluster: Cluster, server: number): Promise<number> {
-  await cluster.end(server);
-  const began = performance.now();
-  cluster.start(server);
-  await untilItReads(cluster.respPort(server));
-  return (performance.now() - began) / 1000;
+/** Kills a follower, overwrites every key, and starts the follower while the others take half of the cluster's peak load. */
+async function catchUp(nodes: Nodes, data: DataSet): Promise<Figures> {
+  const unlimited = new Writers(nodes, data, Number.POSITIVE_INFINITY);
+  await sleep(8000);
+  const peak = (await unlimited.stop()).perSecond;
+  const leader = await nodes.leader();
+  const away = (leader + 1) % SERVERS.length;
+  await nodes.stop(away, 'SIGKILL');
+  await fill(nodes.respPort(leader), data);
+  const others = SERVERS.filter((server) => server !== away);
+  const writers = new Writers(nodes, data, peak / 2, others);
+  nodes.start(away);
+  const seconds = await until('the follower is ready', () => isReady(nodes, away));
+  const { perSecond } = await writers.stop();
+  return {
+    'peak writes per second': Math.round(peak),
+    'writes per second meanwhile': Math.round(perSecond),
+    'follower ready after, s': seconds.toFixed(1),
+    'lost writes meanwhile': await writers.lost(away),
+  };
 }
 
-/** Up to where a server has applied the log; 0 where it does not say. */
-async function appliedBy(cluster: Cluster, server: number): Promise<number> {
-  return Number(/applied=(\d+)/.exec((await cluster.view(server)) ?? '')?.[1] ?? 0);
-}
-
-/** Starts a server that was away. @returns seconds until it has applied what the leader had by then */
-async function caughtUp(cluster: Cluster, server: number, leader: number): Promise<number> {
-  const wanted = await appliedBy(cluster, leader);
-  const began = performance.now();
-  cluster.start(server);
-  while ((await appliedBy(cluster, server)) < wanted) await sleep(20);
-  return (performance.now() - began) / 1000;
-}
-
-async function measure(protocol: string, nodes: number, commands: number, port: number): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'lockstep-bench-restart-'));
-  const died = (server: string, how: string): void => console.error(`${server} ended: ${how}`);
-  const args = { node: [], command: [] };
-  const cluster = new Cluster({ program: PROGRAM, protocol, folder, port, nodes, spares: 0, args: () => args, traces: false, died });
-  try {
-    await cluster.links.listen();
-    for (const server of cluster.servers) cluster.start(server);
-    for (const server of cluster.servers) await untilItReads(cluster.respPort(server));
-    const leader = (await cluster.leader()) ?? 0;
-    const away = nodes > 2 ? cluster.servers.findLast((server) => server !== leader) : undefined;
-    if (away !== undefined) await cluster.end(away);
-    const began = performance.now();
-    await Promise.all(Array.from({ length: CLIENTS }, () => write(cluster.respPort(leader), Math.ceil(commands / CLIENTS))));
-    const seconds = (performance.now() - began) / 1000;
-    const back = away === undefined ? '-' : (await caughtUp(cluster, away, leader)).toFixed(1);
-    const times: number[] = [];
-    const sizes: number[] = [];
-    for (const server of cluster.servers) {
-      const data = cluster.dataOf(server);
-      sizes.push(readdirSync(data).reduce((sum, file) => sum + statSync(join(data, file)).size, 0) / 1e6);
-      times.push(await restarted(cluster, server));
-    }
-    const figures = [commands / seconds, median(times), Math.max(...times), Math.max(...sizes)];
-    return `| ${[protocol, nodes, commands, ...figures.map((x, n) => x.toFixed(n === 1 || n === 2 ? 1 : 0)), back].join(' | ')} |`;
-  } finally {
-    await cluster.close();
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
+const PARTS: Readonly<Record<string, (nodes: Nodes, data: DataSet) => Promise<Figures>>> = { size, rolling, 'catch-up': catchUp };
 
 const { values } = parseArgs({
   options: {
     protocols: { type: 'string', default: 'raft,pull-raft,multi-paxos' },
-    servers: { type: 'string', default: '3' },
-    commands: { type: 'string', default: '10000000' },
+    parts: { type: 'string', default: Object.keys(PARTS).join(',') },
+    keys: { type: 'string', default: '1000000' },
+    value: { type: 'string', default: '100' },
     port: { type: 'string', default: '24000' },
   },
 });
-console.log(`${machineText()}; lockstep ${commitText()}, Node ${process.version}\n`);
-console.log(
-  '| protocol | servers | commands | a second | restart, s: median | longest | largest folder, MB | back after being away, s |\n|---|---:|---:|---:|---:|---:|---:|---:|',
-);
-for (const protocol of values.protocols.split(','))
-  console.log(await measure(protocol, Number(values.servers), Number(values.commands), Number(values.port)));
+const data = { keys: Number(values.keys), valueLength: Number(values.value) };
+const parts = values.parts.split(',').map((name) => {
+  const part = PARTS[name];
+  if (part === undefined) throw new Error(`there is no part ${name}: choose from ${Object.keys(PARTS).join(', ')}`);
+  return part;
+});
+
+async function measure(protocol: string): Promise<Figures> {
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-bench-restart-'));
+  const nodes = new Nodes(folder, protocol, Number(values.port));
+  let figures: Figures = {};
+  try {
+    for (const server of SERVERS) nodes.start(server);
+    await until('the cluster is ready', () => isReady(nodes, 0));
+    await fill(nodes.respPort(await nodes.leader()), data);
+    for (const part of parts) {
+      await until('the cluster is ready', () => isReady(nodes, 0));
+      const found = await part(nodes, data);
+      console.error(protocol, JSON.stringify(found));
+      figures = { ...figures, ...found };
+    }
+    return figures;
+  } finally {
+    await Promise.all(SERVERS.map((server) => nodes.stop(server, 'SIGKILL')));
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+const protocols = values.protocols.split(',');
+const columns: Figures[] = [];
+for (const protocol of protocols) columns.push(await measure(protocol));
+const row = (cells: readonly unknown[]): string => `| ${cells.join(' | ')} |`;
+console.log(`${machineText()}; lockstep ${commitText()}, Node ${process.version}`);
+console.log(`${data.keys} keys, ${megabytes(data.keys * (keyOf(0).length + data.valueLength))} MB of keys and values\n`);
+console.log(row(['', ...protocols]));
+console.log(row(['---', ...protocols.map(() => '---:')]));
+for (const name of Object.keys(columns[0] ?? {})) console.log(row([name, ...columns.map((figures) => figures[name])]));

@@ -65,6 +65,11 @@ export class RedisClient {
     return isOpen ? new RedisClient(socket) : undefined;
   }
 
+  /** Whether a command would still be sent. */
+  get isOpen(): boolean {
+    return this.socket.writable;
+  }
+
   /** Asks for something; keys and values are bytes. @returns undefined where no answer came before the connection ended */
   ask(...words: readonly string[]): Promise<Reply | undefined> {
     if (this.socket.destroyed) return Promise.resolve(undefined);
