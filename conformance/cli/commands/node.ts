@@ -45,7 +45,7 @@ interface Flags {
 }
 
 /** The time that a stopping server gets to hand over leadership and finish its writes. */
-const PATIENCE_MS = 10_000;
+const PATIENCE_MS = 15_000;
 
 const EXAMPLE = `
 Example with three servers on one machine, each in its own terminal:
@@ -144,7 +144,7 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
     ...(trace === undefined ? {} : { trace: resolve(io.cwd, trace) }),
     ...(isNew === undefined ? {} : { isNew }),
     tuning: { ...(heartbeat === undefined ? {} : { heartbeat }), ...(election === undefined ? {} : { election }) },
-    log: (message) => io.err(`${new Date().toISOString()} ${name}: ${message}\n`),
+    log: (line) => io.err(`${line}\n`),
     signal,
   };
 }
@@ -167,7 +167,9 @@ async function serve(host: Host, flags: Flags): Promise<number> {
 const POLL_MS = 50;
 
 async function run({ io }: Host, options: NodeOptions, signal: AbortSignal): Promise<number> {
-  const { self, log = () => {} } = options;
+  const { self } = options;
+  // These lines are not JSON, because scripts for earlier releases parse them.
+  const log = (message: string): void => io.err(`${new Date().toISOString()} ${self}: ${message}\n`);
   let node: RunningNode;
   try {
     node = await startNode(options);

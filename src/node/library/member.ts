@@ -62,7 +62,10 @@ export interface Member<S, C, R = undefined> {
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
   /** @returns a function that removes the listener */
   on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void;
-  /** Hands over leadership, closes the connections and the folder, and fails all pending calls. The member remains part of the cluster. */
+  /**
+   * Refuses new calls, gives the pending ones 3 seconds to finish, hands over leadership, and closes the connections and the folder. The member
+   * remains part of the cluster.
+   */
   stop(): Promise<void>;
 }
 
@@ -74,8 +77,8 @@ export interface Host<S> extends Scheduler {
   track?(): () => void;
   /** Returns the reason why a member cannot be added at this address, if there is one. */
   whyNotAt(name: string, address: string, hasVote: boolean): string | undefined;
-  /** @param halt to be called when the member has stopped leading, before the server ends */
-  stop(halt: () => void): Promise<void>;
+  /** @param halt to be called when `isIdle` holds or the host cannot wait any longer, before the server ends */
+  stop(halt: () => void, isIdle: () => boolean): Promise<void>;
 }
 
 /** A call that waits. */
@@ -216,7 +219,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   }
 
   stop(): Promise<void> {
-    this.stopping ??= this.host.stop(() => this.halt(`${this.name} was stopped`));
+    const message = `${this.name} was stopped`;
+    this.ended ??= { message };
+    this.stopping ??= this.host.stop(
+      () => this.halt(message),
+      () => this.open.size === 0,
+    );
     return this.stopping;
   }
 

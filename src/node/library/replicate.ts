@@ -2,6 +2,7 @@ import { asGiven } from '../../core/assert.ts';
 import { whyNoName } from '../../replica/names.ts';
 import { PROTOCOLS, type ProtocolName, protocolName } from '../../replica/protocols/index.ts';
 import { StoreError } from '../server/disk/identity.ts';
+import { printWarnings } from '../server/events.ts';
 import { addressOf, OptionError, type ServerOptions } from '../server/options.ts';
 import { startEmbedded } from '../server/start.ts';
 import type { Certificates } from '../server/tcp/peers.ts';
@@ -45,7 +46,7 @@ export interface MemberOptions {
   readonly isNew?: boolean | undefined;
   /** The path of a trace log for `lockstep validate`. The log ends when a member is added that `members` does not list. */
   readonly trace?: string | undefined;
-  /** Gets warnings for operators. Default: `console.warn`. */
+  /** Receives each event for operators as one line of JSON. By default, warnings and errors go to `console.warn`. */
   readonly log?: (message: string) => void;
   /** Ends the wait for the other members at the very first start. */
   readonly signal?: AbortSignal | undefined;
@@ -109,7 +110,7 @@ function serverOptions(options: MemberOptions): ServerOptions {
     ...(signal && { signal }),
     cluster,
     insecure: insecure === true,
-    log: options.log ?? ((message) => console.warn(`${name}: ${message}`)),
+    log: options.log ?? printWarnings,
     self: name,
     data,
     peers: { ...members, [name]: own },

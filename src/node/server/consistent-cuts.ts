@@ -247,6 +247,10 @@ export class Cuts<V> {
     this.surveys = new Surveys(p);
   }
 
+  get isIdle(): boolean {
+    return this.open.size === 0;
+  }
+
   take(done: Done<V>): void {
     const cut = new Cut<V>(this.p, this.surveys, (result) => {
       this.open.delete(cut);

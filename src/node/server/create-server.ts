@@ -8,7 +8,8 @@ import type { Tracer } from '../../replica/trace/tracer.ts';
 import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
 import { ChunkError, DiskError } from './chunks/chunks.ts';
 import { Cuts } from './consistent-cuts.ts';
-import type { Withdraw } from './gateway.ts';
+import { Control } from './control.ts';
+import { STOPPING, type Withdraw } from './gateway.ts';
 import { Group, type Parts } from './group.ts';
 import { type Goal, Membership, type Progress } from './membership.ts';
 import { type Position, Reports } from './reports.ts';
@@ -30,6 +31,7 @@ export interface Cutting<V> {
 
 /** The extra methods that the library needs from a server with one group. */
 export interface Embedded<V, O, R> extends Server<O, R>, Cutting<V> {
+  readonly control: Control;
   /** Like `submit`, but without a time limit and without the check that the operation is JSON. */
   enqueue(op: O, done: (result: Result<R>) => void): Withdraw;
   /** See `Membership.pursue`. */
@@ -49,6 +51,7 @@ export interface Embedded<V, O, R> extends Server<O, R>, Cutting<V> {
  * in one disk write. Messages that depend on that write are sent after it completes. Input that arrives meanwhile waits for the next turn.
  */
 class LockstepServer<V, O, R> implements Embedded<V, O, R> {
+  readonly control: Control;
   private readonly settings: Settings;
   private readonly world: World;
   private readonly app: Application<V, O, R>;
@@ -100,6 +103,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     });
     this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups: this.groups, world, send });
     this.membership = new Membership({ settings, group: this.first(), world, send, wake: () => this.wake() });
+    this.control = new Control({ settings, world, groups: this.groups, reports: this.reports, isCutting: () => !this.cuts.isIdle, send });
     this.flush();
     this.beatAt = world.now() + settings.heartbeat;
     this.tickLater();
@@ -258,8 +262,9 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     return this.group(0, done) !== undefined;
   }
 
-  /** Returns the group if the server still accepts requests. Otherwise it answers `done` with `stopped`. */
-  private group(n: number, done: (result: { readonly type: 'stopped'; readonly message: string }) => void): Group<V, O, R> | undefined {
+  /** Returns the group if the server still accepts requests. Otherwise it answers `done`. */
+  private group(n: number, done: (result: Result<never>) => void): Group<V, O, R> | undefined {
+    if (this.control.isRefusing) return void this.refuse(STOPPING, done);
     const found = this.state === 'running' ? this.groups[n] : undefined;
     if (found === undefined) {
       const message = this.state === 'running' ? `there is no group ${n}` : 'the server is stopping';
@@ -285,6 +290,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     };
     if (this.versions?.heard(from, envelope) === true || this.reports.heard(from, envelope)) return;
     if (group === undefined) return drop();
+    if (this.control.heard(from, envelope)) return;
     switch (envelope.kind) {
       case 'protocol':
         return group.receive(from, envelope);
@@ -316,6 +322,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   }
 
   private send(to: string, envelope: Envelope): void {
+    this.control.sent(to, envelope);
     const waiting = this.outbox.get(to);
     if (waiting === undefined) this.outbox.set(to, [envelope]);
     else waiting.push(envelope);
@@ -364,7 +371,9 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.phase = 'writing';
     this.counts.writes += 1;
     this.post();
+    this.control.writing();
     this.world.disk.write(changes, (error) => {
+      this.control.written();
       // After a failed write the disk's contents are unknown, so the server cannot keep any further promise.
       if (error !== undefined) return this.fail(error);
       if (this.state === 'stopped') return;
@@ -385,6 +394,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     this.isReleasing = false;
     this.post();
     this.show();
+    this.control.turned();
     if (this.state === 'stopping') this.stopped();
   }
 

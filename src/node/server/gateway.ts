@@ -47,6 +47,8 @@ interface Relayed<O, R> extends Waiting<Reply<R>> {
   readonly request: LoggedRequest<O>;
 }
 
+/** The refusal of an operation during a planned stop. */
+export const STOPPING = 'it was not executed: this server is stopping';
 const LATE = 'it was not executed: no server led the group in time';
 const LATE_READ = 'no server led the group in time';
 const UNKNOWN = 'nobody can say whether it was executed: it was sent, and no answer came in time';
@@ -85,6 +87,11 @@ export class Gateway<O, R> {
     this.admit = admit;
     this.keepAlive = keepAlive;
     this.config = { window: settings.window, retries: true };
+  }
+
+  /** The number of operations that are not answered yet. */
+  get pending(): number {
+    return this.queue.length + this.waiting.size + this.relayed.size;
   }
 
   /** Queues an operation for a client without a session. */
@@ -157,6 +164,12 @@ export class Gateway<O, R> {
   whom(leader: string | undefined, now: number): string | undefined {
     const { hint } = this;
     return hint !== undefined && hint.refused === leader && now < hint.until ? hint.leader : leader;
+  }
+
+  /** Refuses the operations that cannot have had an effect: reads, and commands that were never sent. */
+  refuseUnsent(message: string): void {
+    for (const q of this.queue.splice(0)) q.done({ type: 'timeout', message });
+    for (const serial of [...this.waiting.keys()]) this.failed(this.settings.client, serial, message);
   }
 
   /** Answers all pending operations with `stopped`. */

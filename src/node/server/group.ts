@@ -63,7 +63,7 @@ export class Group<V, O, R> {
   readonly loop: Loop<Reader<O> | Surveyor>;
   readonly replica: Replica;
   readonly snapshots: Snapshots<V, O, R>;
-  private readonly gateway: Gateway<O, R>;
+  readonly gateway: Gateway<O, R>;
   private readonly p: Parts<V, O, R>;
   private asked: Asked[] = [];
   /** Callbacks that answer operators once this turn's write is durable. */

@@ -52,7 +52,7 @@ export interface ServerOptions {
   /** The path of a trace log for `lockstep validate`. */
   readonly trace?: string;
   readonly tuning?: Partial<Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize'>>;
-  /** Receives messages for operators. */
+  /** Receives each event for operators as one line of JSON (docs/operating.md#the-log). */
   readonly log?: (message: string) => void;
   /** Aborts a start that is waiting for other servers. */
   readonly signal?: AbortSignal;

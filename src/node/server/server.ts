@@ -87,6 +87,12 @@ export interface GroupStatus extends View {
   readonly sessions: number;
   /** Every server of this release sets it. */
   readonly snapshot?: SnapshotStatus;
+  /** Set while this server may not vote, because its folder is or may be an old copy. */
+  readonly recovery?: {
+    readonly state: 'checking' | 'waiting' | 'catching-up';
+    readonly waitingFor: readonly string[];
+    readonly noticedBy?: string;
+  };
 }
 
 /** The progress of a rolling upgrade. */

@@ -9,7 +9,10 @@ import { type Cutting, createEmbedded, type Embedded, leaseTimesFor } from './cr
 import { Directory } from './directory.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
 import { type Identity, StoreError } from './disk/identity.ts';
+import { type Emit, eventLog } from './events.ts';
+import { Monitor } from './monitor.ts';
 import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
+import { prepareStop } from './planned-stop.ts';
 import type { Server, Settings } from './server.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
@@ -46,7 +49,10 @@ export interface RunningServer<O, R> {
   readonly server: Server<O, R>;
   /** Resolves only if the server fails. The process must then exit. */
   readonly failed: Promise<Error>;
-  /** Hands over leadership, finishes the pending write, and closes the connections and the folder. */
+  /**
+   * Refuses new operations with `timeout`, finishes the accepted ones, hands over leadership, and closes the connections and the folder. Without a
+   * quorum, it gives up after 3 seconds for the operations and 3 more for the handover.
+   */
   stop(): Promise<void>;
 }
 
@@ -67,15 +73,39 @@ class Closing {
   }
 }
 
+/** Logs the problems with connections, and remembers each member's latest one. */
+class ConnectionProblems {
+  private readonly log: (message: string) => void;
+  private readonly isKnown: (name: string) => boolean;
+  private readonly latest: Map<string, { readonly why: string; readonly at: number }> = new Map();
+
+  constructor(emit: Emit, isKnown: (name: string) => boolean) {
+    this.log = quietLog((reason) => emit({ level: 'warn', event: 'connection-problem', reason }), QUIET_MS);
+    this.isKnown = isKnown;
+  }
+
+  add(who: string, why: string): void {
+    if (this.isKnown(who)) this.latest.set(who, { why, at: performance.now() });
+    this.log(`${who}: ${why}`);
+  }
+
+  whyUnreachable(name: string): string {
+    const problem = this.latest.get(name);
+    return problem !== undefined && performance.now() - problem.at < WAITING_MS
+      ? problem.why
+      : 'the connection was closed, or cannot be opened';
+  }
+}
+
 /** Sets up the connections to the other servers. Messages that arrive before the server is created are dropped. */
 function connect(
   options: ServerOptions,
   directory: Directory,
   party: Party,
   server: () => Pick<Server<never, unknown>, 'receive' | 'status'> | undefined,
+  broken: (who: string, why: string) => void,
 ): Peers {
-  const { self, peers, tls, log = () => {} } = options;
-  const quiet = quietLog(log, QUIET_MS);
+  const { self, peers, tls } = options;
   const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
   // A removed member is still dialled, so that it learns of its removal. Its successor may reuse the address, so errors are not logged.
   const wasRemoved = (name: string): boolean =>
@@ -91,25 +121,19 @@ function connect(
     ...(directory.isOpen && { directory }),
     meet: (visitor) => directory.meet(visitor),
     receive: (from, envelopes) => (directory.admits(from) ? server()?.receive(from, envelopes) : undefined),
-    broken: (who, why) => (wasRemoved(who) ? undefined : quiet(`${who}: ${why}`)),
+    broken: (who, why) => (wasRemoved(who) ? undefined : broken(who, why)),
   });
 }
 
 /** At the first start, waits until all other servers accept this one. This keeps a server that has lost its folder from rejoining under its old name. */
-async function join(
-  { isNew = false, log = () => {}, signal }: ServerOptions,
-  store: DataFolder,
-  party: Party,
-  peers: Peers,
-): Promise<void> {
+async function join({ isNew = false, signal }: ServerOptions, store: DataFolder, party: Party, peers: Peers, emit: Emit): Promise<void> {
   if (store.identity.joined) return;
   if (!isNew) {
     const asked = peers.ask({ ...party, joined: false }, signal);
     const timer = setInterval(() => {
       const missing = peers.missing().join(', ');
-      log(
-        `waiting for ${missing}: at its first start a server asks all others whether they know it (with the option isNew, or --new, it does not ask)`,
-      );
+      const reason = `waiting for ${missing}: at its first start a server asks all others whether they know it (with the option isNew, or --new, it does not ask)`;
+      emit({ level: 'warn', event: 'first-start', reason });
     }, WAITING_MS);
     try {
       await asked;
@@ -149,21 +173,6 @@ function create<V, O, R>(
   });
 }
 
-/** Transfers the leadership of each group to a connected voter, and waits up to `patience` milliseconds for the transfers. */
-async function handOver<O, R>(server: Server<O, R>, peers: Peers, patience: number): Promise<void> {
-  const led = () => server.status().groups.filter(({ role }) => role === 'leader');
-  const end = performance.now() + patience;
-  const asked = led().map(async ({ group, voters }) => {
-    for (const j of voters.filter((name) => peers.isThere(name))) {
-      const refusal = await new Promise<string | undefined>((done) => server.change(group, { type: 'TransferLeadership', j }, done));
-      if (refusal === undefined) return true;
-    }
-    return false;
-  });
-  const isWorthWaiting = (await Promise.all(asked)).includes(true);
-  while (isWorthWaiting && led().length > 0 && performance.now() < end) await sleep(POLL_MS);
-}
-
 /** Waits until all groups have loaded their snapshots. The server already votes and stores entries meanwhile. @throws Error if it fails */
 async function untilLoaded<V, O, R>(server: Embedded<V, O, R>, signal: AbortSignal | undefined): Promise<void> {
   let failure: Error | undefined;
@@ -185,7 +194,11 @@ async function untilLoaded<V, O, R>(server: Embedded<V, O, R>, signal: AbortSign
  * @throws Error if a port is taken, or another server refuses this one
  */
 export async function startServer<V, O, R>(options: ServerOptions, app: Application<V, O, R>): Promise<RunningServer<O, R> & Cutting<V>> {
-  const { server, failed, stop } = await startEmbedded(options, app);
+  return published(await startEmbedded(options, app));
+}
+
+/** Hides the extras of a running server. */
+export function published<V, O, R>({ server, failed, stop }: Started<V, O, R>): RunningServer<O, R> & Cutting<V> {
   return {
     server,
     failed,
@@ -196,12 +209,13 @@ export async function startServer<V, O, R>(options: ServerOptions, app: Applicat
   };
 }
 
-/** A running server, with the extras that the library needs. */
+/** A running server, with the extras that the library and the store need. */
 export interface Started<V, O, R> extends RunningServer<O, R> {
   readonly server: Embedded<V, O, R>;
   readonly directory: Directory;
-  /** @param handedOver called after the server has stopped leading, before it ends */
-  stop(handedOver?: () => void): Promise<void>;
+  readonly monitor: Monitor;
+  /** See `Clients`. */
+  stop(halt?: () => void, isIdle?: () => boolean): Promise<void>;
 }
 
 /** @throws OptionError if the folder's protocol does not support an option */
@@ -227,7 +241,8 @@ export async function startEmbedded<V, O, R>(
   firstMembers?: readonly string[],
 ): Promise<Started<V, O, R>> {
   checkOptions(options);
-  const { self, peers: addresses, key, log = () => {} } = options;
+  const { self, peers: addresses, key } = options;
+  const emit = eventLog(self, options.log);
   const closing = new Closing();
   try {
     const { asked, defaults } = agreement(options);
@@ -235,7 +250,7 @@ export async function startEmbedded<V, O, R>(
     const store = await openDataFolder(
       options.data,
       { name: self, asked, defaults: { ...defaults, ...first }, isComplete: first !== undefined },
-      log,
+      (reason) => emit({ level: 'warn', event: 'disk-repaired', reason }),
     );
     closing.add(() => store.close());
     const { store: id, agreed } = store.identity;
@@ -244,12 +259,23 @@ export async function startEmbedded<V, O, R>(
     const party: Party = { self, store: id, joined: true, agreed, ...(key === undefined ? {} : { key: keyFrom(key) }) };
     const directory = new Directory(store, addresses, first !== undefined);
     let running: Embedded<V, O, R> | undefined;
-    const peers = connect(options, directory, party, () => running);
+    const problems = new ConnectionProblems(emit, (name) => Object.hasOwn(addresses, name) || directory.addressOf(name) !== undefined);
+    const peers = connect(
+      options,
+      directory,
+      party,
+      () => running,
+      (who, why) => problems.add(who, why),
+    );
     closing.add(() => peers.close());
     await peers.listen(addressOf(options.listen ?? addresses[self] ?? ''));
-    await join(options, store, party, peers);
+    await join(options, store, party, peers, emit);
     const trace =
-      options.trace === undefined ? undefined : openTraceFile(options.trace, (error) => log(`the trace log ends here: ${error}`));
+      options.trace === undefined
+        ? undefined
+        : openTraceFile(options.trace, (error) =>
+            emit({ level: 'warn', event: 'trace-ended', reason: `the trace log ends here: ${error}` }),
+          );
     if (trace !== undefined) closing.add(() => trace.close());
     const listed = settingsFor(options, agreed, `${self}.${randomUUID()}`);
     const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
@@ -267,15 +293,34 @@ export async function startEmbedded<V, O, R>(
     const server = create(app, options, settings, store, world, trace);
     running = server;
     closing.add(() => new Promise((done) => server.stop(done)));
+    const isConnected = (name: string): boolean => peers.isThere(name);
+    const monitor = new Monitor({
+      status: () => server.status(),
+      control: server.control,
+      data: options.data,
+      whyUnreachable: (name) => (isConnected(name) ? undefined : problems.whyUnreachable(name)),
+      emit,
+    });
+    closing.add(() => monitor.close());
+    let hasFailed = false;
+    server.onFailure((error) => {
+      hasFailed = true;
+      monitor.failed(error);
+    });
     directory.serve(peers, server);
     peers.dial(party);
     await untilLoaded(server, options.signal);
-    const stop = async (handedOver?: () => void): Promise<void> => {
-      await handOver(server, peers, settings.election);
-      handedOver?.();
-      await closing.run();
+    let stopping: Promise<void> | undefined;
+    const stop = (halt = (): void => {}, isIdle = (): boolean => true): Promise<void> => {
+      stopping ??= prepareStop({ server, control: server.control, isConnected, hasFailed: () => hasFailed, emit }, { halt, isIdle })
+        .finally(() => closing.run())
+        .then(() => {
+          // From now on the result is `stopped`, so that callers who retry after `timeout` give up.
+          server.control.isRefusing = false;
+        });
+      return stopping;
     };
-    return { server, directory, failed, stop };
+    return { server, directory, monitor, failed, stop };
   } catch (error) {
     await closing.run();
     throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${options.data}: ${error.message}`) : error;

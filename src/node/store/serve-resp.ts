@@ -1,7 +1,8 @@
 import { createServer, type Socket } from 'node:net';
 import type { Status } from '../server/server.ts';
 import { listen } from '../server/tcp/listen.ts';
-import type { Listening } from './access/port.ts';
+import { until } from '../server/waiting.ts';
+import { LAST_ANSWERS, type Listening, untilQuiet } from './access/port.ts';
 import type { Access } from './access/users.ts';
 import { REDIS_VERSION } from './resp/client-commands.ts';
 import { Connection, type Shared } from './resp/connection.ts';
@@ -106,17 +107,21 @@ export async function serveResp(
   server: Serving,
   { host, port, maxClients = 10_000, access, scriptLimit = 5000 }: RespOptions,
 ): Promise<Listening> {
-  const sockets = new Set<Socket>();
+  const sockets = new Map<Socket, Connection>();
   const clients = new Set<Client>();
   const scripts = new ServerScripts(server, scriptLimit);
   const since = performance.now();
   let connections = 0;
+  let refusals = 0;
   let bound = port;
   const shared: Shared = {
     server,
     held: 0,
     maxHeld: MAX_HELD,
     commands: 0,
+    heldRefusals: 0,
+    isStopping: false,
+    activeAt: Number.NEGATIVE_INFINITY,
     maxClients,
     clients,
     access,
@@ -136,11 +141,11 @@ export async function serveResp(
   const listener = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true }, (socket) => {
     connections += 1;
     if (sockets.size >= maxClients) {
+      refusals += 1;
       socket.on('error', () => {});
       socket.write(reply.error('ERR', 'max number of clients reached'));
       return socket.destroySoon();
     }
-    sockets.add(socket);
     const address = `${socket.remoteAddress}:${socket.remotePort}`;
     const client: Client = { id: connections, address, name: '', version: 2, isLeaving: false, user: access?.guest };
     clients.add(client);
@@ -148,17 +153,37 @@ export async function serveResp(
       sockets.delete(socket);
       clients.delete(client);
     });
-    new Connection(socket, client, shared);
+    sockets.set(socket, new Connection(socket, client, shared));
   });
+  const isIdle = (): boolean => [...sockets.values()].every((connection) => connection.isIdle);
+  /** Ends the connections in order, because a reset could discard answers that a client has not read yet. */
+  const hangUp = async (): Promise<void> => {
+    await until(isIdle, LAST_ANSWERS);
+    for (const socket of sockets.keys()) socket.end();
+    await until(() => sockets.size === 0, LAST_ANSWERS);
+  };
   bound = await listen(listener, host, port);
   return {
     port: bound,
+    refuseNew: () => {
+      shared.isStopping = true;
+      for (const connection of sockets.values()) connection.unblock();
+    },
+    isIdle,
     close: async () => {
-      const closed = new Promise<void>((resolve) => {
-        listener.close(() => resolve());
-        for (const socket of sockets) socket.destroy();
-      });
+      if (shared.isStopping) {
+        for (const connection of sockets.values()) connection.abandon();
+        scripts.kill();
+        await untilQuiet(() => shared.activeAt);
+      }
+      const closed = new Promise<void>((resolve) => listener.close(() => resolve()));
+      if (shared.isStopping) await hangUp();
+      for (const socket of sockets.keys()) socket.destroy();
       await Promise.all([closed, scripts.close()]);
     },
+    limits: () => [
+      { name: 'redis_clients', used: sockets.size, max: maxClients, refusals },
+      { name: 'incomplete_request_bytes', used: shared.held, max: MAX_HELD, refusals: shared.heldRefusals },
+    ],
   };
 }

@@ -1,10 +1,13 @@
 import { OptionError, type ServerOptions } from '../server/options.ts';
-import { type RunningServer, startServer } from '../server/start.ts';
+import { checkVoters } from '../server/readiness.ts';
+import { published, type RunningServer, startEmbedded } from '../server/start.ts';
 import type { Listening } from './access/port.ts';
 import { checkHost } from './access/port.ts';
 import { type Access, accessBy, accessOf } from './access/users.ts';
+import { probeOf } from './http/health.ts';
 import { serveHttp } from './http/index.ts';
 import { measured } from './http/latency.ts';
+import { EventLoopMeter, nodeOverview } from './http/overview.ts';
 import { keyStore } from './kv/key-store.ts';
 import type { KvOp, KvResponse } from './kv/operations.ts';
 import { serveResp } from './serve-resp.ts';
@@ -44,13 +47,23 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { host = '127.0.0.1', respPort, httpPort, insecure = false } = options;
   const access = accessIn(options);
   checkHost(host, insecure, access !== undefined);
-  const running = await startServer(options, keyStore);
+  const started = await startEmbedded(options, keyStore);
+  const running = published(started);
+  const meter = new EventLoopMeter();
   const clients = measured(running.server);
   const listening: Listening[] = [];
-  const stop = async (): Promise<void> => {
-    // The ports close last, so that waiting clients get their answers during the handover.
-    await running.stop();
-    await Promise.all(listening.map((l) => l.close()));
+  started.monitor.watch(() => listening.flatMap((port) => port.limits()));
+  const stopOnce = async (): Promise<void> => {
+    for (const port of listening) port.refuseNew();
+    await started.stop(undefined, () => listening.every((port) => port.isIdle()));
+    // The ports close last, so that clients get refusals instead of closed connections.
+    await Promise.all(listening.map((port) => port.close()));
+    meter.close();
+  };
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => {
+    stopping ??= stopOnce();
+    return stopping;
   };
   try {
     const states = { look: running.look, watch: running.watch };
@@ -63,6 +76,8 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       latencies: clients.latencies,
       cut: running.cut,
       unmeasured: running.server,
+      overview: () => nodeOverview(started.monitor.overview(), running, meter),
+      checkVoters: () => checkVoters(started.server.control, running.server.status(), probeOf),
     });
     listening.push(http);
     return { ...running, respPort: resp.port, httpPort: http.port, stop };

@@ -1,12 +1,30 @@
 import { isLoopback, OptionError } from '../../server/options.ts';
+import type { Limit } from '../../server/resources.ts';
+import { until } from '../../server/waiting.ts';
 
 /** A port on which the store serves clients. */
 export interface Listening {
   /** The actual port, which the system chooses if 0 was asked for. */
   readonly port: number;
-  /** Stops accepting connections, and closes the open ones. */
+  /** Begins a planned stop. New commands are refused from now on. */
+  refuseNew(): void;
+  /** Whether all accepted commands are answered. */
+  isIdle(): boolean;
+  /** Stops accepting connections, and closes the open ones. After `refuseNew`, clients first get time to read their answers. */
   close(): Promise<void>;
+  limits(): readonly Limit[];
 }
+
+/** A stopping port stays open until no command has arrived for `QUIET` milliseconds, and for `LINGER` at most. */
+const [QUIET, LINGER] = [200, 1000];
+
+/** Waits until clients have stopped sending, so that their last commands get a refusal instead of a closed connection. */
+export async function untilQuiet(lastCommandAt: () => number): Promise<void> {
+  await until(() => performance.now() - lastCommandAt() >= QUIET, LINGER);
+}
+
+/** Milliseconds that clients get to read their last answers. */
+export const LAST_ANSWERS = 500;
 
 /**
  * Client traffic is not encrypted, so the store listens only on loopback addresses unless `insecure` is set.

@@ -1,17 +1,23 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Cutting } from '../../server/create-server.ts';
+import { STOPPING } from '../../server/gateway.ts';
+import type { Latencies } from '../../server/histogram.ts';
+import type { Verdict } from '../../server/readiness.ts';
 import type { Server } from '../../server/server.ts';
 import { listen } from '../../server/tcp/listen.ts';
+import { until } from '../../server/waiting.ts';
 import { messageOf } from '../../server/world/errors.ts';
-import type { Listening } from '../access/port.ts';
+import { LAST_ANSWERS, type Listening, untilQuiet } from '../access/port.ts';
 import type { Access } from '../access/users.ts';
 import { LONGEST_LINE } from '../backup/backup.ts';
 import type { Store } from '../kv/data/store.ts';
 import type { KvResponse, StoreOp } from '../kv/operations.ts';
 import { Health } from './health.ts';
 import { keyIn, operate, putOf } from './keys.ts';
-import type { Latencies } from './latency.ts';
-import { backup, change, METRICS_TYPE, membershipIn, metricsOf, pour, restore } from './operators.ts';
+import { METRICS_TYPE, metricsOf, monitorMetricsOf } from './metrics.ts';
+import { backup, change, membershipIn, pour, restore } from './operators.ts';
+import type { NodeOverview } from './overview.ts';
+import { Readiness } from './ready.ts';
 import { type Answer, bodyOf, checkOrigin, checkUser, HttpError } from './requests.ts';
 
 interface HttpOptions {
@@ -26,11 +32,22 @@ interface HttpOptions {
   readonly cut: Cutting<Store>['cut'];
   /** The server for the reads of `/health`, which must not count as operations of clients. */
   readonly unmeasured?: Server<StoreOp, KvResponse>;
+  /** Adds the monitor's measurements to `/status` and `/metrics`. */
+  readonly overview?: () => NodeOverview;
+  /** Without it, `/ready` answers 503. */
+  readonly checkVoters?: () => Promise<Verdict>;
 }
 
 interface Context extends HttpOptions {
   readonly health: Health;
+  readonly readiness: Readiness;
+  isStopping: boolean;
 }
+
+/** These paths execute no commands, so a stopping server still answers them. */
+const MONITORING: ReadonlySet<string> = new Set(['/status', '/metrics', '/health', '/ready']);
+
+const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1).join('');
 
 const MAX_CONNECTIONS = 1000;
 /** The time limit for receiving a request, in milliseconds. */
@@ -45,7 +62,7 @@ function methodsAt(
   key: string | undefined,
   request: IncomingMessage,
   server: Server<StoreOp, KvResponse>,
-  { latencies, cut, health }: Context,
+  { latencies, cut, health, readiness, overview, isStopping }: Context,
 ): Methods {
   if (key !== undefined) {
     return {
@@ -56,11 +73,20 @@ function methodsAt(
   }
   switch (path) {
     case '/status':
-      return { GET: () => ({ status: 200, body: { ...server.status(), latencies: latencies?.() } }) };
+      return { GET: () => ({ status: 200, body: { ...(overview?.() ?? server.status()), latencies: latencies?.() } }) };
     case '/health':
       return { GET: () => health.check() };
+    case '/ready':
+      return {
+        GET: () => (isStopping ? { status: 503, body: { ready: false, reasons: ['this server is stopping'] } } : readiness.check()),
+      };
     case '/metrics':
-      return { GET: () => ({ status: 200, body: metricsOf(server.status(), latencies?.()), type: METRICS_TYPE }) };
+      return {
+        GET: () => {
+          const body = metricsOf(server.status(), latencies?.()) + (overview === undefined ? '' : monitorMetricsOf(overview()));
+          return { status: 200, body, type: METRICS_TYPE };
+        },
+      };
     case '/members':
       return {
         POST: async () => {
@@ -75,13 +101,13 @@ function methodsAt(
     case '/restore':
       return { POST: async () => restore(server, await bodyOf(request, LONGEST_LINE)) };
     default:
-      throw new HttpError(404, 'no-path', 'there are /status, /health, /metrics, /kv/KEY, /members, /leader, /backup and /restore');
+      throw new HttpError(404, 'no-path', 'there are /status, /health, /ready, /metrics, /kv/KEY, /members, /leader, /backup and /restore');
   }
 }
 
 async function answer(request: IncomingMessage, server: Server<StoreOp, KvResponse>, options: Context): Promise<Answer> {
   checkOrigin(request, options.host);
-  const [path = ''] = (request.url ?? '').split('?');
+  const path = pathOf(request);
   const key = /^\/kv\/(.+)$/.exec(path)?.[1];
   if (options.access !== undefined) checkUser(request, path, key && keyIn(key), options.access);
   const methods = methodsAt(path, key, request, server, options);
@@ -89,6 +115,7 @@ async function answer(request: IncomingMessage, server: Server<StoreOp, KvRespon
   const run = Object.hasOwn(methods, method) ? methods[method] : undefined;
   const allow = Object.keys(methods).join(', ');
   if (run === undefined) throw new HttpError(405, 'no-method', `${path} has ${allow}`, allow);
+  if (options.isStopping && !MONITORING.has(path)) throw new HttpError(503, 'cluster-down', STOPPING);
   return run();
 }
 
@@ -119,23 +146,54 @@ function respond(request: IncomingMessage, response: ServerResponse, { status, b
  * @throws Error if the port is not available
  */
 export async function serveHttp(server: Server<StoreOp, KvResponse>, options: HttpOptions): Promise<Listening> {
-  const context = { ...options, health: new Health(options.unmeasured ?? server) };
+  const { unmeasured = server, checkVoters = async () => ({ reasons: ['this server cannot ask the voters'], lagUnknown: [] }) } = options;
+  const health = new Health(unmeasured);
+  const context: Context = { ...options, health, readiness: new Readiness(health, checkVoters), isStopping: false };
+  /** `accepted` counts the unanswered commands from before a stop, and `open` all unanswered requests. */
+  const counts = { accepted: 0, open: 0, connections: 0, refusals: 0 };
+  let lastCommandAt = Number.NEGATIVE_INFINITY;
   const listener = createServer({ requestTimeout: TIMEOUT }, (request, response) => {
-    answer(request, server, context).then(
-      (given) => respond(request, response, given),
-      (error: unknown) => {
-        const message = messageOf(error);
-        respond(request, response, error instanceof HttpError ? error.answer : { status: 500, body: { error: 'internal', message } });
-      },
+    const isCommand = !MONITORING.has(pathOf(request));
+    const accepted = isCommand && !context.isStopping ? 1 : 0;
+    counts.accepted += accepted;
+    counts.open += 1;
+    response.on('close', () => {
+      counts.accepted -= accepted;
+      counts.open -= 1;
+      if (isCommand) lastCommandAt = performance.now();
+    });
+    const finish = (given: Answer): void => {
+      // An accepted request keeps its connection, because further requests may be pipelined behind it.
+      if (context.isStopping && accepted === 0) response.setHeader('connection', 'close');
+      respond(request, response, given);
+    };
+    answer(request, server, context).then(finish, (error: unknown) =>
+      finish(error instanceof HttpError ? error.answer : { status: 500, body: { error: 'internal', message: messageOf(error) } }),
     );
+  });
+  listener.on('connection', (socket) => {
+    counts.connections += 1;
+    socket.on('close', () => {
+      counts.connections -= 1;
+    });
+  });
+  listener.on('drop', () => {
+    counts.refusals += 1;
   });
   listener.maxConnections = MAX_CONNECTIONS;
   return {
     port: await listen(listener, options.host, options.port),
-    close: () =>
-      new Promise((resolve) => {
-        listener.close(() => resolve());
-        listener.closeAllConnections();
-      }),
+    refuseNew: () => {
+      context.isStopping = true;
+    },
+    isIdle: () => counts.accepted === 0,
+    close: async () => {
+      if (context.isStopping) await untilQuiet(() => lastCommandAt);
+      const closed = new Promise<void>((resolve) => listener.close(() => resolve()));
+      if (context.isStopping) await until(() => counts.open === 0, LAST_ANSWERS);
+      listener.closeAllConnections();
+      await closed;
+    },
+    limits: () => [{ name: 'http_connections', used: counts.connections, max: MAX_CONNECTIONS, refusals: counts.refusals }],
   };
 }

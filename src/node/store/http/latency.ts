@@ -1,17 +1,7 @@
+import { BOUNDS, Histogram, type Latencies } from '../../server/histogram.ts';
 import type { Server } from '../../server/server.ts';
 
 /** Measures the latency of a server's operations. */
-
-/** The upper bounds of the histogram's buckets, in seconds. One more bucket holds slower operations. */
-export const BOUNDS: readonly number[] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-
-/** A histogram of latencies since the start. */
-export interface Latencies {
-  /** How many operations are in each bucket. */
-  readonly counts: readonly number[];
-  /** The sum of all latencies, in seconds. */
-  readonly sum: number;
-}
 
 /** Returns the upper bound of the bucket that contains the quantile. It is infinity for the last bucket, and `undefined` if there were no operations. */
 export function quantile(counts: readonly number[], share: number): number | undefined {
@@ -27,18 +17,13 @@ export function quantile(counts: readonly number[], share: number): number | und
 
 /** Wraps a server so that `submit` is measured. */
 export function measured<O, R>(server: Server<O, R>): { readonly server: Server<O, R>; latencies(): Latencies } {
-  const counts = Array.from({ length: BOUNDS.length + 1 }, () => 0);
-  let sum = 0;
+  const histogram = new Histogram();
   return {
     server: {
       submit: (op, done) => {
         const begin = performance.now();
         server.submit(op, (result) => {
-          const seconds = (performance.now() - begin) / 1000;
-          const bucket = BOUNDS.findIndex((bound) => seconds <= bound);
-          const n = bucket < 0 ? BOUNDS.length : bucket;
-          counts[n] = (counts[n] ?? 0) + 1;
-          sum += seconds;
+          histogram.add((performance.now() - begin) / 1000);
           done(result);
         });
       },
@@ -49,6 +34,6 @@ export function measured<O, R>(server: Server<O, R>): { readonly server: Server<
       receive: (from, envelopes) => server.receive(from, envelopes),
       stop: (done) => server.stop(done),
     },
-    latencies: () => ({ counts: [...counts], sum }),
+    latencies: () => histogram.read(),
   };
 }

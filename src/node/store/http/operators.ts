@@ -1,17 +1,16 @@
 import type { ServerResponse } from 'node:http';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { asRecord } from '../../../core/assert.ts';
-import type { NewVoters, Role } from '../../../replica/contract/runnable.ts';
+import type { NewVoters } from '../../../replica/contract/runnable.ts';
 import type { Cutting } from '../../server/create-server.ts';
-import type { GroupStatus, Result, Server, Status, Change as Wanted } from '../../server/server.ts';
+import type { Result, Server, Change as Wanted } from '../../server/server.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
 import { partsOf } from '../kv/commands/serialize.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
 import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
-import { BOUNDS, type Latencies } from './latency.ts';
 import { type Answer, HttpError } from './requests.ts';
 
-/** The HTTP endpoints for operators: membership, leadership, metrics, backup and restore. */
+/** The HTTP endpoints for operators: membership, leadership, backup and restore. */
 
 const CHANGES: Readonly<Record<string, (Wanted | NewVoters)['type']>> = {
   'add-learner': 'AddLearner',
@@ -63,82 +62,6 @@ export async function change(server: Server<unknown, unknown>, type: (Wanted | N
   }
   if (refusal !== undefined) throw new HttpError(409, 'refused', refusal);
   return { status: 202, body: { taken: true } };
-}
-
-/** The content type of Prometheus's text format (https://prometheus.io/docs/instrumenting/exposition_formats). */
-export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
-
-type Labels = Readonly<Record<string, string | number>>;
-type Sample = readonly [labels: Labels, value: number];
-
-const ROLES: readonly Role[] = ['leader', 'candidate', 'follower', 'learner'];
-
-function labelled(name: string, labels: Labels, value: number): string {
-  const pairs = Object.entries(labels).map(([label, text]) => {
-    const escaped = String(text).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
-    return `${label}="${escaped}"`;
-  });
-  return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
-}
-
-function family(name: string, type: 'counter' | 'gauge', help: string, samples: readonly Sample[]): string {
-  const lines = samples.map(([labels, value]) => labelled(name, labels, value));
-  return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`;
-}
-
-function single(name: string, type: 'counter' | 'gauge', help: string, value: number): string {
-  return family(name, type, help, [[{}, value]]);
-}
-
-function histogram(name: string, help: string, { counts, sum }: Latencies): string {
-  let seen = 0;
-  const buckets = counts.map((count, n) => {
-    seen += count;
-    return labelled(`${name}_bucket`, { le: BOUNDS[n] ?? '+Inf' }, seen);
-  });
-  return `# HELP ${name} ${help}\n# TYPE ${name} histogram\n${buckets.join('')}${name}_sum ${sum}\n${name}_count ${seen}\n`;
-}
-
-function ofGroups(groups: readonly GroupStatus[]): readonly string[] {
-  const each = (name: string, type: 'counter' | 'gauge', help: string, value: (g: GroupStatus) => number): string =>
-    family(
-      `lockstep_group_${name}`,
-      type,
-      help,
-      groups.map((g) => [{ group: g.group }, value(g)]),
-    );
-  const roles = groups.flatMap((g) => ROLES.map((role): Sample => [{ group: g.group, role }, g.role === role ? 1 : 0]));
-  return [
-    family('lockstep_group_role', 'gauge', 'The role of this node in the group: 1 for its current role.', roles),
-    each('has_leader', 'gauge', 'Whether this node knows who leads the group.', (g) => (g.leader === undefined ? 0 : 1)),
-    each('term', 'gauge', 'The term or ballot of this node.', (g) => g.term),
-    each('commit_index', 'gauge', 'The index up to which this node knows the log to be committed.', (g) => g.commit),
-    each('applied_index', 'gauge', 'The index up to which the log is applied to the state machine.', (g) => g.applied),
-    each('last_index', 'gauge', 'The index of the last entry in the log of this node.', (g) => g.last),
-    each('log_entries', 'gauge', 'Entries (batches of commands) in the log of this node.', (g) => g.last - g.first + 1),
-    each('commands_total', 'counter', 'Commands applied to the state machine.', (g) => g.commands),
-    each('sessions', 'gauge', 'Sessions of clients in the state machine.', (g) => g.sessions),
-  ];
-}
-
-/** All metrics, as text. */
-export function metricsOf(status: Status, latencies: Latencies | undefined): string {
-  const { self, protocol, groups, turns, writes, sent, received, dropped } = status;
-  const { user, system } = process.cpuUsage();
-  const all = [
-    family('lockstep_node_info', 'gauge', 'The name of this node and its protocol.', [[{ node: self, protocol }, 1]]),
-    ...ofGroups(groups),
-    single('lockstep_turns_total', 'counter', 'Turns, each of which handles all events that have arrived.', turns),
-    single('lockstep_disk_writes_total', 'counter', 'Writes to the disk, each synchronous.', writes),
-    single('lockstep_messages_sent_total', 'counter', 'Messages sent to other nodes.', sent),
-    single('lockstep_messages_received_total', 'counter', 'Messages received from other nodes.', received),
-    single('lockstep_messages_dropped_total', 'counter', 'Invalid messages.', dropped),
-    latencies && histogram('lockstep_operation_seconds', 'Duration of client operations at this node.', latencies),
-    single('process_cpu_seconds_total', 'counter', 'Processor time of this process, in seconds.', (user + system) / 1e6),
-    single('process_resident_memory_bytes', 'gauge', 'Memory of this process, in bytes.', process.memoryUsage.rss()),
-    single('process_start_time_seconds', 'gauge', 'Start time of this process, in seconds since 1970.', performance.timeOrigin / 1000),
-  ];
-  return all.filter((text) => text !== undefined).join('');
 }
 
 /** Milliseconds without progress after which a backup download is aborted, because it keeps an old state in memory. */

@@ -86,12 +86,12 @@ function userOf({ headers }: IncomingMessage, access: Access): User | undefined 
 }
 
 /**
- * Checks the permissions of a request's user. `/health` is open to everyone.
+ * Checks the permissions of a request's user. `/health` and `/ready` are open to everyone.
  * @param key the key that the request is about, if any
  * @throws HttpError
  */
 export function checkUser(request: IncomingMessage, path: string, key: string | undefined, access: Access): void {
-  if (path === '/health') return;
+  if (path === '/health' || path === '/ready') return;
   const user = userOf(request, access);
   if (user === undefined) throw new HttpError(401, 'no-user', 'a name and a password are required (Authorization: Basic)');
   const command = COMMANDS[request.method ?? ''] ?? '';

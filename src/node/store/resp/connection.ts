@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { STOPPING } from '../../server/gateway.ts';
 import type { Result, Server } from '../../server/server.ts';
 import {
   type KeyResponse,
@@ -19,6 +20,9 @@ import { expectedOf, Transaction } from './transaction.ts';
 import { isNothing } from './waits.ts';
 
 /** A Redis client's connection, which turns its commands into operations on the cluster. */
+
+const REFUSAL = refuse(STOPPING, 'CLUSTERDOWN');
+const REFUSED = REFUSAL.answer([], 2);
 
 /** A planned command, and its answer once it is known. */
 class Command {
@@ -47,6 +51,12 @@ class Command {
   /** Sets the answer directly, without the plan. */
   settle(answer: string): void {
     this.answer ??= answer;
+  }
+
+  /** Answers a command whose remaining operations will not be sent. One that spans groups may have run in part. */
+  abandon(): void {
+    this.answer ??=
+      this.missing === this.plan.ops.length ? REFUSED : reply.error('UNKNOWN', 'it was executed in part: this server is stopping');
   }
 
   /** Answers a transaction that was aborted because a watched key changed. */
@@ -85,6 +95,7 @@ function partsOf(command: Command, plan: Plan, { server, waits }: Shared): reado
     const wait = async (gone: AbortSignal): Promise<string> => {
       const result = await waits.perform(first, blocking, gone);
       if (result.type !== 'done') return reply.failureOf(result);
+      if (isNothing(result.response) && gone.reason === STOPPING) return REFUSED;
       if (isNothing(result.response)) return reply.noArray(command.version);
       return 'responses' in result.response ? '' : plan.answer([result.response], command.version);
     };
@@ -172,6 +183,12 @@ export interface Shared extends Host {
   held: number;
   readonly maxHeld: number;
   commands: number;
+  /** How many clients were disconnected because of `maxHeld`. */
+  heldRefusals: number;
+  /** Set during a planned stop, which refuses new commands on keys. */
+  isStopping: boolean;
+  /** When a client last sent something or, during a stop, got an answer. */
+  activeAt: number;
 }
 
 /**
@@ -190,6 +207,7 @@ export class Connection {
   private hasEnded = false;
   /** Set if the server is closing the connection because of an error. */
   private isRefused = false;
+  private isAbandoned = false;
   private readonly gone: AbortController = new AbortController();
   private readonly transaction: Transaction;
 
@@ -210,6 +228,22 @@ export class Connection {
     socket.on('close', () => this.forget());
   }
 
+  /** Whether all accepted commands are answered. */
+  get isIdle(): boolean {
+    return this.parts.length === 0;
+  }
+
+  /** Refuses a blocked command, because the server is stopping. */
+  unblock(): void {
+    this.gone.abort(STOPPING);
+  }
+
+  /** Refuses the accepted commands that have not begun, because the server cannot wait for them any longer. */
+  abandon(): void {
+    this.isAbandoned = true;
+    this.advance();
+  }
+
   private forget(): void {
     this.gone.abort();
     this.shared.held -= this.reader.held;
@@ -218,6 +252,7 @@ export class Connection {
 
   private receive(chunk: string): void {
     if (this.hasEnded || this.client.isLeaving) return;
+    this.shared.activeAt = performance.now();
     const before = this.reader.held;
     const requests = this.reader.push(chunk);
     this.shared.held += this.reader.held - before;
@@ -229,8 +264,10 @@ export class Connection {
     }
     const { error } = this.reader;
     if (error !== undefined && !this.client.isLeaving) this.leave(error);
-    else if (this.shared.held > this.shared.maxHeld)
+    else if (this.shared.held > this.shared.maxHeld) {
+      this.shared.heldRefusals += 1;
       this.leave(`too many incomplete requests wait on this server: at most ${this.shared.maxHeld} bytes`);
+    }
     this.advance();
   }
 
@@ -258,7 +295,8 @@ export class Connection {
     return isAcross ? refuse('the keys are not all in one group', 'CROSSSLOT') : plan;
   }
 
-  private add(plan: Plan): void {
+  private add(wanted: Plan): void {
+    const plan = this.shared.isStopping && (wanted.ops.length > 0 || wanted.run !== undefined) ? REFUSAL : wanted;
     const command = new Command(plan, this.client.version);
     this.commands.push(command);
     this.parts.push(...partsOf(command, plan, this.shared));
@@ -266,6 +304,7 @@ export class Connection {
 
   /** Sends the ready answers, starts the next round, and pauses or resumes reading. */
   private advance(): void {
+    if (this.isAbandoned && !this.isAsking) for (const { command } of this.parts.splice(0)) command.abandon();
     this.flush();
     const isBehind = this.socket.writableLength > MAX_UNREAD;
     if (!this.isAsking && !isBehind && this.parts.length > 0) this.ask();
@@ -301,6 +340,8 @@ export class Connection {
     this.isAsking = true;
     void run(this.gone.signal).then((answer) => {
       command.settle(answer);
+      // The commands behind a refused one must not run, because they may depend on it.
+      this.isAbandoned ||= answer === REFUSED;
       this.isAsking = false;
       this.parts.shift();
       this.advance();
@@ -317,6 +358,7 @@ export class Connection {
     }
     if (n === 0) return;
     this.commands.splice(0, n);
+    if (this.shared.isStopping) this.shared.activeAt = performance.now();
     this.socket.write(answers, 'latin1');
   }
 }

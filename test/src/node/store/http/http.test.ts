@@ -1,8 +1,9 @@
 import { request } from 'node:http';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { BOUNDS } from '../../../../../src/node/server/histogram.ts';
 import type { Listening } from '../../../../../src/node/store/access/port.ts';
 import { serveHttp } from '../../../../../src/node/store/http/index.ts';
-import { BOUNDS, measured, quantile } from '../../../../../src/node/store/http/latency.ts';
+import { measured, quantile } from '../../../../../src/node/store/http/latency.ts';
 import { NEVER } from '../../../../../src/node/store/kv/data/store.ts';
 import { StubServer } from '../kv/stub.ts';
 import { RawClient } from '../resp/client.ts';

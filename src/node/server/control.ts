@@ -1,0 +1,132 @@
+import type { Group } from './group.ts';
+import { Histogram } from './histogram.ts';
+import { History } from './history.ts';
+import { type Heard, Inquiries, type Standing } from './inquiries.ts';
+import type { Reports } from './reports.ts';
+import type { Settings } from './server.ts';
+import type { Clock } from './waiting.ts';
+import type { Envelope } from './world/envelope.ts';
+import type { World } from './world/world.ts';
+
+/** The access to a server's internals that the planned stop, the readiness check and the monitor share. */
+
+/** One group, with the record of its changes. */
+export interface Controlled {
+  readonly group: Pick<Group<unknown, never, never>, 'status' | 'hold' | 'replica'> & {
+    readonly gateway: Pick<Group<unknown, never, never>['gateway'], 'pending' | 'refuseUnsent'>;
+    readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'hears'>;
+    readonly snapshots: { readonly isLoading: boolean };
+  };
+  readonly history: History;
+}
+
+interface Parts {
+  readonly settings: Settings;
+  readonly world: Pick<World, 'now' | 'time' | 'after'>;
+  readonly groups: readonly Controlled['group'][];
+  readonly reports: Pick<Reports, 'of'>;
+  /** Whether a read of a whole state is in progress. */
+  readonly isCutting: () => boolean;
+  readonly send: (to: string, envelope: Envelope) => void;
+}
+
+export class Control {
+  readonly settings: Settings;
+  readonly clock: Clock;
+  readonly reports: Pick<Reports, 'of'>;
+  readonly groups: readonly Controlled[];
+  readonly writeTimes: Histogram = new Histogram();
+  /** Set when a planned stop begins. Other servers then neither count on this one nor hand over to it. */
+  isStopping = false;
+  /** While it is set, new operations are refused as not executed. */
+  isRefusing = false;
+  private readonly p: Parts;
+  private readonly inquiries: Inquiries;
+  private writeBegan: number | undefined;
+  private longestWrite = 0;
+
+  constructor(p: Parts) {
+    const { settings, world, send } = p;
+    [this.p, this.settings, this.clock, this.reports] = [p, settings, world, p.reports];
+    this.groups = p.groups.map((group) => ({ group, history: new History(settings.self, settings.election, world, group.loop.view) }));
+    this.inquiries = new Inquiries({ client: settings.gateway.client, standing: (n) => this.standing(n), send });
+  }
+
+  /** Whether all operations of this server's clients are answered. */
+  get isIdle(): boolean {
+    return !this.p.isCutting() && this.groups.every(({ group }) => group.gateway.pending === 0);
+  }
+
+  /**
+   * Asks a server, which may be this one, for its state in a group. Resolves with `undefined` if no answer comes in time.
+   * @param probe see `Inquiries.ask`
+   */
+  ask(group: number, server: string, milliseconds: number, probe?: unknown): Promise<Heard | undefined> {
+    if (server === this.settings.self) {
+      const standing = this.standing(group);
+      return Promise.resolve(standing && { leader: standing.leadership.leader, standing });
+    }
+    if (probe === undefined && this.reports.of(server) === undefined) return Promise.resolve(undefined);
+    return new Promise((resolve) => {
+      const end = (heard?: Heard): void => {
+        cancelTimer();
+        cancel();
+        resolve(heard);
+      };
+      const cancel = this.inquiries.ask(group, server, end, probe);
+      const cancelTimer = this.p.world.after(milliseconds, end);
+    });
+  }
+
+  /** Returns the milliseconds of the longest disk write since the last call, including a write that has not ended. */
+  takeLongestWrite(): number {
+    const longest = Math.max(this.longestWrite, this.writeBegan === undefined ? 0 : this.p.world.now() - this.writeBegan);
+    this.longestWrite = 0;
+    return longest;
+  }
+
+  /** Call it for each envelope that arrives. Returns true if the envelope needs no further handling. */
+  heard(from: string, envelope: Envelope): boolean {
+    this.groups[envelope.group]?.history.message(from, this.settings.self, envelope);
+    return this.inquiries.heard(from, envelope);
+  }
+
+  /** Call it for each envelope that is sent. */
+  sent(to: string, envelope: Envelope): void {
+    this.groups[envelope.group]?.history.message(this.settings.self, to, envelope);
+  }
+
+  /** Call it when a disk write begins. */
+  writing(): void {
+    this.writeBegan = this.p.world.now();
+  }
+
+  /** Call it when a disk write has ended. */
+  written(): void {
+    const took = this.p.world.now() - (this.writeBegan ?? 0);
+    this.writeBegan = undefined;
+    this.longestWrite = Math.max(this.longestWrite, took);
+    this.writeTimes.add(took / 1000);
+  }
+
+  /** Call it at the end of each turn. */
+  turned(): void {
+    for (const { group, history } of this.groups) history.see(group.loop.view, group.snapshots.isLoading);
+  }
+
+  private standing(n: number): Standing | undefined {
+    const found = this.groups[n];
+    if (found === undefined) return undefined;
+    const { commit, applied, last, snapshot, recovery } = found.group.status();
+    const { isStopping } = this;
+    const obstacles = [
+      isStopping && 'is stopping',
+      recovery?.state === 'checking' && 'may not vote yet, because it is checking whether its folder is an old copy',
+      recovery !== undefined && 'may not vote yet, because its folder is an old copy',
+      snapshot?.receiving !== undefined && 'is receiving a snapshot',
+      snapshot?.isLoading === true && 'is loading a snapshot',
+    ];
+    const obstacle = obstacles.find((text) => text !== false);
+    return { leadership: found.history.leadership, commit, applied, last, obstacle, isStopping };
+  }
+}

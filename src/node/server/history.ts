@@ -1,0 +1,161 @@
+import { read } from '../../core/index.ts';
+import type { View } from '../../replica/contract/runnable.ts';
+import type { ServerEvent } from './events.ts';
+import type { Envelope } from './world/envelope.ts';
+import type { World } from './world/world.ts';
+
+/** Records the changes of one group that could be over before the monitor's next look: of its leader, its members and its loaded snapshot. */
+
+export const CAUSES = ['handover', 'timeout', 'lost-quorum', 'new-ballot', 'election', 'removed', 'start', 'unknown'] as const;
+
+/** Who leads a group, since when, and why. If there is no leader, the cause is the one that ended the last leadership. */
+export interface Leadership {
+  readonly leader: string | undefined;
+  readonly term: number;
+  /** In milliseconds since 1970. If the cause is `unknown`, it is the time at which this server learned of the leader. */
+  readonly since: number;
+  readonly cause: (typeof CAUSES)[number];
+  readonly reason: string;
+}
+
+type Why = Pick<Leadership, 'cause' | 'reason'>;
+
+/** The message with which a leader asks its successor to run for election, in each protocol. */
+const HANDOVERS: ReadonlySet<unknown> = new Set(['TimeoutNowRequest', 'StepUpRequest', 'HandOver']);
+
+/** A recent message that explains the next change of leader. */
+interface Clue extends Why {
+  readonly until: number;
+  readonly term: number;
+  readonly successor?: string;
+}
+
+/** The oldest changes are dropped if nobody collects them. */
+const MAX_KEPT = 100;
+
+const sameNames = (a: readonly string[] = [], b: readonly string[] = []): boolean =>
+  a === b || (a.length === b.length && a.every((name, n) => name === b[n]));
+
+function memberChanges(before: View, after: View): string {
+  const roleIn = ({ voters, learners }: View, name: string): string =>
+    voters.includes(name) ? 'is a voter' : learners.includes(name) ? 'is a learner' : 'is removed';
+  const names = [...new Set([before, after].flatMap(({ voters, learners }) => [...voters, ...learners]))];
+  const changes = names.filter((name) => roleIn(before, name) !== roleIn(after, name)).map((name) => `${name} ${roleIn(after, name)}`);
+  if (after.outgoing !== undefined) changes.push('the old voters must still agree');
+  else if (before.outgoing !== undefined) changes.push('the old voters are no longer needed');
+  return changes.join(', ');
+}
+
+export class History {
+  /** The changes of leader that the monitor has not logged yet. */
+  readonly leaders: Leadership[] = [];
+  /** The other changes that it has not logged yet. */
+  readonly events: ServerEvent[] = [];
+  /** How many leaders this server has seen. */
+  leaderChanges = 0;
+  private readonly self: string;
+  private readonly election: number;
+  private readonly world: Pick<World, 'now' | 'time'>;
+  private view: View;
+  private latest: Leadership;
+  private lastLeader: string | undefined;
+  private clue: Clue | undefined;
+  private loadingSince: number | undefined;
+
+  constructor(self: string, election: number, world: Pick<World, 'now' | 'time'>, view: View) {
+    [this.self, this.election, this.world, this.view] = [self, election, world, view];
+    this.latest = {
+      leader: undefined,
+      term: view.term,
+      since: Math.floor(world.time()),
+      cause: 'start',
+      reason: `${self} has just started`,
+    };
+  }
+
+  get leadership(): Leadership {
+    return this.latest;
+  }
+
+  /** Looks for a clue in a message that this server sends or receives. */
+  message(from: string, to: string, envelope: Envelope): void {
+    if (envelope.kind === 'protocol' && HANDOVERS.has(read.peek(envelope.m, 'type')))
+      this.note({ cause: 'handover', reason: `${from} handed over to ${to}`, successor: to }, 1);
+    else if (envelope.kind === 'refusal' && envelope.deaf === true)
+      this.note({ cause: 'lost-quorum', reason: `${from} stepped down because it heard no quorum` }, 2);
+  }
+
+  /** Call it after each turn. */
+  see(view: View, isLoading: boolean): void {
+    if (isLoading !== (this.loadingSince !== undefined)) this.seeLoading(view.first - 1);
+    const before = this.view;
+    this.view = view;
+    const { role, term, voters, learners, outgoing } = view;
+    const leader = view.leader === this.self && role !== 'leader' ? undefined : view.leader;
+    if (leader !== this.latest.leader || (leader !== undefined && term !== this.latest.term)) {
+      const why = leader === undefined ? this.whyNone(view) : this.whyLeader(leader, term);
+      if (leader !== undefined) this.leaderChanges += 1;
+      this.lastLeader = leader ?? this.lastLeader;
+      this.latest = { leader, term, since: Math.floor(this.world.time()), ...why };
+      if (this.leaders.push(this.latest) > MAX_KEPT) this.leaders.shift();
+    }
+    if (!sameNames(voters, before.voters) || !sameNames(learners, before.learners) || !sameNames(outgoing, before.outgoing))
+      this.add({ level: 'info', event: 'members', voters, learners, outgoing, reason: memberChanges(before, view) });
+  }
+
+  /** Adopts a leader's own account of its election, which other servers cannot observe. */
+  learn(told: Leadership): void {
+    const isSame = ({ leader, term, cause }: Leadership): boolean => cause === 'unknown' && leader === told.leader && term === told.term;
+    if (isSame(this.latest)) this.latest = told;
+    const n = this.leaders.findIndex(isSame);
+    if (n >= 0) this.leaders[n] = told;
+  }
+
+  private seeLoading(index: number): void {
+    const since = this.loadingSince;
+    const now = this.world.now();
+    this.loadingSince = since === undefined ? now : undefined;
+    if (since === undefined)
+      return this.add({ level: 'info', event: 'snapshot-loading', index, reason: 'the state in memory is older than the snapshot' });
+    const seconds = Math.round(now - since) / 1000;
+    this.add({ level: 'info', event: 'snapshot-loaded', index, seconds, reason: 'the server applies entries again' });
+  }
+
+  private add(event: ServerEvent): void {
+    if (this.events.push(event) > MAX_KEPT) this.events.shift();
+  }
+
+  /** @param timeouts for how many election timeouts the clue counts */
+  private note(clue: Omit<Clue, 'until' | 'term'>, timeouts: number): void {
+    this.clue = { ...clue, term: this.view.term, until: this.world.now() + timeouts * this.election };
+  }
+
+  private recentClue(): Clue | undefined {
+    return this.clue !== undefined && this.world.now() < this.clue.until ? this.clue : undefined;
+  }
+
+  private whyLeader(leader: string, term: number): Why {
+    const { self, lastLeader } = this;
+    const clue = this.recentClue();
+    if (clue !== undefined && term > clue.term) {
+      this.clue = undefined;
+      if ((clue.successor ?? self) === leader) return { cause: clue.cause, reason: clue.reason };
+    }
+    if (leader !== self) return { cause: 'unknown', reason: `${leader} has not said why it was elected` };
+    if (lastLeader === undefined) return { cause: 'timeout', reason: `${self} found no leader after its start` };
+    if (lastLeader !== self) return { cause: 'timeout', reason: `${self} heard nothing from ${lastLeader} for an election timeout` };
+    if (this.latest.cause === 'lost-quorum' && this.latest.leader === undefined)
+      return { cause: 'timeout', reason: `${self} had lost its quorum, and no other server took over` };
+    return { cause: 'new-ballot', reason: `${self} was the last leader, and was elected again` };
+  }
+
+  private whyNone({ term, voters }: View): Why {
+    const { self, latest } = this;
+    const clue = this.recentClue();
+    if (clue !== undefined) return { cause: clue.cause, reason: clue.reason };
+    if (latest.leader === self && !voters.includes(self)) return { cause: 'removed', reason: `${self} is no longer a voter` };
+    if (term > latest.term) return { cause: 'election', reason: `an election for term ${term} has begun` };
+    if (latest.leader === self) return { cause: 'unknown', reason: `${self} has stepped down` };
+    return { cause: 'timeout', reason: `${self} heard nothing from ${latest.leader} for an election timeout` };
+  }
+}
