@@ -31,7 +31,7 @@ export interface Application<V, O, R> {
   load(pieces: readonly unknown[]): V | undefined;
   /** Like `load`, but one piece at a time. With it, a large snapshot is never whole in memory, and loading it does not block the server. */
   loader?(): Loader<V>;
-  /** Estimates the size of the state in constant time, in any unit. With it, the server frees disk space soon after the state has shrunk. */
+  /** Estimates the size of the state in constant time, in any unit. With it, the server frees disk space sooner, and rewrites a growing state less often. */
   size?(value: V): number;
   /** Lets servers of different versions of the application run together. Without it, a server stops at a command that it cannot decode. */
   readonly formats?: LogFormats<V, O>;

@@ -3,10 +3,10 @@ import { ChunkWriter, type WriterParts } from './writer.ts';
 
 /** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
 export const MAX_VALUES = 5000;
-/** The base is rebuilt when it is only this many times as long as the commands after it. That bounds the folder's size and the time to start. */
-const BASE_TO_COMMANDS = 4;
-/** The base is also rebuilt when the state has shrunk to this share of it. */
-const SHRUNK = 0.75;
+/** The base is rebuilt when the files are longer than a new base would be, by this share. That bounds the folder's size. */
+const MAX_WASTE = 0.25;
+/** It is also rebuilt when the commands after it are as long as it, where each counts as at least this many characters. That bounds the time to start. */
+const COMMAND_COST = 1000;
 /** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
 const PACE = 8;
 /** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
@@ -84,7 +84,7 @@ export class Builder {
     const isHeld = isLent && this.base !== undefined && lengths.commands < 2 * Math.max(lengths.base, SKIPPED * threshold);
     if (this.flush?.isDone === true) this.finishFlush(this.flush, isHeld);
     const isRebuilt = !isHeld && this.finishRebuild();
-    if (this.rebuild === undefined && !isHeld && this.isWasteful()) {
+    if (this.rebuild === undefined && !isHeld && this.needsBase()) {
       // Writing the commands is not worth it if the whole state is shorter.
       if (this.lengths.base <= this.lengths.pending) this.startOver();
       else this.startRebuild();
@@ -113,13 +113,14 @@ export class Builder {
     return this.lengths.pending >= this.threshold || this.pending.length >= MAX_VALUES;
   }
 
-  private isWasteful(): boolean {
+  private needsBase(): boolean {
     const { base, lengths, threshold } = this;
     if (base === undefined) return this.isDue();
-    if (this.live.count() === base.count) return false;
-    if (lengths.base > threshold && this.live.size() < SHRUNK * base.size) return true;
-    const after = lengths.commands + lengths.pending;
-    return (after >= threshold || this.isDue()) && BASE_TO_COMMANDS * after >= lengths.base;
+    const [count, after] = [this.live.count() - base.count, lengths.commands + lengths.pending];
+    if (count === 0) return false;
+    const needed = base.size === 0 ? lengths.base : (lengths.base * this.live.size()) / base.size;
+    if (lengths.base + after - needed >= Math.max(threshold, MAX_WASTE * needed)) return true;
+    return (after >= threshold || this.isDue()) && Math.max(after, COMMAND_COST * count) >= lengths.base;
   }
 
   private startRebuild(): void {
