@@ -153,8 +153,8 @@ function endIn(x: unknown): End | undefined {
 /** The target length of a piece, in characters. The server does other work between two pieces. */
 const PIECE = 65_536;
 
-/** Serializes a backup lazily, so that only one piece is in memory at a time. */
-export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
+/** Serializes a backup lazily, so that only one piece is in memory at a time. `undefined` among the rows ends a piece, which may then be empty. */
+export function* backupOf(head: Head, rows: Iterable<Row | undefined>): Generator<Buffer> {
   const hash = createHash('sha256');
   let [text, keys] = [headLine(head), 0];
   const piece = (): Buffer => {
@@ -166,9 +166,11 @@ export function* backupOf(head: Head, rows: Iterable<Row>): Generator<Buffer> {
   // The header is its own piece, because some clients read nothing else.
   yield piece();
   for (const row of rows) {
-    text += `${rowText(row)}\n`;
-    if (isFirst(row)) keys += 1;
-    if (text.length >= PIECE) yield piece();
+    if (row !== undefined) {
+      text += `${rowText(row)}\n`;
+      if (isFirst(row)) keys += 1;
+    }
+    if (row === undefined || text.length >= PIECE) yield piece();
   }
   if (text !== '') yield piece();
   yield Buffer.from(endLine({ keys, sha256: hash.digest('hex') }));

@@ -5,7 +5,7 @@ import type { NewVoters } from '../../../replica/contract/runnable.ts';
 import type { Cutting } from '../../server/create-server.ts';
 import type { Result, Server, Change as Wanted } from '../../server/server.ts';
 import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
-import { partsOf } from '../kv/commands/serialize.ts';
+import { rowsOf } from '../backup/rows.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
 import { type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
@@ -66,19 +66,6 @@ export async function change(server: Server<unknown, unknown>, type: (Wanted | N
 
 /** Milliseconds without progress after which a backup download is aborted, because it keeps an old state in memory. */
 const TIMEOUT = 60_000;
-
-/** The target length of one part of a structure, in characters. */
-const PART = 65_536;
-
-function* rowsOf(stores: readonly Store[]): Generator<Row> {
-  for (const store of stores)
-    for (const [key, value, due] of store) {
-      if (due <= store.now) continue;
-      const expires = due === NEVER ? {} : { expires: due };
-      if (typeof value === 'string') yield { key, value, ...expires };
-      else for (const part of partsOf(value, PART)) yield { key, part, ...expires };
-    }
-}
 
 /** Returns a backup of all keys at one moment. @throws HttpError if the cluster is unavailable */
 export async function backup(cut: Cutting<Store>['cut'], server: Server<StoreOp, KvResponse>): Promise<Answer> {

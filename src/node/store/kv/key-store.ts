@@ -1,5 +1,5 @@
 import type { Application } from '../../server/application.ts';
-import { matcher } from '../parsing/pattern.ts';
+import { keyFilter } from '../parsing/pattern.ts';
 import { TOO_LONG } from './commands/call.ts';
 import { Keys, Refusal } from './commands/keys.ts';
 import { withPart } from './commands/serialize.ts';
@@ -17,6 +17,7 @@ import {
   type KvResponse,
   keyOf,
   MAX_ANSWER,
+  MAX_SCAN,
   MAX_VALUE,
   refusalOf,
   type Scan,
@@ -89,9 +90,7 @@ function write(store: Store, { key, value, at }: Of<'write'>): Executed<Store, K
 }
 
 function scan(store: Store, { from, count, match, kind }: Of<'scan'>): KeyResponse {
-  const matches = match === undefined ? (): boolean => true : matcher(match);
-  const isWanted = (key: string, type: string): boolean => matches(key) && (kind === undefined || type === kind);
-  const { found: keys, next = null } = store.scan(from, count, MAX_ANSWER / 2, isWanted);
+  const { found: keys, next = null } = store.scan(from, count, MAX_SCAN, keyFilter(match, kind));
   return { type: 'value', value: JSON.stringify({ keys, next } satisfies Scan) };
 }
 
@@ -174,12 +173,18 @@ function countOf(op: StoreOp): number {
   return 'ops' in op ? op.ops.reduce((sum, one) => sum + countOf(one), 0) : 1;
 }
 
+/** The number of expired keys to remove before an operation. It exceeds the operation's own keys, so expired keys do not pile up. */
+function sweepOf(op: StoreOp): number {
+  const count = countOf(op);
+  // A long pipeline removes only a few more, because removing a key takes as long as setting one.
+  return count + Math.min(count, 64);
+}
+
 /** The store that a node replicates. Its messages and stored data match those of `keyValue` as long as only `KvOp` is used. */
 export const keyStore: Application<Store, StoreOp, KvResponse> = {
   machine: {
     init: Store.EMPTY,
-    // Each operation sweeps more keys than it can add, so expired keys do not pile up.
-    execute: (store, op, time = store.now) => execute(store.at(time).swept(2 * countOf(op)), op),
+    execute: (store, op, time = store.now) => execute(store.at(time).swept(sweepOf(op)), op),
     query: (store, op, time = store.now) => execute(store.at(time), op).response,
   },
   isEarly: (store, op, known, time) => store.at(known).changes(time, (later) => void execute(later, op)),

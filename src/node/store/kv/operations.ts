@@ -1,7 +1,7 @@
 import { asRecord } from '../../../core/assert.ts';
 import { parsed } from '../../../replica/records.ts';
 import { NO_INTEGER } from '../parsing/numbers.ts';
-import { keysIn } from './commands/call.ts';
+import { keysIn, MAX_ANSWER } from './commands/call.ts';
 import { all, decodePart, type Part } from './commands/serialize.ts';
 import { calls } from './commands/table.ts';
 
@@ -69,7 +69,9 @@ export function isWrongType(response: KvResponse): boolean {
 export const MAX_KEY = 4096;
 /** The longest value, in bytes. */
 export const MAX_VALUE = 1_048_576;
-export { MAX_ANSWER } from './commands/call.ts';
+export { MAX_ANSWER };
+/** A scan stops once the keys that it found have this many bytes. */
+export const MAX_SCAN: number = MAX_ANSWER / 2;
 
 /** Matches a character that is not a byte. */
 const NO_BYTES = /[^\0-\xff]/;
@@ -166,6 +168,8 @@ export type RangeOp =
   | { readonly type: 'clear'; readonly key: string }
   /** Returns the time that decides expiry, in milliseconds since 1970. */
   | { readonly type: 'time'; readonly key: string };
+
+export type ScanOp = Extract<RangeOp, { readonly type: 'scan' }>;
 
 /** The keys that a scan found, and the next cursor, which is `null` at the end. */
 export interface Scan {

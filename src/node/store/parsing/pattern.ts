@@ -53,6 +53,7 @@ export function matcher(pattern: string): (name: string) => boolean {
     while (at < name.length) {
       const part = parts[n];
       if (part === '*') {
+        if (n === parts.length - 1) return true;
         [star, tried] = [n, at];
         n += 1;
       } else if (part?.(name.charCodeAt(at)) === true) {
@@ -64,6 +65,13 @@ export function matcher(pattern: string): (name: string) => boolean {
         [n, at] = [star + 1, tried];
       }
     }
-    return parts.slice(n).every((part) => part === '*');
+    while (parts[n] === '*') n += 1;
+    return n === parts.length;
   };
+}
+
+/** Compiles the options MATCH and TYPE of a scan. */
+export function keyFilter(match: string | undefined, kind: string | undefined): (key: string, type: string) => boolean {
+  const matches = match === undefined ? (): boolean => true : matcher(match);
+  return (key, type) => (kind === undefined || type === kind) && matches(key);
 }

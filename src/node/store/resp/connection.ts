@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { STOPPING } from '../../server/gateway.ts';
-import type { Result, Server } from '../../server/server.ts';
+import type { Result } from '../../server/server.ts';
 import {
   type KeyResponse,
   type KvResponse,
@@ -178,7 +178,6 @@ const LINGER = 5000;
 
 /** The state that all connections share. */
 export interface Shared extends Host {
-  readonly server: Server<StoreOp, KvResponse>;
   /** Bytes of incomplete requests. */
   held: number;
   readonly maxHeld: number;

@@ -7,17 +7,19 @@ import {
   decodeScan,
   isWrongType,
   type KeyResponse,
-  MAX_ANSWER,
   MAX_KEY,
+  MAX_SCAN,
   MAX_VALUE,
   type RangeOp,
-  type Scan,
+  type ScanOp,
   type StoreKeyOp,
 } from '../kv/operations.ts';
 import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
 import { blockingCommands, withBlockOption } from './blocking-commands.ts';
+import { type Listing, longScan, SCAN_STEP } from './long-scan.ts';
 import {
   count,
+  type Host,
   isInteger,
   type KeyCommand,
   one,
@@ -290,22 +292,38 @@ const clearAll: Run = ([how = 'SYNC', ...more], _, host) => {
   );
 };
 
-function scanOf(response: KeyResponse | undefined): Scan | undefined {
-  return response?.type === 'value' && response.value !== null ? decodeScan(response.value) : undefined;
+function listingOf(response: KeyResponse): Listing {
+  const { keys = [], next = null } = (response.type === 'value' ? decodeScan(response.value ?? '') : undefined) ?? {};
+  return { count: keys.length, text: keys.map(reply.bulk).join(''), next };
+}
+
+/** Plans scans. Outside a transaction, a long scan is spread over several turns of the event loop. */
+function scanning(ops: readonly ScanOp[], { server }: Host, answer: (listings: readonly Listing[]) => string): Plan {
+  const plan = planned(ops, (responses) => unlessFailed(responses, () => answer(responses.map(listingOf))));
+  const run = async (): Promise<string> => {
+    const listings: Listing[] = [];
+    for (const op of ops) {
+      const listing = await longScan(server, op);
+      if (typeof listing === 'string') return listing;
+      listings.push(listing);
+    }
+    return answer(listings);
+  };
+  return ops.some((op) => op.count > SCAN_STEP) ? { ...plan, run } : plan;
+}
+
+/** Encodes the keys of several listings as one array. */
+function keysReply(listings: readonly Listing[]): string {
+  return listings.reduce((all, { text }) => all + text, `*${listings.reduce((sum, one) => sum + one.count, 0)}\r\n`);
 }
 
 const keys: Run = ([match = ''], _, host) => {
   if (match.length > MAX_KEY) return refuse(TOO_LONG);
-  return everywhere(
-    host.firstKeys(),
-    (key) => ({ type: 'scan', key, from: 0, count: Number.MAX_SAFE_INTEGER, match }),
-    (responses) =>
-      unlessFailed(responses, () => {
-        const found = responses.map(scanOf);
-        if (found.some((scan) => scan?.next !== null))
-          return reply.error('ERR', `there are too many keys for one answer (at most ${MAX_ANSWER / 2} bytes): use SCAN`);
-        return reply.array(found.flatMap((scan) => scan?.keys ?? []).map(reply.bulk));
-      }),
+  const ops = host.firstKeys().map((key): ScanOp => ({ type: 'scan', key, from: 0, count: Number.MAX_SAFE_INTEGER, match }));
+  return scanning(ops, host, (listings) =>
+    listings.every(({ next }) => next === null)
+      ? keysReply(listings)
+      : reply.error('ERR', `there are too many keys for one answer (at most ${MAX_SCAN} bytes): use SCAN`),
   );
 };
 
@@ -334,25 +352,12 @@ const scan: Run = ([cursor = '', ...options], _, host) => {
   const all = host.firstKeys();
   const key = all[group];
   if (key === undefined) return say(NOTHING_LEFT);
-  return planned(
-    [
-      {
-        type: 'scan',
-        key,
-        from: Number(cursor) % PLACES,
-        count,
-        ...(match !== undefined && { match }),
-        ...(kind !== undefined && { kind }),
-      },
-    ],
-    ([response], version) => {
-      const found = scanOf(response);
-      if (found === undefined) return response === undefined ? '' : plain(response, version);
-      const after = group + 1 < all.length ? (group + 1) * PLACES : 0;
-      const next = found.next === null ? after : group * PLACES + found.next;
-      return reply.array([reply.bulk(String(next)), reply.array(found.keys.map(reply.bulk))]);
-    },
-  );
+  const filters = { ...(match !== undefined && { match }), ...(kind !== undefined && { kind }) };
+  return scanning([{ type: 'scan', key, from: Number(cursor) % PLACES, count, ...filters }], host, (listings) => {
+    const within = listings[0]?.next ?? null;
+    const after = group + 1 < all.length ? (group + 1) * PLACES : 0;
+    return reply.array([reply.bulk(String(within === null ? after : group * PLACES + within)), keysReply(listings)]);
+  });
 };
 
 /** The commands that cover the keys of all groups. */

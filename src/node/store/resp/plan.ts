@@ -3,7 +3,7 @@ import { decodeSaid, type KeyPlaces, type Said } from '../kv/commands/call.ts';
 import { type KeyResponse, keysOf, MAX_KEY, refusalOf, type StoreKeyOp } from '../kv/operations.ts';
 import * as reply from './replies.ts';
 import type { ScriptStep, Scripts } from './script-transaction.ts';
-import type { Blocking, Waits } from './waits.ts';
+import type { Blocking, Serving, Waits } from './waits.ts';
 
 /** A command's plan gives the operations to send to the store, and how to turn their responses into a reply. */
 
@@ -30,7 +30,7 @@ export interface Plan {
   /** Builds the reply from the responses to `ops`. */
   answer(responses: readonly KeyResponse[], version: reply.Version): string;
   /**
-   * Replaces `ops` and `answer` for a command that needs several round trips. Later commands wait for its reply.
+   * Replaces `ops` and `answer` for a command that needs several round trips. Later commands wait for its reply. A transaction still uses `ops`.
    * @param gone aborted when the client disconnects
    */
   readonly run?: (gone: AbortSignal) => Promise<string>;
@@ -83,6 +83,7 @@ export interface Client {
 
 /** The parts of the server that commands use. */
 export interface Host {
+  readonly server: Serving;
   /** Returns the text of `INFO`. @param sections lower-case names, or none for all sections */
   info(sections: readonly string[]): string;
   readonly maxClients: number;

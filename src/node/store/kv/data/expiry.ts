@@ -1,4 +1,4 @@
-import { changed, countBeforeLeaf, type Leaf, leafAt, leavesOf, pairsUpTo, type Split, type Tree } from './tree.ts';
+import { changed, countBeforeLeaf, type Leaf, leafAt, pairsUpTo, type Split, type Tree } from './tree.ts';
 
 /** An immutable index of the keys that expire, sorted by expiry time. It identifies a key by its hash, so a pair of time and hash may occur more than once. */
 export type Expiries = Tree<Pairs> | undefined;
@@ -60,13 +60,16 @@ export function firstExpiry(index: Expiries): number {
   return node?.pairs[0] ?? LAST;
 }
 
-/** Returns the hashes of up to `limit` keys that have expired at a time, earliest first. */
-export function expiredHashes(index: Expiries, time: number, limit: number): readonly number[] {
-  const hashes: number[] = [];
-  for (const { pairs } of leavesOf(index, -LAST, 0))
-    for (let n = 0; n < pairs.length; n += 2) {
-      if (hashes.length >= limit || (pairs[n] ?? LAST) > time) return hashes;
-      hashes.push(pairs[n + 1] ?? 0);
-    }
-  return hashes;
+/** Removes up to `limit` keys that have expired at a time, earliest first, and passes them to `take`. */
+export function withoutExpired(index: Expiries, time: number, limit: number, take: (due: number, hash: number) => void): Expiries {
+  let [rest, left] = [index, limit];
+  const shorten = (leaf: Pairs | undefined): Pairs | undefined => {
+    const pairs = leaf?.pairs ?? [];
+    const count = Math.min(left, pairsUpTo(pairs, time, LAST));
+    for (let n = 0; n < count; n++) take(pairs[2 * n] ?? 0, pairs[2 * n + 1] ?? 0);
+    left -= count;
+    return 2 * count === pairs.length ? undefined : leafOf(pairs.slice(2 * count));
+  };
+  while (left > 0 && rest !== undefined && firstExpiry(rest) <= time) rest = changed(rest, -LAST, -1, shorten);
+  return rest;
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { countExpired, type Expiries, expiredHashes, firstExpiry, withExpiry, withoutExpiry } from './expiry.ts';
+import { countExpired, type Expiries, firstExpiry, withExpiry, withoutExpired, withoutExpiry } from './expiry.ts';
 import {
   countOf,
   entriesAt,
@@ -131,16 +131,15 @@ export class Store {
     return this.changed({ entries, expiries: this.expiriesWith(key, hash, NEVER), revision: this.content.revision });
   }
 
-  /** Removes about `limit` expired keys at most. Removing all at once could block the server. */
+  /** Removes up to `limit` expired keys. Removing all at once could block the server. */
   swept(limit: number): Store {
-    let { entries, expiries } = this.content;
-    if (firstExpiry(expiries) > this.now) return this;
-    for (const hash of expiredHashes(expiries, this.now, limit))
-      for (const { key, value } of entriesAt(entries, hash)) {
-        if (this.isLive(value)) continue;
-        entries = withoutEntry(entries, key, hash);
-        expiries = withoutExpiry(expiries, dueIn(value), hash);
-      }
+    if (firstExpiry(this.content.expiries) > this.now) return this;
+    let { entries } = this.content;
+    const expiries = withoutExpired(this.content.expiries, this.now, limit, (due, hash) => {
+      const entry = entriesAt(entries, hash).find(({ value }) => dueIn(value) === due);
+      if (entry !== undefined) entries = withoutEntry(entries, entry.key, hash);
+      this.missed(due);
+    });
     return this.changed({ entries, expiries, revision: this.content.revision });
   }
 
@@ -185,12 +184,15 @@ export class Store {
     return stored !== undefined && this.isLive(stored) ? stored : undefined;
   }
 
-  /** Whether a key has not expired. A miss is recorded in the notice. */
   private isLive(stored: Stored): boolean {
     const due = dueIn(stored);
-    if (due > this.now) return true;
+    if (due <= this.now) this.missed(due);
+    return due > this.now;
+  }
+
+  /** Records that a key was treated as expired. */
+  private missed(due: number): void {
     if (this.notice !== undefined && due > this.notice.known) this.notice.isEarly = true;
-    return false;
   }
 
   /** Whether a key expires after `from`, and not after `to`. */

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { backupOf, type Head, headLine, type Row, readBackup, readHead } from '../../../../../src/node/store/backup/backup.ts';
+import { rowsOf } from '../../../../../src/node/store/backup/rows.ts';
+import { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import '../../../../seed.ts';
 
 const HEAD: Head = { keys: 3, protocol: 'raft', groups: 1, time: '2026-12-21T17:00:00.000Z' };
@@ -92,4 +94,13 @@ describe('a backup', () => {
     }
     expect(await readHead(begun())).toEqual(HEAD);
   });
+});
+
+it('a backup pauses while it skips expired keys', async () => {
+  let store = Store.EMPTY.set('live', '1');
+  for (let n = 0; n < 10_000; n++) store = store.set(`k${n}`, '', 5);
+  const pieces = [...backupOf({ ...HEAD, keys: 1 }, rowsOf([store.at(5)]))];
+  const [head, end] = [1, 1];
+  expect(pieces.length - head - end).toBeGreaterThanOrEqual(2);
+  expect(await rowsIn(Buffer.concat(pieces))).toEqual([{ key: 'live', value: '1' }]);
 });

@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import {
   countExpired,
   type Expiries,
-  expiredHashes,
   firstExpiry,
   withExpiry,
+  withoutExpired,
   withoutExpiry,
 } from '../../../../../../src/node/store/kv/data/expiry.ts';
 import '../../../../../seed.ts';
@@ -35,10 +35,14 @@ it.each([
     expect(index).toBeUndefined();
     for (const [version, all] of kept) {
       const time = all[below(all.length)]?.[0] ?? 0;
-      const expired = all.filter(([due]) => due <= time).map(([, hash]) => hash);
+      const expired = all.filter(([due]) => due <= time);
       expect([firstExpiry(version), countExpired(version, time)]).toEqual([all[0]?.[0] ?? Number.POSITIVE_INFINITY, expired.length]);
-      expect(expiredHashes(version, time, 1e9)).toEqual(expired);
-      expect(expiredHashes(version, time, 60)).toEqual(expired.slice(0, 60));
+      for (const limit of [60, 1e9]) {
+        const taken: Pair[] = [];
+        const rest = withoutExpired(version, time, limit, (...pair) => taken.push(pair));
+        expect(taken.join()).toBe(expired.slice(0, limit).join());
+        expect([rest?.count ?? 0, countExpired(rest, time)]).toEqual([all.length - taken.length, expired.length - taken.length]);
+      }
     }
   };
   fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });

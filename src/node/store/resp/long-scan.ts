@@ -1,0 +1,50 @@
+import { setImmediate } from 'node:timers/promises';
+import type { Result } from '../../server/server.ts';
+import type { Store } from '../kv/data/store.ts';
+import { type KvResponse, MAX_SCAN, type ScanOp } from '../kv/operations.ts';
+import { keyFilter } from '../parsing/pattern.ts';
+import * as reply from './replies.ts';
+import type { Serving } from './waits.ts';
+
+/** The number of keys that are examined in one turn of the event loop. It takes a few milliseconds. */
+export const SCAN_STEP = 4096;
+
+/** The result of a scan. `text` holds the `count` keys that were found, as bulk strings. */
+export interface Listing {
+  readonly count: number;
+  readonly text: string;
+  readonly next: number | null;
+}
+
+/** Returns a group's store with all acknowledged writes, at the leader's time, or an error reply. */
+async function latestStore(server: Serving, key: string): Promise<Store | string> {
+  // Counting the keys writes the time to the log if a key has just expired, so that no later leader brings that key back.
+  const ops = [
+    { type: 'size', key },
+    { type: 'time', key },
+  ] as const;
+  const read = await new Promise<Result<KvResponse>>((done) => server.submit({ type: 'pipeline', ops }, done));
+  if (read.type !== 'done') return reply.failureOf(read);
+  const time = read.response.type === 'pipeline' ? read.response.responses[1] : read.response;
+  if (time?.type !== 'integer') return reply.refused(time?.type === 'error' ? time.message : 'the time is unknown');
+  const state = await new Promise<Result<Store>>((done) => server.look(server.groupOf(key), done));
+  return state.type === 'done' ? state.response.at(Math.max(state.response.now, time.value)) : reply.failureOf(state);
+}
+
+/**
+ * Has the same result as the operation, but lets the server do other work meanwhile. It reads one version of this server's store, so it is still atomic.
+ * @returns an error reply if the cluster is unavailable
+ */
+export async function longScan(server: Serving, { key, from, count, match, kind }: ScanOp): Promise<Listing | string> {
+  const store = await latestStore(server, key);
+  if (typeof store === 'string') return store;
+  const isWanted = keyFilter(match, kind);
+  let listing: Listing = { count: 0, text: '', next: from };
+  for (let [left, room] = [count, MAX_SCAN]; listing.next !== null && left > 0 && room > 0; await setImmediate()) {
+    const { found, next = null, seen } = store.scan(listing.next, Math.min(left, SCAN_STEP), room, isWanted);
+    listing = { count: listing.count + found.length, text: listing.text + found.map(reply.bulk).join(''), next };
+    left -= seen;
+    room -= found.reduce((sum, name) => sum + name.length, 0);
+  }
+  return listing;
+}
