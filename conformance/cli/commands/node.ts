@@ -1,7 +1,7 @@
 /** `lockstep node` runs one server of a cluster. */
 
+import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { type Command, Option } from 'commander';
 import { asRecord } from '../../../src/core/assert.ts';
@@ -180,7 +180,7 @@ async function run({ io }: Host, options: NodeOptions, signal: AbortSignal): Pro
     throw error;
   }
   log(`serving clients on ports ${node.respPort} (RESP) and ${node.httpPort} (HTTP)`);
-  const failure = await Promise.race([node.failed, sleep(2 ** 31 - 1, undefined, { signal }).catch(() => undefined)]);
+  const failure = await Promise.race([node.failed, signal.aborted ? undefined : once(signal, 'abort').then(() => undefined)]);
   if (failure !== undefined) {
     io.err(`${self} cannot go on: ${failure.message}\n`);
     return EXIT.internal;
