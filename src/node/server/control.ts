@@ -127,6 +127,14 @@ export class Control {
       snapshot?.isLoading === true && 'is loading a snapshot',
     ];
     const obstacle = obstacles.find((text) => text !== false);
-    return { leadership: found.history.leadership, commit, applied, last, obstacle, isStopping };
+    return {
+      leadership: found.history.leadership,
+      commit,
+      applied,
+      last,
+      obstacle,
+      isStopping,
+      withheldFrom: snapshot?.withheldFrom ?? [],
+    };
   }
 }

@@ -12,7 +12,7 @@ export const CAUSES = ['handover', 'timeout', 'lost-quorum', 'new-ballot', 'elec
 export interface Leadership {
   readonly leader: string | undefined;
   readonly term: number;
-  /** In milliseconds since 1970. If the cause is `unknown`, it is the time at which this server learned of the leader. */
+  /** In milliseconds since 1970. Unless the leader has told it, it is the time at which this server learned of the change. */
   readonly since: number;
   readonly cause: (typeof CAUSES)[number];
   readonly reason: string;
@@ -36,13 +36,16 @@ const MAX_KEPT = 100;
 const sameNames = (a: readonly string[] = [], b: readonly string[] = []): boolean =>
   a === b || (a.length === b.length && a.every((name, n) => name === b[n]));
 
+/** Pull-based Raft lists outgoing voters during every change, even if they are the same as the new ones. */
+const outgoingIn = ({ voters, outgoing }: View): readonly string[] | undefined => (sameNames(voters, outgoing) ? undefined : outgoing);
+
 function memberChanges(before: View, after: View): string {
   const roleIn = ({ voters, learners }: View, name: string): string =>
     voters.includes(name) ? 'is a voter' : learners.includes(name) ? 'is a learner' : 'is removed';
   const names = [...new Set([before, after].flatMap(({ voters, learners }) => [...voters, ...learners]))];
   const changes = names.filter((name) => roleIn(before, name) !== roleIn(after, name)).map((name) => `${name} ${roleIn(after, name)}`);
-  if (after.outgoing !== undefined) changes.push('the old voters must still agree');
-  else if (before.outgoing !== undefined) changes.push('the old voters are no longer needed');
+  if (outgoingIn(after) !== undefined) changes.push('the old voters must still agree');
+  else if (outgoingIn(before) !== undefined) changes.push('the old voters are no longer needed');
   return changes.join(', ');
 }
 
@@ -90,7 +93,8 @@ export class History {
     if (isLoading !== (this.loadingSince !== undefined)) this.seeLoading(view.first - 1);
     const before = this.view;
     this.view = view;
-    const { role, term, voters, learners, outgoing } = view;
+    const { role, term, voters, learners } = view;
+    const outgoing = outgoingIn(view);
     const leader = view.leader === this.self && role !== 'leader' ? undefined : view.leader;
     if (leader !== this.latest.leader || (leader !== undefined && term !== this.latest.term)) {
       const why = leader === undefined ? this.whyNone(view) : this.whyLeader(leader, term);
@@ -99,7 +103,7 @@ export class History {
       this.latest = { leader, term, since: Math.floor(this.world.time()), ...why };
       if (this.leaders.push(this.latest) > MAX_KEPT) this.leaders.shift();
     }
-    if (!sameNames(voters, before.voters) || !sameNames(learners, before.learners) || !sameNames(outgoing, before.outgoing))
+    if (!sameNames(voters, before.voters) || !sameNames(learners, before.learners) || !sameNames(outgoing, outgoingIn(before)))
       this.add({ level: 'info', event: 'members', voters, learners, outgoing, reason: memberChanges(before, view) });
   }
 
@@ -122,7 +126,7 @@ export class History {
   }
 
   private add(event: ServerEvent): void {
-    if (this.events.push(event) > MAX_KEPT) this.events.shift();
+    if (this.events.push({ ...event, time: new Date(this.world.time()).toISOString() }) > MAX_KEPT) this.events.shift();
   }
 
   /** @param timeouts for how many election timeouts the clue counts */
@@ -141,7 +145,7 @@ export class History {
       this.clue = undefined;
       if ((clue.successor ?? self) === leader) return { cause: clue.cause, reason: clue.reason };
     }
-    if (leader !== self) return { cause: 'unknown', reason: `${leader} has not said why it was elected` };
+    if (leader !== self) return { cause: 'unknown', reason: `${leader} appears to lead, but has not told this server why` };
     if (lastLeader === undefined) return { cause: 'timeout', reason: `${self} found no leader after its start` };
     if (lastLeader !== self) return { cause: 'timeout', reason: `${self} heard nothing from ${lastLeader} for an election timeout` };
     if (this.latest.cause === 'lost-quorum' && this.latest.leader === undefined)

@@ -20,6 +20,8 @@ export interface Standing {
   /** Why the server could not take over as leader now, as in "is stopping". */
   readonly obstacle?: string | undefined;
   readonly isStopping: boolean;
+  /** See `SnapshotStatus`. */
+  readonly withheldFrom: readonly string[];
 }
 
 /** The answer to an inquiry. An earlier release reveals only the leader that it knows. */
@@ -44,7 +46,8 @@ function standingIn(x: unknown): Standing | undefined {
   const [commit, applied, last] = ['commit', 'applied', 'last'].map((field) => read.index(read.peek(x, field)));
   if (leadership === undefined || commit === undefined || applied === undefined || last === undefined) return undefined;
   const obstacle = read.text(read.peek(x, 'obstacle'));
-  return { leadership, commit, applied, last, obstacle, isStopping: read.peek(x, 'isStopping') === true };
+  const withheldFrom = read.list(read.text)(read.peek(x, 'withheldFrom')) ?? [];
+  return { leadership, commit, applied, last, obstacle, withheldFrom, isStopping: read.peek(x, 'isStopping') === true };
 }
 
 interface Parts {

@@ -4,7 +4,7 @@ import type { Emit, ServerEvent } from './events.ts';
 import type { Latencies } from './histogram.ts';
 import type { Leadership } from './history.ts';
 import { type Lag, LagMeter } from './lag.ts';
-import { type Limit, memoryLimits, reserveOf, type Space, spaceOf } from './resources.ts';
+import { type Limit, memoryLimits, reserveOf, type Space } from './resources.ts';
 import type { GroupStatus, Status } from './server.ts';
 import { messageOf } from './world/errors.ts';
 
@@ -32,8 +32,7 @@ export interface Overview extends Status {
 interface Parts {
   readonly status: () => Status;
   readonly control: Control;
-  /** The data folder. */
-  readonly data: string;
+  readonly measureSpace: () => Promise<Space>;
   /** Returns `undefined` if the server is connected. */
   readonly whyUnreachable: (server: string) => string | undefined;
   readonly emit: Emit;
@@ -63,6 +62,8 @@ export class Monitor {
   /** The last logged state of each subject. */
   private readonly states: Map<string, string> = new Map();
   private readonly refusals: Map<string, { readonly count: number; readonly at: number }> = new Map();
+  /** For how many looks a change of leader has waited to be logged. */
+  private readonly looksAt: WeakMap<Leadership, number> = new WeakMap();
   private readonly began: number = performance.now();
   private readonly timer: NodeJS.Timeout;
   private space: Space | undefined;
@@ -171,7 +172,9 @@ export class Monitor {
       const isLast = history.leaders.length === 1;
       // The moment without a leader during a successful election gets no line of its own.
       const isElection = next.leader === undefined && (next.cause === 'handover' || next.cause === 'election');
-      const mayWait = isLast && !this.isClosed && Math.abs(Date.now() - next.since) < EXPLANATION;
+      const looks = (this.looksAt.get(next) ?? 0) + 1;
+      this.looksAt.set(next, looks);
+      const mayWait = isLast && !this.isClosed && looks * LOOK <= EXPLANATION;
       if (mayWait && (isElection || next.cause === 'unknown')) break;
       history.leaders.shift();
       if (isElection && !isLast) continue;
@@ -254,7 +257,7 @@ export class Monitor {
 
   private async measureSpace(): Promise<void> {
     this.measuredAt = Number.POSITIVE_INFINITY;
-    const space = await spaceOf(this.p.data).catch(messageOf);
+    const space = await this.p.measureSpace().catch(messageOf);
     this.measuredAt = performance.now();
     if (this.isClosed) return;
     if (typeof space === 'string') return this.enter('disk space', { level: 'warn', event: 'disk-unmeasured', reason: space });

@@ -39,7 +39,7 @@ class Handover {
   private readonly group: Controlled['group'];
   private readonly clock: Clock;
   private readonly end: number;
-  /** The voters that have already failed to take over. */
+  /** The voters that were already asked to take over. */
   private readonly tried: Set<string> = new Set();
 
   constructor(p: StopParts, n: number, group: Controlled['group']) {
@@ -49,7 +49,6 @@ class Handover {
 
   /** Returns the reason if this server is still the leader at the end. */
   async run(): Promise<string | undefined> {
-    if (!this.leads()) return undefined;
     while (this.leads()) {
       if (this.clock.now() >= this.end) return 'no voter caught up and took over in time';
       if (this.others().length === 0) return 'no other voter is connected';
@@ -57,9 +56,10 @@ class Handover {
       if (successor === 'nobody') return 'the other voters are stopping too';
       if (successor !== undefined) await this.transfer(successor.name);
     }
+    if (this.tried.size === 0) return undefined;
     // The successor may need this server's vote, and the other servers need to hear of the successor.
     const { self, heartbeat } = this.p.control.settings;
-    await this.until(() => (this.group.loop.view.leader ?? self) !== self || this.p.hasFailed(), this.end);
+    await this.until(() => (this.group.loop.view.leader ?? self) !== self || this.others().length === 0 || this.p.hasFailed(), this.end);
     await sleep(Math.min(heartbeat, HOLD), this.clock);
     return undefined;
   }
@@ -80,7 +80,7 @@ class Handover {
   private async successor(): Promise<{ readonly name: string } | 'nobody' | undefined> {
     const { commit } = this.group.loop.view;
     const end = Math.min(this.end, this.clock.now() + CATCH_UP);
-    while (this.leads() && this.clock.now() < end) {
+    while (this.leads() && this.others().length > 0 && this.clock.now() < end) {
       const voters = await Promise.all(
         this.others().map(async (name) => ({ name, standing: (await this.p.control.ask(this.n, name, ANSWER))?.standing })),
       );

@@ -34,7 +34,7 @@ function findingOn(name: string, heard: Heard | undefined, leader: string, targe
   const { obstacle, applied = match ?? target } = heard.standing ?? {};
   if (obstacle !== undefined) return { text: `${name} ${obstacle}` };
   if (heard.leader !== leader) return { text: `${name} does not know ${leader} as the leader`, isPassing: true };
-  return applied < target ? { text: `${name} is ${target - applied} entries behind`, isPassing: true } : undefined;
+  return applied < target ? { text: `${name} has applied only ${applied} of ${target} entries`, isPassing: true } : undefined;
 }
 
 async function checkGroup(control: Control, status: GroupStatus, probe: unknown): Promise<Verdict> {
@@ -54,7 +54,9 @@ async function checkGroup(control: Control, status: GroupStatus, probe: unknown)
     answers = await Promise.all(voters.map((name, n) => answers[n] && ask(name)));
   }
   const lagUnknown = voters.filter((name, n) => answers[n] && !answers[n].standing && name !== leader && matchOf(name) === undefined);
-  return { reasons: findings().map(({ text }) => text), lagUnknown };
+  const stuck = lagUnknown.filter((name) => answers.some((heard) => heard?.standing?.withheldFrom.includes(name)));
+  const reasons = [...findings().map(({ text }) => text), ...stuck.map((name) => `${name} cannot catch up until it is upgraded`)];
+  return { reasons, lagUnknown };
 }
 
 /** The voters that get no entries, because they do not support the log format that is in use. */

@@ -13,6 +13,7 @@ import { type Emit, eventLog } from './events.ts';
 import { Monitor } from './monitor.ts';
 import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './options.ts';
 import { prepareStop } from './planned-stop.ts';
+import { spaceOf } from './resources.ts';
 import type { Server, Settings } from './server.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
@@ -297,7 +298,7 @@ export async function startEmbedded<V, O, R>(
     const monitor = new Monitor({
       status: () => server.status(),
       control: server.control,
-      data: options.data,
+      measureSpace: () => spaceOf(options.data),
       whyUnreachable: (name) => (isConnected(name) ? undefined : problems.whyUnreachable(name)),
       emit,
     });

@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest';
+import { checkVoters, type Verdict } from '../../../../src/node/server/readiness.ts';
+import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
+import { PROTOCOLS } from '../../../../src/replica/protocols/index.ts';
+import { Operated } from './operated.ts';
+
+async function verdictAt(operated: Operated, name: string): Promise<Verdict> {
+  const server = operated.server(name);
+  return (await operated.settle(checkVoters(server.control, server.status(), ({ from }) => ({ key: from, n: 0 }))))[0];
+}
+
+const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> => (await verdictAt(operated, name)).reasons;
+
+describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
+  it('holds under load, and ends at the moment when a voter begins to stop or dies', async () => {
+    const operated = new Operated(protocol, { boundaries: [] });
+    const [asked = '', other = ''] = operated.followers;
+    operated.load([asked]);
+    operated.cluster.run(50);
+    expect(await reasonsAt(operated, asked)).toEqual([]);
+    operated.isLoaded = false;
+    operated.server(other).control.isStopping = true;
+    expect(await reasonsAt(operated, asked)).toEqual([`${other} is stopping`]);
+    operated.cluster.crash(other);
+    expect(await reasonsAt(operated, asked)).toEqual([`${other} does not answer`]);
+    operated.cluster.boot(other);
+    operated.cluster.run(500);
+    expect(await reasonsAt(operated, asked)).toEqual([]);
+  });
+
+  it('fails while a voter answers but gets no entries in one group', async () => {
+    const operated = new Operated(protocol);
+    const slow = ['n1', 'n2', 'n3'].find((name) => name !== operated.cluster.leader(1)) ?? '';
+    const server = operated.server(slow);
+    const receive = server.receive.bind(server);
+    const hasCommand = (envelope: Envelope): boolean => envelope.group === 1 && JSON.stringify(envelope).includes('withheld-key');
+    server.receive = (from, envelopes) =>
+      receive(
+        from,
+        envelopes.filter((envelope) => !hasCommand(envelope)),
+      );
+    operated.server(operated.cluster.leader(1) ?? '').submit({ key: 'withheld-key', n: 1 }, () => {});
+    operated.cluster.run(100);
+    expect(await reasonsAt(operated, slow)).toEqual([
+      expect.stringMatching(`^${slow} has applied only \\d+ of \\d+ entries \\(group 1\\)$`),
+    ]);
+  });
+});
+
+it('a voter that takes the inquiry for a read, as earlier releases do, counts as up with an unknown lag', async () => {
+  const operated = new Operated('raft', { boundaries: [] });
+  const { leader, followers } = operated;
+  const [asked = '', old = ''] = followers;
+  for (const name of [leader, old]) operated.server(name).control.heard = () => false;
+  expect(await verdictAt(operated, asked)).toEqual({ reasons: [], lagUnknown: [old] });
+  operated.cluster.crash(old);
+  expect(await reasonsAt(operated, asked)).toEqual([`${old} does not answer`]);
+});
+
+it.each([
+  ['raft', { members: ['n1', 'n2'] }, 'a quorum needs 2 of 2 voters, so none can be spared'],
+  ['multi-paxos', { acceptQuorum: 1 }, 'a quorum needs 3 of 3 voters, so none can be spared'],
+] as const)('%s with %j is never ready', async (protocol, settings, reason) => {
+  expect(await reasonsAt(new Operated(protocol, settings), 'n1')).toEqual([reason]);
+});

@@ -1,0 +1,91 @@
+/** Nodes with real sockets and folders, as an operator sees them. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { type RunningNode, startNode } from '../../../../src/node/store/start-node.ts';
+import { command, RawClient } from './resp/client.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'lockstep-node-'));
+const lines: string[] = [];
+let nodes: readonly RunningNode[] = [];
+
+const fetchAt = ({ httpPort }: RunningNode, path: string, init?: RequestInit): Promise<Response> =>
+  fetch(`http://127.0.0.1:${httpPort}${path}`, init);
+const readDoc = (path: string): string => readFileSync(new URL(`../../../../docs/${path}`, import.meta.url), 'utf8');
+
+function leaderAndFollower(): readonly [RunningNode, RunningNode] {
+  const leads = ({ server }: RunningNode): boolean => server.status().groups[0]?.role === 'leader';
+  return [nodes.find(leads), nodes.find((node) => !leads(node))] as [RunningNode, RunningNode];
+}
+
+beforeAll(async () => {
+  const ports = await new Ports().any(3);
+  const peers = Object.fromEntries(ports.map((port, n) => [`n${n + 1}`, `127.0.0.1:${port}`]));
+  const users = 'user default on nopass ~* +@all';
+  const options = { peers, users, respPort: 0, httpPort: 0, groups: 2, log: (line: string) => void lines.push(line) };
+  nodes = await Promise.all(Object.keys(peers).map((self) => startNode({ ...options, self, data: join(scratch, self) })));
+  for (const node of nodes) while (!(await fetchAt(node, '/ready')).ok) await sleep(100);
+});
+afterAll(async () => {
+  await Promise.all(nodes.map((node) => node.stop()));
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+it('every metric that the alert rules and the manual name has a sample', async () => {
+  const [, node] = leaderAndFollower();
+  const rules: readonly { readonly alert: string; readonly expr: string }[] = parse(readDoc('deploy/alerts.yaml')).groups[0].rules;
+  const table = /^\| subject \|[^#]*?\n\n/m.exec(readDoc('operating.md'))?.[0] ?? '';
+  const inManual = table.split('\n').flatMap((row) => row.split('|')[3]?.match(/(?<=`)\w+(?=`)/g) ?? []);
+  const inRules = rules.flatMap(({ expr }) => expr.match(/lockstep_\w+/g) ?? []);
+  expect(Math.min(inRules.length, inManual.length)).toBeGreaterThan(10);
+  const names = [...inRules, ...inManual.map((name) => `lockstep_${name}`)];
+  const missing = async (): Promise<readonly string[]> => {
+    const metrics = await (await fetchAt(node, '/metrics')).text();
+    return names.filter((name) => !new RegExp(`^${name}(_count)?[ {]`, 'm').test(metrics));
+  };
+  await expect.poll(missing).toEqual([]);
+  expect(rules.filter(({ alert }) => !readDoc('deploy/alerts.test.yaml').includes(`"${alert}"`))).toEqual([]);
+});
+
+it('/ready needs no password', async () => {
+  const [node] = leaderAndFollower();
+  const headers = { authorization: `Basic ${btoa('nobody:wrong')}` };
+  expect([(await fetchAt(node, '/status', { headers })).status, (await fetchAt(node, '/ready', { headers })).status]).toEqual([401, 200]);
+});
+
+it('a stopping leader finishes what it has accepted, refuses the rest, and leaves a cluster that is not ready', async () => {
+  const [leader, other] = leaderAndFollower();
+  const connect = (): Promise<RawClient> => RawClient.to(leader.respPort);
+  const [pipeline, script, blocked, multi] = await Promise.all([connect(), connect(), connect(), connect()]);
+  const refused = '-CLUSTERDOWN it was not executed: this server is stopping\r\n';
+  // The replies to PING show that the server has read the commands behind it.
+  blocked.send(command('PING') + command('BLPOP', 'queue', '0') + command('SET', 'never', '1'));
+  multi.send(command('MULTI') + command('SET', 'never', '1'));
+  await Promise.all([blocked.until('+PONG\r\n'), multi.until('+QUEUED\r\n')]);
+  // The keys are in different groups, so each command needs a round of its own.
+  pipeline.send(command('PING') + (command('INCR', '0') + command('INCR', 'z')).repeat(5));
+  script.send(command('PING') + command('EVAL', "return redis.call('incr', KEYS[1])", '1', 'scripted'));
+  await Promise.all([pipeline.until('+PONG\r\n'), script.until('+PONG\r\n')]);
+
+  const stopped = leader.stop();
+  pipeline.send(command('INCR', '0'));
+  multi.send(command('EXEC'));
+  const put = await fetchAt(leader, '/kv/never', { method: 'PUT', headers: { 'content-type': 'application/json' }, body: '{"value":"1"}' });
+  expect([put.status, await put.json()]).toMatchObject([503, { error: 'cluster-down' }]);
+  const counts = [1, 2, 3, 4, 5].map((n) => `:${n}\r\n`.repeat(2)).join('');
+  const answers = await Promise.all([pipeline, script, blocked, multi].map((client) => client.rest()));
+  expect(answers).toEqual([counts + refused, ':1\r\n', refused + refused, refused]);
+  await stopped;
+
+  const { self } = leader.server.status();
+  const ready = await fetchAt(other, '/ready');
+  expect([ready.status, await ready.json()]).toEqual([503, { ready: false, reasons: [`${self} does not answer`] }]);
+  expect([(await fetchAt(other, '/kv/never')).status, await (await fetchAt(other, '/kv/0')).json()]).toEqual([404, { value: '5' }]);
+  const status = await (await fetchAt(other, '/status')).json();
+  expect(status).toMatchObject({ groups: [{ leadership: { cause: 'handover' } }, {}] });
+  expect(lines.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining({ event: 'peer-down', peer: self }));
+});
