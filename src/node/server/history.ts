@@ -26,6 +26,7 @@ const HANDOVERS: ReadonlySet<unknown> = new Set(['TimeoutNowRequest', 'StepUpReq
 /** A recent message that explains the next change of leader. */
 interface Clue extends Why {
   readonly until: number;
+  /** The term of the old leader. */
   readonly term: number;
   readonly successor?: string;
 }
@@ -82,10 +83,20 @@ export class History {
 
   /** Looks for a clue in a message that this server sends or receives. */
   message(from: string, to: string, envelope: Envelope): void {
-    if (envelope.kind === 'protocol' && HANDOVERS.has(read.peek(envelope.m, 'type')))
-      this.note({ cause: 'handover', reason: `${from} handed over to ${to}`, successor: to }, 1);
-    else if (envelope.kind === 'refusal' && envelope.deaf === true)
-      this.note({ cause: 'lost-quorum', reason: `${from} stepped down because it heard no quorum` }, 2);
+    if (envelope.kind === 'protocol' && HANDOVERS.has(read.peek(envelope.m, 'type'))) {
+      // The message may be a duplicate that arrives after the election has begun.
+      const term = read.index(read.peek(envelope.m, 'term') ?? read.peek(envelope.m, 'bal')) ?? this.view.term;
+      this.clue = {
+        cause: 'handover',
+        reason: `${from} handed over to ${to}`,
+        successor: to,
+        term,
+        until: this.world.now() + this.election,
+      };
+    } else if (envelope.kind === 'refusal' && envelope.deaf === true) {
+      const reason = `${from} stepped down because it heard no quorum`;
+      this.clue = { cause: 'lost-quorum', reason, term: this.view.term, until: this.world.now() + 2 * this.election };
+    }
   }
 
   /** Call it after each turn. */
@@ -127,11 +138,6 @@ export class History {
 
   private add(event: ServerEvent): void {
     if (this.events.push({ ...event, time: new Date(this.world.time()).toISOString() }) > MAX_KEPT) this.events.shift();
-  }
-
-  /** @param timeouts for how many election timeouts the clue counts */
-  private note(clue: Omit<Clue, 'until' | 'term'>, timeouts: number): void {
-    this.clue = { ...clue, term: this.view.term, until: this.world.now() + timeouts * this.election };
   }
 
   private recentClue(): Clue | undefined {
