@@ -1,4 +1,5 @@
 import { createServer, type Socket } from 'node:net';
+import { STOPPING } from '../server/gateway.ts';
 import type { Status } from '../server/server.ts';
 import { listen } from '../server/tcp/listen.ts';
 import { until } from '../server/waiting.ts';
@@ -173,7 +174,7 @@ export async function serveResp(
     close: async () => {
       if (shared.isStopping) {
         for (const connection of sockets.values()) connection.abandon();
-        scripts.kill();
+        scripts.kill(STOPPING);
         await untilQuiet(() => shared.activeAt);
       }
       const closed = new Promise<void>((resolve) => listener.close(() => resolve()));

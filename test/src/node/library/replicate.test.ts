@@ -131,6 +131,17 @@ it('a member whose apply throws frees its folder and port, and goes on after a c
   expect(await (await start('a', { members })).read()).toEqual(['x']);
 });
 
+it('a member that is stopped finishes the calls that it has accepted, and refuses later ones', async () => {
+  const [a, b] = await Promise.all([start('a'), start('b'), start('c')]);
+  await a.transferLeadership('a');
+  const calls = [a.submit('x'), a.submit('y')];
+  const stopped = a.stop();
+  await expect(a.submit('z')).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
+  expect(await Promise.all(calls)).toEqual([0, 1]);
+  await stopped;
+  expect(await b.read()).toEqual(['x', 'y']);
+});
+
 it('calls that wait when a member is stopped fail, and say that they were not sent', async () => {
   const a = await start('a', { isNew: true });
   const calls = Promise.allSettled([a.submit('x'), a.read()]);

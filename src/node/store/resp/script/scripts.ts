@@ -284,8 +284,8 @@ export class ServerScripts implements Scripts {
     return this.runner.run(transaction, keys);
   }
 
-  kill(): boolean {
-    return this.thread.kill('Script killed by user with SCRIPT KILL...');
+  kill(why = 'Script killed by user with SCRIPT KILL...'): boolean {
+    return this.thread.kill(why);
   }
 
   close(): Promise<void> {
