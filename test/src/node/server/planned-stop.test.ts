@@ -32,6 +32,20 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     expect(operated.events.map(({ event }) => event)).toEqual(['stopping', 'stopping', 'stopping']);
   });
 
+  it('hands over although the leader always has further commands to append', async () => {
+    const operated = new Operated(protocol, { boundaries: [] });
+    const { cluster, leader, followers } = operated;
+    const busy = operated.server(followers[0] ?? '');
+    const write = (): void => {
+      busy.submit({ key: 'a', n: 1 }, () => {});
+      busy.control.clock.after(2, write);
+    };
+    write();
+    cluster.run(50);
+    expect(await operated.stop(leader)).toBeLessThan(600);
+    expect(followers).toContain(cluster.leader());
+  });
+
   it.each([0, 1])('passes over follower %i if it is far behind, or stopping', async (n) => {
     for (const trouble of ['behind', 'stopping']) {
       const operated = new Operated(protocol, { boundaries: [] });
