@@ -50,18 +50,18 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     for (const trouble of ['behind', 'stopping']) {
       const operated = new Operated(protocol, { boundaries: [] });
       const { cluster, leader, followers } = operated;
-      const [unfit = '', fit] = n === 0 ? followers : followers.toReversed();
-      if (trouble === 'stopping') operated.server(unfit).control.isStopping = true;
-      else cluster.cut.add(unfit);
+      const [troubled = '', healthy] = n === 0 ? followers : followers.toReversed();
+      if (trouble === 'stopping') operated.server(troubled).control.isStopping = true;
+      else cluster.cut.add(troubled);
       for (let k = 0; k < 20; k++) {
         ask(cluster, leader, { key: 'a', n: 1 });
         cluster.run(10);
       }
       cluster.run(200);
-      cluster.delays.set(`${leader} ${unfit}`, trouble === 'behind' ? 80 : 1);
+      cluster.delays.set(`${leader} ${troubled}`, trouble === 'behind' ? 80 : 1);
       cluster.cut.clear();
       await operated.stop(leader);
-      expect(cluster.leader()).toBe(fit);
+      expect(cluster.leader()).toBe(healthy);
     }
   });
 
