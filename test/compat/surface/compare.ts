@@ -173,15 +173,19 @@ export class Comparison {
     });
   }
 
-  /** A union of inputs or messages may gain members. Such members have a `type` with a capital letter, as in the specification. */
+  /**
+   * A union of inputs or messages may gain members. Such members have a `type` with a capital letter, as in the specification, or are
+   * envelopes between servers, which have a `kind` and a `group`.
+   */
   private isNewInputOrMessage(member: ts.Type, earlier: readonly ts.Type[]): boolean {
+    const isEnvelope = [member, ...earlier].every((type) => type.getProperty('kind') && type.getProperty('group'));
     const tagsOf = (type: ts.Type): readonly string[] => {
-      const property = type.getProperty('type');
+      const property = type.getProperty(isEnvelope ? 'kind' : 'type');
       const tag = property && this.checker.getTypeOfSymbol(property);
       return (tag?.isUnion() ? tag.types : [tag]).flatMap((name) => (name?.isStringLiteral() ? [name.value] : []));
     };
     const [tags, known] = [tagsOf(member), earlier.flatMap(tagsOf)];
-    return tags.length > 0 && known.length > 0 && tags.every((tag) => /^[A-Z]/.test(tag) && !known.includes(tag));
+    return tags.length > 0 && known.length > 0 && tags.every((tag) => (isEnvelope || /^[A-Z]/.test(tag)) && !known.includes(tag));
   }
 
   private argumentsOf(type: ts.Type): readonly ts.Type[] {
