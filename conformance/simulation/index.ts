@@ -19,6 +19,8 @@ export interface Tally {
   readonly unanswered: number;
   /** How often each kind of fault happened. */
   readonly faults: Readonly<Record<string, number>>;
+  /** The number of seeds in which an old folder came back. */
+  readonly rolledBack: number;
   /** The number of seeds whose logs were validated against the specification. `explained` counts the actions in those logs. */
   readonly validated: number;
   readonly explained: number;
@@ -39,7 +41,7 @@ export interface Failure extends Found {
 /** Returns a tally of zero runs. */
 export function emptyTally(protocol: ProtocolName): Tally {
   const none = { seeds: 0, steps: 0, time: 0, elections: 0, committed: 0, answered: 0, unanswered: 0, validated: 0, explained: 0 };
-  return { protocol, ...none, faults: {}, unjudged: [], idle: [], failures: [] };
+  return { protocol, ...none, faults: {}, rolledBack: 0, unjudged: [], idle: [], failures: [] };
 }
 
 /** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
@@ -52,6 +54,7 @@ export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: n
     validated: explained === undefined ? 0 : 1,
     explained: explained ?? 0,
     faults: Object.fromEntries(report.faults),
+    rolledBack: report.faults.has('old-folder') ? 1 : 0,
     unjudged: report.isUnjudged ? [seed] : [],
     idle: isIdle ? [seed] : [],
     failures: violation === undefined ? [] : [{ seed, steps, ...violation }],
@@ -78,6 +81,7 @@ export function added(a: Tally, b: Tally): Tally {
     validated: a.validated + b.validated,
     explained: a.explained + b.explained,
     faults,
+    rolledBack: a.rolledBack + b.rolledBack,
     unjudged: sorted(a.unjudged, b.unjudged),
     idle: sorted(a.idle, b.idle),
     failures: [...a.failures, ...b.failures].sort((x, y) => x.seed - y.seed),

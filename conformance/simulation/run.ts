@@ -1,11 +1,13 @@
 import type { GroupStatus, Settings } from '../../src/node/server/server.ts';
-import { EPISODES, type FaultKind, Faults, NOISES, planOf } from '../../src/node/server/simulation/faults.ts';
+import { EPISODES, FAULT_KINDS, type FaultKind, Faults, planOf } from '../../src/node/server/simulation/faults.ts';
 import { DiskFault, Machines } from '../../src/node/server/simulation/machines.ts';
+import type { World } from '../../src/node/server/world/world.ts';
 import { type ProtocolName, withProtocol } from '../../src/replica/protocols/index.ts';
 import { randomOf } from '../../src/replica/random.ts';
 import { judgeHistory, violationText } from '../linearizability/index.ts';
 import { keyValueModel } from '../linearizability/key-value.ts';
 import { Clients, type KvServer, Operators } from './clients.ts';
+import { OldFolders } from './old-folders.ts';
 import { type Plant, Servers } from './servers.ts';
 import { type Found, foundBy, PROPERTIES, Violation, Watch } from './watch.ts';
 
@@ -80,8 +82,15 @@ export function simulate(options: RunOptions): RunReport {
     };
     return new Servers(runnable, traced, settings, watch, { say: say && tell, trace: options.trace }, options.plant);
   });
-  const machines: Machines<KvServer> = new Machines(seed, names, (self, world) => servers.start(self, world), {
-    handled: (server) => servers.look(server, machines.isWriting(server)),
+  const start = (self: string, world: World): KvServer => {
+    oldFolders.started(self);
+    return servers.start(self, world);
+  };
+  const machines: Machines<KvServer> = new Machines(seed, names, start, {
+    handled(server) {
+      servers.look(server, machines.isWriting(server));
+      oldFolders.handled(server);
+    },
     ended(server, error) {
       tell(`${server} has ended${error === undefined ? '' : `: ${error.message}`}`);
       // Only a disk fault may make a server stop itself.
@@ -92,6 +101,12 @@ export function simulate(options: RunOptions): RunReport {
     },
   });
   const faults = new Faults(planOf(seed, without), machines, () => leaderOf(machines, 0)?.name, tell);
+  const restored = (server: string): void => {
+    tell(`an old folder of ${server} comes back`);
+    faults.count('old-folder');
+  };
+  const oldFolders = new OldFolders({ machines, watch, election: drawn.server.election, random: randomOf(seed, 'old folders'), restored });
+  if (hasOldFolders(options)) oldFolders.begin();
   // Read-only clients catch stale reads from a deposed leader. A client that also writes would soon block on a write instead.
   const readers = protocol === 'raft' && drawn.leaseReads ? nodes : 0;
   const clients = new Clients(machines, { count: nodes + groups, readers, keys, pause: drawn.pause }, randomOf(seed, 'clients'));
@@ -103,6 +118,7 @@ export function simulate(options: RunOptions): RunReport {
     while ((watch.steps < steps || !hasFaults(faults)) && machines.step(MAX_FAULT_MS));
     faults.end();
     operators.end();
+    oldFolders.end();
     recover(machines, clients, groups);
     isUnjudged = !judge(clients);
   } catch (error) {
@@ -112,6 +128,11 @@ export function simulate(options: RunOptions): RunReport {
   const { elections, committed } = watch;
   const counts = { steps: watch.steps, time: machines.now, elections, committed, answered, unanswered };
   return { seed, ...counts, faults: faults.counts, isUnjudged, violation };
+}
+
+/** Old folders come back with even seeds. Every tenth seed is left out, because its logs are validated by default. */
+function hasOldFolders({ seed, without = [] }: RunOptions): boolean {
+  return seed % 2 === 0 && seed % 10 !== 0 && !without.includes('old-folder');
 }
 
 function hasFaults({ counts }: Faults<KvServer>): boolean {
@@ -163,14 +184,14 @@ function agree(machines: Machines<KvServer>, group: number): boolean {
   return (
     leader?.members.every((name) => {
       const status = machines.process(name)?.status().groups[group];
-      return status?.leader === leader.name && status.applied === applied;
+      return status?.leader === leader.name && status.applied === applied && status.recovery === undefined;
     }) ?? false
   );
 }
 
 function stateOf(machines: Machines<KvServer>): string {
-  const textOf = ({ role, term, leader, applied, voters }: GroupStatus): string =>
-    `${role} of term ${term}, leader ${leader ?? 'unknown'}, applied ${applied}, voters ${voters.join(' ')}`;
+  const textOf = ({ role, term, leader, applied, voters, recovery }: GroupStatus): string =>
+    `${role} of term ${term}, leader ${leader ?? 'unknown'}, applied ${applied}, voters ${voters.join(' ')}${recovery ? `, ${recovery.state}` : ''}`;
   const texts = machines.names.map((name) => `${name}: ${machines.process(name)?.status().groups.map(textOf).join('; ')}`);
   return texts.join('. ');
 }
@@ -230,8 +251,7 @@ export async function minimized(options: RunOptions, run: (options: RunOptions) 
   if (property === undefined) return options;
   const fails = async (tried: RunOptions): Promise<boolean> => (await run(tried)).violation?.property === property;
   let best = options;
-  const kinds: readonly FaultKind[] = [...EPISODES, ...NOISES];
-  for (const kind of kinds) {
+  for (const kind of FAULT_KINDS) {
     if (best.without?.includes(kind) === true) continue;
     const tried = { ...best, without: [...(best.without ?? []), kind] };
     if (await fails(tried)) best = tried;

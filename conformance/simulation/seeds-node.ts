@@ -115,7 +115,7 @@ export async function work({ options, seeds, logs }: Job): Promise<Tally> {
   return tally;
 }
 
-/** Simulates one seed. The logs are not validated if the run has already violated a property. */
+/** Simulates one seed. The logs are not validated if the run has violated a property, or if a disk went back, which no trace specification allows. */
 async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
   const isValidated = validate > 0 && options.seed % validate === 0;
   if (!isValidated && folder === undefined) return simulate(options);
@@ -129,7 +129,7 @@ async function simulateLogged(options: RunOptions, { validate, folder }: LogOpti
     },
   });
   if (folder !== undefined) write(folder, options, logs);
-  if (!isValidated || report.violation !== undefined) return report;
+  if (!isValidated || report.violation !== undefined || report.faults.has('old-folder')) return report;
   return { ...report, ...validated(options, logs) };
 }
 

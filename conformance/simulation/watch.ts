@@ -74,6 +74,8 @@ export class Watch {
   elections = 0;
   private readonly properties: Properties;
   private readonly groups: readonly GroupHistory[];
+  /** The servers whose folders were replaced with old copies, and that have not recovered. */
+  private readonly old: Set<string> = new Set();
 
   /** @param members the initial voters */
   constructor(groups: number, members: readonly string[], properties: Properties) {
@@ -91,6 +93,35 @@ export class Watch {
   /** The number of committed entries, in all groups. */
   get committed(): number {
     return this.groups.reduce((sum, g) => sum + g.committed.length, 0);
+  }
+
+  /**
+   * Whether these servers may lose data, too. In every group, one voter with an intact folder must have all committed entries. Unless the intact voters
+   * are a majority, that voter must also know the highest term, or a lost term could be used again.
+   */
+  survivesLossOf(servers: readonly string[]): boolean {
+    return this.groups.every(({ committed, seen, voters }) => {
+      const term = Math.max(...[...seen.values()].map(({ view }) => view.term));
+      // The voters of an uncommitted configuration count too, because they may take over.
+      const sets = [...(voters[0]?.sets ?? []), ...[...seen.values()].flatMap(({ view }) => (view.term === term ? [view.voters] : []))];
+      return sets.every((names) => {
+        const intact = names.flatMap((name) => (servers.includes(name) || this.old.has(name) ? [] : (seen.get(name) ?? [])));
+        const hasAll = ({ stored }: Seen): boolean => committed.every(({ content }, n) => this.holds(stored, n + 1, content));
+        return intact.some((one) => hasAll(one) && (intact.length * 2 > names.length || one.view.term === term));
+      });
+    });
+  }
+
+  /** A server's folder was replaced. Until it has recovered, the entries that it lacks do not count against their durability. */
+  rolledBack(server: string): void {
+    this.old.add(server);
+    for (const { seen } of this.groups) seen.delete(server);
+  }
+
+  /** A server says that it has recovered. @throws Violation if that leaves a committed entry on too few disks */
+  recovered(server: string): void {
+    this.old.delete(server);
+    for (const history of this.groups) for (let k = 1; k <= history.committed.length; k++) this.checkDurable(history, k);
   }
 
   /** Checks a replica's new state, which must be on disk. @throws Violation */
@@ -201,7 +232,7 @@ export class Watch {
     const content = committed[k - 1]?.content;
     const lacks = (name: string): boolean => {
       const stored = seen.get(name)?.stored;
-      return stored === undefined || !this.holds(stored, k, content);
+      return !this.old.has(name) && (stored === undefined || !this.holds(stored, k, content));
     };
     const all = [...new Set(voters.flat())];
     const describe = (): string =>

@@ -1,7 +1,9 @@
 import { assert } from '../core/index.ts';
 import type { MachineAt, NewVoters, ReplicaEvent, View } from './contract/runnable.ts';
+import { DivergedError } from './diverged.ts';
 import { type Clock, electors, LeaseClock, Timers, type Timing } from './elections.ts';
 import { Flow } from './flow.ts';
+import { admits, type Limits, NO_LIMITS } from './limits.ts';
 import { Mail } from './mail.ts';
 import { Outsiders } from './outsiders.ts';
 import { Reads } from './reads.ts';
@@ -67,6 +69,9 @@ export interface Turn<T> {
 /** A read of the caller, or one that the loop makes to be sure that it still leads. */
 type Reader<T> = { readonly token: T } | { readonly confirm: () => void };
 
+/** An input that waits for the next turn. */
+type Queued = ReplicaEvent<unknown> | { readonly type: 'Forget'; readonly server: string } | { readonly type: 'Resign' };
+
 /** The maximum total length of the entries to apply in one turn. The limit keeps a replica responsive while it catches up. */
 const MAX_APPLIED = 65_536;
 
@@ -81,7 +86,8 @@ export class Loop<T> {
   private readonly outsiders: Outsiders;
   private readonly reads: Reads<Reader<T>> = new Reads();
   /** Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before its own write of the entry is durable. */
-  private events: ReplicaEvent<unknown>[] = [];
+  private events: Queued[] = [];
+  private limits: Limits = NO_LIMITS;
   private outgoing: Outgoing[] = [];
   private notices: Message[] = [];
   private current: View;
@@ -141,6 +147,7 @@ export class Loop<T> {
 
   /** Time has passed. See `Timers.due`. */
   tick(beat: boolean, period: number): void {
+    if (!this.limits.takesPart) this.timers.restart();
     this.events.push(...this.timers.due(beat, period, this.current));
   }
 
@@ -162,6 +169,25 @@ export class Loop<T> {
   /** Restarts the election timer. */
   postponeElection(): void {
     this.timers.restart();
+  }
+
+  limit(limits: Limits): void {
+    this.limits = limits;
+  }
+
+  /** Brings the election forward if no voter was heard during the last election timeout. */
+  hurryIfLeaderless(): void {
+    if (!electors(this.current).some((name) => this.hears(name))) this.timers.hurry(this.current);
+  }
+
+  /** See `Recoverable.forget`. It takes effect after the messages that have already arrived. */
+  forget(server: string): void {
+    this.events.push({ type: 'Forget', server });
+  }
+
+  /** Makes a leader step down in the next turn, unless it is a quorum by itself. */
+  resign(): void {
+    this.events.push({ type: 'Resign' });
   }
 
   receive(from: string, body: Body): void {
@@ -227,7 +253,11 @@ export class Loop<T> {
     this.events = [];
     let isBeat = false;
     for (const event of events) {
-      if (event.type !== 'HeartbeatTimeout') this.handle(event);
+      if (event.type === 'Receive') this.deliver(event);
+      else if (event.type === 'Forget') replica.forget(event.server);
+      else if (event.type === 'Resign') this.collect(replica.checkQuorum([]));
+      else if (event.type === 'ElectionTimeout' && !(this.limits.takesPart && this.limits.mayCampaign)) continue;
+      else if (event.type !== 'HeartbeatTimeout') this.handle(event);
       else {
         isBeat = true;
         this.renewLease();
@@ -277,6 +307,21 @@ export class Loop<T> {
   private accepted(): Acceptance {
     this.look();
     return { accepted: true, index: this.current.last };
+  }
+
+  /** Handles a message, unless the limits forbid it. @throws DivergedError if it replaces a committed entry, before that reaches the disk */
+  private deliver(event: Extract<Queued, { readonly type: 'Receive' }>): void {
+    const { replica, limits } = this;
+    const { term, commit } = this.current;
+    const isFree = limits.takesPart && limits.mayVote && limits.floor < term;
+    if (!isFree && !admits(limits, replica.view().term, replica.terms(event.m))) return;
+    const value = replica.value(commit);
+    this.handle(event);
+    const isSame = replica.value(commit) === value;
+    if (isSame && value !== undefined) return;
+    const { first, last } = replica.view();
+    if (commit >= first && (!isSame || commit > last))
+      throw new DivergedError(`the leader lacks the committed entry ${commit}, so other servers must have lost data`);
   }
 
   private handle(event: ReplicaEvent<unknown> | NewVoters): Handled {

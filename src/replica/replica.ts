@@ -3,10 +3,12 @@ import type {
   Follower,
   MachineAt,
   NewVoters,
+  Rank,
   ReadAt,
   ReplicaEvent,
   Runnable,
   Stored,
+  Terms,
   TimedEvent,
   View,
   Weight,
@@ -59,6 +61,10 @@ export interface Replica {
   readonly hasPreVote: boolean;
   /** See `Runnable.followers`. Returns `undefined` if the protocol sends entries by itself. */
   followers(): readonly Follower[] | undefined;
+  /** See `Recoverable` for these three. */
+  terms(m: unknown): Terms;
+  rank(): Rank;
+  forget(server: string): void;
   /** Writes a piece of the next snapshot ahead of time, with the next changes. */
   keep(text: string): void;
   /** Returns the changes to write. They must be written before the next call. */
@@ -175,6 +181,18 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   followers(): readonly Follower[] | undefined {
     return this.p.runnable.followers?.(this.p.self, this.state);
+  }
+
+  terms(m: unknown): Terms {
+    return this.p.runnable.recovery?.terms(m) ?? { term: undefined, election: undefined, isGrant: false };
+  }
+
+  rank(): Rank {
+    return this.p.runnable.recovery?.rank(this.state) ?? [0, this.view().last];
+  }
+
+  forget(server: string): void {
+    this.state = this.p.runnable.recovery?.forget(this.state, server) ?? this.state;
   }
 
   keep(text: string): void {

@@ -29,6 +29,7 @@ interface Flags {
   readonly boundaries?: readonly string[];
   readonly acceptQuorum?: number;
   readonly new?: boolean;
+  readonly recoverWithout?: readonly string[];
   readonly keyFile?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
@@ -97,6 +98,11 @@ export function registerNode(program: Command, host: Host): void {
       positiveInteger('--accept-quorum'),
     )
     .option('--new', 'declare that this server has never been in the cluster, so that it starts without waiting for all other servers')
+    .option(
+      '--recover-without <names>',
+      'servers that are gone for ever: if the data folder is an old copy, recover without them, and lose the writes that only they had',
+      list,
+    )
     .option('--key-file <file>', 'a file with a shared secret of at least 16 characters, which the servers use to authenticate each other')
     .option(
       '--tls-cert <file>',

@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { EPISODES, type FaultKind, NOISES } from '../../../src/node/server/simulation/faults.ts';
+import { FAULT_KINDS, type FaultKind } from '../../../src/node/server/simulation/faults.ts';
 import { PROTOCOLS, protocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/common/errors.ts';
 import { isUserProject } from '../../project/folder.ts';
@@ -55,8 +55,6 @@ const VALIDATE = 10;
 const MAX_NODES = 9;
 const MAX_GROUPS = 10;
 
-const KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES];
-
 const CODES: Readonly<Record<SimulationVerdict, number>> = {
   ok: EXIT.ok,
   safety: EXIT.safety,
@@ -77,10 +75,10 @@ export function registerSimulate(program: Command, host: Host): void {
     .option('--steps <n>', 'number of events that the replicas handle before the faults stop', positiveInteger('--steps'), STEPS)
     .option('--nodes <n>', 'number of servers', positiveInteger('--nodes'), 3)
     .option('--groups <n>', 'number of consensus groups that the keys are divided among', positiveInteger('--groups'), 1)
-    .option('--without <kinds>', `do not inject these faults; a comma-separated list from ${KINDS.join(',')}`, kindList, [])
+    .option('--without <kinds>', `do not inject these faults; a comma-separated list from ${FAULT_KINDS.join(',')}`, kindList, [])
     .option(
       '--validate <n>',
-      'run trace validation on every n-th seed, as lockstep validate does; 0 turns it off',
+      'run trace validation on every n-th seed, as lockstep validate does, unless an old folder came back in it; 0 turns it off',
       naturalNumber('--validate'),
       VALIDATE,
     )
@@ -95,9 +93,9 @@ export function registerSimulate(program: Command, host: Host): void {
 
 function kindList(text: string): readonly FaultKind[] {
   const words = text.split(',');
-  const kinds = KINDS.filter((kind) => words.includes(kind));
+  const kinds = FAULT_KINDS.filter((kind) => words.includes(kind));
   if (kinds.length === words.length) return kinds;
-  throw usageError(`--without needs kinds of faults, separated by commas, from ${KINDS.join(', ')}; not ${JSON.stringify(text)}`);
+  throw usageError(`--without needs kinds of faults, separated by commas, from ${FAULT_KINDS.join(', ')}; not ${JSON.stringify(text)}`);
 }
 
 /** The options for the first seed of each protocol. */
@@ -178,6 +176,7 @@ function simulationText(result: SimulationResult, withColors: boolean): string {
     row('committed entries', (t) => t.committed),
     row('operations answered', (t) => t.answered),
     row('operations without answer', (t) => t.unanswered),
+    row('seeds with an old folder', (t) => t.rolledBack),
     row('seeds with validated logs', (t) => t.validated),
     row('actions in these logs', (t) => t.explained),
     row('seeds not judged to the end', (t) => t.unjudged.length),

@@ -2,7 +2,9 @@ import type { LoggedRequest, Reply } from '../../client/index.ts';
 import { asGiven } from '../../core/assert.ts';
 import { assert, type Tagged } from '../../core/index.ts';
 import type { LeaseTimes, NewVoters, Runnable, View } from '../../replica/contract/runnable.ts';
+import { DivergedError } from '../../replica/diverged.ts';
 import { electors } from '../../replica/elections.ts';
+import type { Records } from '../../replica/records.ts';
 import { openReplica } from '../../replica/replica.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
 import { type Application, ApplyError, UnreadableError, whyNotSend } from './application.ts';
@@ -13,6 +15,8 @@ import { STOPPING, type Withdraw } from './gateway.ts';
 import { Group, type Parts } from './group.ts';
 import { type Goal, Membership, type Progress } from './membership.ts';
 import { type Position, Reports } from './reports.ts';
+import { isLedgerRecord } from './rollback/ledger.ts';
+import { Rollbacks } from './rollback/rollbacks.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, replicated } from './state-machine.ts';
 import { isFormatRecord, Versions } from './versions.ts';
@@ -64,6 +68,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private failure: Error | undefined;
   private readonly versions: Versions<V, O> | undefined;
   private readonly reports: Reports;
+  private readonly rollbacks: Rollbacks;
   private readonly flush: () => void;
   private readonly outbox: Map<string, Envelope[]> = new Map();
   private state: 'running' | 'stopping' | 'stopped' = 'running';
@@ -81,13 +86,14 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     world: World,
     protocol: string,
     flush: () => void,
-    storedFormat: string | undefined,
+    records: Records,
     open: (parts: Omit<Parts<V, O, R>, 'replica' | 'machine' | 'group'>) => readonly Group<V, O, R>[],
   ) {
     [this.settings, this.app, this.world, this.protocol, this.flush] = [settings, app, world, protocol, flush];
     const send = (to: string, envelope: Envelope): void => this.send(to, envelope);
     const groups = (): readonly { readonly view: View; readonly value: V }[] => this.groups.map((g) => g.current());
-    this.versions = app.formats && new Versions({ formats: app.formats, settings, world, stored: storedFormat, groups, send });
+    const stored = records.find(([key]) => isFormatRecord(key))?.[1];
+    this.versions = app.formats && new Versions({ formats: app.formats, settings, world, stored, groups, send });
     const positions = (): readonly Position[] => this.groups.map((g) => g.position());
     this.reports = new Reports({ world, others: () => this.others(), positions, send });
     this.groups = open({
@@ -101,6 +107,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       sendAtOnce: (to, envelope) => this.transmit(to, [envelope]),
       knowsChunks: (server) => this.reports.of(server) !== undefined,
     });
+    const [others, wake] = [(): readonly string[] => this.others(), (): void => this.wake()];
+    this.rollbacks = new Rollbacks({ settings, records, groups: this.groups, others, send, wake });
     this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups: this.groups, world, send });
     this.membership = new Membership({ settings, group: this.first(), world, send, wake: () => this.wake() });
     this.control = new Control({ settings, world, groups: this.groups, reports: this.reports, isCutting: () => !this.cuts.isIdle, send });
@@ -174,7 +182,12 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
 
   status(): Status {
     const { self, members, boundaries } = this.settings;
-    const groups = this.groups.map((g, n) => ({ group: n, from: n === 0 ? '' : (boundaries[n - 1] ?? ''), ...g.status() }));
+    const groups = this.groups.map((g, n) => ({
+      group: n,
+      from: n === 0 ? '' : (boundaries[n - 1] ?? ''),
+      ...g.status(),
+      ...this.rollbacks.status(n),
+    }));
     return { self, protocol: this.protocol, members, groups, ...(this.versions && { format: this.versions.status() }), ...this.counts };
   }
 
@@ -288,7 +301,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     const drop = (): void => {
       this.counts.dropped += 1;
     };
-    if (this.versions?.heard(from, envelope) === true || this.reports.heard(from, envelope)) return;
+    const isProbe = this.versions?.heard(from, envelope) === true;
+    if (this.rollbacks.heard(from, envelope) || isProbe || this.reports.heard(from, envelope)) return;
     if (group === undefined) return drop();
     if (this.control.heard(from, envelope)) return;
     switch (envelope.kind) {
@@ -340,7 +354,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     const envelopes = this.versions?.outgoing(to, all) ?? all;
     if (envelopes.length === 0) return;
     this.counts.sent += envelopes.length;
-    this.world.send(to, envelopes);
+    this.world.send(to, this.rollbacks.stamped(envelopes));
   }
 
   private wake(): void {
@@ -355,6 +369,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       f();
     } catch (error) {
       if (error instanceof UnreadableError || error instanceof ApplyError || error instanceof ChunkError) return this.fail(error);
+      if (error instanceof DivergedError) return this.fail(error);
       if (error instanceof DiskError) return this.fail(error.cause);
       // The message includes the stack, because the operator has no other way to locate the bug.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
@@ -365,7 +380,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
     if (this.state !== 'running') return;
     assert(this.phase === 'scheduled', 'two turns at once');
     this.counts.turns += 1;
-    const changes: readonly Change[] = [...this.groups.flatMap((g) => g.turn()), ...(this.versions?.changes() ?? [])];
+    const changes: Change[] = [...this.groups.flatMap((g) => g.turn()), ...(this.versions?.changes() ?? [])];
+    changes.push(...this.rollbacks.changes(changes.length > 0));
     this.flush();
     if (changes.length === 0) return this.release();
     this.phase = 'writing';
@@ -387,6 +403,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private release(): void {
     this.phase = 'idle';
     this.isReleasing = true;
+    this.rollbacks.written();
     for (const g of this.groups) g.release();
     // Messages go out before entries are applied, because other servers wait for them.
     this.post();
@@ -413,6 +430,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
         if (!beat) return;
         this.versions?.beat();
         this.reports.beat();
+        this.rollbacks.beat();
       });
       if (this.state === 'running') this.tickLater();
     });
@@ -467,14 +485,14 @@ export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
   const stray = records.find(([key]) => key.group >= count);
   if (stray !== undefined) throw new Error(`the disk has records of group ${stray[0].group}, but there are only ${count} groups`);
   const own = Array.from({ length: count }, (): (typeof records)[number][] => []);
-  for (const record of records) if (!isFormatRecord(record[0])) own[record[0].group]?.push(record);
+  for (const record of records) if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0])) own[record[0].group]?.push(record);
   return new LockstepServer(
     settings,
     app,
     world,
     runnable.name,
     () => tracer?.flush(),
-    records.find(([key]) => isFormatRecord(key))?.[1],
+    records,
     (parts) =>
       own.map((recordsOfGroup, group) => {
         const machine = replicated(app, sessionTimeout);

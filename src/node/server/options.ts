@@ -37,6 +37,8 @@ export interface ServerOptions {
   readonly acceptQuorum?: number;
   /** Declares that this server has never joined the cluster, so it does not ask the others at its first start. */
   readonly isNew?: boolean;
+  /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
+  readonly recoverWithout?: readonly string[];
   /** A shared secret of at least 16 characters, with which servers authenticate each other. */
   readonly key?: string;
   readonly tls?: Certificates;
@@ -123,6 +125,7 @@ export function checkOptions(options: ServerOptions): void {
   for (const address of Object.values(peers)) addressOf(address);
   const stranger = members.find((name) => peers[name] === undefined);
   if (stranger !== undefined) refuse(`the member ${stranger} is not among the servers`);
+  if (options.recoverWithout?.includes(self) === true) refuse(`${self} cannot recover without itself`);
   if (groups > MAX_GROUPS || boundaries.length >= MAX_GROUPS) refuse(`a server has at most ${MAX_GROUPS} groups`);
   if (!boundaries.every((from, n) => compare(boundaries[n - 1] ?? '', from) < 0)) refuse('the boundaries of groups must ascend');
   if (key !== undefined && key.length < SHORTEST_KEY) refuse(`a key needs ${SHORTEST_KEY} characters or more`);
@@ -139,7 +142,7 @@ export function checkOptions(options: ServerOptions): void {
 
 /** Derives a server's settings from its options. @param client a client name that was never used before */
 export function settingsFor(
-  { self, peers, protocol, leaseReads, clockDrift, tuning }: Omit<ServerOptions, 'data'>,
+  { self, peers, protocol, leaseReads, clockDrift, recoverWithout, tuning }: Omit<ServerOptions, 'data'>,
   agreed: Readonly<Record<string, string>>,
   client: string,
 ): Settings {
@@ -158,6 +161,7 @@ export function settingsFor(
     leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
     ...(leaseReads === undefined ? {} : { leaseReads }),
     ...(clockDrift === undefined ? {} : { clockDrift }),
+    ...(recoverWithout === undefined ? {} : { recoverWithout }),
     ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
     ...tuning,
     // This must be the same on all servers, or their state machines would diverge.

@@ -35,6 +35,8 @@ export interface Settings {
   readonly clockDrift?: number;
   /** For MultiPaxos: how many members must accept a command. Default: a majority. */
   readonly acceptQuorum?: number;
+  /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
+  readonly recoverWithout?: readonly string[];
   /** The maximum number of uncommitted entries (batches) that a leader appends. */
   readonly pipeline: number;
   /** No more commands are put into a batch once it has this length. */

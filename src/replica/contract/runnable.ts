@@ -88,6 +88,28 @@ export interface ReadAt {
   readonly index: number;
 }
 
+/** The terms or ballots of a message. */
+export interface Terms {
+  /** The sender's term, if the message carries it. */
+  readonly term: number | undefined;
+  /** If the message requests or grants a vote, the term of that election. */
+  readonly election: number | undefined;
+  readonly isGrant: boolean;
+}
+
+/** How far a replica's log has come. Ranks are compared like words in a dictionary. */
+export type Rank = readonly [major: number, minor: number];
+
+/** What a protocol must provide so that a replica can recover from an old copy of its disk. */
+export interface Recoverable<S> {
+  /** Reads the terms of a message that is not validated yet. */
+  terms(m: unknown): Terms;
+  /** Of several old copies, those with the highest ranks are the first to vote. */
+  rank(state: S): Rank;
+  /** Forgets what another server has confirmed, because that server has lost it. */
+  forget(state: S, server: string): S;
+}
+
 /**
  * A protocol, as the replica loop runs it. `C` is its configuration, `S` a replica's state, `M` its messages, `I` its actions, and `D` the durable part
  * of the state.
@@ -170,6 +192,8 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
    * timeout without sending its messages, so that the replica supports the first candidate.
    */
   readonly hasPreVote?: boolean;
+  /** Without this, a replica whose disk is old still waits for the other voters, but then votes before it has caught up. */
+  readonly recovery?: Recoverable<S>;
   /** Whether the step resets the election timer, because the replica heard from a leader, voted, or ran for election (Raft, section 5.2). */
   restartsTimer(before: S, after: S, taken: readonly I[]): boolean;
 }

@@ -1,5 +1,5 @@
 import { asRecord } from '../../core/assert.ts';
-import { compare, none, type Taken } from '../../core/index.ts';
+import { compare, none, read, type Taken } from '../../core/index.ts';
 import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
@@ -24,7 +24,7 @@ import {
 } from '../../multi-paxos/index.ts';
 import { whyNotNow } from '../../multi-paxos/members.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
-import type { NewVoters, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
+import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
 
 /** Adapts src/multi-paxos to the replica loop. */
 
@@ -121,6 +121,17 @@ function replaceable(m: MultiPaxosMessage): Weight | undefined {
   return m.type === 'Heartbeat' ? 'light' : undefined;
 }
 
+const recovery: Recoverable<MultiPaxosState> = {
+  terms: (m) => {
+    const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'bal'))];
+    return { term, election: type === '1a' || type === '1b' ? term : undefined, isGrant: type === '1b' };
+  },
+  // The commit comes first, so that no copy is left out of an election while it knows more decisions than one that takes part.
+  rank: (s) => [s.commit, LastSlot(s)],
+  // A replica asks for the slots that it lacks, whatever it has accepted before.
+  forget: (s) => s,
+};
+
 export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosMessage, MultiPaxosInput, MultiPaxosDurable> = {
   name: 'multi-paxos',
   config: (voters, _, servers, __, acceptQuorum) => ({
@@ -181,5 +192,6 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
     const durable = decodeDurable({ ...meta, votes: log, ...(slot !== 0 && { snapshot: { slot, machine, ...rest } }) });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
   },
+  recovery,
   restartsTimer,
 };

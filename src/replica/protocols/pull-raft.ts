@@ -1,4 +1,4 @@
-import { match, none, read } from '../../core/index.ts';
+import { except, match, none, read } from '../../core/index.ts';
 import { notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
@@ -18,8 +18,9 @@ import {
   whyNotNow,
   whyRefused,
 } from '../../pull-raft/index.ts';
+import { LastTerm, NoPosition } from '../../pull-raft/log.ts';
 import { sharedDurable } from '../../pull-raft/protocol.ts';
-import type { Role, Runnable, View } from '../contract/runnable.ts';
+import type { Recoverable, Role, Runnable, View } from '../contract/runnable.ts';
 
 /** Adapts src/pull-raft/step.ts to the replica loop. */
 
@@ -68,6 +69,23 @@ function membersIn(c: PullRaftConfig, s: RunningMember): Pick<View, 'voters' | '
   const { voters, learners } = ConfigOf(c, s);
   return s.wanted === undefined ? { voters, learners } : { ...s.wanted, outgoing: voters };
 }
+
+const recovery: Recoverable<RunningMember> = {
+  terms: (m) => {
+    const term = read.index(read.peek(m, 'term'));
+    const isGrant = read.peek(m, 'voteGranted') === true;
+    const isVote = isGrant || read.peek(m, 'type') === 'RequestVoteRequest';
+    return { term, election: isVote && term !== undefined ? term + Number(read.peek(m, 'dryRun') === true) : undefined, isGrant };
+  },
+  rank: (s) => [LastTerm(s), LastIndex(s)],
+  forget: (s, j) => ({
+    ...s,
+    lastPosition: except(s.lastPosition, j, NoPosition),
+    // The old copy also has an old rollback id, so that id no longer shows whether the log of j has changed.
+    cursor: s.syncSource === j ? -1 : s.cursor,
+    ...(s.heldBy && { heldBy: s.heldBy.filter((name) => name !== j) }),
+  }),
+};
 
 export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, PullRaftDurable> = {
   name: 'pull-raft',
@@ -144,5 +162,6 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     const isWhole = index === (read.peek(snapshot, 'lastIncludedIndex') ?? 0);
     return isWhole ? decodeDurable({ votedFor: undefined, ...meta, log, ...taken }) : undefined;
   },
+  recovery,
   restartsTimer,
 };

@@ -1,5 +1,5 @@
 /** Raft as a replica runs it: src/raft/step.ts with PreVote, CheckQuorum, pipelining, and the no-op that reads and membership changes need. */
-import { assert } from '../../core/index.ts';
+import { assert, except, read } from '../../core/index.ts';
 import { changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
   Base,
@@ -26,7 +26,7 @@ import {
 } from '../../raft/index.ts';
 import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
-import type { NewVoters, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
+import type { NewVoters, Recoverable, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
 
 /** The largest number of entries in one message. Each entry is a batch of commands. */
 export const MAX_ENTRIES = 64;
@@ -101,6 +101,19 @@ function whyRefused(self: string, s: RaftState, event: ReplicaEvent<RaftMessage>
   return behind === undefined ? 'it makes no sense' : notCaughtUp(behind, { has: matchIndexOf(s, behind), needs: s.commitIndex });
 }
 
+const recovery: Recoverable<RaftState> = {
+  terms: (m) => {
+    const [type, term] = [read.peek(m, 'type'), read.index(read.peek(m, 'term'))];
+    const isGrant = read.peek(m, 'voteGranted') === true;
+    const isVote = isGrant || type === 'RequestVoteRequest' || type === 'RequestPreVoteRequest';
+    const isPreVote = type === 'RequestPreVoteRequest' || type === 'RequestPreVoteResponse';
+    return { term, election: isVote && term !== undefined ? term + Number(isPreVote) : undefined, isGrant };
+  },
+  rank: (s) => [LastTerm(s), LastIndex(s)],
+  // RaftRollback!Answer. A leader never resends the entries up to matchIndex.
+  forget: (s, j) => (matchIndexOf(s, j) === 0 ? s : { ...s, matchIndex: except(s.matchIndex, j, 0) }),
+};
+
 export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftDurable> = {
   name: 'raft',
   config: (initVoters, condense, servers, leases) => ({
@@ -164,5 +177,6 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, RaftInput, RaftD
     const durable = decodeDurable({ votedFor: undefined, ...meta, log, snapshot: { ...snapshot, machine } });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
   },
+  recovery,
   restartsTimer,
 };

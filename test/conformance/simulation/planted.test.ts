@@ -7,6 +7,8 @@ import {
   earlyRelease,
   forgetsItsVote,
   leadersClockStands,
+  nobodyObjects,
+  oldFoldersVote,
   readsWithoutRound,
   retriesAreNew,
   tellsTwice,
@@ -24,6 +26,8 @@ interface Planted {
   /** The seeds that are tried, in place of those from `seed` on, and how long a run of them is. */
   readonly rare?: { readonly seeds: readonly number[]; readonly steps: number };
   readonly property: string;
+  /** Whether old folders come back. They are left out where they would only hide the bug. */
+  readonly oldFolders?: boolean;
   /** What the run says of it, beside other things. */
   readonly says?: string;
 }
@@ -33,13 +37,13 @@ const LONG_PARTITIONS = [297, 1333, 1629, 1821, 1928, 2544, 2610, 3446];
 
 const PLANTED: readonly Planted[] = [
   { name: 'messages leave before the disk write is made', plant: earlyRelease, protocol: 'raft', seed: 1, property: 'CommittedIsDurable' },
-  { name: 'a leader answers before the commit', plant: answersBeforeCommit, protocol: 'multi-paxos', seed: 261, property: 'MachinesAgree' },
+  { name: 'a leader answers before the commit', plant: answersBeforeCommit, protocol: 'multi-paxos', seed: 116, property: 'MachinesAgree' },
   { name: 'a retry is a new command', plant: retriesAreNew, protocol: 'multi-paxos', seed: 2, property: 'Linearizable' },
   {
     name: 'a leader reads without asking whether it leads',
     plant: readsWithoutRound,
     protocol: 'multi-paxos',
-    seed: 21,
+    seed: 43,
     property: 'Linearizable',
   },
   {
@@ -50,8 +54,24 @@ const PLANTED: readonly Planted[] = [
     rare: { seeds: LONG_PARTITIONS, steps: 3000 },
     property: 'Linearizable',
   },
+  {
+    name: 'an old folder is not checked',
+    plant: nobodyObjects,
+    protocol: 'raft',
+    seed: 4,
+    property: 'LeaderCompleteness',
+    oldFolders: true,
+  },
+  {
+    name: 'a server with an old folder votes at once',
+    plant: oldFoldersVote,
+    protocol: 'multi-paxos',
+    seed: 8,
+    property: 'MachinesAgree',
+    oldFolders: true,
+  },
   { name: 'a vote is not written', plant: forgetsItsVote, protocol: 'raft', seed: 3, property: 'VoteIsFinal' },
-  { name: 'half of what belongs together is written', plant: tornWrites, protocol: 'raft', seed: 84, property: 'NoError' },
+  { name: 'half of what belongs together is written', plant: tornWrites, protocol: 'raft', seed: 105, property: 'NoError' },
   {
     name: 'a write ends twice',
     plant: tellsTwice,
@@ -64,12 +84,12 @@ const PLANTED: readonly Planted[] = [
 
 it.each(PLANTED)(
   '$name: $property',
-  ({ plant, protocol, seed: first, rare, property, says = '' }) => {
+  ({ plant, protocol, seed: first, rare, property, says = '', oldFolders = false }) => {
     const found = new Set<string>();
     const { seeds, steps } = rare ?? { seeds: Array.from({ length: SEEDS }, (_, n) => first + n), steps: 500 };
     for (const seed of seeds) {
       if (found.has(property)) break;
-      const { violation } = simulate({ protocol, nodes: 3, groups: 1, steps, seed, plant });
+      const { violation } = simulate({ protocol, nodes: 3, groups: 1, steps, seed, plant, without: oldFolders ? [] : ['old-folder'] });
       if (violation?.message.includes(says) === true) found.add(violation.property);
     }
     expect([...found]).toContain(property);

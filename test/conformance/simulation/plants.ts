@@ -1,5 +1,6 @@
 /** Bugs of shells, as they were in real systems, each put between a server and what it stands on. */
 import type { Plant } from '../../../conformance/simulation/servers.ts';
+import { readGreeting } from '../../../src/node/server/rollback/greeting.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 
 /** The disk says that a write is made before it is: messages leave, and clients are answered, of what a crash undoes. */
@@ -126,4 +127,28 @@ export const tornWrites: Plant = {
       close: () => world.disk.close(),
     },
   }),
+};
+
+/** The check is omitted: servers still remember each other's writes, but never object to a folder, and accept messages from any run. */
+export const nobodyObjects: Plant = {
+  world: (world) => {
+    const changed = (e: Envelope): Envelope => {
+      const { stamp: _, ...unstamped } = e;
+      if (e.kind !== 'refusal') return unstamped;
+      const greeting = readGreeting(e.greeting);
+      if (greeting === undefined) return e;
+      const runs = greeting.runs.map(({ id, from }) => ({ id, from }));
+      return { ...e, greeting: { ...greeting, runs, verdict: greeting.verdict && { ...greeting.verdict, is: 'intact' } } };
+    };
+    return { ...world, send: (to, envelopes) => world.send(to, envelopes.map(changed)) };
+  },
+};
+
+/** A server notices that its folder is old, but does not recognize votes, and so gives them before it has caught up. */
+export const oldFoldersVote: Plant = {
+  protocol: (runnable) => {
+    const { recovery } = runnable;
+    if (recovery === undefined) return runnable;
+    return { ...runnable, recovery: { ...recovery, terms: (m) => ({ ...recovery.terms(m), election: undefined }) } };
+  },
 };

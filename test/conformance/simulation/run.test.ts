@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../conformance/simulation/run.ts';
+import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 
 const options = { nodes: 3, groups: 1, steps: 300 };
 
@@ -11,6 +12,12 @@ describe('a simulated cluster', () => {
       expect(report.steps).toBeGreaterThanOrEqual(300);
       expect([report.elections, report.answered, report.faults.size].every((n) => n > 0)).toBe(true);
     }
+  });
+
+  it.each(PROTOCOLS)('with %s loses nothing when old folders come back', (protocol) => {
+    const reports = [2, 4, 6].map((seed) => simulate({ protocol, ...options, groups: 2, steps: 600, seed }));
+    expect(reports.map(({ violation }) => violation)).toEqual([undefined, undefined, undefined]);
+    expect(reports.some(({ faults }) => faults.has('old-folder'))).toBe(true);
   });
 
   it('does the same again with the same seed', () => {

@@ -10,7 +10,9 @@ import { CALM, type Conditions, type Machines, type Process, type WriteFault } f
 export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift'] as const;
 /** Faults that start at some moment and end later. */
 export const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
-export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number];
+/** All kinds. The simulator itself injects `old-folder`, because that fault depends on what the servers have committed. */
+export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, 'old-folder'];
+export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | 'old-folder';
 
 /** The faults of one run. */
 export interface Plan {
@@ -106,7 +108,7 @@ export class Faults<P extends Process> {
     machines.mend();
   }
 
-  private count(kind: FaultKind): void {
+  count(kind: FaultKind): void {
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
   }
 

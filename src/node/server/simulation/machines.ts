@@ -81,6 +81,12 @@ interface Clock {
   readonly ahead: number;
 }
 
+/** A copy of a machine's disk. */
+export interface Folder {
+  readonly records: readonly (readonly [Key, string])[];
+  readonly chunks: ReadonlyMap<string, Uint8Array>;
+}
+
 /** The error of a simulated failed write. */
 export class DiskFault extends Error {}
 
@@ -97,7 +103,7 @@ interface Run<P> {
 
 interface Machine<P> {
   readonly name: string;
-  readonly records: Records;
+  records: Records;
   /** The chunks of snapshots, which belong to the same disk as the records. */
   readonly chunks: Map<string, Uint8Array>;
   clock: Clock;
@@ -169,6 +175,22 @@ export class Machines<P extends Process> {
   /** Kills the machine's process. */
   crash(name: string): void {
     this.end(this.machine(name), undefined);
+  }
+
+  /** Copies the machine's disk at one moment. */
+  folder(name: string): Folder {
+    const { records, chunks } = this.machine(name);
+    return { records: records.read(), chunks: new Map(chunks) };
+  }
+
+  /** Kills the machine's process, and replaces its disk with a copy. */
+  replaceFolder(name: string, { records, chunks }: Folder): void {
+    const machine = this.machine(name);
+    this.end(machine, undefined);
+    machine.records = new Records();
+    machine.records.apply(records.map(([key, value]) => ({ key, value })));
+    machine.chunks.clear();
+    for (const [file, bytes] of chunks) machine.chunks.set(file, bytes);
   }
 
   /** Pauses the machine's process. Its events are delivered when it resumes. */

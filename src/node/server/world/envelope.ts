@@ -64,13 +64,18 @@ export interface RefusalEnvelope {
   readonly deaf?: boolean;
   /** The sender's progress (../reports.ts). The envelope's group is `NO_GROUP`. */
   readonly report?: unknown;
+  /** The history of the sender's folder (../rollback/greeting.ts). The envelope's group is `NO_GROUP`. */
+  readonly greeting?: unknown;
 }
 
 /** A group that no server has. Every release ignores the envelopes of such a group. */
 export const NO_GROUP = 1_000_000;
 
-/** The sender's log formats, attached to envelopes of every kind. Releases before 0.2.0 neither send nor read them. */
+/** Facts about the sender, attached to envelopes of every kind. Releases before 0.2.0 neither send nor read them. */
 interface Announcement {
+  /** The sender's run, and the number of durable writes in its folder. */
+  readonly stamp?: readonly [run: number, writes: number];
+  /** The sender's log formats. */
   readonly formats?: readonly [supported: number, enabled: number];
 }
 
@@ -86,6 +91,8 @@ export type Envelope = (
   Announcement;
 
 const isIndex = (x: unknown): x is number => Number.isSafeInteger(x) && Number(x) >= 0;
+
+const isPairOrAbsent = (x: unknown): boolean => x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));
 
 function isRequest(x: object): x is LoggedRequest<unknown> | ReadRequest<unknown> {
   const { type, client, session, serial, lowest, op } = asRecord(x);
@@ -109,9 +116,9 @@ function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, un
 
 function isEnvelope(x: unknown): x is Envelope {
   if (typeof x !== 'object' || x === null) return false;
-  const { kind, group, m, request, reply, failure, formats, names, name, data } = asRecord(x);
+  const { kind, group, m, request, reply, failure, formats, stamp, names, name, data } = asRecord(x);
   if (!isIndex(group)) return false;
-  if (formats !== undefined && !(Array.isArray(formats) && isIndex(formats[0]) && isIndex(formats[1]))) return false;
+  if (!isPairOrAbsent(formats) || !isPairOrAbsent(stamp)) return false;
   switch (kind) {
     case 'protocol':
     case 'offer':

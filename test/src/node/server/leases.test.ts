@@ -102,7 +102,8 @@ describe('a server that restarts', () => {
     }
     cluster.run(ELECTION - 10);
     expect(others.map((name) => cluster.servers.get(name)?.status().groups[0]?.role)).toEqual(['follower', 'follower']);
-    cluster.run(2 * ELECTION);
+    // They also wait three election timeouts for the silent leader, which might remember more of their folders.
+    cluster.run(3 * ELECTION);
     expect(others.some((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader')).toBe(true);
   });
 });

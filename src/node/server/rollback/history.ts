@@ -1,0 +1,49 @@
+import { read } from '../../../core/index.ts';
+
+/** The history of a data folder, and how another server tells that a part of it is missing. */
+
+/** A history keeps this many runs. */
+export const MAX_RUNS = 16;
+
+/** The time from one start of a server to its next start. */
+export interface Run {
+  /** A random number. */
+  readonly id: number;
+  /** The number of writes that the folder contained at the start. */
+  readonly from: number;
+  /** `committed`: the server committed new entries without knowing of a rollback. `recovered`: it completed its recovery from one. */
+  readonly outcome?: 'committed' | 'recovered';
+}
+
+/** What a server remembers of another server's folder: the ids of its runs, and the highest number of writes that the last of them confirmed. */
+export interface Memory {
+  readonly runs: readonly number[];
+  readonly writes: number;
+}
+
+/** `old`: the folder lacks confirmed writes. After that, its server has either `recovered`, or has `diverged` by committing without them. */
+export type Finding = 'intact' | 'old' | 'recovered' | 'diverged';
+
+/** Validates untrusted data as a history. */
+export const readRuns: read.Reader<readonly Run[]> = read.list((x) => {
+  const [id, from, outcome] = [read.index(read.peek(x, 'id')), read.index(read.peek(x, 'from')), read.peek(x, 'outcome')];
+  if (id === undefined || from === undefined) return undefined;
+  return outcome === 'committed' || outcome === 'recovered' ? { id, from, outcome } : { id, from };
+});
+
+/** Compares a folder's history with what is remembered of it. */
+export function examine(runs: readonly Run[], memory: Memory | undefined): Finding {
+  if (memory === undefined || includes(runs, memory)) return 'intact';
+  const common = runs.findLastIndex(({ id }) => memory.runs.includes(id));
+  // If the copy is older than all remembered runs, only the current run is known to come after the rollback.
+  const since = common < 0 && memory.runs.length >= MAX_RUNS ? runs.slice(-1) : runs.slice(common + 1);
+  const outcome = since.find((run) => run.outcome !== undefined)?.outcome;
+  return outcome === 'committed' ? 'diverged' : (outcome ?? 'old');
+}
+
+/** Whether a history includes the remembered writes. A history that no longer reaches back to them is trusted. */
+function includes(runs: readonly Run[], { runs: known, writes }: Memory): boolean {
+  const place = runs.findIndex(({ id }) => id === known.at(-1));
+  const next = runs[place + 1];
+  return (place >= 0 || runs.length >= MAX_RUNS) && (next === undefined || next.from >= writes);
+}

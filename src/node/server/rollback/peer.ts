@@ -1,0 +1,51 @@
+import type { Greeting, Verdict } from './greeting.ts';
+import { type Answer, answerOf } from './recovery.ts';
+
+/** What a server has learned about one other server from its greetings. None of it is durable. */
+export class Peer {
+  /** This server's verdict on the peer's current run. */
+  verdict: Verdict | undefined;
+  /** The peer's verdict on this server's current run. */
+  opinion: Verdict['is'] | undefined;
+  /** The peer's standing in each group, while this server recovers. */
+  answers: readonly Answer[] = [];
+  /** The peer's latest challenge. */
+  echo = '';
+  /** Whether its last envelope came from a release that sends no greetings. */
+  isEarlierRelease = false;
+  /** Whether it has sent an envelope from a run that is not linked. */
+  needsGreeting = false;
+  private readonly name: string;
+  private readonly ownRun: number;
+  private run: number | undefined;
+  private serial = 0;
+  private runsSeen = 0;
+
+  constructor(name: string, ownRun: number) {
+    [this.name, this.ownRun] = [name, ownRun];
+  }
+
+  get challenge(): string {
+    return `${this.ownRun}.${this.runsSeen}`;
+  }
+
+  /** Whether each server has accepted the other's current run. Only then do their replicas exchange messages. */
+  get isLinked(): boolean {
+    return this.verdict !== undefined && this.verdict.is !== 'old' && this.opinion !== undefined && this.opinion !== 'old';
+  }
+
+  /** Records a greeting of the peer's run `run`. Returns false if the greeting may be out of date. */
+  heard(run: number, { serial, challenge, echo, verdict, standings }: Greeting): boolean {
+    if (run === this.run && serial <= this.serial) return false;
+    this.echo = challenge;
+    if (run !== this.run) {
+      if (echo !== this.challenge) return false;
+      [this.run, this.verdict, this.answers] = [run, undefined, []];
+      this.runsSeen += 1;
+    }
+    this.serial = serial;
+    this.opinion = verdict?.run === this.ownRun ? verdict.is : undefined;
+    this.answers = this.opinion === 'recovering' ? standings.map((one, group) => answerOf(this.name, one, this.answers[group])) : [];
+    return true;
+  }
+}

@@ -1,0 +1,90 @@
+import { compare } from '../../../core/index.ts';
+import type { Rank } from '../../../replica/contract/runnable.ts';
+import type { Limits } from '../../../replica/limits.ts';
+
+/** Decides what a server with an old folder may do in one group. The rules are those of spec/raft/RaftRollback.tla. */
+
+/** A server's state in one group. */
+export interface Standing {
+  /** Whether the server has noticed that its folder is old, and has not caught up in this group. */
+  readonly isOld: boolean;
+  readonly term: number;
+  readonly rank: Rank;
+  /** The rank with which the server started. Old folders are ordered by it, because it cannot change unnoticed. */
+  readonly firstRank: Rank;
+  /** A decision needs a quorum of each set. There are two during a change of voters. */
+  readonly voters: readonly (readonly string[])[];
+  /** The last index of a leader whose log includes all committed entries. Other servers omit it. */
+  readonly last?: number;
+}
+
+/** The latest standing of another server. */
+export interface Answer extends Standing {
+  readonly server: string;
+  /** The term in the first answer of the server's current run. */
+  readonly firstTerm: number;
+}
+
+/** What a recovering server knows about one group. */
+export interface Survey {
+  readonly self: string;
+  readonly own: Standing;
+  readonly commit: number;
+  /** The floor of an earlier recovery, or the server's term when it noticed this rollback, whichever is higher. */
+  readonly floor: number;
+  readonly answers: readonly Answer[];
+  /** The servers that the operator has declared gone. */
+  readonly gone: readonly string[];
+  readonly acceptQuorum: number | undefined;
+}
+
+export interface Recovery {
+  /** The voters that have not answered. The server takes no part until there are none. */
+  readonly waitingFor: readonly string[];
+  /** Whether the recovery goes on without a voter that is gone. */
+  readonly isForced: boolean;
+  readonly limits: Limits;
+  readonly hasCaughtUp: boolean;
+}
+
+/** Adds a new standing to what the same run of a server has answered before. A leader's first `last` stays, so that a follower can reach it under load. */
+export function answerOf(server: string, standing: Standing, before: Answer | undefined): Answer {
+  const last = before?.term === standing.term ? before.last : undefined;
+  return { ...standing, ...(last !== undefined && { last }), server, firstTerm: before?.firstTerm ?? standing.term };
+}
+
+export function recoveryOf(survey: Survey): Recovery {
+  const { self, own, commit, answers, gone, acceptQuorum } = survey;
+  // The server's own list of members may be out of date.
+  const newest = answers.reduce<Standing>((best, answer) => (compare(answer.rank, best.rank) >= 0 ? answer : best), own);
+  const voters = [...new Set(newest.voters.flat())];
+  const heard = answers.filter(({ server }) => voters.includes(server));
+  const silent = voters.filter((name) => name !== self && !heard.some(({ server }) => server === name));
+  const waitingFor = silent.filter((name) => !gone.includes(name));
+  const floor = Math.max(survey.floor, ...heard.map(({ firstTerm }) => firstTerm));
+
+  const ownSets = newest.voters.filter((set) => set.includes(self));
+  const quorum = ({ length }: readonly string[]): number => length + 1 - (acceptQuorum ?? Math.ceil(length / 2));
+  const before = heard.filter((answer) => !answer.isOld || outranks(answer, self, own.firstRank));
+  // RaftRollback!IsNeeded. Those that may vote are exactly one quorum, so every intact server must take part in the election.
+  const mayVote = ownSets.some((set) => before.filter(({ server }) => set.includes(server)).length < quorum(set));
+  // A removed server has no vote of its own, and may be the only one that knows the new voters.
+  const mayWin = mayVote || ![...voters, ...own.voters.flat()].includes(self);
+  // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
+  const mustRevealTerm = before.every(({ term }) => term < own.term) && ownSets.every((set) => quorum(set) > 1);
+
+  const hasLeadersLog = (leader: Standing): boolean => leader.term >= floor && leader.last !== undefined && leader.last <= commit;
+  const isComplete = own.term >= floor && [own, ...answers].some(hasLeadersLog);
+  const takesPart = waitingFor.length === 0;
+  return {
+    waitingFor,
+    isForced: takesPart && silent.length > 0,
+    limits: { takesPart, floor, mayVote, mayWin, mayCampaign: mayWin || mustRevealTerm },
+    hasCaughtUp: takesPart && isComplete,
+  };
+}
+
+/** RaftRollback!Outranks. */
+function outranks({ server, firstRank }: Answer, self: string, rank: Rank): boolean {
+  return (compare(firstRank, rank) || compare(self, server)) > 0;
+}

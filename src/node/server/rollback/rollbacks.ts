@@ -1,0 +1,275 @@
+import { DivergedError } from '../../../replica/diverged.ts';
+import { electors } from '../../../replica/elections.ts';
+import { NO_LIMITS } from '../../../replica/limits.ts';
+import type { Loop } from '../../../replica/loop.ts';
+import type { Records } from '../../../replica/records.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import type { GroupStatus, Settings } from '../server.ts';
+import { type Envelope, NO_GROUP } from '../world/envelope.ts';
+import type { Change } from '../world/world.ts';
+import { type Greeting, readGreeting } from './greeting.ts';
+import { examine } from './history.ts';
+import { isLedgerRecord, Ledger } from './ledger.ts';
+import { Peer } from './peer.ts';
+import { type Recovery, recoveryOf, type Standing } from './recovery.ts';
+
+/**
+ * Detects that a data folder was replaced with an older copy, and keeps its server from doing harm (docs/adr/0039-old-copies-of-a-folder.md).
+ *
+ * - Every envelope is stamped with its sender's run and number of durable writes. The receiver remembers the highest number.
+ * - A server that starts shows its folder's history to the others, and takes no part until they have compared it with their memory.
+ * - A server whose folder is old follows the rules of recovery.ts until it has caught up.
+ */
+
+/** A starting server waits this many election timeouts for silent voters. The wait is longer if no server that answers is running normally. */
+const PATIENCE = { warm: 1, cold: 3 } as const;
+/** Without another write to join, new memories are written after this many heartbeats. */
+const QUIET_BEATS = 5;
+
+interface Group {
+  readonly loop: Loop<unknown>;
+  readonly replica: Replica;
+}
+
+interface Parts {
+  readonly settings: Settings;
+  /** All records on the disk. */
+  readonly records: Records;
+  readonly groups: readonly Group[];
+  /** All other servers that are listed, or are members of a group. */
+  readonly others: () => readonly string[];
+  readonly send: (to: string, envelope: Envelope) => void;
+  /** Schedules a turn. */
+  readonly wake: () => void;
+}
+
+/**
+ * The check after a start. Its timeout begins with the first answer, because a server that is alone cannot do anything anyway. It is counted in
+ * heartbeats, so that a pause of the process does not use it up.
+ */
+interface Check {
+  beatsLeft: number;
+}
+
+export class Rollbacks {
+  private readonly p: Omit<Parts, 'records'>;
+  private readonly ledger: Ledger;
+  private readonly peers: Map<string, Peer> = new Map();
+  /** Each group's state at the start. */
+  private readonly first: readonly (Pick<Standing, 'rank' | 'term'> & { readonly last: number })[];
+  private check: Check | undefined;
+  /** For each group, while the folder is old. A group that has caught up keeps its last value, and recovers again only after a restart. */
+  private recoveries: readonly Recovery[] = [];
+  private serial = 0;
+  private quietBeats = 0;
+
+  /** @throws UnreadableError if the folder's history is damaged */
+  constructor({ records, ...p }: Parts) {
+    this.p = p;
+    const own = records.filter(([key]) => isLedgerRecord(key));
+    this.ledger = new Ledger(own, p.settings.gateway.client);
+    this.first = p.groups.map(({ loop: { view }, replica }) => ({ rank: replica.rank(), term: view.term, last: view.last }));
+    // The handshake of the connections has already established that an empty folder is new.
+    this.check = records.length === 0 || this.isOld ? undefined : { beatsLeft: Number.POSITIVE_INFINITY };
+    this.update();
+  }
+
+  private get isOld(): boolean {
+    return this.ledger.own.noticedBy !== undefined;
+  }
+
+  /** Adds this server's stamp to each envelope. */
+  stamped(envelopes: readonly Envelope[]): readonly Envelope[] {
+    const stamp = [this.ledger.run, this.ledger.durable.writes] as const;
+    return envelopes.map((envelope) => ({ ...envelope, stamp }));
+  }
+
+  /**
+   * Returns true if the envelope needs no further handling, because it is a greeting, or is for a replica and from a run that is not linked.
+   * @throws DivergedError if the sender has committed entries on top of an old folder
+   */
+  heard(from: string, envelope: Envelope): boolean {
+    const peer = this.peer(from);
+    const { stamp, kind } = envelope;
+    peer.isEarlierRelease = stamp === undefined;
+    if (stamp === undefined) {
+      this.answered('warm');
+      return false;
+    }
+    const [run, writes] = stamp;
+    const greeting = kind === 'refusal' && envelope.greeting !== undefined ? readGreeting(envelope.greeting) : undefined;
+    if (greeting !== undefined) this.greeted(from, peer, run, greeting);
+    const isLinked = peer.isLinked && peer.verdict?.run === run;
+    if (isLinked) this.ledger.confirmed(from, writes);
+    else if (!peer.needsGreeting) {
+      peer.needsGreeting = true;
+      if (greeting === undefined) this.greet(from, true);
+    }
+    return greeting !== undefined || (!isLinked && (kind === 'protocol' || kind === 'offer'));
+  }
+
+  /** Call it with each heartbeat. */
+  beat(): void {
+    if (this.check !== undefined) this.check.beatsLeft -= 1;
+    this.quietBeats = this.ledger.isBehind ? this.quietBeats + 1 : 0;
+    this.update();
+    this.greetAll(this.check !== undefined || this.isOld);
+  }
+
+  /** Returns the records to add to a turn's write. @param hasData whether the turn writes anything else */
+  changes(hasData: boolean): readonly Change[] {
+    const { ledger, first } = this;
+    const isOpen = !this.isOld && ledger.own.runs.at(-1)?.outcome === undefined;
+    if (isOpen && this.p.groups.some(({ loop }, n) => loop.view.commit > (first[n]?.last ?? 0))) ledger.conclude('committed');
+    const changes = ledger.changes(hasData, this.quietBeats >= QUIET_BEATS);
+    if (changes.length > 0) this.quietBeats = 0;
+    return changes;
+  }
+
+  /** The turn's write is durable. */
+  written(): void {
+    const before = this.ledger.durable.own;
+    if (!this.ledger.advance()) return;
+    const after = this.ledger.durable.own;
+    if (after.noticedBy !== before.noticedBy || before.runs.at(-1)?.id !== this.ledger.run) this.greetAll(true);
+  }
+
+  status(group: number): Pick<GroupStatus, 'recovery'> {
+    const { noticedBy } = this.ledger.own;
+    if (noticedBy === undefined) return this.check === undefined ? {} : { recovery: { state: 'checking', waitingFor: this.unheard() } };
+    const { waitingFor = [], hasCaughtUp = false } = this.recoveries[group] ?? {};
+    if (hasCaughtUp) return {};
+    return { recovery: { state: waitingFor.length > 0 ? 'waiting' : 'catching-up', waitingFor, noticedBy } };
+  }
+
+  private peer(name: string): Peer {
+    const peer = this.peers.get(name) ?? new Peer(name, this.ledger.run);
+    if (!this.peers.has(name)) this.peers.set(name, peer);
+    return peer;
+  }
+
+  private greeted(from: string, peer: Peer, run: number, greeting: Greeting): void {
+    const stateOf = (): string => JSON.stringify([peer.echo, peer.verdict, peer.opinion]);
+    const before = stateOf();
+    if (peer.heard(run, greeting)) {
+      this.judge(from, peer, run, greeting);
+      if (peer.opinion === 'old' && !this.isOld && this.ledger.durable.own.noticedBy === undefined) this.notice(from);
+      if (peer.isLinked) {
+        peer.needsGreeting = false;
+        this.answered(greeting.runs.at(-1)?.outcome === undefined ? 'cold' : 'warm');
+      }
+      this.update();
+    }
+    const hasChanged = stateOf() !== before;
+    if (hasChanged || greeting.wantsAnswer) this.greet(from, hasChanged && !peer.isLinked);
+  }
+
+  /** The memory of a lost write is kept until its server has recorded that its folder is old. */
+  private judge(from: string, peer: Peer, run: number, { runs, isOld }: Greeting): void {
+    const finding = examine(runs, this.ledger.memoryOf(from));
+    // An old folder has forgotten runs of other servers, so an unknown run proves nothing to it.
+    if (finding === 'diverged' && !this.isOld)
+      throw new DivergedError(`${from} was started from an old copy of its data folder, and has committed new entries since`);
+    const is = isOld ? 'recovering' : finding === 'old' || finding === 'diverged' ? 'old' : 'intact';
+    const hasLostWrites = finding === 'recovered' || (isOld && peer.verdict?.is !== 'recovering');
+    if (hasLostWrites) for (const { loop } of this.p.groups) loop.forget(from);
+    if (is !== 'old') this.ledger.adopt(from, runs, this.p.others());
+    peer.verdict = { run, is };
+    this.p.wake();
+  }
+
+  /** Another server remembers writes that this folder lacks. */
+  private notice(noticedBy: string): void {
+    const { ledger } = this;
+    const floors = this.p.groups.map(({ loop }, n) => Math.max(loop.view.term, ledger.own.floors[n] ?? 0));
+    ledger.update({ noticedBy, floors });
+    this.check = undefined;
+    for (const { loop } of this.p.groups) loop.resign();
+  }
+
+  /** Another server has answered the check. */
+  private answered(kind: keyof typeof PATIENCE): void {
+    const { check, p } = this;
+    if (check === undefined) return;
+    check.beatsLeft = Math.min(check.beatsLeft, (PATIENCE[kind] * p.settings.election) / p.settings.heartbeat);
+    this.update();
+  }
+
+  /** The voters that have not answered the check. */
+  private unheard(): readonly string[] {
+    const { self, recoverWithout = [] } = this.p.settings;
+    const voters = new Set(this.p.groups.flatMap(({ loop }) => electors(loop.view)));
+    const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean => isLinked || isEarlierRelease;
+    return [...voters].filter((name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)));
+  }
+
+  /** Ends the check or the recovery if it is complete, and tells each replica what it may do. */
+  private update(): void {
+    const { ledger, check } = this;
+    const isTimedOut = check !== undefined && check.beatsLeft < 0;
+    if (isTimedOut) for (const { loop } of this.p.groups) loop.hurryIfLeaderless();
+    if (isTimedOut || (check !== undefined && this.unheard().length === 0)) this.check = undefined;
+    this.recoveries = this.isOld ? this.p.groups.map((group, n) => this.recovery(group, n)) : [];
+    if (this.recoveries.some(({ isForced }) => isForced)) ledger.conclude('committed');
+    if (this.isOld && this.recoveries.every(({ hasCaughtUp }) => hasCaughtUp)) {
+      ledger.conclude('recovered');
+      ledger.update({ noticedBy: undefined, floors: this.recoveries.map(({ limits }) => limits.floor) });
+      this.recoveries = [];
+    }
+    for (const [n, { loop }] of this.p.groups.entries()) {
+      const recovery = this.recoveries[n];
+      const floor = recovery?.limits.floor ?? ledger.own.floors[n] ?? NO_LIMITS.floor;
+      loop.limit(recovery?.hasCaughtUp === false ? recovery.limits : { ...NO_LIMITS, takesPart: this.check === undefined, floor });
+    }
+  }
+
+  private recovery(group: Group, n: number): Recovery {
+    const before = this.recoveries[n];
+    if (before?.hasCaughtUp === true) return before;
+    const { self, recoverWithout: gone = [], acceptQuorum } = this.p.settings;
+    // Answers count only once the rollback is on the disk. Earlier ones belong to a previous recovery.
+    const peers = this.ledger.durable.own.noticedBy === undefined ? [] : [...this.peers.values()];
+    const answers = peers.flatMap((peer) => (peer.isLinked ? (peer.answers[n] ?? []) : []));
+    const floor = Math.max(this.ledger.own.floors[n] ?? 0, this.first[n]?.term ?? 0);
+    return recoveryOf({ self, own: this.standing(group, n), commit: group.loop.view.commit, floor, answers, gone, acceptQuorum });
+  }
+
+  private standing({ loop, replica }: Group, n: number): Standing {
+    const { term, role, last, voters, outgoing } = loop.view;
+    const rank = replica.rank();
+    const leads = role === 'leader' && replica.whyUnsettled() === undefined;
+    const sets = outgoing === undefined ? [voters] : [voters, outgoing];
+    const isOld = this.isOld && this.recoveries[n]?.hasCaughtUp !== true;
+    return { isOld, term, rank, firstRank: this.first[n]?.rank ?? rank, voters: sets, ...(leads && { last }) };
+  }
+
+  /** Greets all servers, or only those that are known to need it. */
+  private greetAll(isForAll: boolean): void {
+    const pending = [...this.peers].flatMap(([name, peer]) => (isForAll || peer.needsGreeting ? [name] : []));
+    const listed = isForAll ? [...this.p.others(), ...this.recoveries.flatMap(({ waitingFor }) => waitingFor)] : [];
+    for (const name of new Set([...pending, ...listed])) {
+      this.greet(name, true);
+      // The peer's next envelope sets this again, so a peer that is gone is not greeted for ever.
+      this.peer(name).needsGreeting = false;
+    }
+  }
+
+  private greet(to: string, wantsAnswer: boolean): void {
+    const { runs, noticedBy } = this.ledger.durable.own;
+    if (runs.at(-1)?.id !== this.ledger.run) return;
+    const { challenge, echo, verdict } = this.peer(to);
+    const standings = verdict?.is === 'recovering' ? this.p.groups.map((group, n) => this.standing(group, n)) : [];
+    this.serial += 1;
+    const greeting: Greeting = {
+      runs,
+      isOld: noticedBy !== undefined,
+      serial: this.serial,
+      challenge,
+      echo,
+      wantsAnswer,
+      verdict,
+      standings,
+    };
+    this.p.send(to, { kind: 'refusal', group: NO_GROUP, client: '', greeting });
+  }
+}

@@ -1,0 +1,26 @@
+import type { Terms } from './contract/runnable.ts';
+
+/**
+ * What a replica may do while its disk may be older than what it has confirmed (spec/raft/rollback.md). The loop enforces the limits by dropping
+ * messages and timeouts, which every protocol tolerates.
+ */
+export interface Limits {
+  /** If false, the replica handles no messages and no election timeouts. */
+  readonly takesPart: boolean;
+  /** The replica may have voted in any term up to this one. It votes only in later terms, and follows no leader of an earlier term. */
+  readonly floor: number;
+  readonly mayVote: boolean;
+  /** Whether it may count the votes that it gets. */
+  readonly mayWin: boolean;
+  readonly mayCampaign: boolean;
+}
+
+export const NO_LIMITS: Limits = { takesPart: true, floor: -1, mayVote: true, mayWin: true, mayCampaign: true };
+
+/** Whether a replica in term `own` may handle a message with these terms. The protocol itself rejects a message from a term before `own`. */
+export function admits({ takesPart, floor, mayVote, mayWin }: Limits, own: number, { term, election, isGrant }: Terms): boolean {
+  if (!takesPart) return false;
+  if (term === undefined) return true;
+  if (election !== undefined) return term < own || ((isGrant ? mayWin : mayVote) && election > floor);
+  return Math.max(own, term) >= floor;
+}

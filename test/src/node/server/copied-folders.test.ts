@@ -1,0 +1,67 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { Ports } from '../../../../conformance/cluster/nodes.ts';
+import { NAMES } from '../cluster.ts';
+
+const PROGRAM = process.env.LOCKSTEP_BUILT === '1' ? ['dist/conformance/cli/main.js'] : ['--import', 'tsx', 'conformance/cli/main.ts'];
+const PATIENTLY = { timeout: 60_000, interval: 100 };
+
+it('two real servers whose folders are replaced with old copies catch up from the third', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'lockstep-copies-'));
+  const ports = await new Ports().any(6);
+  const peers = NAMES.map((name, n) => `${name}=127.0.0.1:${ports[n]}`).join(',');
+  const portOf = (name: string): string => String(ports[3 + NAMES.indexOf(name)]);
+  const running = new Map<string, ChildProcess>();
+  let log = '';
+  const start = (name: string): void => {
+    const options = ['--name', name, '--peers', peers, '--data', join(folder, name), '--http-port', portOf(name), '--groups', '2'];
+    const child = spawn(process.execPath, [...PROGRAM, 'node', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+    child.stderr.on('data', (text) => {
+      log += text;
+    });
+    running.set(name, child);
+  };
+  const kill = async (name: string): Promise<void> => {
+    const child = running.get(name);
+    if (child?.kill('SIGKILL') === true) await once(child, 'exit');
+  };
+  onTestFinished(async () => {
+    await Promise.all(NAMES.map(kill));
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const ask = (name: string, path: string, init?: RequestInit): Promise<Response> => fetch(`http://127.0.0.1:${portOf(name)}${path}`, init);
+  const put = async (value: string): Promise<void> => {
+    const init = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ value }) };
+    for (const key of ['0', 'z']) await vi.waitFor(async () => expect((await ask('n3', `/kv/${key}`, init)).ok).toBe(true), PATIENTLY);
+  };
+  const victims = ['n1', 'n2'];
+
+  for (const name of NAMES) start(name);
+  await put('old');
+  for (const name of victims) {
+    // A paused server's folder does not change while it is copied.
+    running.get(name)?.kill('SIGSTOP');
+    cpSync(join(folder, name), join(folder, `${name}.copy`), { recursive: true });
+    running.get(name)?.kill('SIGCONT');
+  }
+  await put('new');
+  // Followers hear of each other's writes only through reports, which are sent a few times a second.
+  await sleep(1000);
+  await put('newer');
+  await Promise.all(victims.map(kill));
+  for (const name of victims) {
+    rmSync(join(folder, name), { recursive: true });
+    cpSync(join(folder, `${name}.copy`), join(folder, name), { recursive: true });
+    start(name);
+  }
+
+  await vi.waitFor(() => expect(log).toContain('"event":"rollback-recovered"'), PATIENTLY);
+  for (const key of ['0', 'z'])
+    await vi.waitFor(async () => expect(await (await ask('n1', `/kv/${key}`)).json()).toEqual({ value: 'newer' }), PATIENTLY);
+  expect([...running.values()].map(({ exitCode }) => exitCode)).toEqual([null, null, null]);
+});

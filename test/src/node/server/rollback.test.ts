@@ -1,0 +1,196 @@
+import { describe, expect, it } from 'vitest';
+import { examine, MAX_RUNS } from '../../../../src/node/server/rollback/history.ts';
+import type { Settings } from '../../../../src/node/server/server.ts';
+import { DivergedError } from '../../../../src/replica/diverged.ts';
+import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import { ask, NAMES, type TestCluster, threeServers } from '../cluster.ts';
+
+/** One key of each group. */
+const KEYS = ['a', 'z'];
+const ELECTION = 300;
+
+type Copies = ReadonlyMap<string, NonNullable<ReturnType<TestCluster['disks']['get']>>>;
+
+/** Three servers with two groups. `copies` were taken after the first of three writes to each key. */
+class Scene {
+  readonly cluster: TestCluster;
+  readonly copies: Copies;
+  /** The leader of the first group comes first. */
+  readonly names: readonly [string, string, string];
+  settings: Partial<Settings> = {};
+
+  constructor(protocol: ProtocolName) {
+    this.cluster = withProtocol(protocol, (runnable) =>
+      threeServers(runnable, { boundaries: ['m'], election: ELECTION }, () => this.settings),
+    );
+    this.cluster.run(4 * ELECTION);
+    this.write('n1');
+    this.copies = this.copy();
+    this.write('n1');
+    this.write('n1');
+    const leader = this.cluster.leader() ?? '';
+    const [second = '', third = ''] = NAMES.filter((name) => name !== leader);
+    this.names = [leader, second, third];
+  }
+
+  write(server: string): void {
+    const asked = KEYS.map((key) => ask(this.cluster, server, { key, n: 1 }));
+    this.cluster.run(ELECTION);
+    expect(asked.map(({ result }) => result?.type)).toEqual(['done', 'done']);
+  }
+
+  copy(): Copies {
+    return new Map([...this.cluster.disks].map(([name, records]) => [name, new Map(records)]));
+  }
+
+  restore(names: readonly string[], copies: Copies = this.copies): void {
+    for (const name of names) this.cluster.crash(name);
+    for (const name of names) {
+      this.cluster.disks.set(name, new Map(copies.get(name)));
+      this.cluster.boot(name);
+    }
+  }
+
+  restart(name: string): void {
+    this.cluster.crash(name);
+    this.cluster.boot(name);
+  }
+
+  recoveryOf(name: string): unknown {
+    return this.cluster.servers.get(name)?.status().groups[0]?.recovery;
+  }
+
+  /** Checks that these servers recover, and that each of them then has this total in its own state. */
+  expectTotal(total: number, names: readonly string[] = NAMES): void {
+    const { cluster } = this;
+    cluster.run(10 * ELECTION);
+    const asked = KEYS.map((key) => ask(cluster, names[0] ?? '', { key, n: 0 }));
+    cluster.run(ELECTION);
+    expect(asked.map(({ result }) => result)).toEqual(KEYS.map(() => ({ type: 'done', response: total })));
+    for (const name of names) {
+      const values: unknown[] = [];
+      for (const group of KEYS.keys()) cluster.servers.get(name)?.watch(group, (value) => values.push(value))();
+      expect(values).toEqual([{ a: total }, { z: total }]);
+      expect(this.recoveryOf(name)).toBeUndefined();
+    }
+    expect(cluster.failed).toEqual([]);
+  }
+}
+
+describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
+  it('a follower catches up without an election', () => {
+    const scene = new Scene(protocol);
+    const termOf = (): unknown => scene.cluster.servers.get('n1')?.status().groups[0]?.term;
+    const term = termOf();
+    scene.restore([scene.names[1]]);
+    scene.expectTotal(3);
+    expect(termOf()).toBe(term);
+  });
+
+  it.each(['runs', 'restarts', 'pauses'])('the leader and a follower catch up from a third server that %s', (what) => {
+    const scene = new Scene(protocol);
+    const [leader, second, third] = scene.names;
+    scene.restore([leader, second]);
+    if (what === 'restarts') scene.restart(third);
+    if (what === 'pauses') scene.cluster.stall(third, 2.5 * ELECTION);
+    scene.expectTotal(3);
+  });
+
+  it('a server that has noticed waits for every voter, also after a restart and a second rollback', () => {
+    const scene = new Scene(protocol);
+    const [leader, second, third] = scene.names;
+    // Only the leader and the second server have the fourth write.
+    scene.cluster.cut.add(third);
+    scene.cluster.run(4 * ELECTION);
+    scene.write(leader);
+    scene.cluster.cut.clear();
+    scene.cluster.crash(leader);
+    for (const start of [() => scene.restore([second]), () => scene.restart(second), () => scene.restore([second])]) {
+      start();
+      scene.cluster.run(6 * ELECTION);
+      expect(scene.recoveryOf(second)).toEqual({ state: 'waiting', waitingFor: [leader], noticedBy: third });
+      expect(scene.cluster.leader()).toBeUndefined();
+    }
+    scene.cluster.boot(leader);
+    scene.expectTotal(4);
+  });
+
+  it('copies of all folders from different moments yield the newest state', () => {
+    const scene = new Scene(protocol);
+    const middle = scene.copy();
+    scene.write('n1');
+    const newest = scene.copy();
+    scene.write('n1');
+    scene.restore(NAMES, new Map([scene.copies, middle, newest].map((copies, n) => [`n${n + 1}`, copies.get(`n${n + 1}`) ?? new Map()])));
+    scene.expectTotal(4);
+  });
+
+  it('the operator can declare the only intact server gone', () => {
+    const scene = new Scene(protocol);
+    const [leader, second, third] = scene.names;
+    const later = scene.copy();
+    scene.cluster.crash(third);
+    scene.restore([leader, second], new Map([...scene.copies, [second, later.get(second) ?? new Map()]]));
+    scene.cluster.run(10 * ELECTION);
+    expect(scene.recoveryOf(leader)).toEqual({ state: 'waiting', waitingFor: [third], noticedBy: second });
+    scene.settings = { recoverWithout: [third] };
+    scene.restart(leader);
+    scene.expectTotal(3, [leader, second]);
+  });
+
+  it.each(['paused', 'down'])('a server that was %s while the others went on stops, and keeps its log', (what) => {
+    const scene = new Scene(protocol);
+    const { cluster } = scene;
+    const [leader, second, third] = scene.names;
+    const entries = (): unknown => [...(cluster.disks.get(leader)?.values() ?? [])].filter(([key]) => key.part === 'log');
+    const before = entries();
+    if (what === 'paused') cluster.stall(leader, 25 * ELECTION);
+    else cluster.crash(leader);
+    scene.restore([second, third]);
+    scene.expectTotal(1, [second, third]);
+    scene.write(second);
+    if (what === 'down') cluster.boot(leader);
+    cluster.run(15 * ELECTION);
+    expect(cluster.failed).toEqual([expect.any(DivergedError)]);
+    expect(entries()).toEqual(before);
+    cluster.failed.pop();
+    scene.expectTotal(2, [second, third]);
+  });
+
+  it('an ordinary restart ends its check at once, and a majority can start alone', () => {
+    const scene = new Scene(protocol);
+    scene.restart('n1');
+    expect(scene.recoveryOf('n1')).toEqual({ state: 'checking', waitingFor: ['n2', 'n3'] });
+    scene.cluster.run(ELECTION / 5);
+    expect(scene.recoveryOf('n1')).toBeUndefined();
+    scene.cluster.crash('n3');
+    for (const name of ['n1', 'n2']) scene.restart(name);
+    scene.expectTotal(3, ['n1', 'n2']);
+  });
+});
+
+describe('a history', () => {
+  const memory = { runs: [1, 2], writes: 20 };
+  const start = [
+    { id: 1, from: 0 },
+    { id: 2, from: 10, outcome: 'committed' },
+  ] as const;
+
+  it('is old if it lacks a remembered write or run', () => {
+    expect(examine([...start, { id: 3, from: 20 }], memory)).toBe('intact');
+    expect(examine([...start, { id: 3, from: 19 }], memory)).toBe('old');
+    expect(examine([start[0], { id: 3, from: 30 }], memory)).toBe('old');
+  });
+
+  it('is judged by the first outcome after the rollback', () => {
+    const finding = (outcome: 'committed' | 'recovered'): string =>
+      examine([...start, { id: 3, from: 15 }, { id: 4, from: 16, outcome }, { id: 5, from: 90, outcome: 'committed' }], memory);
+    expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
+  });
+
+  it('is trusted if restarts have pushed out the remembered run', () => {
+    const runs = (from: number): { id: number; from: number }[] =>
+      Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, from: from + n }));
+    expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
+  });
+});
