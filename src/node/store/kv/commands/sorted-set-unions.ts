@@ -1,5 +1,4 @@
 import { countOf, entriesOf, find } from '../data/hash-table.ts';
-import { detached } from '../data/page.ts';
 import { itemsOf, lengthOf, sequenceOf } from '../data/sequence.ts';
 import { WrongType } from '../data/store.ts';
 import type { Scored } from '../data/types.ts';
@@ -158,7 +157,7 @@ function stores(name: string, operation: Operation): readonly [string, Call] {
   const run: Call['run'] = (keys, [to = '', ...args]) => {
     const [members] = combined(keys, args, name, operation, { isStored: true });
     // Adding 0 turns -0 into 0.
-    const set = sortedSetOf(sequenceOf(ordered(members).map(({ key, score }) => ({ key: detached(key), score: score + 0 }))));
+    const set = sortedSetOf(sequenceOf(ordered(members).map(({ key, score }) => ({ key, score: score + 0 }))));
     keys.replace(to, set);
     return lengthOf(set?.order);
   };

@@ -1,9 +1,9 @@
-import { wordAt } from './bytes.ts';
 import {
-  EMPTY_PAGE,
+  countBelow,
   type Entry,
   entriesInPage,
-  nextRecord,
+  entryAt,
+  hashAt,
   type Page,
   pagesOf,
   pageWith,
@@ -40,7 +40,7 @@ export function withEntry<V extends Weighed = never>(
   value: string | NoInfer<V>,
   hash: number = hashOf(key),
 ): HashTable<V> {
-  return changed<Page<V>>(table, hash, 0, (page = EMPTY_PAGE) => pageWith(page, { hash, key, value }));
+  return changed<Page<V>>(table, hash, 0, (page) => pageWith(page, { hash, key, value }));
 }
 
 /** Returns the same table if the key is missing. */
@@ -85,13 +85,16 @@ export function withEntries<V extends Weighed = never>(
 
 /** Iterates over the entries in order, starting at the hash `from`. */
 export function* entriesOf<V>(table: HashTable<V>, from: number = 0): Generator<Entry<V>, undefined> {
-  for (const page of leavesOf(table, from, 0)) for (const entry of entriesInPage(page)) if (entry.hash >= from) yield entry;
+  for (const page of leavesOf(table, from, 0)) for (let n = countBelow(page, from); n < page.count; n++) yield entryAt(page, n);
 }
 
 /** Returns the entries whose keys have this hash. */
 export function entriesAt<V>(table: HashTable<V>, hash: number): readonly Entry<V>[] {
   const page = leafAt(table, hash, 0);
-  return page === undefined ? [] : entriesInPage(page, hash);
+  if (page === undefined) return [];
+  const entries: Entry<V>[] = [];
+  for (let n = countBelow(page, hash); n < page.count && hashAt(page, n) === hash; n++) entries.push(entryAt(page, n));
+  return entries;
 }
 
 /** Skips `count` different hashes from the hash `from` on, and returns the next hash. It wraps around at the end. */
@@ -99,9 +102,9 @@ export function hashAfter(table: HashTable<unknown>, from: number, count: number
   if (table === undefined) return undefined;
   let left = count;
   for (let least = from; ; least = 0)
-    for (const { text } of leavesOf(table, least, 0))
-      for (let at = 0; at < text.length; at = nextRecord(text, at)) {
-        const hash = wordAt(text, at);
+    for (const page of leavesOf(table, least, 0))
+      for (let n = 0; n < page.count; n++) {
+        const hash = hashAt(page, n);
         if (hash < least) continue;
         if (left === 0) return hash;
         left -= 1;

@@ -1,6 +1,6 @@
 import { NUMBER, numberAt, packedNumber } from './bytes.ts';
 import type { HashTable } from './hash-table.ts';
-import { detached, MAX_PACKED_VALUE, pageOf } from './page.ts';
+import { MAX_PACKED_VALUE, packedPage, pageAt } from './page.ts';
 import { weightOf } from './sequence.ts';
 import type { Structure, StructureType } from './types.ts';
 
@@ -14,7 +14,7 @@ export type Value = string | Structure;
  * A key's value, expiry time and revision, as the store's table holds them. Short strings, small hashes and small sets are packed into a string:
  *
  *     tag [expiry time] value                      a string
- *     tag [expiry time] revision count page        a hash or a set whose table is one page
+ *     tag [expiry time] revision page              a hash or a set whose table is one page
  */
 export type Stored = string | Boxed;
 
@@ -33,7 +33,7 @@ const HASH = 2;
 const SET = 4;
 
 /** The longest value or page that is packed. */
-const ROOM = MAX_PACKED_VALUE - 2 * NUMBER - 2;
+const ROOM = MAX_PACKED_VALUE - 2 * NUMBER - 1;
 
 function headOf(kind: number, due: number): string {
   return due === NEVER ? String.fromCharCode(kind) : String.fromCharCode(kind | EXPIRES) + packedNumber(due);
@@ -42,8 +42,8 @@ function headOf(kind: number, due: number): string {
 const headLength = (stored: string): number => (stored.charCodeAt(0) & EXPIRES ? 1 + NUMBER : 1);
 
 function packedTable(kind: number, table: HashTable, due: number, revision: number): string | undefined {
-  if (table === undefined || table.nodes !== undefined || table.large.length > 0 || table.text.length > ROOM) return undefined;
-  return headOf(kind, due) + packedNumber(revision) + String.fromCharCode(table.count) + table.text;
+  const page = table === undefined || table.nodes !== undefined ? undefined : packedPage(table, ROOM);
+  return page && headOf(kind, due) + packedNumber(revision) + page;
 }
 
 function packedStructure(value: Structure, due: number, revision: number): string | undefined {
@@ -69,7 +69,7 @@ export function storedOf(value: Value, due: number, revision: number): Stored {
   const time = due === NEVER ? undefined : due;
   if (typeof value !== 'string')
     return packedStructure(value, due, revision) ?? { value, due: time, revision, weight: weightOfStructure(value) };
-  return value.length <= ROOM ? headOf(0, due) + value : { value: detached(value), due: time, revision: 0, weight: value.length };
+  return value.length <= ROOM ? headOf(0, due) + value : { value, due: time, revision: 0, weight: value.length };
 }
 
 export function dueIn(stored: Stored): number {
@@ -88,7 +88,7 @@ export function valueIn(stored: Stored): Value {
   if (typeof stored !== 'string') return stored.value;
   const [type, at] = [typeIn(stored), headLength(stored)];
   if (type === 'string') return stored.slice(at);
-  const page = pageOf(stored.slice(at + NUMBER + 1), stored.charCodeAt(at + NUMBER));
+  const page = pageAt(stored, at + NUMBER);
   return type === 'hash' ? { type, fields: page } : { type: 'set', members: page };
 }
 

@@ -28,7 +28,7 @@ const HASHES: readonly ((key: string) => number)[] = [
 ];
 
 const sorted = (model: Model): readonly Entry<Weighed>[] => [...model.values()].sort((a, b) => a.hash - b.hash || (a.key < b.key ? -1 : 1));
-const weightOf = ({ key, value }: Entry<Weighed>): number => 7 + key.length + (typeof value === 'string' ? value.length : value.weight);
+const weightOf = ({ key, value }: Entry<Weighed>): number => 5 + key.length + (typeof value === 'string' ? value.length : value.weight);
 
 /** Grows a table and shrinks it again. Returns some of its versions, each with the entries that it must hold. */
 function versions(seed: number, hash: (key: string) => number): readonly (readonly [HashTable<Weighed>, readonly Entry<Weighed>[]])[] {
