@@ -37,7 +37,7 @@ interface Parts {
 
 function ledgerOf({ records }: Folder): Ledger {
   const own = records.filter(([key]) => isLedgerRecord(key));
-  return new Ledger(own, 'the next start');
+  return new Ledger(own, 'the next start', 0);
 }
 
 export class OldFolders {

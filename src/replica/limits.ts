@@ -9,18 +9,25 @@ export interface Limits {
   readonly takesPart: boolean;
   /** The replica may have voted in any term up to this one. It votes only in later terms, and follows no leader of an earlier term. */
   readonly floor: number;
-  readonly mayVote: boolean;
+  /** The servers that it may vote for. */
+  readonly candidates: readonly string[] | 'all';
   /** Whether it may count the votes that it gets. */
   readonly mayWin: boolean;
   readonly mayCampaign: boolean;
 }
 
-export const NO_LIMITS: Limits = { takesPart: true, floor: -1, mayVote: true, mayWin: true, mayCampaign: true };
+export const NO_LIMITS: Limits = { takesPart: true, floor: -1, candidates: 'all', mayWin: true, mayCampaign: true };
 
 /** Whether a replica in term `own` may handle a message with these terms. The protocol itself rejects a message from a term before `own`. */
-export function admits({ takesPart, floor, mayVote, mayWin }: Limits, own: number, { term, election, isGrant }: Terms): boolean {
+export function admits(
+  { takesPart, floor, candidates, mayWin }: Limits,
+  own: number,
+  from: string,
+  { term, election, isGrant }: Terms,
+): boolean {
   if (!takesPart) return false;
   if (term === undefined) return true;
-  if (election !== undefined) return term < own || ((isGrant ? mayWin : mayVote) && election > floor);
-  return Math.max(own, term) >= floor;
+  if (election === undefined) return Math.max(own, term) >= floor;
+  const isAllowed = isGrant ? mayWin : candidates === 'all' || candidates.includes(from);
+  return term < own || (isAllowed && election > floor);
 }

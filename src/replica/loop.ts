@@ -70,7 +70,11 @@ export interface Turn<T> {
 type Reader<T> = { readonly token: T } | { readonly confirm: () => void };
 
 /** An input that waits for the next turn. */
-type Queued = ReplicaEvent<unknown> | { readonly type: 'Forget'; readonly server: string } | { readonly type: 'Resign' };
+type Queued =
+  | Exclude<ReplicaEvent<unknown>, { readonly type: 'Receive' }>
+  | { readonly type: 'Receive'; readonly m: unknown; readonly from: string }
+  | { readonly type: 'Forget'; readonly server: string }
+  | { readonly type: 'Resign' };
 
 /** The maximum total length of the entries to apply in one turn. The limit keeps a replica responsive while it catches up. */
 const MAX_APPLIED = 65_536;
@@ -148,7 +152,7 @@ export class Loop<T> {
   /** Time has passed. See `Timers.due`. */
   tick(beat: boolean, period: number): void {
     if (!this.limits.takesPart) this.timers.restart();
-    this.events.push(...this.timers.due(beat, period, this.current));
+    for (const event of this.timers.due(beat, period, this.current)) if (event.type !== 'Receive') this.events.push(event);
   }
 
   /** See `Timers.untilElection`. */
@@ -197,7 +201,7 @@ export class Loop<T> {
       this.flow.heard(from);
       this.timers.heard(from);
       this.outsiders.heard(from);
-      this.events.push({ type: 'Receive', m: body.m });
+      this.events.push({ type: 'Receive', m: body.m, from });
     } else if (body.kind === 'removed') this.remover = from;
     // With leases, a replica that heard this leader has promised to wait.
     else if (this.current.leader === from && this.timing.leaseReads !== true) this.timers.hurry(this.current);
@@ -313,8 +317,8 @@ export class Loop<T> {
   private deliver(event: Extract<Queued, { readonly type: 'Receive' }>): void {
     const { replica, limits } = this;
     const { term, commit } = this.current;
-    const isFree = limits.takesPart && limits.mayVote && limits.floor < term;
-    if (!isFree && !admits(limits, replica.view().term, replica.terms(event.m))) return;
+    const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
+    if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) return;
     const value = replica.value(commit);
     this.handle(event);
     const isSame = replica.value(commit) === value;

@@ -236,7 +236,7 @@ export const diskFull: Fault = {
 };
 
 /** What a server says when its folder cannot be used, when it has dropped a write that had not ended, and when it serves. */
-const [REFUSAL, DROPPED, SERVES] = [/damaged|cannot be read|has lost/, /was dropped/, /clients are served/];
+const [REFUSAL, DROPPED, SERVES] = [/damaged|cannot be read|has lost/, /dropped the last write/, /serving clients/];
 
 /** The server has to notice what has become of its folder. @throws Problem */
 async function notice(cluster: Cluster, server: number, what: string, expected: Expected): Promise<void> {

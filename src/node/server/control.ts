@@ -3,6 +3,7 @@ import { Histogram } from './histogram.ts';
 import { History } from './history.ts';
 import { type Heard, Inquiries, type Standing } from './inquiries.ts';
 import type { Reports } from './reports.ts';
+import type { Rollbacks } from './rollbacks.ts';
 import type { Settings } from './server.ts';
 import type { Clock } from './waiting.ts';
 import type { Envelope } from './world/envelope.ts';
@@ -25,6 +26,7 @@ interface Parts {
   readonly world: Pick<World, 'now' | 'time' | 'after'>;
   readonly groups: readonly Controlled['group'][];
   readonly reports: Pick<Reports, 'of'>;
+  readonly rollbacks: Pick<Rollbacks, 'status'>;
   /** Whether a read of a whole state is in progress. */
   readonly isCutting: () => boolean;
   readonly send: (to: string, envelope: Envelope) => void;
@@ -117,7 +119,8 @@ export class Control {
   private standing(n: number): Standing | undefined {
     const found = this.groups[n];
     if (found === undefined) return undefined;
-    const { commit, applied, last, snapshot, recovery } = found.group.status();
+    const { commit, applied, last, snapshot } = found.group.status();
+    const { recovery } = this.p.rollbacks.status(n);
     const { isStopping } = this;
     const obstacles = [
       isStopping && 'is stopping',

@@ -16,7 +16,7 @@ import { Group, type Parts } from './group.ts';
 import { type Goal, Membership, type Progress } from './membership.ts';
 import { type Position, Reports } from './reports.ts';
 import { isLedgerRecord } from './rollback/ledger.ts';
-import { Rollbacks } from './rollback/rollbacks.ts';
+import { Rollbacks } from './rollbacks.ts';
 import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './server.ts';
 import { condenser, replicated } from './state-machine.ts';
 import { isFormatRecord, Versions } from './versions.ts';
@@ -108,10 +108,18 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
       knowsChunks: (server) => this.reports.of(server) !== undefined,
     });
     const [others, wake] = [(): readonly string[] => this.others(), (): void => this.wake()];
-    this.rollbacks = new Rollbacks({ settings, records, groups: this.groups, others, send, wake });
+    this.rollbacks = new Rollbacks({ settings, world, records, groups: this.groups, others, send, wake });
     this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups: this.groups, world, send });
     this.membership = new Membership({ settings, group: this.first(), world, send, wake: () => this.wake() });
-    this.control = new Control({ settings, world, groups: this.groups, reports: this.reports, isCutting: () => !this.cuts.isIdle, send });
+    this.control = new Control({
+      settings,
+      world,
+      groups: this.groups,
+      reports: this.reports,
+      rollbacks: this.rollbacks,
+      isCutting: () => !this.cuts.isIdle,
+      send,
+    });
     this.flush();
     this.beatAt = world.now() + settings.heartbeat;
     this.tickLater();

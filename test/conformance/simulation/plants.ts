@@ -137,7 +137,7 @@ export const nobodyObjects: Plant = {
       if (e.kind !== 'refusal') return unstamped;
       const greeting = readGreeting(e.greeting);
       if (greeting === undefined) return e;
-      const runs = greeting.runs.map(({ id, from }) => ({ id, from }));
+      const runs = greeting.runs.map(({ id, from, time }) => ({ id, from, time }));
       return { ...e, greeting: { ...greeting, runs, verdict: greeting.verdict && { ...greeting.verdict, is: 'intact' } } };
     };
     return { ...world, send: (to, envelopes) => world.send(to, envelopes.map(changed)) };

@@ -20,6 +20,10 @@ describe('a simulated cluster', () => {
     expect(reports.some(({ faults }) => faults.has('old-folder'))).toBe(true);
   });
 
+  it.each([484, 812])('elects no candidate with an outdated list of voters after a rollback (seed %i)', (seed) => {
+    expect(simulate({ protocol: 'raft', ...options, steps: 1000, seed }).violation).toBeUndefined();
+  });
+
   it('does the same again with the same seed', () => {
     const said = (): readonly string[] => {
       const lines: string[] = [];

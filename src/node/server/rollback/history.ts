@@ -11,6 +11,8 @@ export interface Run {
   readonly id: number;
   /** The number of writes that the folder contained at the start. */
   readonly from: number;
+  /** The wall-clock time of the start. It never decides whether a folder is old. */
+  readonly time: number;
   /** `committed`: the server committed new entries without knowing of a rollback. `recovered`: it completed its recovery from one. */
   readonly outcome?: 'committed' | 'recovered';
 }
@@ -19,6 +21,8 @@ export interface Run {
 export interface Memory {
   readonly runs: readonly number[];
   readonly writes: number;
+  /** When the last run started, by its own server's clock. */
+  readonly time: number;
 }
 
 /** `old`: the folder lacks confirmed writes. After that, its server has either `recovered`, or has `diverged` by committing without them. */
@@ -27,16 +31,17 @@ export type Finding = 'intact' | 'old' | 'recovered' | 'diverged';
 /** Validates untrusted data as a history. */
 export const readRuns: read.Reader<readonly Run[]> = read.list((x) => {
   const [id, from, outcome] = [read.index(read.peek(x, 'id')), read.index(read.peek(x, 'from')), read.peek(x, 'outcome')];
-  if (id === undefined || from === undefined) return undefined;
-  return outcome === 'committed' || outcome === 'recovered' ? { id, from, outcome } : { id, from };
+  const time = read.index(read.peek(x, 'time'));
+  if (id === undefined || from === undefined || time === undefined) return undefined;
+  return outcome === 'committed' || outcome === 'recovered' ? { id, from, time, outcome } : { id, from, time };
 });
 
 /** Compares a folder's history with what is remembered of it. */
 export function examine(runs: readonly Run[], memory: Memory | undefined): Finding {
   if (memory === undefined || includes(runs, memory)) return 'intact';
   const common = runs.findLastIndex(({ id }) => memory.runs.includes(id));
-  // If the copy is older than all remembered runs, only the current run is known to come after the rollback.
-  const since = common < 0 && memory.runs.length >= MAX_RUNS ? runs.slice(-1) : runs.slice(common + 1);
+  // The copy itself may contain runs that this server has missed or forgotten. They started before the remembered run.
+  const since = runs.slice(common + 1).filter((run) => run.time >= memory.time || run === runs.at(-1));
   const outcome = since.find((run) => run.outcome !== undefined)?.outcome;
   return outcome === 'committed' ? 'diverged' : (outcome ?? 'old');
 }

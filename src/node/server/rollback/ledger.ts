@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { read } from '../../../core/index.ts';
 import { parsed, type Records } from '../../../replica/records.ts';
-import { UnreadableError } from '../application.ts';
 import type { Change, Key } from '../world/world.ts';
 import { MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
 
@@ -35,11 +34,15 @@ interface Durable {
   readonly writes: number;
 }
 
-/** Reads a field of a record. @throws UnreadableError if the record exists, but the field is invalid */
+type Known = Omit<Memory, 'writes'>;
+
+const readKnown: read.Reader<Known> = read.object<Known>({ runs: read.list(read.index), time: read.index });
+
+/** Reads a field of a record. @throws Error if the record exists, but the field is invalid */
 function field<T>(records: Records, { index }: Key, name: string, reader: read.Reader<T>, otherwise: T): T {
   const text = records.find(([key]) => key.index === index)?.[1];
   const value = text === undefined ? otherwise : reader(read.peek(parsed(text), name));
-  if (value === undefined) throw new UnreadableError("the record of the folder's history is damaged");
+  if (value === undefined) throw new Error("the record of the folder's history is damaged");
   return value;
 }
 
@@ -50,16 +53,16 @@ export class Ledger {
   private writes: number;
   private written: Durable;
   private writing: Durable | undefined;
-  private readonly peerRuns: Map<string, readonly number[]>;
+  private readonly peerRuns: Map<string, Known>;
   private readonly peerWrites: Map<string, number>;
   private hasNewRuns = false;
   private hasNewCounts = false;
 
   /** @param unique a text that no earlier start has used */
-  constructor(records: Records, unique: string) {
+  constructor(records: Records, unique: string, time: number) {
     this.writes = field(records, COUNTS, 'own', read.index, 0);
     this.peerWrites = new Map(Object.entries(field(records, COUNTS, 'peers', read.record(read.index), {})));
-    this.peerRuns = new Map(Object.entries(field(records, HISTORY, 'peers', read.record(read.list(read.index)), {})));
+    this.peerRuns = new Map(Object.entries(field(records, HISTORY, 'peers', read.record(readKnown), {})));
     const own: Own = {
       runs: field(records, HISTORY, 'runs', readRuns, []),
       noticedBy: field(records, HISTORY, 'noticedBy', read.text, '') || undefined,
@@ -67,7 +70,7 @@ export class Ledger {
     };
     this.run = crc32(`${unique} ${this.writes}`);
     this.written = { own, writes: this.writes };
-    this.current = { ...own, runs: [...own.runs, { id: this.run, from: this.writes }].slice(-MAX_RUNS) };
+    this.current = { ...own, runs: [...own.runs, { id: this.run, from: this.writes, time }].slice(-MAX_RUNS) };
   }
 
   get own(): Own {
@@ -95,21 +98,21 @@ export class Ledger {
   }
 
   memoryOf(server: string): Memory | undefined {
-    const runs = this.peerRuns.get(server);
-    return runs && { runs, writes: this.peerWrites.get(server) ?? 0 };
+    const known = this.peerRuns.get(server);
+    return known && { ...known, writes: this.peerWrites.get(server) ?? 0 };
   }
 
   /** Continues the memory of a server with its current history. Runs that a rollback has undone stay known, because a copy of them may come back, too. */
   adopt(server: string, runs: readonly Run[], members: readonly string[]): void {
-    if (this.peerRuns.get(server)?.at(-1) === runs.at(-1)?.id) return;
+    if (this.peerRuns.get(server)?.runs.at(-1) === runs.at(-1)?.id) return;
     for (const name of this.peerRuns.keys()) {
       if (this.peerRuns.size < MAX_REMEMBERED || members.includes(name)) continue;
       this.peerRuns.delete(name);
       this.peerWrites.delete(name);
     }
     const ids = runs.map(({ id }) => id);
-    const others = (this.peerRuns.get(server) ?? []).filter((id) => !ids.includes(id));
-    this.peerRuns.set(server, [...others, ...ids].slice(-2 * MAX_RUNS));
+    const others = (this.peerRuns.get(server)?.runs ?? []).filter((id) => !ids.includes(id));
+    this.peerRuns.set(server, { runs: [...others, ...ids].slice(-2 * MAX_RUNS), time: runs.at(-1)?.time ?? 0 });
     this.peerWrites.set(server, runs.at(-1)?.from ?? 0);
     this.hasNewRuns = true;
   }

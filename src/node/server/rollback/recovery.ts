@@ -63,15 +63,20 @@ export function recoveryOf(survey: Survey): Recovery {
   const waitingFor = silent.filter((name) => !gone.includes(name));
   const floor = Math.max(survey.floor, ...heard.map(({ firstTerm }) => firstTerm));
 
-  const ownSets = newest.voters.filter((set) => set.includes(self));
   const quorum = ({ length }: readonly string[]): number => length + 1 - (acceptQuorum ?? Math.ceil(length / 2));
-  const before = heard.filter((answer) => !answer.isOld || outranks(answer, self, own.firstRank));
+  const before = answers.filter((answer) => !answer.isOld || outranks(answer, self, own.firstRank));
   // RaftRollback!IsNeeded. Those that may vote are exactly one quorum, so every intact server must take part in the election.
-  const mayVote = ownSets.some((set) => before.filter(({ server }) => set.includes(server)).length < quorum(set));
+  const isNeededIn = (set: readonly string[]): boolean =>
+    set.includes(self) && before.filter(({ server }) => set.includes(server)).length < quorum(set);
+  // A candidate counts votes by its own list of voters. If that list is out of date, a quorum of it may leave out the intact servers.
+  const isCurrent = (candidate: Standing): boolean =>
+    compare(candidate.voters, newest.voters) === 0 || compare(candidate.rank, newest.rank) >= 0;
+  const candidates = answers.filter((answer) => isCurrent(answer) && answer.voters.some(isNeededIn)).map(({ server }) => server);
   // A removed server has no vote of its own, and may be the only one that knows the new voters.
-  const mayWin = mayVote || ![...voters, ...own.voters.flat()].includes(self);
+  const mayWin = isCurrent(own) && (own.voters.some(isNeededIn) || !own.voters.flat().includes(self));
   // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
-  const mustRevealTerm = before.every(({ term }) => term < own.term) && ownSets.every((set) => quorum(set) > 1);
+  const isAhead = before.every(({ server, term }) => term < own.term || !voters.includes(server));
+  const mustRevealTerm = isAhead && own.voters.every((set) => quorum(set) > 1);
 
   const hasLeadersLog = (leader: Standing): boolean => leader.term >= floor && leader.last !== undefined && leader.last <= commit;
   const isComplete = own.term >= floor && [own, ...answers].some(hasLeadersLog);
@@ -79,7 +84,7 @@ export function recoveryOf(survey: Survey): Recovery {
   return {
     waitingFor,
     isForced: takesPart && silent.length > 0,
-    limits: { takesPart, floor, mayVote, mayWin, mayCampaign: mayWin || mustRevealTerm },
+    limits: { takesPart, floor, candidates, mayWin, mayCampaign: mayWin || mustRevealTerm },
     hasCaughtUp: takesPart && isComplete,
   };
 }

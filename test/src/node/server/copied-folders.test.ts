@@ -57,8 +57,11 @@ it('two real servers whose folders are replaced with old copies catch up from th
   for (const name of victims) {
     rmSync(join(folder, name), { recursive: true });
     cpSync(join(folder, `${name}.copy`), join(folder, name), { recursive: true });
-    start(name);
   }
+  start('n1');
+  const waiting = { recovery: { state: 'waiting', waitingFor: ['n2'], noticedBy: 'n3' } };
+  await vi.waitFor(async () => expect(await (await ask('n1', '/status')).json()).toMatchObject({ groups: [waiting, waiting] }), PATIENTLY);
+  start('n2');
 
   await vi.waitFor(() => expect(log).toContain('"event":"rollback-recovered"'), PATIENTLY);
   for (const key of ['0', 'z'])

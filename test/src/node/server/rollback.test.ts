@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { examine, MAX_RUNS } from '../../../../src/node/server/rollback/history.ts';
+import { examine, MAX_RUNS, type Run } from '../../../../src/node/server/rollback/history.ts';
 import type { Settings } from '../../../../src/node/server/server.ts';
 import { DivergedError } from '../../../../src/replica/diverged.ts';
 import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
@@ -157,6 +157,21 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.expectTotal(2, [second, third]);
   });
 
+  it('the operator can return to the history of a server that has stopped', () => {
+    const scene = new Scene(protocol);
+    const [leader, second, third] = scene.names;
+    scene.cluster.crash(leader);
+    scene.restore([second, third]);
+    scene.expectTotal(1, [second, third]);
+    scene.write(second);
+    scene.cluster.boot(leader);
+    scene.cluster.run(ELECTION);
+    expect(scene.cluster.failed.splice(0)).toEqual([expect.any(DivergedError)]);
+    scene.restart(leader);
+    scene.restore([second, third]);
+    scene.expectTotal(3);
+  });
+
   it('an ordinary restart ends its check at once, and a majority can start alone', () => {
     const scene = new Scene(protocol);
     scene.restart('n1');
@@ -170,27 +185,34 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
 });
 
 describe('a history', () => {
-  const memory = { runs: [1, 2], writes: 20 };
+  const memory = { runs: [1, 2], writes: 20, time: 2 };
   const start = [
-    { id: 1, from: 0 },
-    { id: 2, from: 10, outcome: 'committed' },
+    { id: 1, time: 1, from: 0 },
+    { id: 2, time: 2, from: 10, outcome: 'committed' },
   ] as const;
 
   it('is old if it lacks a remembered write or run', () => {
-    expect(examine([...start, { id: 3, from: 20 }], memory)).toBe('intact');
-    expect(examine([...start, { id: 3, from: 19 }], memory)).toBe('old');
-    expect(examine([start[0], { id: 3, from: 30 }], memory)).toBe('old');
+    expect(examine([...start, { id: 3, time: 3, from: 20 }], memory)).toBe('intact');
+    expect(examine([...start, { id: 3, time: 3, from: 19 }], memory)).toBe('old');
+    expect(examine([start[0], { id: 3, time: 3, from: 30 }], memory)).toBe('old');
   });
 
   it('is judged by the first outcome after the rollback', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
-      examine([...start, { id: 3, from: 15 }, { id: 4, from: 16, outcome }, { id: 5, from: 90, outcome: 'committed' }], memory);
+      examine(
+        [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
+        memory,
+      );
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
   });
 
+  it('is not judged by an unknown run that the copy already contained', () => {
+    const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
+    expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
+  });
+
   it('is trusted if restarts have pushed out the remembered run', () => {
-    const runs = (from: number): { id: number; from: number }[] =>
-      Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, from: from + n }));
+    const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });
 });

@@ -1,24 +1,24 @@
-import { DivergedError } from '../../../replica/diverged.ts';
-import { electors } from '../../../replica/elections.ts';
-import { NO_LIMITS } from '../../../replica/limits.ts';
-import type { Loop } from '../../../replica/loop.ts';
-import type { Records } from '../../../replica/records.ts';
-import type { Replica } from '../../../replica/replica.ts';
-import type { GroupStatus, Settings } from '../server.ts';
-import { type Envelope, NO_GROUP } from '../world/envelope.ts';
-import type { Change } from '../world/world.ts';
-import { type Greeting, readGreeting } from './greeting.ts';
-import { examine } from './history.ts';
-import { isLedgerRecord, Ledger } from './ledger.ts';
-import { Peer } from './peer.ts';
-import { type Recovery, recoveryOf, type Standing } from './recovery.ts';
+import { DivergedError } from '../../replica/diverged.ts';
+import { electors } from '../../replica/elections.ts';
+import { NO_LIMITS } from '../../replica/limits.ts';
+import type { Loop } from '../../replica/loop.ts';
+import type { Records } from '../../replica/records.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { type Greeting, readGreeting } from './rollback/greeting.ts';
+import { examine } from './rollback/history.ts';
+import { isLedgerRecord, Ledger } from './rollback/ledger.ts';
+import { Peer } from './rollback/peer.ts';
+import { type Recovery, recoveryOf, type Standing } from './rollback/recovery.ts';
+import type { GroupStatus, Settings } from './server.ts';
+import { type Envelope, NO_GROUP } from './world/envelope.ts';
+import type { Change, World } from './world/world.ts';
 
 /**
  * Detects that a data folder was replaced with an older copy, and keeps its server from doing harm (docs/adr/0039-old-copies-of-a-folder.md).
  *
  * - Every envelope is stamped with its sender's run and number of durable writes. The receiver remembers the highest number.
  * - A server that starts shows its folder's history to the others, and takes no part until they have compared it with their memory.
- * - A server whose folder is old follows the rules of recovery.ts until it has caught up.
+ * - A server whose folder is old follows the rules of rollback/recovery.ts until it has caught up.
  */
 
 /** A starting server waits this many election timeouts for silent voters. The wait is longer if no server that answers is running normally. */
@@ -33,6 +33,7 @@ interface Group {
 
 interface Parts {
   readonly settings: Settings;
+  readonly world: Pick<World, 'time'>;
   /** All records on the disk. */
   readonly records: Records;
   readonly groups: readonly Group[];
@@ -63,11 +64,11 @@ export class Rollbacks {
   private serial = 0;
   private quietBeats = 0;
 
-  /** @throws UnreadableError if the folder's history is damaged */
+  /** @throws Error if the folder's history is damaged */
   constructor({ records, ...p }: Parts) {
     this.p = p;
     const own = records.filter(([key]) => isLedgerRecord(key));
-    this.ledger = new Ledger(own, p.settings.gateway.client);
+    this.ledger = new Ledger(own, p.settings.gateway.client, Math.max(0, Math.floor(p.world.time())));
     this.first = p.groups.map(({ loop: { view }, replica }) => ({ rank: replica.rank(), term: view.term, last: view.last }));
     // The handshake of the connections has already established that an empty folder is new.
     this.check = records.length === 0 || this.isOld ? undefined : { beatsLeft: Number.POSITIVE_INFINITY };
