@@ -24,6 +24,7 @@ function moduleOf(model: { readonly module: string }): string {
 const PARENTS: Readonly<Record<string, readonly string[]>> = {
   MCMultiPaxosExtended: ['MCMultiPaxos'],
   MCRaftEtcd: ['MCRaft'],
+  MCRaftRollback: ['MCRaft'],
   MCRaftExtended: ['MCRaft', 'MCRaftLease'],
   MCPullRaftInitialSync: ['MCPullRaft'],
   MCPullRaftReconfig: ['MCPullRaft', 'MCPullRaftInitialSync'],
