@@ -239,24 +239,35 @@ function applyConfigFile(command: Command, path: string): void {
   }
 }
 
-/** The amount of garbage, in bytes, that a server's heap may contain. */
-const SPARE = 96 * 2 ** 20;
+const MIB = 2 ** 20;
+/** The amount of garbage, in bytes, that a server's heap may contain. It falls from `most` to `least` as the heap approaches `heap`. */
+const SPARE = { most: 96 * MIB, least: 32 * MIB, heap: 224 * MIB } as const;
+/** A large heap is compacted if more bytes than this are unused. */
+const UNUSED = 56 * MIB;
 /** The interval between two adjustments, in milliseconds. */
-const PAUSE = 1000;
+const PAUSE = 200;
+
+/** Returns the V8 flags for a heap of which `used` of `total` bytes are in use. Small heaps keep the defaults. */
+function heapFlags(used: number, total: number): string {
+  const spare = Math.min(SPARE.most, Math.max(SPARE.least, SPARE.heap - used));
+  // 0 selects V8's default, which lets the heap grow by half or more between collections.
+  const percent = used < SPARE.most / 2 ? 0 : Math.max(8, Math.round((100 * spare) / used));
+  // Continuous overwrites leave gaps all over the heap. V8 closes them only when it optimizes for size, which lengthens its pauses.
+  const isSparse = used > SPARE.heap - SPARE.most && total - used > Math.max(UNUSED, used / 4);
+  return `--heap-growing-percent=${percent} --${isSparse ? '' : 'no-'}optimize-for-size`;
+}
 
 /**
- * Limits the growth of the heap between collections to about `SPARE`. By default V8 lets it grow by half or more, which wastes 500 MB with a
- * log of 1 GB. Small heaps keep the default.
+ * Limits the garbage and the gaps in the heap.
  * @returns a function that stops the adjustments
  */
 function boundSpareHeap(): () => void {
-  let known = 0;
+  let known = heapFlags(0, 0);
   const timer = setInterval(() => {
-    const used = getHeapStatistics().used_heap_size;
-    // 0 selects V8's default.
-    const percent = used < SPARE / 2 ? 0 : Math.max(5, Math.round((100 * SPARE) / used));
-    if (percent !== known) setFlagsFromString(`--heap-growing-percent=${percent}`);
-    known = percent;
+    const { used_heap_size: used, total_heap_size: total } = getHeapStatistics();
+    const flags = heapFlags(used, total);
+    if (flags !== known) setFlagsFromString(flags);
+    known = flags;
   }, PAUSE);
   return () => clearInterval(timer);
 }
