@@ -30,6 +30,7 @@ interface Measured {
 
 interface Plan {
   readonly systems: readonly System[];
+  readonly operations: readonly Operation[];
   readonly clients: readonly number[];
   readonly rounds: number;
   readonly seconds: number;
@@ -44,7 +45,7 @@ interface All {
 }
 
 /** In each round every system once, on an empty disk; who begins changes from round to round. */
-async function measure({ systems, clients, rounds, seconds, tools }: Plan, scratch: string): Promise<All> {
+async function measure({ systems, operations, clients, rounds, seconds, tools }: Plan, scratch: string): Promise<All> {
   const own: Measured[] = [];
   const rates: { system: string; rate: number }[] = [];
   for (let round = 0; round < rounds; round++) {
@@ -52,7 +53,7 @@ async function measure({ systems, clients, rounds, seconds, tools }: Plan, scrat
     for (const system of round % 2 === 0 ? systems : systems.toReversed()) {
       await withCluster(system, scratch, async ({ connect, ports }) => {
         await run(WARM_UP, connect, ports.length);
-        for (const operation of OPERATIONS) {
+        for (const operation of operations) {
           for (const count of clients) {
             const load = { clients: count, operation, seconds, warmUpSeconds: 2, keys: 10_000, valueLength: 256 };
             const figures = await run(load, connect, ports.length);
@@ -109,8 +110,8 @@ function toolsTable({ tools }: All, systems: readonly System[]): readonly string
   ];
 }
 
-function textOf(all: All, { systems, clients, rounds, seconds }: Plan, conditions: readonly string[]): string {
-  const rows = OPERATIONS.flatMap((operation) =>
+function textOf(all: All, { systems, operations, clients, rounds, seconds }: Plan, conditions: readonly string[]): string {
+  const rows = operations.flatMap((operation) =>
     clients.flatMap((count) => systems.map(({ name }) => row(all.own, name, count, operation))),
   );
   const heading = [
@@ -134,6 +135,7 @@ async function main(scratch: string): Promise<void> {
   const { values } = parseArgs({
     options: {
       protocols: { type: 'string', default: 'raft,pull-raft,multi-paxos' },
+      operations: { type: 'string', default: OPERATIONS.join(',') },
       clients: { type: 'string', default: '1,50,200' },
       rounds: { type: 'string', default: '3' },
       seconds: { type: 'string', default: '5' },
@@ -149,7 +151,9 @@ async function main(scratch: string): Promise<void> {
   const [rounds = 1] = numbers(values.rounds);
   const [seconds = 1] = numbers(values.seconds);
   const systems = version === undefined ? ours : [...ours, etcd(values.etcd)];
-  const plan: Plan = { systems, clients: numbers(values.clients), rounds, seconds, tools: values.tools };
+  const operations = OPERATIONS.filter((operation) => values.operations.split(',').includes(operation));
+  if (operations.length !== values.operations.split(',').length) throw new Error(`the operations are ${OPERATIONS.join(' and ')}`);
+  const plan: Plan = { systems, operations, clients: numbers(values.clients), rounds, seconds, tools: values.tools };
   const conditions = [machineText(), `lockstep ${commitText()}, Node ${process.version}; ${version ?? 'no etcd'}`];
   const text = textOf(await measure(plan, scratch), plan, conditions);
   console.log(text);

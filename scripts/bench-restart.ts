@@ -49,7 +49,8 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
   const writers = new Writers(nodes, data, 500);
   const leader = await nodes.leader();
   let [start, ready] = [0, 0];
-  await sleep(5000);
+  // The servers first finish the snapshots that the bulk load has left them.
+  await sleep(15_000);
   for (const server of SERVERS.map((n) => (leader + n) % SERVERS.length)) {
     await nodes.stop(server, 'SIGTERM');
     nodes.start(server);
@@ -57,7 +58,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
     start = Math.max(start, serves);
     ready = Math.max(ready, serves + (await until(`n${server} is ready`, () => isReady(nodes, server))));
   }
-  await sleep(30_000);
+  await sleep(10_000);
   const delay = Math.max(...(await Promise.all(SERVERS.map((server) => loopDelay(nodes, server)))));
   const memory = Math.max(...SERVERS.map((server) => nodes.memory(server)));
   const { longest, unknown } = await writers.stop();

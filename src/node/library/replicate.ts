@@ -44,6 +44,8 @@ export interface MemberOptions {
   readonly insecure?: boolean | undefined;
   /** Skips the wait for the other members at the very first start. Never set it for a member that has lost its folder. */
   readonly isNew?: boolean | undefined;
+  /** Members that are gone for ever. A member whose folder is an old copy otherwise waits for every voter. */
+  readonly recoverWithout?: readonly string[] | undefined;
   /** The path of a trace log for `lockstep validate`. The log ends when a member is added that `members` does not list. */
   readonly trace?: string | undefined;
   /** Receives each event for operators as one line of JSON. By default, warnings and errors go to `console.warn`. */
@@ -53,7 +55,7 @@ export interface MemberOptions {
 }
 
 const KNOWN: readonly string[] =
-  'initial apply codec name members address data protocol timeout heartbeat election cluster key tls insecure isNew trace log signal'.split(
+  'initial apply codec name members address data protocol timeout heartbeat election cluster key tls insecure isNew recoverWithout trace log signal'.split(
     ' ',
   );
 
@@ -108,6 +110,7 @@ function serverOptions(options: MemberOptions): ServerOptions {
     ...(tls && { tls }),
     ...(trace !== undefined && { trace }),
     ...(signal && { signal }),
+    ...(options.recoverWithout && { recoverWithout: options.recoverWithout }),
     cluster,
     insecure: insecure === true,
     log: options.log ?? printWarnings,

@@ -5,8 +5,15 @@ import { ChunkWriter, type WriterParts } from './writer.ts';
 export const MAX_VALUES = 5000;
 /** The base is rebuilt when the files are longer than a new base would be, by this share. That bounds the folder's size. */
 const MAX_WASTE = 0.25;
-/** It is also rebuilt when the commands after it are as long as it, where each counts as at least this many characters. That bounds the time to start. */
+/**
+ * Commands load more slowly than a base. So it is also rebuilt when the commands after it reach this share of its length, or when there is one for every
+ * `COMMAND_COST` characters of it. A base far above `LARGE` characters may double first, because rewriting it takes long.
+ */
+const MAX_COMMANDS = { busy: 0.25, quiet: 0.08 } as const;
 const COMMAND_COST = 1000;
+const LARGE = 200_000_000;
+/** A server counts as quiet, and can afford more rebuilds, if it has written no commands into chunks for this many milliseconds. */
+const QUIET = 2000;
 /** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
 const PACE = 8;
 /** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
@@ -36,6 +43,7 @@ export class Builder {
   /** The values that are in no durable chunk yet. */
   private pending: Applied[] = [];
   private flush: ChunkWriter | undefined;
+  private flushedAt = 0;
   private rebuild: (Omit<Base, 'chunks'> & { readonly writer: ChunkWriter }) | undefined;
   /** How often the files have changed since the last snapshot. */
   private changes = 0;
@@ -120,7 +128,9 @@ export class Builder {
     if (count === 0) return false;
     const needed = base.size === 0 ? lengths.base : (lengths.base * this.live.size()) / base.size;
     if (lengths.base + after - needed >= Math.max(threshold, MAX_WASTE * needed)) return true;
-    return (after >= threshold || this.isDue()) && Math.max(after, COMMAND_COST * count) >= lengths.base;
+    const share = this.p.world.now() - this.flushedAt >= QUIET ? MAX_COMMANDS.quiet : MAX_COMMANDS.busy;
+    const isSlow = after >= Math.max(share * lengths.base, lengths.base - LARGE) || COMMAND_COST * count >= lengths.base;
+    return isSlow && (after >= threshold || this.isDue());
   }
 
   private startRebuild(): void {
@@ -147,7 +157,7 @@ export class Builder {
       for (const { value } of values) this.lengths.pending -= value.length;
       return { ...chunk, from: values[0]?.from ?? 0, to: values.at(-1)?.to ?? 0 };
     });
-    this.flush = undefined;
+    [this.flush, this.flushedAt] = [undefined, this.p.world.now()];
     this.change(this.base, [...this.commands, ...added], isHeld);
   }
 

@@ -10,7 +10,7 @@ const MAX_STEP = 2 ** 21;
 
 export interface WriterParts {
   readonly chunks: Chunks;
-  readonly world: Pick<World, 'after' | 'soon'>;
+  readonly world: Pick<World, 'now' | 'after' | 'soon'>;
   readonly guard: Guard;
   /** Schedules a turn. */
   readonly wake: () => void;
