@@ -161,10 +161,12 @@ async function serve(host: Host, flags: Flags): Promise<number> {
   const stopping = new AbortController();
   const options = optionsOf(host, flags, stopping.signal);
   const watching = setInterval(() => io.interrupted() && stopping.abort(), POLL_MS);
+  const unbound = boundSpareHeap();
   try {
     return await run(host, options, stopping.signal);
   } finally {
     clearInterval(watching);
+    unbound();
   }
 }
 
@@ -184,10 +186,7 @@ async function run({ io }: Host, options: NodeOptions, signal: AbortSignal): Pro
     throw error;
   }
   log(`serving clients on ports ${node.respPort} (RESP) and ${node.httpPort} (HTTP)`);
-  // While the snapshot loads, the heap grows by live data, and frequent collections would only delay the start.
-  const unbound = boundSpareHeap();
   const failure = await Promise.race([node.failed, signal.aborted ? undefined : once(signal, 'abort').then(() => undefined)]);
-  unbound();
   if (failure !== undefined) {
     io.err(`${self} cannot go on: ${failure.message}\n`);
     return EXIT.internal;
