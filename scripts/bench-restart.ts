@@ -11,6 +11,9 @@ import { type DataSet, fill, Writers } from './cluster-bench/writers.ts';
 
 type Figures = Readonly<Record<string, string | number>>;
 
+/** Milliseconds in which the servers finish the snapshots that a bulk load has left them. */
+const SETTLE = 15_000;
+
 const megabytes = (bytes: number): number => Math.round(bytes / 1e6);
 
 const isReady = async (nodes: Nodes, server: number): Promise<boolean> => (await nodes.get(server, '/ready')) !== undefined;
@@ -49,8 +52,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
   const writers = new Writers(nodes, data, 500);
   const leader = await nodes.leader();
   let [start, ready] = [0, 0];
-  // The servers first finish the snapshots that the bulk load has left them.
-  await sleep(15_000);
+  await sleep(SETTLE);
   for (const server of SERVERS.map((n) => (leader + n) % SERVERS.length)) {
     await nodes.stop(server, 'SIGTERM');
     nodes.start(server);
@@ -75,6 +77,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
 
 /** Kills a follower, overwrites every key, and starts the follower while the others take half of the cluster's peak load. */
 async function catchUp(nodes: Nodes, data: DataSet): Promise<Figures> {
+  await sleep(SETTLE);
   const unlimited = new Writers(nodes, data, Number.POSITIVE_INFINITY);
   await sleep(8000);
   const peak = (await unlimited.stop()).perSecond;
