@@ -11,6 +11,8 @@ export function tracedRun(options: Pick<RunOptions, 'protocol' | 'seed' | 'steps
     ...options,
     nodes: 3,
     groups: 1,
+    // No trace specification allows a disk to go back.
+    without: ['old-folder'],
     trace: (server, text) => void logs.set(server, [...(logs.get(server) ?? []), ...text.trimEnd().split('\n')]),
   });
   if (violation !== undefined) throw new Error(`seed ${options.seed}: ${violation.message}`);
