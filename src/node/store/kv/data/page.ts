@@ -2,16 +2,21 @@ import { packedWord, WORD, wordAt } from './bytes.ts';
 import type { Leaf, Split } from './tree.ts';
 
 /**
- * A page is a leaf of a hash table. Its entries are sorted by hash and then by key. A short entry is a single string, because each object costs memory
- * and time in the garbage collector. That string holds the key's length (one byte), the key and the value.
+ * A page is a leaf of a hash table. Its entries are sorted by hash and then by key. Short entries are packed into one string, because the garbage
+ * collector's pauses grow with the number of objects. Each consists of the key's length (one byte), the key and the value.
  */
 export interface Page<V> extends Leaf {
   /** The hashes of the entries, packed. */
   readonly hashes: string;
   readonly items: readonly Item<V>[];
+  readonly text: string;
+  /** The number of changes since `text` was made. Copying it for each change would be slow, so it still contains the replaced entries. */
+  readonly changes: number;
 }
 
-type Item<V> = string | { readonly key: string; readonly value: string | V };
+/** A number is a range of the page's text, and a string is a short entry that is not in the text yet. */
+type Item<V> = number | Loose<V>;
+type Loose<V> = string | { readonly key: string; readonly value: string | V };
 
 /** A value that is not a string. `weight` is its approximate size in bytes. */
 export interface Weighed {
@@ -31,20 +36,37 @@ export const MAX_PACKED_VALUE = 512;
 /** A page with more entries is split. Each write copies a page. */
 const MAX_COUNT = 32;
 
-function itemOf<V>({ key, value }: Entry<V>): Item<V> {
-  if (typeof value !== 'string' || value.length > MAX_PACKED_VALUE || key.length > MAX_PACKED_KEY) return { key, value };
-  // `join` copies the characters, whereas `+` would keep the parts in memory.
-  return [String.fromCharCode(key.length), key, value].join('');
+/** The text is made again after one change for this many entries. */
+const ENTRIES_PER_CHANGE = 8;
+
+/** A range is its start times this number, plus its length. */
+const RANGE = 1024;
+
+function isShort(entry: Entry<unknown>): entry is Entry {
+  return typeof entry.value === 'string' && entry.value.length <= MAX_PACKED_VALUE && entry.key.length <= MAX_PACKED_KEY;
 }
 
-const keyOf = (item: Item<unknown>): string => (typeof item === 'string' ? item.slice(1, 1 + item.charCodeAt(0)) : item.key);
+function itemOf<V>(entry: Entry<V>): Loose<V> {
+  // `join` copies the characters, whereas `+` would keep the parts in memory.
+  return isShort(entry) ? [String.fromCharCode(entry.key.length), entry.key, entry.value].join('') : { key: entry.key, value: entry.value };
+}
 
-function valueOfItem<V>(item: Item<V>): string | V {
+function itemAt<V>({ items, text }: Pick<Page<V>, 'items' | 'text'>, place: number): Loose<V> {
+  const item = items[place] ?? '';
+  if (typeof item !== 'number') return item;
+  const start = Math.floor(item / RANGE);
+  return text.slice(start, start + (item % RANGE));
+}
+
+const keyOf = (item: Loose<unknown>): string => (typeof item === 'string' ? item.slice(1, 1 + item.charCodeAt(0)) : item.key);
+
+function valueOfItem<V>(item: Loose<V>): string | V {
   return typeof item === 'string' ? item.slice(1 + item.charCodeAt(0)) : item.value;
 }
 
 function weightOf(item: Item<Weighed> | undefined): number {
   if (item === undefined) return 0;
+  if (typeof item === 'number') return WORD + (item % RANGE);
   if (typeof item === 'string') return WORD + item.length;
   return WORD + 1 + item.key.length + (typeof item.value === 'string' ? item.value.length : item.value.weight);
 }
@@ -52,9 +74,27 @@ function weightOf(item: Item<Weighed> | undefined): number {
 function pageOf<V extends Weighed>(
   hashes: string,
   items: readonly Item<V>[],
-  weight: number = items.reduce((sum, item) => sum + weightOf(item), 0),
+  text: string,
+  changes: number = 0,
+  weight: number = items.reduce<number>((sum, item) => sum + weightOf(item), 0),
 ): Page<V> {
-  return { nodes: undefined, count: items.length, weight, hashes, items };
+  return { nodes: undefined, count: items.length, weight, hashes, items, text, changes };
+}
+
+/** The page after one entry has changed. */
+function changedPage<V extends Weighed>({ text, changes }: Page<V>, hashes: string, items: readonly Item<V>[], weight: number): Page<V> {
+  if (changes * ENTRIES_PER_CHANGE < items.length) return pageOf(hashes, items, text, changes + 1, weight);
+  const [old, parts]: [Pick<Page<V>, 'items' | 'text'>, string[]] = [{ items, text }, []];
+  let end = 0;
+  const ranges = items.map((_, place): Item<V> => {
+    const item = itemAt(old, place);
+    if (typeof item !== 'string') return item;
+    // A lone slice would keep the old text in memory.
+    parts.push(item.charAt(0), item.slice(1));
+    end += item.length;
+    return (end - item.length) * RANGE + item.length;
+  });
+  return pageOf(hashes, ranges, parts.join(''), 0, weight);
 }
 
 export const hashAt = (page: Page<unknown>, place: number): number => wordAt(page.hashes, WORD * place);
@@ -75,7 +115,7 @@ export function countBelow(page: Page<unknown>, hash: number): number {
 function placeOf(page: Page<unknown>, hash: number, key: string): number {
   let place = countBelow(page, hash);
   for (; place < page.count && hashAt(page, place) === hash; place++) {
-    const other = keyOf(page.items[place] ?? '');
+    const other = keyOf(itemAt(page, place));
     if (other === key) return place;
     if (other > key) break;
   }
@@ -84,16 +124,25 @@ function placeOf(page: Page<unknown>, hash: number, key: string): number {
 
 export function valueInPage<V>(page: Page<V>, hash: number, key: string): string | V | undefined {
   const place = placeOf(page, hash, key);
-  return place < 0 ? undefined : valueOfItem(page.items[place] ?? '');
+  return place < 0 ? undefined : valueOfItem(itemAt(page, place));
 }
 
 export function entryAt<V>(page: Page<V>, place: number): Entry<V> {
-  const item = page.items[place] ?? '';
+  const item = itemAt(page, place);
   return { hash: hashAt(page, place), key: keyOf(item), value: valueOfItem(item) };
 }
 
 function packed<V extends Weighed>(entries: readonly Entry<V>[]): Page<V> {
-  return pageOf(entries.map(({ hash }) => packedWord(hash)).join(''), entries.map(itemOf));
+  const parts: string[] = [];
+  let end = 0;
+  const items = entries.map((entry): Item<V> => {
+    if (!isShort(entry)) return itemOf(entry);
+    const length = 1 + entry.key.length + entry.value.length;
+    parts.push(String.fromCharCode(entry.key.length), entry.key, entry.value);
+    end += length;
+    return (end - length) * RANGE + length;
+  });
+  return pageOf(entries.map(({ hash }) => packedWord(hash)).join(''), items, parts.join(''));
 }
 
 /** Spreads sorted entries evenly over enough pages. Entries with the same hash stay in one page. */
@@ -114,14 +163,14 @@ export const entriesInPage = <V>(page: Page<V>): readonly Entry<V>[] => page.ite
 
 /** Inserts or replaces an entry. */
 export function pageWith<V extends Weighed>(page: Page<V> | undefined, entry: Entry<V>): Page<V> | Split<Page<V>> {
-  const item = itemOf(entry);
-  if (page === undefined) return pageOf(packedWord(entry.hash), [item]);
+  if (page === undefined) return packed([entry]);
   const { hashes, items, weight } = page;
   const place = placeOf(page, entry.hash, entry.key);
-  if (place >= 0) return pageOf(hashes, items.with(place, item), weight - weightOf(items[place]) + weightOf(item));
+  if (place < 0 && page.count >= MAX_COUNT) return pagesOf(entriesInPage(page).toSpliced(~place, 0, entry));
+  const item = itemOf(entry);
+  if (place >= 0) return changedPage(page, hashes, items.with(place, item), weight - weightOf(items[place]) + weightOf(item));
   const longer = [hashes.slice(0, WORD * ~place), packedWord(entry.hash), hashes.slice(WORD * ~place)].join('');
-  const next = pageOf(longer, items.toSpliced(~place, 0, item), weight + weightOf(item));
-  return next.count > MAX_COUNT ? pagesOf(entriesInPage(next)) : next;
+  return changedPage(page, longer, items.toSpliced(~place, 0, item), weight + weightOf(item));
 }
 
 /** Removes a key. Returns `undefined` if the page is then empty. */
@@ -131,14 +180,16 @@ export function pageWithout<V extends Weighed>(page: Page<V>, hash: number, key:
   if (place < 0) return page;
   if (page.count === 1) return undefined;
   const shorter = [hashes.slice(0, WORD * place), hashes.slice(WORD * (place + 1))].join('');
-  return pageOf(shorter, items.toSpliced(place, 1), weight - weightOf(items[place]));
+  return changedPage(page, shorter, items.toSpliced(place, 1), weight - weightOf(items[place]));
 }
 
 /** Packs a whole page into a string: the count (one byte), the hashes, and each item after its length (one byte). Returns `undefined` if it is too long. */
-export function packedPage({ count, hashes, items, weight }: Page<never>, room: number): string | undefined {
+export function packedPage(page: Page<never>, room: number): string | undefined {
+  const { count, hashes, weight } = page;
   if (1 + count + weight > room) return undefined;
   let text = String.fromCharCode(count) + hashes;
-  for (const item of items) {
+  for (let place = 0; place < count; place++) {
+    const item = itemAt(page, place);
     if (typeof item !== 'string' || item.length > 255) return undefined;
     text += String.fromCharCode(item.length) + item;
   }
@@ -148,7 +199,7 @@ export function packedPage({ count, hashes, items, weight }: Page<never>, room: 
 /** The inverse of `packedPage`, for the rest of a string from an offset on. */
 export function pageAt(text: string, from: number): Page<never> {
   const end = from + 1 + WORD * text.charCodeAt(from);
-  const items: string[] = [];
-  for (let at = end; at < text.length; at += 1 + text.charCodeAt(at)) items.push(text.slice(at + 1, at + 1 + text.charCodeAt(at)));
-  return pageOf(text.slice(from + 1, end), items);
+  const items: number[] = [];
+  for (let at = end; at < text.length; at += 1 + text.charCodeAt(at)) items.push((at + 1) * RANGE + text.charCodeAt(at));
+  return pageOf(text.slice(from + 1, end), items, text);
 }
