@@ -1,3 +1,5 @@
+import { asRecord } from '../core/assert.ts';
+
 /** Estimates the JSON length of plain data without serializing it. */
 
 /** Whether the estimated length exceeds `limit`. The walk stops as soon as it does. */
@@ -13,9 +15,8 @@ export function lengthOf(x: unknown): number {
 function rest(x: unknown, left: number): number {
   if (typeof x === 'string') return left - x.length;
   if (typeof x !== 'object' || x === null) return left - 1;
-  for (const value of Object.values(x)) {
-    left = rest(value, left - 1);
-    if (left < 0) break;
-  }
+  // This runs for every message, and `Object.values` would take longer than serializing it.
+  if (Array.isArray(x)) for (let n = 0; n < x.length && left >= 0; n++) left = rest(x[n], left - 1);
+  else for (const key in x) if (left >= 0) left = rest(asRecord(x)[key], left - 1);
   return left;
 }

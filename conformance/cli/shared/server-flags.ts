@@ -3,11 +3,16 @@
 import { availableParallelism } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
-/**
- * A server repeats the same work while clients wait, so its code is optimized early. That begins once its data is loaded, because the optimizer would
- * compete with loading. The flag only exists up to Node.js 20, because later versions count calls instead of bytecode.
- */
-export const OPTIMIZE_EARLY: readonly string[] = Number.parseInt(process.versions.v8, 10) < 12 ? ['--interrupt-budget=40000'] : [];
+/** Optimizes a function after it has run this much bytecode. The flag only exists up to Node.js 20, because later versions count calls instead. */
+function optimizeAfter(bytes: number): readonly string[] {
+  return Number.parseInt(process.versions.v8, 10) < 12 ? [`--interrupt-budget=${bytes}`] : [];
+}
+
+/** While a server loads its data, its code is compiled at once but optimized late, because the optimizer would compete with loading. */
+export const LOADING: readonly string[] = ['--always-sparkplug', ...optimizeAfter(400_000)];
+
+/** Afterwards it repeats the same work while clients wait, so its code is optimized early. */
+export const OPTIMIZE_EARLY: readonly string[] = optimizeAfter(40_000);
 
 /** With few cores, a parallel collection of young objects may have to wait for a helper thread that is not running. */
 export const SCAVENGE_ALONE = '--no-parallel-scavenge';
@@ -41,6 +46,7 @@ export class ServerFlags {
   private readonly timer: NodeJS.Timeout = setInterval(() => this.adjust(), PAUSE);
 
   constructor() {
+    for (const flag of LOADING) setFlagsFromString(flag);
     if (availableParallelism() <= FEW_CORES) setFlagsFromString(SCAVENGE_ALONE);
   }
 

@@ -7,7 +7,7 @@ import type { Entry } from '../../client/index.ts';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../replica/records.ts';
 
-const { index, list, name } = read;
+const { index, name } = read;
 
 /** An entry as a tuple, because field names would make up most of the JSON. */
 type Row<O> =
@@ -38,6 +38,7 @@ function entryOf<O>(row: readonly unknown[], decodeOp: (x: unknown) => O | undef
 
 /** Decodes a log value into its entries. Returns `undefined` if the value is not a valid batch. */
 export function decodeBatch<O>(value: string, decodeOp: (x: unknown) => O | undefined): readonly Entry<O>[] | undefined {
-  const entry = (x: unknown): Entry<O> | undefined => (Array.isArray(x) ? entryOf(x, decodeOp) : undefined);
-  return list(entry)(parsed(value));
+  const rows = parsed(value);
+  const entries = Array.isArray(rows) ? rows.map((row) => (Array.isArray(row) ? entryOf(row, decodeOp) : undefined)) : undefined;
+  return entries?.every((entry) => entry !== undefined) === true ? entries : undefined;
 }

@@ -70,7 +70,7 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
   private readonly reports: Reports;
   private readonly rollbacks: Rollbacks;
   private readonly flush: () => void;
-  private readonly outbox: Map<string, Envelope[]> = new Map();
+  private outbox: Map<string, Envelope[]> = new Map();
   private state: 'running' | 'stopping' | 'stopped' = 'running';
   private onStopped: (() => void)[] = [];
   private phase: 'idle' | 'scheduled' | 'writing' = 'idle';
@@ -354,8 +354,8 @@ class LockstepServer<V, O, R> implements Embedded<V, O, R> {
 
   private post(): void {
     if (this.outbox.size === 0) return;
-    const mail = [...this.outbox];
-    this.outbox.clear();
+    const mail = this.outbox;
+    this.outbox = new Map();
     for (const [to, all] of mail) this.transmit(to, all);
   }
 

@@ -7,6 +7,8 @@ const MAX_WRITING = 4;
 /** One step takes at least this many characters, and at most `MAX_STEP` more than its last line. */
 const LEAST_STEP = 2 ** 16;
 const MAX_STEP = 2 ** 21;
+/** Unless it is in a hurry, the writer rests this many times as long as it works. Compression and garbage collection cost twice as much again, in other threads. */
+const REST = 9;
 
 export interface WriterParts {
   readonly chunks: Chunks;
@@ -86,13 +88,13 @@ export class ChunkWriter {
     return next.value.length + 1;
   }
 
-  /** Unless it is in a hurry, the writer rests as long as its last step took, to leave time for clients. */
+  /** @param worked the milliseconds that the last step took */
   private schedule(worked: number = 0): void {
     const { world, guard } = this.p;
     const step = (): void => guard(() => this.step());
     this.state = 'scheduled';
     if (this.debt > 0) world.soon(step);
-    else world.after(Math.max(1, Math.round(worked)), step);
+    else world.after(Math.max(1, Math.round(REST * worked)), step);
   }
 
   private write(): void {

@@ -75,7 +75,7 @@ export class Sender {
       if (length >= PORTION) flush();
     }
     flush();
-    if (!this.isWriting) void this.write();
+    if (!this.isWriting && this.waiting.length > 0) void this.write();
   }
 
   /** Queues a long message, or drops it if the queue is full. */
