@@ -1,12 +1,12 @@
 import type { Application } from '../../server/application.ts';
 import { keyFilter } from '../parsing/pattern.ts';
+import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './basic-operations.ts';
 import { TOO_LONG } from './commands/call.ts';
 import { Keys, Refusal } from './commands/keys.ts';
 import { withPart } from './commands/serialize.ts';
 import { calls } from './commands/table.ts';
 import { NEVER, Store, type Value, WrongType } from './data/store.ts';
 import { formats } from './formats.ts';
-import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './key-value.ts';
 import {
   type Due,
   type DueCondition,

@@ -37,10 +37,13 @@ export const MAX_PACKED_VALUE = 512;
 const MAX_COUNT = 32;
 
 /** The text is made again after one change for this many entries. */
-const ENTRIES_PER_CHANGE = 8;
+const ENTRIES_PER_CHANGE = 4;
 
 /** A range is its start times this number, plus its length. */
 const RANGE = 1024;
+const rangeOf = (start: number, length: number): number => start * RANGE + length;
+const startOf = (range: number): number => Math.floor(range / RANGE);
+const lengthOf = (item: number | string): number => (typeof item === 'string' ? item.length : item % RANGE);
 
 function isShort(entry: Entry<unknown>): entry is Entry {
   return typeof entry.value === 'string' && entry.value.length <= MAX_PACKED_VALUE && entry.key.length <= MAX_PACKED_KEY;
@@ -51,11 +54,9 @@ function itemOf<V>(entry: Entry<V>): Loose<V> {
   return isShort(entry) ? [String.fromCharCode(entry.key.length), entry.key, entry.value].join('') : { key: entry.key, value: entry.value };
 }
 
-function itemAt<V>({ items, text }: Pick<Page<V>, 'items' | 'text'>, place: number): Loose<V> {
+function itemAt<V>({ items, text }: Page<V>, place: number): Loose<V> {
   const item = items[place] ?? '';
-  if (typeof item !== 'number') return item;
-  const start = Math.floor(item / RANGE);
-  return text.slice(start, start + (item % RANGE));
+  return typeof item === 'number' ? text.slice(startOf(item), startOf(item) + lengthOf(item)) : item;
 }
 
 const keyOf = (item: Loose<unknown>): string => (typeof item === 'string' ? item.slice(1, 1 + item.charCodeAt(0)) : item.key);
@@ -66,8 +67,7 @@ function valueOfItem<V>(item: Loose<V>): string | V {
 
 function weightOf(item: Item<Weighed> | undefined): number {
   if (item === undefined) return 0;
-  if (typeof item === 'number') return WORD + (item % RANGE);
-  if (typeof item === 'string') return WORD + item.length;
+  if (typeof item !== 'object') return WORD + lengthOf(item);
   return WORD + 1 + item.key.length + (typeof item.value === 'string' ? item.value.length : item.value.weight);
 }
 
@@ -84,16 +84,26 @@ function pageOf<V extends Weighed>(
 /** The page after one entry has changed. */
 function changedPage<V extends Weighed>({ text, changes }: Page<V>, hashes: string, items: readonly Item<V>[], weight: number): Page<V> {
   if (changes * ENTRIES_PER_CHANGE < items.length) return pageOf(hashes, items, text, changes + 1, weight);
-  const [old, parts]: [Pick<Page<V>, 'items' | 'text'>, string[]] = [{ items, text }, []];
-  let end = 0;
-  const ranges = items.map((_, place): Item<V> => {
-    const item = itemAt(old, place);
-    if (typeof item !== 'string') return item;
-    // A lone slice would keep the old text in memory.
-    parts.push(item.charAt(0), item.slice(1));
-    end += item.length;
-    return (end - item.length) * RANGE + item.length;
+  const parts: string[] = [];
+  // Neighbouring ranges are copied together: those from `from` to `to` are not in `parts` yet.
+  let [from, to, end] = [0, 0, 0];
+  const ranges = items.map((item): Item<V> => {
+    if (typeof item === 'object') return item;
+    const length = lengthOf(item);
+    if (typeof item === 'string') {
+      parts.push(text.slice(from, to), item);
+      from = to;
+    } else {
+      if (startOf(item) !== to) {
+        parts.push(text.slice(from, to));
+        from = startOf(item);
+      }
+      to = startOf(item) + length;
+    }
+    end += length;
+    return rangeOf(end - length, length);
   });
+  parts.push(text.slice(from, to));
   return pageOf(hashes, ranges, parts.join(''), 0, weight);
 }
 
@@ -140,7 +150,7 @@ function packed<V extends Weighed>(entries: readonly Entry<V>[]): Page<V> {
     const length = 1 + entry.key.length + entry.value.length;
     parts.push(String.fromCharCode(entry.key.length), entry.key, entry.value);
     end += length;
-    return (end - length) * RANGE + length;
+    return rangeOf(end - length, length);
   });
   return pageOf(entries.map(({ hash }) => packedWord(hash)).join(''), items, parts.join(''));
 }
@@ -168,7 +178,7 @@ export function pageWith<V extends Weighed>(page: Page<V> | undefined, entry: En
   const place = placeOf(page, entry.hash, entry.key);
   if (place < 0 && page.count >= MAX_COUNT) return pagesOf(entriesInPage(page).toSpliced(~place, 0, entry));
   const item = itemOf(entry);
-  if (place >= 0) return changedPage(page, hashes, items.with(place, item), weight - weightOf(items[place]) + weightOf(item));
+  if (place >= 0) return changedPage(page, hashes, items.toSpliced(place, 1, item), weight - weightOf(items[place]) + weightOf(item));
   const longer = [hashes.slice(0, WORD * ~place), packedWord(entry.hash), hashes.slice(WORD * ~place)].join('');
   return changedPage(page, longer, items.toSpliced(~place, 0, item), weight + weightOf(item));
 }
@@ -200,6 +210,6 @@ export function packedPage(page: Page<never>, room: number): string | undefined 
 export function pageAt(text: string, from: number): Page<never> {
   const end = from + 1 + WORD * text.charCodeAt(from);
   const items: number[] = [];
-  for (let at = end; at < text.length; at += 1 + text.charCodeAt(at)) items.push((at + 1) * RANGE + text.charCodeAt(at));
+  for (let at = end; at < text.length; at += 1 + text.charCodeAt(at)) items.push(rangeOf(at + 1, text.charCodeAt(at)));
   return pageOf(text.slice(from + 1, end), items, text);
 }
