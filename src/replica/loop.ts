@@ -77,7 +77,7 @@ type Queued =
   | { readonly type: 'Resign' };
 
 /** The maximum total length of the entries to apply in one turn. The limit keeps a replica responsive while it catches up. */
-const MAX_APPLIED = 65_536;
+const MAX_APPLIED = 16_384;
 
 export class Loop<T> {
   private readonly timing: Timing;

@@ -77,6 +77,8 @@ export class Builder {
   adopt({ base, commands, tail }: Manifest): void {
     if (this.rebuild !== undefined && this.rebuild.count <= base.count) this.cancelRebuild();
     this.reset(base, commands, tail);
+    // The server is not quiet, because it has to catch up with the log.
+    this.flushedAt = this.p.world.now();
   }
 
   /** Drops all files, and builds a base from the live state. */
