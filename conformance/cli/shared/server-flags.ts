@@ -25,7 +25,7 @@ const MIB = 2 ** 20;
  */
 const SPARE = { most: 96 * MIB, loading: 64 * MIB, least: 32 * MIB, heap: 224 * MIB } as const;
 /** A large heap is compacted if more bytes than this are unused. */
-const UNUSED = 56 * MIB;
+const UNUSED = 80 * MIB;
 /** The interval between two adjustments, in milliseconds. */
 const PAUSE = 200;
 

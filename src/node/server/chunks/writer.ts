@@ -8,7 +8,7 @@ const MAX_WRITING = 4;
 const LEAST_STEP = 2 ** 16;
 const MAX_STEP = 2 ** 21;
 /** Unless it is in a hurry, the writer rests this many times as long as it works. Compression and garbage collection cost twice as much again, in other threads. */
-const REST = 9;
+const REST = 3;
 
 export interface WriterParts {
   readonly chunks: Chunks;
