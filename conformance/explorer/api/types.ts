@@ -138,8 +138,8 @@ export interface Failure {
   readonly servers: readonly string[];
   /** The variables that the false part of the property reads. */
   readonly variables: readonly string[];
-  /** A few words on each server's part in the failure, such as "answered a read with old data". */
-  readonly notes?: readonly { readonly server: string; readonly text: string; readonly support?: Support }[];
+  /** A few words on each server's part in the failure, such as "does not have the committed entry". */
+  readonly notes?: readonly Note[];
   readonly entries?: readonly MarkedEntry[];
   /** Labels below a server's log, such as where its leader will send next. */
   readonly pointers?: readonly { readonly server: string; readonly index: number; readonly text: string }[];
@@ -157,6 +157,14 @@ export interface Failure {
   readonly reads?: readonly { readonly variable: string; readonly keys: readonly Value[] }[];
   /** The false part in its source. */
   readonly excerpt?: Excerpt;
+}
+
+export interface Note {
+  readonly server: string;
+  readonly text: string;
+  /** The place of this event among the failure's events, from 1. Notes on the final state have none. */
+  readonly order?: number;
+  readonly support?: Support;
 }
 
 /** The members that a server counted in an election or a commit, and those of them that supported it. */
@@ -228,6 +236,8 @@ export interface Scene {
   readonly messages: readonly MessageScene[];
   /** The name of the columns, and the number of the first one. Default: `index`, from 1. */
   readonly axis?: { readonly name: string; readonly first: number };
+  /** The voters of each column that has known ones, if they differ between columns. */
+  readonly voters?: readonly (readonly string[])[];
   /** The number of leading columns that are not drawn, because a real cluster's logs are too long. Default: 0. */
   readonly skipped?: number;
   /** The entries that the protocol has decided, whether or not each server knows it. Undefined if the specification does not record them. */

@@ -1,7 +1,7 @@
 /** Explains failures of votes in Paxos and MultiPaxos, including those after a change of members. */
 import { listOf } from '../../text/format.ts';
 import type { Value } from '../api/types.ts';
-import { tallies, type Vote } from '../scenes/paxos.ts';
+import { tallies, type Vote, votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { about, type Explain, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
@@ -19,12 +19,7 @@ function votesOf(now: Moment): readonly Cast[] {
 
 const inSlot = ({ slot }: Cast): string => (slot === 0 ? '' : ` for slot ${slot}`);
 
-/** The voters of a slot, as `VotersIn` in MultiPaxosMembers.tla defines them. Undefined if they are not decided yet. */
-function votersOf(now: Moment, slot: number): readonly string[] | undefined {
-  const [committed, known] = [itemsOf(now.variable('committed')), Math.max(0, slot - numberOf(now.constant('Alpha')))];
-  const changes = committed.slice(0, known).flatMap((value) => at(now.constant('Change'), textOf(value)) ?? []);
-  return known > committed.length ? undefined : namesOf(changes.at(-1) ?? now.constant('FirstVoters'));
-}
+const votersOf = (now: Moment, slot: number): readonly string[] | undefined => votersOfSlot(now.variable, now.constant, slot);
 
 /** The groups of votes that chose a value in a slot, without the votes of other replicas than its voters. */
 function choicesIn(now: Moment, slot: number): ReturnType<typeof tallies> {
@@ -93,9 +88,9 @@ export const unreadyVoterProposed: Explain = (now) =>
     const other = namesOf(at(now.constant('Change'), value)).find((one) => !isReady(one));
     if (other === undefined) return undefined;
     const detail = 'A replica may only become a voter after it has caught up, or it delays every commit.';
-    const sentence = `${by} accepted a change that makes ${other} a voter before ${other} has reported that it is caught up`;
+    const sentence = `${by} agreed to make ${other} a voter before ${other} had caught up`;
     return {
-      ...about(by, sentence, detail, `accepted ${value}, which makes ${other} a voter`),
+      ...about(by, sentence, detail, `accepted ${value}, which makes ${other} a voter, but ${other} never reported that it has the log`),
       entries: [mark(by, { index: slot, term: ballot, text: value })],
     };
   });
@@ -119,7 +114,7 @@ export const voteForgotten: Explain = (now) =>
     const detail = 'An acceptor must remember its last vote, even in a crash, so that later leaders learn of it.';
     return {
       ...about(by, `${by} forgot that it accepted ${value}${inSlot(vote)} in ballot ${ballot}`, detail, 'no longer stores this vote'),
-      entries: [mark(by, { index, term: ballot, text: value }, slot === 0 ? undefined : 'lost')],
+      entries: [mark(by, { index, term: ballot, text: value }, 'lost')],
     };
   });
 

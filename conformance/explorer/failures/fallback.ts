@@ -1,15 +1,15 @@
 /** Words a violation of a built-in property that has no explanation of its own. */
 import { listOf } from '../../text/format.ts';
-import type { Failure } from '../api/types.ts';
-import { arrowsOf, textOf } from '../scenes/table.ts';
+import type { Failure, Value } from '../api/types.ts';
+import { arrowsOf, at, itemsOf, keysOf, textOf } from '../scenes/table.ts';
 import { type Moment, type Note, serverIn } from './moment.ts';
 import { read } from './state.ts';
-import { actorOf, effectsOf, sentIn } from './step.ts';
+import { actorOf, effectsOf, sentIn, wordsOf } from './step.ts';
 
 /** The variables that a server's row already shows. */
 const DRAWN = /^(log|votes|state|phase|currentTerm|maxBal|bal|votedFor)$/;
-/** The longest value in a note, and the longest rule in a headline. */
-const [MAX_VALUE, MAX_RULE] = [60, 140];
+/** The longest note with a value, and the longest rule in a headline. */
+const [MAX_NOTE, MAX_RULE] = [120, 140];
 
 /** Names of variables that are not plain words. */
 const NOUNS: Readonly<Record<string, string>> = {
@@ -17,7 +17,10 @@ const NOUNS: Readonly<Record<string, string>> = {
   maxBal: 'ballot',
   commit: 'commit index',
   current: 'list of caught-up replicas',
-  config: 'configuration',
+  config: 'member list',
+  leaderCommit: 'commit index',
+  promise: 'waiting time',
+  lastPosition: 'record of the last entry',
   base: 'snapshot index',
   reading: 'pending reads',
   retained: 'retained entries',
@@ -25,7 +28,12 @@ const NOUNS: Readonly<Record<string, string>> = {
 };
 
 function nounOf(variable: string): string {
-  return NOUNS[variable] ?? variable.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
+  return NOUNS[variable] ?? wordsOf(variable);
+}
+
+/** Such as `next index for s2`. */
+function nameOfPart(now: Moment, variable: string, keys: readonly string[]): string {
+  return [nounOf(variable), ...keys.map((key) => (serverIn(now, key) === undefined ? nounOf(key) : `for ${key}`))].join(' ');
 }
 
 /** Puts the numbers and names that a false property reads into the rows of their servers. */
@@ -36,10 +44,22 @@ function valueNotes(now: Moment, reads: NonNullable<Failure['reads']>): readonly
     if (serverIn(now, server) === undefined || DRAWN.test(variable) || is?.kind !== 'atom') return [];
     // The row shows where the snapshot ends, which most properties of the log read.
     if (variable === 'snapshot' && textOf(was) === textOf(is)) return [];
-    const name = [nounOf(variable), ...rest.map((key) => (serverIn(now, key) === undefined ? nounOf(key) : `for ${key}`))].join(' ');
+    const name = nameOfPart(now, variable, rest);
     const change = was === undefined || textOf(was) === textOf(is) ? 'is' : `went from ${textOf(was)} to`;
     return [{ server, text: `its ${name} ${change} ${textOf(is)}` }];
   });
+}
+
+/** Follows a change into functions and records, as long as only one of their parts has changed. */
+function changedPart(
+  was: Value | undefined,
+  is: Value,
+  keys: readonly string[] = [],
+): { readonly keys: readonly string[]; readonly is: Value } {
+  const changed = is.kind === 'sequence' ? [] : keysOf(is).filter((key) => textOf(at(was, key)) !== textOf(at(is, key)));
+  const [key = ''] = changed;
+  const part = changed.length === 1 ? at(is, key) : undefined;
+  return part === undefined ? { keys, is } : changedPart(at(was, key), part, [...keys, key]);
 }
 
 /** Names the variable in which the last step broke a type invariant. */
@@ -47,13 +67,38 @@ function invalidValue({ variables }: Failure, actor: string, now: Moment): Pick<
   const changed = variables.filter((name) => textOf(read(now, name)) !== textOf(read(now.before(), name)));
   const [variable] = changed;
   if (variable === undefined || changed.length > 1) return undefined;
-  if (variable === 'msgs') return { sentence: `${actor} sent a message with invalid contents` };
-  const [was, is = ''] = [now.before(), now].map((moment) => textOf(read(moment, variable, actor)));
-  if (was === is) return undefined;
-  const text = `its ${nounOf(variable)} became “${is}”, which the specification does not allow`;
+  if (variable === 'msgs') {
+    const [name, value] =
+      sentIn(now)
+        .flatMap(({ fields }) => fields)
+        .find(([, text]) => /^-\d+$/.test(text)) ?? [];
+    const sentence = `${actor} sent a message with invalid contents`;
+    return name === undefined
+      ? { sentence }
+      : { sentence, notes: [{ server: actor, text: `sent a message whose ${nounOf(name)} is ${value}` }] };
+  }
+  const [before, after] = [now.before(), now].map((moment) => read(moment, variable, actor));
+  if (after === undefined || textOf(before) === textOf(after)) return undefined;
+  const { keys, is } = changedPart(before, after);
+  const name = nameOfPart(now, variable, keys);
+  if (itemsOf(is).some((item) => arrowsOf(item, now.scene).length > 0))
+    return { sentence: `${actor} put a whole message into its ${name}`, notes: [{ server: actor, text: 'may not store messages there' }] };
+  if (!/^-?\d+$/.test(textOf(is))) {
+    const text = `its ${name} became ${textOf(is)}`;
+    return {
+      sentence: `${actor} stored an invalid value in its ${name}`,
+      ...(text.length > MAX_NOTE ? {} : { notes: [{ server: actor, text }] }),
+    };
+  }
+  const was = textOf(keys.reduce<Value | undefined>(at, before));
   return {
-    sentence: `${actor} stored an invalid value in its ${nounOf(variable)}`,
-    ...(is.length > MAX_VALUE ? {} : { notes: [{ server: actor, text }] }),
+    sentence: `${actor} set its ${name} to ${textOf(is)}, which this model does not allow`,
+    notes: [
+      {
+        server: actor,
+        text: `its ${name} went from ${was} to ${textOf(is)}, which is ${Number(textOf(is)) < Number(was) ? 'below the minimum' : 'above the maximum'}`,
+      },
+    ],
   };
 }
 
@@ -79,17 +124,19 @@ function headlineOf(
  * @param isNew whether the last step caused the violation
  */
 export function withRule(general: Failure, rule: string | undefined, isNew: boolean, now: Moment): Failure {
-  const { reads = [], variables, sentence } = general;
+  const { reads = [], variables } = general;
   const actor = isNew ? actorOf(now) : undefined;
   const effects = isNew ? effectsOf(now) : [];
   const deeds = effects.filter(({ verb }) => !verb.startsWith('send ')).map(({ note }) => note);
   const step = actor === undefined || deeds.length === 0 ? [] : [{ server: actor, text: `${listOf(deeds)} in this step` }];
   const notes = [...new Map([...step, ...valueNotes(now, reads)].map((note) => [`${note.server} ${note.text}`, note])).values()];
   const headline = headlineOf(general, rule, actor, now);
+  const { detail: _, ...brief } = general;
   return {
-    ...general,
+    // With a headline in words, the formula is left to the excerpt.
+    ...(headline === undefined ? general : brief),
     notes,
-    ...(headline === undefined ? rule !== undefined && { detail: `The rule: ${rule}.` } : { ...headline, detail: `${sentence}.` }),
+    ...(headline === undefined ? rule !== undefined && { detail: `The rule: ${rule}.` } : headline),
     servers: [...new Set([...(actor === undefined ? [] : [actor]), ...general.servers])],
     // The property may not be about commits, so only the entries that the step added or removed are marked.
     entries: variables.some((name) => /^(log|votes)$/.test(name))

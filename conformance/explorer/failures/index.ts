@@ -1,5 +1,5 @@
 /** The plain explanations of each built-in protocol's properties. */
-import { numberOf } from '../scenes/table.ts';
+import { itemsOf, numberOf } from '../scenes/table.ts';
 import {
   committedWithoutVoters,
   twoChosenByVoters,
@@ -10,6 +10,17 @@ import {
   voteNotProposed,
   voterNotCaughtUp,
 } from './choices.ts';
+import {
+  arbiterHoldsData,
+  configFell,
+  configFromNowhere,
+  configNotConfirmed,
+  firstConfigSent,
+  formerMemberMayStand,
+  primaryTookConfig,
+  twoConfigsWithOneId,
+  voterWasNoLearner,
+} from './configs.ts';
 import { duel } from './duel.ts';
 import { leaseOutlived, matchIndexFell, resendsConfirmed, termFell, twoLeaders, voteChanged } from './leaders.ts';
 import {
@@ -22,7 +33,7 @@ import {
   logsConflict,
   primaryCopiedEntry,
   rolledBackCommitted,
-  staleRead,
+  termsOutOfOrder,
   wrongCommit,
 } from './logs.ts';
 import type { Explain, Explanations } from './moment.ts';
@@ -38,6 +49,15 @@ import {
   twoProposalsInSlot,
 } from './paxos.ts';
 import {
+  foreignBallot,
+  leadsWithoutVoters,
+  promiseNotAsked,
+  proposedTooFarAhead,
+  proposedWithoutLeading,
+  proposedWithoutPromises,
+} from './proposals.ts';
+import { answeredReadKept, readDropped, readTakenTooEarly, readTakenTwice, staleRead, staleReadIndex } from './reads.ts';
+import {
   committedTooEarly,
   confirmedTooMuch,
   copiedFromOldLeader,
@@ -46,20 +66,40 @@ import {
   removedWithoutConflict,
   votedForStaleLog,
 } from './replication.ts';
-import { badHandOver, messageToItself, nextIndexFell, oldPromiseKept, readDropped, replyWithoutRequest, voteNotGiven } from './replies.ts';
+import { badHandOver, messageToItself, nextIndexFell, oldPromiseKept, replyWithoutRequest, voteNotGiven } from './replies.ts';
 import {
+  actsAsLeader,
   followerCommitted,
   leaseKept,
   leftovers,
   nonVoterStands,
   primaryStillCopies,
   progressKept,
+  repliedWithoutPromise,
+  resignedWithoutReason,
   roleSkipped,
   rollbackUncounted,
   termRaisedAlone,
   voterLacksEntries,
+  writesDuringHandOver,
 } from './roles.ts';
-import { wrongChunks, wrongMachine, wrongSnapshot, wrongSnapshotHeader } from './snapshots.ts';
+import {
+  chunksSkipped,
+  snapshotAheadOfCommit,
+  wrongChunks,
+  wrongMachine,
+  wrongRetained,
+  wrongSnapshot,
+  wrongSnapshotHeader,
+} from './snapshots.ts';
+import {
+  commandBeforeNoOp,
+  copiedFromWrongSource,
+  countedReportWithoutTerm,
+  positionFell,
+  reportFromLaterTerm,
+  rolledBackForOlderLog,
+} from './sources.ts';
 import { either } from './state.ts';
 
 const disagreeOnCommit: Explain = (now) => committedTwice(now) ?? wrongCommit(now);
@@ -117,11 +157,38 @@ const RAFT: Explanations = {
   HandsOverToVoter: badHandOver,
   CountedHaveAnswered: voteNotGiven,
   ResponsesHaveRequests: replyWithoutRequest,
-  ConfigsAreTold: either(messageToItself, replyWithoutRequest),
+  ConfigsAreTold: either(messageToItself, replyWithoutRequest, firstConfigSent),
   NextIndexBackOnRefusal: nextIndexFell,
   NoReadIsLost: readDropped,
   ReadsAreKept: readDropped,
+  ReadsWaitOnce: readTakenTwice,
+  ReadersKnowCommitted: readTakenTooEarly,
+  TermsGrow: termsOutOfOrder,
+  TermsBeginWithNoOp: commandBeforeNoOp,
+  OnlyLeadersLead: actsAsLeader,
+  EtcdStatesInOrder: either(roleSkipped, resignedWithoutReason),
+  TransferStopsRequests: writesDuringHandOver,
+  RepliesArePromises: repliedWithoutPromise,
+  RetainedAreCommitted: wrongRetained,
+  OffsetsAreAcknowledged: chunksSkipped,
+  EntriesAreFromSource: copiedFromWrongSource,
+  SyncEntriesAreFromSource: copiedFromWrongSource,
+  RollbackIsForNewer: rolledBackForOlderLog,
+  MonotonicLastPosition: positionFell,
+  PositionsAreReported: reportFromLaterTerm,
+  OneChangeAtATime: voterWasNoLearner,
+  MonotonicConfig: configFell,
+  ConfigsHaveMakers: configFromNowhere,
+  PrimaryMakesConfigs: primaryTookConfig,
+  OneConfigPerId: twoConfigsWithOneId,
+  ConfirmedHaveAnswered: configNotConfirmed,
+  ArbitersHoldNothing: arbiterHoldsData,
   RefinesRaftLog: forbiddenStep,
+  RefinesPullLog: countedReportWithoutTerm,
+  // Only PullLog.tla, which has the variable `standing`, limits the candidates in its type invariant.
+  TypeOK: either(termsOutOfOrder, (now) => (itemsOf(now.variable('standing')).length > 0 ? nonVoterStands(now) : undefined)),
+  ExtendedTypeOK: wrongRetained,
+  ArbitersTypeOK: formerMemberMayStand,
 };
 
 const PAXOS: Explanations = {
@@ -139,6 +206,9 @@ const PAXOS: Explanations = {
   LastVoteRemembered: voteForgotten,
   MonotonicMaxVBal: voteForgotten,
   PromisesAreForBallot: oldPromiseKept,
+  PreparedIsUnused: foreignBallot,
+  PromisedWasPrepared: promiseNotAsked,
+  RefinesVoting: proposedWithoutPromises,
 };
 
 const MULTI_PAXOS: Explanations = {
@@ -168,6 +238,14 @@ const MULTI_PAXOS: Explanations = {
   NobodyAnswersItself: messageToItself,
   NoReadIsLost: readDropped,
   NoReadIsDropped: readDropped,
+  ReadIndexesAreRecent: staleReadIndex,
+  OnlyLeadersPropose: proposedWithoutLeading,
+  ProposedInWindow: proposedTooFarAhead,
+  PromisesCoverWindow: leadsWithoutVoters,
+  RetainedAreDecided: wrongRetained,
+  ForgottenIsInSnapshot: snapshotAheadOfCommit,
+  RefinesVoting: proposedWithoutPromises,
+  ExtendedTypeOK: answeredReadKept,
 };
 
 const PAGE_STORE: Explanations = {

@@ -2,7 +2,7 @@
 import { listOf } from '../../text/format.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
-import { type Event, inOrder, supported } from './members.ts';
+import { type Event, inOrder, stepWhere, supported } from './events.ts';
 import { about, type Explain, type Finding, firstOf, history, leads, type Moment, type Note, ofStep, serverIn } from './moment.ts';
 
 /** A server with a term in which it was elected. */
@@ -33,10 +33,14 @@ export function victoryOf(now: Moment, name: string, term: number): Event {
   const votes = namesOf(at(step?.before()?.variable('votesGranted'), name));
   // Without messages, an election is one step in which the voters adopt the term.
   const adopters = step?.scene.servers.filter((one) => one.term === term && serverIn(step.before(), one.name)?.term !== term) ?? [];
-  const voters = votes.length > 0 ? votes : adopters.map((one) => one.name);
+  const voters = votes.length > 0 ? votes : adopters.length > 0 ? [...new Set([name, ...adopters.map((one) => one.name)])].sort() : [];
   const event = supported(now, { step, note: { server: name, text: `won term ${term}` } }, 'election', voters);
-  if (event.note.support !== undefined || votes.length === 0) return event;
-  const how = votes.join() === name ? 'only its own vote' : `votes from ${listOf(votes)}`;
+  if (event.note.support !== undefined || voters.length === 0) return event;
+  const isMissing = (voter: string): boolean => votesOf(now, voter, term).length > 0 && !votesOf(now, voter, term).includes(name);
+  const [absent] = votes.filter(isMissing);
+  if (absent !== undefined)
+    return { step, note: { server: name, text: `won term ${term} by counting ${absent}, which never voted for it` } };
+  const how = voters.join() === name ? 'only its own vote' : `votes from ${listOf(voters)}`;
   return { step, note: { server: name, text: `won term ${term} with ${how}` } };
 }
 
@@ -50,22 +54,22 @@ export const twoLeaders: Explain = (now) => {
   const [one, many] = servers.some(({ role }) => /Primary|Secondary/.test(role)) ? ['primary', 'primaries'] : ['leader', 'leaders'];
   const names = elected.map(({ name }) => name);
   const count = names.length === 2 ? 'Two' : String(names.length);
-  const victories = inOrder(
-    now,
-    names.map((name) => victoryOf(now, name, term)),
-  );
-  const notes = servers.flatMap((server): readonly Note[] => {
-    const votes = votesOf(now, server.name, term);
-    const parts = [
-      ...(elected.includes(server) && !stillLeading.includes(server) ? ['has since stepped down'] : []),
-      ...(votes.length > 1 ? [`voted for both ${listOf(votes)} in term ${term}`] : []),
-    ];
-    return [...victories.filter((note) => note.server === server.name), ...parts.map((text) => ({ server: server.name, text }))];
+  const secondVotes = servers.flatMap(({ name }): readonly Event[] => {
+    const votes = votesOf(now, name, term).map((candidate) => ({
+      step: stepWhere(now, (moment) => serverIn(moment, name)?.term === term && serverIn(moment, name)?.votedFor === candidate),
+      note: { server: name, text: `voted for ${candidate === name ? 'itself' : candidate} in term ${term}` },
+    }));
+    return votes.length > 1 ? votes : [];
   });
+  const resigned = elected.filter((server) => !stillLeading.includes(server));
+  const notes: readonly Note[] = [
+    ...inOrder(now, [...secondVotes, ...names.map((name) => victoryOf(now, name, term))]),
+    ...resigned.map(({ name }) => ({ server: name, text: 'has since stepped down' })),
+  ];
   return {
     sentence: `${count} ${many} ${stillLeading.length === elected.length ? '' : 'were elected '}in term ${term}: ${listOf(names)}`,
     detail: `A term must have at most one ${one}, because two can commit conflicting entries.`,
-    servers: [...new Set(notes.map(({ server }) => server))],
+    servers: [...new Set([...names, ...secondVotes.map(({ note }) => note.server)])],
     notes,
   };
 };
@@ -78,7 +82,7 @@ export const termFell: Explain = ofStep((was, is, { scene: { era } }) => {
     is.name,
     sentence,
     `A ${era} must never decrease, not even in a crash.`,
-    `was in ${era} ${was.term} before this step, and now has ${is.term === undefined ? `no ${era}` : `${era} ${is.term}`}`,
+    `its ${era} fell from ${was.term} to ${is.term ?? 'none'}`,
   );
 });
 
@@ -89,7 +93,7 @@ export const voteChanged: Explain = ofStep((was, is) => {
       ? `${is.name} forgot its vote for ${was.votedFor} in term ${is.term}`
       : `${is.name} voted twice in term ${is.term}: for ${was.votedFor} and for ${is.votedFor}`;
   const detail = 'A server must keep its vote for the whole term, or two candidates can win.';
-  return about(is.name, sentence, detail, `had voted for ${was.votedFor} in term ${is.term}`);
+  return about(is.name, sentence, detail, `its vote changed from ${was.votedFor} to ${is.votedFor ?? 'nobody'}`);
 });
 
 export const leaseOutlived: Explain = (now) =>
@@ -118,16 +122,16 @@ export const resendsConfirmed: Explain = (now) =>
       const [next, match] = [progress(now, 'nextIndex', name, follower), progress(now, 'matchIndex', name, follower)];
       if (next > match) return undefined;
       return {
-        sentence: `${name} will resend the entry at index ${next}, which ${follower} has already confirmed`,
-        detail: 'A leader must only send what comes after the confirmed entries. Otherwise it repeats work, and new entries are delayed.',
+        sentence: `${name} will resend the entry at index ${next}, although it knows that ${follower} has it`,
+        detail: 'A leader must not send entries again that a follower is known to have. That delays the new entries.',
         servers: [name, follower],
         notes: [
           { server: name, text: `went back to index ${next} for ${follower}, although it knows that ${follower} has index ${match}` },
-          { server: follower, text: `has confirmed everything up to index ${match}` },
+          { server: follower, text: `has told ${name} that it stores everything up to index ${match}` },
         ],
         pointers: [
           { server: follower, index: next, text: `${name} sends this next` },
-          { server: follower, index: match, text: 'confirmed up to here' },
+          { server: follower, index: match, text: 'stored up to here' },
         ],
       };
     }),

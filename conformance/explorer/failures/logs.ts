@@ -2,9 +2,9 @@
 import { listOf } from '../../text/format.ts';
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, MarkedEntry, ServerScene } from '../api/types.ts';
-import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
+import { at, numberOf } from '../scenes/table.ts';
+import { type Event, inOrder, stepWhere, supported } from './events.ts';
 import { victoryOf } from './leaders.ts';
-import { type Event, inOrder, supported } from './members.ts';
 import {
   about,
   contrast,
@@ -15,7 +15,6 @@ import {
   firstOf,
   history,
   holds,
-  isCommand,
   isSame,
   leads,
   type Moment,
@@ -27,8 +26,9 @@ import {
   serverIn,
   wronglyCommitted,
 } from './moment.ts';
+import { ofServer, read } from './state.ts';
 
-function committedOf({ scene }: Moment): readonly EntryScene[] {
+export function committedOf({ scene }: Moment): readonly EntryScene[] {
   return scene.decided?.entries ?? [];
 }
 
@@ -38,20 +38,28 @@ function absence(now: Moment, { name }: ServerScene, entry: Entry): MarkedEntry 
   return own === undefined ? mark(name, entry, 'missing') : mark(name, own, 'lost');
 }
 
-function absenceNote({ server, absent }: MarkedEntry): Note {
-  return { server, text: absent === 'lost' ? 'had the committed entry, and lost it' : 'does not have the committed entry' };
+/** Tells the events in their order, with the loss of each entry that is gone. The servers that never had the entry come last. */
+function withAbsences(now: Moment, events: readonly Event[], entries: readonly MarkedEntry[]): readonly Note[] {
+  const losses = entries.flatMap(({ server, absent, ...entry }): readonly Event[] => {
+    const step = stepWhere(now, (moment) => moment.scene.servers.some((one) => one.name === server && !holds(one, entry)));
+    const replacement = serverIn(step, server)?.log.find(({ index }) => index === entry.index);
+    const text = replacement === undefined ? 'lost its copy' : `replaced its copy with an entry of ${now.scene.era} ${replacement.term}`;
+    return absent === 'lost' ? [{ step, note: { server, text } }] : [];
+  });
+  const others = entries.filter(({ absent }) => absent === 'missing');
+  return [...inOrder(now, [...events, ...losses]), ...others.map(({ server }) => ({ server, text: 'never had the committed entry' }))];
 }
 
 /** Names the server whose step committed an entry. */
-function commitOf(now: Moment, entry: Entry): readonly Event[] {
-  const has = (moment: Moment | undefined): boolean => moment !== undefined && committedOf(moment).some((other) => isSame(other, entry));
-  const step = firstOf(history(now), (moment) => (has(moment) && !has(moment.before()) ? moment : undefined));
-  const server = serverIn(step, step?.actor ?? '');
+export function commitOf(now: Moment, entry: Entry): readonly Event[] {
+  const step = stepWhere(now, (moment) => committedOf(moment).some((other) => isSame(other, entry)));
+  const leaders = step?.scene.servers.filter((one) => leads(one) && holds(one, entry)) ?? [];
+  // Some actions do not name their server.
+  const server = serverIn(step, step?.actor ?? '') ?? (leaders.length === 1 ? leaders[0] : undefined);
   if (server === undefined) return [];
   const { era } = now.scene;
   const age = entry.term === undefined || entry.term === server.term ? '' : ` (it was written in ${era} ${entry.term})`;
-  const name = entry.text === '' ? `entry ${captionOf(now.scene, entry)}` : `the ${nameOf(now.scene, entry)}`;
-  const note = { server: server.name, text: `committed ${name} while leading ${era} ${server.term}${age}` };
+  const note = { server: server.name, text: `committed the ${nameOf(now.scene, entry)} while leading ${era} ${server.term}${age}` };
   const holders = step?.scene.servers.filter((one) => holds(one, entry)).map((one) => one.name) ?? [];
   return [supported(now, { step, note }, 'commit', holders)];
 }
@@ -66,7 +74,6 @@ export const leaderLacksEntry: Explain = (now) => {
     const servers = entries.map(({ server }) => server);
     const [name, role] = [nameOf(scene, entry), leader.role.toLowerCase()];
     const losers = entries.filter(({ absent }) => absent === 'lost').map(({ server }) => server);
-    const victory = [victoryOf(now, leader.name, leader.term ?? 0)].filter(({ note }) => note.support !== undefined);
     const lacks = losers.includes(leader.name) ? '' : `, and the ${role} ${leader.name} lacks it`;
     return {
       sentence:
@@ -75,7 +82,7 @@ export const leaderLacksEntry: Explain = (now) => {
           : `The committed ${name} is gone from ${listOf(losers)}${lacks}`,
       detail: `Every later ${role} must have all committed entries, because the other servers copy its log.`,
       servers,
-      notes: [...inOrder(now, [...commitOf(now, entry), ...victory]), ...entries.map(absenceNote)],
+      notes: withAbsences(now, [...commitOf(now, entry), victoryOf(now, leader.name, leader.term ?? 0)], entries),
       entries,
     };
   });
@@ -97,7 +104,7 @@ export const entryNotDurable: Explain = (now) => {
     sentence: `The committed ${nameOf(scene, entry)} is ${losers.length === 0 ? left : `gone from ${listOf(losers)}`}`,
     detail: losers.length === 0 ? rule : `It is now ${left}. ${rule}`,
     servers,
-    notes: [...inOrder(now, commitOf(now, entry)), ...entries.map(absenceNote)],
+    notes: withAbsences(now, commitOf(now, entry), entries),
     entries,
   };
 };
@@ -213,10 +220,10 @@ export const rolledBackCommitted: Explain = ofStep((was, is, now) => {
   if (entry === undefined) return undefined;
   const isCommitted = committedOf(now).some((other) => isSame(other, entry));
   const name = nameOf(now.scene, entry);
-  const sentence = `${is.name} rolled back the ${isCommitted ? `committed ${name}` : `${name}, which it had treated as committed`}`;
-  const detail = 'A server must never remove an entry up to its commit index, because clients may have read it.';
+  const sentence = `${is.name} deleted the ${isCommitted ? `committed ${name}` : `${name}, which it had treated as committed`}`;
+  const detail = 'A server must never remove an entry that it treats as committed, because clients may have read it.';
   return {
-    ...about(is.name, sentence, detail, `removed its entry of term ${entry.term}, although its commit index was ${was.commitIndex}`),
+    ...about(is.name, sentence, detail, `had marked its entry of term ${entry.term} as committed, and then deleted it`),
     entries: lost.map((one) => mark(is.name, one, 'lost')),
   };
 });
@@ -228,7 +235,12 @@ export const leaderRemovedEntry: Explain = ofStep((was, is, { scene }) => {
   const role = is.role.toLowerCase();
   const sentence = `The ${role} ${is.name} removed the ${nameOf(scene, entry)} from its own log`;
   return {
-    ...about(is.name, sentence, `A ${role} may only append to its log.`, 'had the entry before this step'),
+    ...about(
+      is.name,
+      sentence,
+      `A ${role} may only append to its log.`,
+      `had an entry of term ${entry.term} at index ${entry.index} before this step`,
+    ),
     entries: lost.map((one) => mark(is.name, one, 'lost')),
   };
 });
@@ -251,33 +263,18 @@ export const commitIndexFell: Explain = ofStep(({ commitIndex: from = 0 }, { nam
   };
 });
 
-/** The name of the row that shows a read's answer. */
-const READ = 'Read';
-
-export const staleRead: Explain = (now) =>
-  firstOf(itemsOf(now.variable('msgs')), (message): Finding | undefined => {
-    if (textOf(at(message, 'type')) !== 'ReadResponse') return undefined;
-    const [seen, due] = [numberOf(at(message, 'index')), numberOf(at(now.variable('asked'), textOf(at(message, 'read'))))];
-    const missed = committedOf(now).filter(({ index }) => seen < index && index <= due);
-    const isSent = (moment: Moment | undefined): boolean => itemsOf(moment?.variable('msgs')).some((m) => textOf(m) === textOf(message));
-    const step = firstOf(history(now), (moment) => (isSent(moment.before()) ? undefined : moment));
-    const server = serverIn(step, step?.actor ?? '');
-    const [latest, last] = [missed.at(-1), committedOf(now).find(({ index }) => index === seen)];
-    if (latest === undefined || server === undefined) return undefined;
-    const { name } = server;
-    const hasValues = last !== undefined && isCommand(last) && isCommand(latest) && last.text !== latest.text;
-    const log = committedOf(now).filter(({ index }) => index <= seen);
-    return {
-      sentence: hasValues
-        ? `Stale read: ${name} answered ${last.text}, but ${latest.text} was already committed`
-        : `Stale read: ${name} answered without the committed ${nameOf(now.scene, latest)}`,
-      detail: 'A read must see every entry that was committed before the client asked.',
-      servers: [name, READ],
-      notes: [
-        { server: name, text: 'answered a read with old data' },
-        { server: READ, text: `the client asked after the ${nameOf(now.scene, latest)} was committed` },
-      ],
-      entries: missed.map((entry) => mark(READ, entry, 'missing')),
-      answer: { name: READ, role: `answered by ${name}`, term: undefined, votedFor: undefined, log, commitIndex: undefined, more: [] },
-    };
-  });
+export const termsOutOfOrder: Explain = ofServer((server, now) => {
+  const { name, term = 0, log, snapshot = 0 } = server;
+  const ahead = log.find((entry) => leads(server) && (entry.term ?? 0) > term);
+  if (ahead !== undefined) {
+    const sentence = `${name} has an entry of term ${ahead.term}, although it is only in term ${term}`;
+    const detail = 'An entry must have the term of the leader that wrote it.';
+    return { ...about(name, sentence, detail, `stored an entry of a term that it has not reached`), entries: [mark(name, ahead)] };
+  }
+  const last = numberOf(read(now, 'snapshot', name, 'lastIncludedTerm'));
+  const [first] = log;
+  if (snapshot === 0 || first === undefined || (first.term ?? 0) >= last) return undefined;
+  const sentence = `${name} kept an old entry of term ${first.term} after a snapshot of term ${last}`;
+  const detail = 'Terms never decrease along a log. A server must drop the entries that conflict with a snapshot.';
+  return { ...about(name, sentence, detail, `its snapshot ends in term ${last}, so this entry is outdated`), entries: [mark(name, first)] };
+});

@@ -3,13 +3,17 @@ import { captionOf } from '../api/caption.ts';
 import type { EntryScene, Failure, MarkedEntry, Scene, ServerScene } from '../api/types.ts';
 import type { Get } from '../scenes/table.ts';
 
+export type { Note } from '../api/types.ts';
+
 /** A state on a path, with access to the states before it. */
 export interface Moment {
   readonly fingerprint: string;
   readonly variable: Get<string>;
   readonly constant: Get<string>;
   readonly scene: Scene;
-  /** The first parameter of the step that led here, which is the server that took it. */
+  /** The name of the step that led here. */
+  readonly action: string | undefined;
+  /** The first parameter of that step, which is the server that took it. */
   readonly actor: string | undefined;
   /** Undefined in the initial state. */
   before(): Moment | undefined;
@@ -23,8 +27,6 @@ export type Explain = (now: Moment) => Finding | undefined;
 
 /** The explanations by property. If several properties are violated, the first one here makes the headline. */
 export type Explanations = Readonly<Record<string, Explain>>;
-
-export type Note = NonNullable<Failure['notes']>[number];
 
 /** An entry without its status. */
 export type Entry = Pick<EntryScene, 'index' | 'term' | 'text'>;
@@ -95,6 +97,7 @@ export function isCommand({ text }: Entry): boolean {
 /** Names an entry by its command if no other entry has the same one, and otherwise by its place. */
 export function nameOf(scene: Scene, entry: Entry): string {
   const isUnique = scene.servers.every(({ log }) => log.every((other) => other.text !== entry.text || isSame(other, entry)));
+  if (entry.text === '' && entry.term !== undefined) return `entry ${captionOf(scene, entry)}`;
   if (entry.text !== '' && captionOf(scene, entry) !== entry.text) return `entry “${captionOf(scene, entry)}”`;
   if (entry.text.startsWith('members ')) return `membership change at ${placeOf(scene, entry.index)}`;
   return isCommand(entry) && isUnique ? `entry ${entry.text}` : `entry at ${placeOf(scene, entry.index)}`;

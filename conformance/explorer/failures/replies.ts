@@ -1,30 +1,36 @@
 /** Explains failures of requests, replies and pending reads. */
 import { namesOf } from '../scenes/quorum.ts';
-import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
-import { about, type Explain, firstOf, leads, type Moment, mark, ofStep, serverIn } from './moment.ts';
+import { itemsOf, numberOf } from '../scenes/table.ts';
+import { about, type Explain, firstOf, leads, mark, ofStep, serverIn } from './moment.ts';
 import { count, field, justSent, lastIndex, messages, ofServer, read } from './state.ts';
 
-export const replyWithoutRequest: Explain = (now) => {
-  const all = now.scene.messages;
-  return firstOf(all, ({ type, from, to }) => {
-    const [, kind] = /^(RequestPreVote|RequestVote|AppendEntries|InstallSnapshot|PullEntries|Heartbeat|Config)Response$/.exec(type) ?? [];
-    if (kind === undefined || all.some((m) => m.type === `${kind}Request` && m.from === to && m.to === from)) return undefined;
-    const note = `sent ${to} a reply (${type}), but got no such request from ${to}`;
-    return about(
-      from,
-      `${from} answered a request that ${from === to ? 'it' : to} never sent`,
-      'Every reply must go to the server that asked.',
-      note,
-    );
-  });
+/** The reply to each kind of request, in words. */
+const REPLIES: Readonly<Record<string, string>> = {
+  RequestPreVote: 'a reply to a request for a pre-vote',
+  RequestVote: 'a reply to a request for a vote',
+  AppendEntries: 'a confirmation of entries',
+  InstallSnapshot: 'a confirmation of a snapshot',
+  PullEntries: 'a reply to a request for entries',
+  Heartbeat: 'a reply to a heartbeat',
+  Config: 'a confirmation of a member list',
 };
+
+export const replyWithoutRequest: Explain = ({ scene: { messages: all } }) =>
+  firstOf(all, ({ type, from, to }) => {
+    const kind = type.replace(/Response$/, '');
+    const reply = kind === type ? undefined : REPLIES[kind];
+    if (reply === undefined || all.some((m) => m.type === `${kind}Request` && m.from === to && m.to === from)) return undefined;
+    const sentence = from === to ? `${from} sent a reply to itself` : `${from} sent a reply to ${to}, which never asked`;
+    const note = `sent ${from === to ? 'itself' : to} ${reply}, although ${from === to ? 'it' : to} had made no such request`;
+    return about(from, sentence, 'Every reply must go to the server that asked.', note);
+  });
 
 export const messageToItself: Explain = ({ scene }) => {
   const message = scene.messages.find(({ from, to, type }) => from === to && /^(1b|2b|HeartbeatReply|ConfigRequest)$/.test(type));
   if (message === undefined) return undefined;
-  const { from, type } = message;
+  const { from } = message;
   const detail = 'A server handles its own part directly, and sends messages only to the others.';
-  return about(from, `${from} sent a message to itself`, detail, `is both the sender and the receiver of a ${type} message`);
+  return about(from, `${from} sent a message to itself`, detail, 'is both the sender and the receiver of its last message');
 };
 
 export const voteNotGiven: Explain = ofServer(({ name, term, role }, now) => {
@@ -50,22 +56,6 @@ export const oldPromiseKept: Explain = ofServer(({ name, term }, now) => {
   return about(name, sentence, 'A promise holds only for its own ballot.', `counts ${from}, whose promise was for ballot ${ballot}`);
 });
 
-function pendingReads(moment: Moment | undefined, name: string, isLeader: boolean): readonly string[] {
-  const lists = [read(moment, 'reading', name, 'queue'), read(moment, 'reading', name, 'batch')];
-  const forwarded = [read(moment, 'asking', name), read(moment, 'waiting', name)];
-  return (isLeader ? lists : forwarded).flatMap(itemsOf).map((one) => textOf(at(one, 'read') ?? one));
-}
-
-export const readDropped: Explain = ofStep((was, is, now) => {
-  const answers = leads(is) ? ['ReadResponse', 'ReadIndexResponse'] : ['ReadResponse'];
-  const isAnswered = (id: string): boolean => messages(now, { read: id }).some((m) => answers.includes(field(m, 'type')));
-  const [before = [], after = []] = [now.before(), now].map((moment) => pendingReads(moment, is.name, leads(is)));
-  const lost = before.find((id) => !after.includes(id) && !isAnswered(id));
-  if (lost === undefined || was.term !== is.term) return undefined;
-  const detail = 'A running server must keep each read until it answers or its term or role changes, or the client waits forever.';
-  return about(is.name, `${is.name} dropped a client's read without answering it`, detail, 'had accepted a read, and has now forgotten it');
-});
-
 export const nextIndexFell: Explain = ofStep((was, is, now) =>
   firstOf(leads(was) && leads(is) ? now.scene.servers : [], ({ name: follower }) => {
     const [from = 0, to = 0] = [now.before(), now].map((moment) => numberOf(read(moment, 'nextIndex', is.name, follower)));
@@ -86,9 +76,14 @@ export const badHandOver: Explain = (now) =>
     const isVoter = from.voters?.includes(to.name) ?? true;
     if (isVoter && lastIndex(to) >= lastIndex(from)) return undefined;
     const sentence = `${from.name} hands over leadership to ${to.name}, ${isVoter ? 'whose log is behind' : 'which is not a voter'}`;
-    const note = isVoter ? `its log ends at index ${lastIndex(to)}, but must reach index ${lastIndex(from)}` : 'is not a voter';
     return {
-      ...about(to.name, sentence, 'A successor must be a voter with the whole log, or it may lose the election.', note),
+      sentence,
+      detail: 'A successor must be a voter with the whole log, or it may lose the election.',
+      servers: [from.name, to.name],
+      notes: [
+        { server: from.name, text: `${leads(from) ? '' : `led term ${from.term}, then stepped down and `}told ${to.name} to take over` },
+        { server: to.name, text: isVoter ? `lacks the last entry of ${from.name}` : 'is not a voter' },
+      ],
       entries: from.log.filter(({ index }) => index > lastIndex(to)).map((entry) => mark(to.name, entry, 'missing')),
     };
   });

@@ -3,7 +3,7 @@ import { listOf } from '../../text/format.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { itemsOf, numberOf, textOf } from '../scenes/table.ts';
 import { about, type Explain, firstOf, leads, mark, nameOf, ofStep, serverIn, wronglyCommitted } from './moment.ts';
-import { count, field, lastIndex, ofServer, read, roleOf } from './state.ts';
+import { count, field, justSent, lastIndex, ofServer, read, roleOf } from './state.ts';
 
 export const termRaisedAlone: Explain = ofStep((was, { name, term = 0 }, { scene }) => {
   if (term <= (was.term ?? 0)) return undefined;
@@ -113,3 +113,40 @@ export const rollbackUncounted: Explain = ofStep((was, is, now) => {
     entries: was.log.filter(({ index }) => index > lastIndex(is)).map((entry) => mark(is.name, entry, 'lost')),
   };
 });
+
+export const resignedWithoutReason: Explain = ofStep((was, is) => {
+  if (!leads(was) || leads(is) || was.term !== is.term) return undefined;
+  const detail = 'A leader may only step down for a later term, a crash, or the loss of its quorum.';
+  return about(is.name, `${is.name} stopped leading without a reason`, detail, `led term ${was.term} before this step`);
+});
+
+export const actsAsLeader: Explain = (now) =>
+  firstOf(justSent(now, 'AppendEntriesRequest'), (m) => {
+    const server = serverIn(now, field(m, 'leaderId'));
+    if (server === undefined || leads(server)) return undefined;
+    const { name } = server;
+    const note = `is only ${roleOf(server)}, but told ${field(m, 'to')} to follow it`;
+    return about(
+      name,
+      `${name} acts as the leader, although it does not lead`,
+      'Only an elected leader may send entries and heartbeats.',
+      note,
+    );
+  });
+
+export const writesDuringHandOver: Explain = ofStep((was, is, now) => {
+  const successor = serverIn(now, textOf(read(now, 'transferee', is.name)))?.name;
+  const entry = is.log.at(-1);
+  if (successor === undefined || entry === undefined || lastIndex(is) <= lastIndex(was)) return undefined;
+  const detail = 'A leader must stop writing during a handover, or its successor may never catch up.';
+  const sentence = `${is.name} wrote the ${nameOf(now.scene, entry)} while it was handing over leadership to ${successor}`;
+  return { ...about(is.name, sentence, detail, `had already chosen ${successor} as its successor`), entries: [mark(is.name, entry)] };
+});
+
+export const repliedWithoutPromise: Explain = (now) =>
+  firstOf(justSent(now, 'AppendEntriesResponse'), (m) => {
+    const [from, to] = [field(m, 'from'), field(m, 'to')];
+    if (field(m, 'success') !== 'TRUE' || numberOf(read(now, 'promise', from)) > 0) return undefined;
+    const detail = 'A leader answers reads alone for a while after such a reply. During that time, the sender must not elect anybody else.';
+    return about(from, `${from} replied to ${to} without promising to elect nobody else`, detail, `could vote for another leader at once`);
+  });

@@ -3,7 +3,7 @@ import { listOf } from '../../text/format.ts';
 import type { Value } from '../api/types.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
-import { about, type Explain, entryAt, type Finding, firstOf, isCommand, type Moment, mark, placeOf } from './moment.ts';
+import { about, type Explain, entryAt, type Finding, firstOf, isCommand, type Moment, mark, ofStep, placeOf } from './moment.ts';
 import { count, field, ofServer, read } from './state.ts';
 
 const inOrder = (commands: readonly string[]): string => (commands.length === 0 ? 'no command' : commands.join(', '));
@@ -89,3 +89,52 @@ export const wrongSnapshotHeader: Explain = ofServer(({ name, snapshot: last = 0
   const note = `its snapshot records the ${what} ${own}, but the committed log at index ${last} says ${right}`;
   return about(name, `The snapshot of ${name} records the wrong ${what}`, 'A snapshot must match the entries that it replaces.', note);
 });
+
+/** A server may retain some entries that its snapshot covers, for followers that are slightly behind. */
+export const wrongRetained: Explain = ofServer(({ name, snapshot = 0 }, now) => {
+  const retained = read(now, 'retained', name);
+  const values = itemsOf(at(retained, 'entries') ?? retained).map((one) =>
+    one.kind === 'atom' ? textOf(one) : field(one, 'value') || 'no-op',
+  );
+  const limit = numberOf(now.constant('MaxRetained'));
+  const purpose = 'Beside its snapshot, a server keeps a few old entries for followers that are behind.';
+  if (values.length > limit) {
+    const sentence = `${name} keeps ${values.length} old entries, but its limit is ${limit}`;
+    return about(name, sentence, purpose, `keeps ${inOrder(values)} beside its snapshot`);
+  }
+  return firstOf(values.entries(), ([n, value]) => {
+    const right = now.scene.decided?.entries[snapshot - values.length + n];
+    if (right === undefined || right.text === value || !/^[\w-]+$/.test(right.text)) return undefined;
+    const place = placeOf(now.scene, right.index);
+    const sentence = `${name} remembers ${value} for ${place}, but ${right.text} was committed there`;
+    return about(
+      name,
+      sentence,
+      `${purpose} These must be the committed ones.`,
+      `would send a follower ${value} in place of ${right.text}`,
+    );
+  });
+});
+
+export const snapshotAheadOfCommit: Explain = ofServer(({ name, commitIndex = 0 }, now) => {
+  const slot = count(read(now, 'snapshot', name), 'slot');
+  if (slot <= commitIndex) return undefined;
+  const sentence = `${name} has a snapshot of slot ${slot}, but forgot that this slot is committed`;
+  const detail = 'A snapshot replaces the votes, so the replica must also remember that their slots are committed.';
+  return about(name, sentence, detail, `has neither its vote for slot ${slot} nor a record of the commit`);
+});
+
+export const chunksSkipped: Explain = ofStep((was, is, now) =>
+  firstOf(was.snapshot === is.snapshot ? [] : now.scene.servers, ({ name: follower }) => {
+    if (numberOf(read(now, 'offsets', is.name, follower)) === 0) return undefined;
+    return {
+      sentence: `${is.name} will skip the start of its new snapshot when it sends it to ${follower}`,
+      detail: 'A leader must send a new snapshot from its beginning, or the follower mixes the parts of two snapshots.',
+      servers: [is.name],
+      notes: [
+        { server: is.name, text: 'took a new snapshot, but continues where it was in the old one' },
+        { server: follower, text: 'has received only the start of the old snapshot' },
+      ],
+    };
+  }),
+);

@@ -60,7 +60,7 @@ export function effectsOf(now: Moment): readonly Effect[] {
   ];
 }
 
-/** Such as `last step: advance commit index`, for a step without a visible effect. */
-export function actionNote(action: string): string {
-  return `last step: ${action.replace(/(?<=[a-z\d])(?=[A-Z])/g, ' ').toLowerCase()}`;
+/** Splits a name in camel case into words in lower case. */
+export function wordsOf(name: string): string {
+  return name.replace(/(?<=[a-z\d])(?=[A-Z])/g, ' ').toLowerCase();
 }

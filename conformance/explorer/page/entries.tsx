@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { captionOf } from '../api/caption.ts';
 import type { Decided, EntryScene, Failure, MarkedEntry, Scene, ServerScene } from '../api/types.ts';
+import { Order } from './notes.tsx';
 import { Icon } from './parts.tsx';
 
 /** The number of colours for terms. They repeat, so each term also shows its number. */
@@ -98,9 +99,10 @@ export function Log({
   const { skipped = 0 } = scene;
   const marks = failure?.entries?.filter((mark) => mark.server === name) ?? [];
   const pointers = failure?.pointers?.filter((pointer) => pointer.server === name && pointer.index > skipped) ?? [];
-  const log = server.log.filter(({ index }) => index > skipped);
-  const last = server.log.at(-1)?.index ?? snapshot;
   const [present, absent] = [marks.filter((mark) => mark.absent === undefined), marks.filter((mark) => mark.absent !== undefined)];
+  // Paxos draws every vote that was ever cast, even if its acceptor has lost it.
+  const log = server.log.filter((entry) => entry.index > skipped && marksOn(entry, absent).length === 0);
+  const last = server.log.at(-1)?.index ?? snapshot;
   const isAnswer = server === failure?.answer;
   const nothing = isAnswer && log.length === 0 ? absent.slice(0, 1) : [];
   const all = [...log, ...nothing, ...absent];
@@ -151,7 +153,7 @@ export function Log({
           <span class="for-readers">index {index}, </span>
           {term !== undefined && !isAnswer && <small class="of-term">{term}</small>}
           <Command text={captionOf(scene, { index, term, text })} />
-          <strong>{isAnswer ? 'not returned' : how === 'lost' ? 'lost' : 'should have'}</strong>
+          <strong>{isAnswer ? 'not returned' : how === 'lost' ? 'lost' : 'missing'}</strong>
         </li>
       ))}
       {pointers.map(({ index, text }) => (
@@ -193,7 +195,7 @@ export function DecidedRow({ decided: { title, entries }, scene, failure, summar
         {entries.map((entry, n) => (
           <Entry key={`${entry.index} ${entry.term} ${entry.text}`} entry={entry} scene={scene} marks={marks} style={place(entries, n)} />
         ))}
-        {entries.length === 0 && <li class="nothing">nothing</li>}
+        {entries.length === 0 && <li class="nothing">nothing yet</li>}
       </ol>
       <p class="beside">{summary}</p>
     </div>
@@ -220,15 +222,16 @@ export function Legend({ scene, failure, hasMessages }: LegendProps): JSX.Elemen
   const word = (failure?.decided ?? scene.decided)?.title.toLowerCase() ?? 'committed';
   const sign = (name: string): JSX.Element => <span key={name} data-sign={name} />;
   const items: readonly (readonly [isShown: boolean, sign: JSX.Element, text: string])[] = [
+    [failure?.notes?.some(({ order }) => order !== undefined) === true, <Order key="order" order={1} />, 'the order of the events'],
     [
       decided.includes(false),
       <Sign key="right" isWrong={false} />,
       isVotes ? 'accepted by a quorum in one ballot' : 'known to be committed',
     ],
     [decided.includes(true), <Sign key="wrong" isWrong />, `${word}, which breaks the rule`],
-    [isOpen, sign('entry'), isVotes ? 'not chosen' : 'stored, but this server does not know it to be committed'],
+    [isOpen, sign('entry'), isVotes ? 'not chosen' : 'stored, but not known here to be committed'],
     [bars.includes(false), sign('bar'), 'the server treats its log as committed up to here'],
-    [bars.includes(true), sign('wrong-bar'), 'the server treats its log as committed up to here, but an entry is wrong or absent'],
+    [bars.includes(true), sign('wrong-bar'), 'the server treats its log as committed up to here, but an entry is wrong or missing'],
     [framed.length > 0, sign(framed.some(({ committed }) => committed) ? 'marked' : 'marked-open'), 'part of the failure'],
     [new Set(entries.flatMap(({ term }) => term ?? [])).size > 1, sign('colours'), `one colour for each ${scene.era}`],
     [entries.some(({ text }) => /^no-?op$/i.test(text)), sign('none'), 'no-op: an entry without a command'],

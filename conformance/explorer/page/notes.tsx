@@ -1,6 +1,6 @@
 /** Draws the notes of a failure beside a server, and lists of members. */
 import type { JSX } from 'preact';
-import type { Failure, Support } from '../api/types.ts';
+import type { Note, Support } from '../api/types.ts';
 import { Phrase } from './phrase.tsx';
 
 interface MembersProps {
@@ -12,10 +12,11 @@ interface MembersProps {
 export function Members({ members, support }: MembersProps): JSX.Element {
   return (
     <p class="members">
-      {support === undefined ? 'its member list:' : 'members at the time:'}{' '}
+      {support === undefined ? 'its member list:' : 'its members then:'}{' '}
       {members.map((name) => (
         <b key={name} data-supports={support?.supporters.includes(name)}>
-          {name}{' '}
+          {name}
+          {support?.supporters.includes(name) === true && ' ✓'}{' '}
         </b>
       ))}
       {support !== undefined && (
@@ -27,15 +28,19 @@ export function Members({ members, support }: MembersProps): JSX.Element {
   );
 }
 
-export function Notes({ notes }: { readonly notes: NonNullable<Failure['notes']> }): JSX.Element {
-  const hasSupport = notes.some(({ support }) => support !== undefined);
-  const lines: typeof notes = hasSupport || notes.length === 0 ? notes : [{ server: '', text: notes.map(({ text }) => text).join('; ') }];
+export function Order({ order }: { readonly order: number }): JSX.Element {
+  return <b class="order">{order}</b>;
+}
+
+export function Notes({ notes }: { readonly notes: readonly Note[] }): JSX.Element {
+  const isPlain = notes.length > 0 && notes.every(({ order, support }) => order === undefined && support === undefined);
+  const lines: typeof notes = isPlain ? [{ server: '', text: notes.map(({ text }) => text).join('; ') }] : notes;
   return (
     <>
-      {lines.map(({ text, support }) => (
-        <div key={text}>
+      {lines.map(({ text, order, support }) => (
+        <div key={`${order} ${text}`}>
           <p class="note">
-            <Phrase text={text} />
+            {order !== undefined && <Order order={order} />} <Phrase text={text} />
           </p>
           {support !== undefined && <Members members={support.members} support={support} />}
         </div>

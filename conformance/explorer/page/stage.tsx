@@ -52,7 +52,7 @@ function summaryOf({ servers, quorum, decided }: Scene, failure: Failure | undef
     second !== undefined &&
     first?.members.join() !== second.members.join() &&
     !first?.supporters.some((name) => second.supporters.includes(name));
-  if (isSplit) return 'The members changed, so two majorities had no server in common.';
+  if (isSplit) return 'The servers had different member lists, so two majorities had no server in common.';
   const voters = commonVoters(servers);
   const nobody = decided?.title === 'Chosen' ? 'Paxos has no fixed leader.' : 'No server leads now.';
   const differ = servers.some((server) => server.voters !== undefined) ? 'The servers disagree on who the members are.' : '';
@@ -246,13 +246,16 @@ function Row({ server, scene, failure, columns, acted = false, children }: RowPr
   );
 }
 
-function Axis({ scene: { axis, skipped = 0 }, columns }: { readonly scene: Scene; readonly columns: number }): JSX.Element {
+function Axis({ scene: { axis, skipped = 0, voters }, columns }: { readonly scene: Scene; readonly columns: number }): JSX.Element {
   return (
     <div class="axis" aria-hidden="true">
       <span>{axis?.name ?? 'index'}</span>
       <ol>
         {Array.from({ length: columns }, (_, n) => (
-          <li key={String(n)}>{n + skipped + (axis?.first ?? 1)}</li>
+          <li key={String(n)}>
+            {n + skipped + (axis?.first ?? 1)}
+            {voters !== undefined && <b>voters: {voters[n]?.join(' ') ?? '?'}</b>}
+          </li>
         ))}
       </ol>
     </div>
@@ -313,7 +316,7 @@ export function Stage({ view, scene, columns: ofPath, messages, actor, onTake, o
       data-wide={failure !== undefined && entriesOf(view).some((entry) => isLong(captionOf(scene, entry)))}
       style={{ '--columns': columns, '--servers': servers.length }}
     >
-      {hasRows && used > (decided === undefined ? 1 : 0) && <Axis scene={scene} columns={columns} />}
+      {hasRows && (used > (decided === undefined ? 1 : 0) || scene.voters !== undefined) && <Axis scene={scene} columns={columns} />}
       {decided !== undefined && <DecidedRow decided={decided} scene={scene} failure={failure} summary={summaryOf(scene, failure)} />}
       {failure?.loop !== undefined && <Loop events={failure.loop} />}
       <ul class="servers" hidden={!hasRows}>

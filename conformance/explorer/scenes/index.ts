@@ -23,16 +23,17 @@ function committedLog(committed: Value, initial?: Value): Pick<Scene, 'decided'>
 
 /** Says which voters each membership change adds or removes. @param first the voters before these entries */
 function withChanges(entries: readonly EntryScene[], values: readonly Value[], first: Value | undefined): readonly EntryScene[] {
-  let voters = namesOf(first);
+  let [voters, wasJoint] = [namesOf(first), false];
   return entries.map((entry, n) => {
     const config = at(values[n], 'config');
     if (config === undefined) return entry;
-    const [was, is] = [voters, namesOf(at(config, 'voters'))];
-    voters = is;
+    const [was, is, isEnd] = [voters, namesOf(at(config, 'voters')), wasJoint];
+    [voters, wasJoint] = [is, itemsOf(at(config, 'outgoing')).length > 0];
     const parts = told(['add', without(is, was).join(', ')], ['remove', without(was, is).join(', ')]);
     const change = parts.map((words) => words.join(' ')).join(', ');
+    if (isEnd && !wasJoint && change === '') return { ...entry, change: 'finish the change' };
     if (was.length === 0 || change === '') return entry;
-    return { ...entry, change: itemsOf(at(config, 'outgoing')).length > 0 ? `begin to ${change}` : change };
+    return { ...entry, change: wasJoint ? `begin to ${change}` : change };
   });
 }
 
@@ -56,18 +57,24 @@ function votersIn(set: Value | undefined): ServerScene['voters'] {
   return itemsOf(set).length === 0 ? undefined : namesOf(set);
 }
 
-/** The voters in a server's newest configuration. A joint configuration has no single majority, so it has none. */
-function raftVoters(s: Get<RaftVariable>, initial: Value, i: string): ServerScene['voters'] {
-  const config = [at(s('snapshot'), i), ...itemsOf(at(s('log'), i))].flatMap((holder) => at(holder, 'config') ?? []).at(-1);
+/**
+ * The voters in the configuration that a server uses. A joint configuration has no single majority, so it has none.
+ * @param isAppliedOnly as in RaftApplyTime.tla, where a configuration counts only once it is applied
+ */
+function raftVoters(s: Get<RaftVariable>, initial: Value, i: string, isAppliedOnly: boolean): ServerScene['voters'] {
+  const snapshot = at(s('snapshot'), i);
+  const applied = numberOf(at(s('lastApplied'), i)) - numberOf(at(snapshot, 'lastIncludedIndex'));
+  const log = itemsOf(at(s('log'), i)).slice(0, isAppliedOnly ? applied : undefined);
+  const config = [snapshot, ...log].flatMap((holder) => at(holder, 'config') ?? []).at(-1);
   return itemsOf(at(config, 'outgoing')).length > 0 ? undefined : votersIn(at(config, 'voters') ?? initial);
 }
 
 /** Raft.tla as a picture. */
-const raftScene: SceneTable<RaftVariable | 'lease', 'InitVoters' | 'Quorum'> = {
+const raftScene: SceneTable<RaftVariable | 'lease', 'InitVoters' | 'Quorum' | 'NewConfigs'> = {
   servers: (s, c) =>
     keysOf(s('currentTerm')).map((i) => ({
       ...raftServer(s, i, c('InitVoters')),
-      voters: raftVoters(s, c('InitVoters'), i),
+      voters: raftVoters(s, c('InitVoters'), i, itemsOf(c('NewConfigs')).length > 0),
       lease: numberOf(at(at(s('lease'), i), 'left')),
     })),
   overview: (s, c) => ({

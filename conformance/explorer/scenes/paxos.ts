@@ -1,7 +1,8 @@
 /** The tables that draw Paxos and MultiPaxos. */
 import type { Variable as MultiPaxosVariable } from '../../bindings/multi-paxos/generated.ts';
 import type { Variable as PaxosVariable } from '../../bindings/paxos/generated.ts';
-import type { EntryScene, ServerScene, Value } from '../api/types.ts';
+import { listOf } from '../../text/format.ts';
+import type { EntryScene, Scene, ServerScene, Value } from '../api/types.ts';
 import { membersText } from '../api/voters.ts';
 import { namesOf, quorumText } from './quorum.ts';
 import { at, type Get, itemsOf, keysOf, numberOf, type SceneTable, textOf, told, unless } from './table.ts';
@@ -129,17 +130,26 @@ const ROLES: Readonly<Record<string, string>> = { idle: 'Acceptor', prepare: 'Pr
 
 type MultiPaxosConstant = 'Order' | 'AcceptSize' | 'PrepareSize' | 'FirstVoters' | 'Change' | 'Alpha';
 
-function multiPaxosQuorum(c: Get<MultiPaxosConstant>, replicas: number): string {
+/** The voters of a slot, as `VotersIn` in MultiPaxosMembers.tla defines them. Undefined if they are not decided yet. */
+export function votersOfSlot(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>, slot: number): readonly string[] | undefined {
+  const [committed, known] = [itemsOf(s('committed')), Math.max(0, slot - numberOf(c('Alpha')))];
+  const changes = committed.slice(0, known).flatMap((value) => at(c('Change'), textOf(value)) ?? []);
+  return known > committed.length ? undefined : namesOf(changes.at(-1) ?? c('FirstVoters'));
+}
+
+function multiPaxosQuorum(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): Pick<Scene, 'quorum' | 'voters'> {
   const [first, accept, prepare] = [namesOf(c('FirstVoters')), textOf(c('AcceptSize')), textOf(c('PrepareSize'))];
+  const replicas = keysOf(s('maxBal')).length;
   if (first.length === 0)
-    return `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.`;
-  const changes = keysOf(c('Change')).map((value) => [value, namesOf(at(c('Change'), value)).join(', ')] as const);
-  if (changes.every(([, members]) => members === first.join(', '))) return membersText(first).replace(/^t(.*)/, 'T$1.');
-  const delay = textOf(c('Alpha'));
-  const effects = changes.map(
-    ([value, members]) => ` If ${value} is chosen in slot n, the members from slot n + ${delay} on are ${members}.`,
-  );
-  return `Members at the start: ${first.join(', ')}.${effects.join('')}`;
+    return { quorum: `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.` };
+  const changes = keysOf(c('Change')).map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
+  if (changes.every(([, members]) => members === listOf(first))) return { quorum: membersText(first).replace(/^t(.*)/, 'T$1.') };
+  const delay = numberOf(c('Alpha'));
+  const later = delay === 1 ? 'from the next slot on' : `${delay} slots later`;
+  return {
+    quorum: changes.map(([value, members]) => `The command ${value} changes the voters to ${members}, ${later}.`).join(' '),
+    voters: Array.from({ length: itemsOf(s('committed')).length + delay }, (_, n) => votersOfSlot(s, c, n + 1) ?? []),
+  };
 }
 
 export const multiPaxosScene: SceneTable<MultiPaxosVariable, MultiPaxosConstant> = {
@@ -147,7 +157,7 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable, MultiPaxosConstant>
   servers: (s) => keysOf(s('maxBal')).map((i) => replica(s, i)),
   overview: (s, c) => ({
     axis: { name: 'slot', first: 1 },
-    quorum: multiPaxosQuorum(c, keysOf(s('maxBal')).length),
+    ...multiPaxosQuorum(s, c),
     decided: {
       title: 'Committed',
       entries: itemsOf(s('committed')).map((value, n) => ({ index: n + 1, term: undefined, text: textOf(value), committed: true })),

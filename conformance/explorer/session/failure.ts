@@ -1,9 +1,10 @@
 /** Finds what went wrong in a state: a violated property, or a step that only the code takes. */
 import type { Failure, Step, View } from '../api/types.ts';
 import { earlyCommit } from '../failures/early-commit.ts';
+import { withRestart } from '../failures/events.ts';
 import { explanationsOf, livenessOf } from '../failures/index.ts';
 import { type Finding, firstOf, type Moment } from '../failures/moment.ts';
-import { actionNote, effectsOf, sentIn } from '../failures/step.ts';
+import { effectsOf, sentIn, wordsOf } from '../failures/step.ts';
 
 /** The parts of a step that describe a difference between the code and the specification. */
 export type Divergence = Pick<Step, 'action' | 'parameters' | 'server' | 'difference'>;
@@ -29,7 +30,7 @@ export function divergenceFailure(
     ...(detail === undefined ? {} : { detail }),
     servers: server === undefined ? [] : [server],
     variables: [],
-    notes: server === undefined ? [] : [{ server, text: effect?.note ?? actionNote(action) }],
+    notes: server === undefined ? [] : [{ server, text: effect?.note ?? `last step: ${wordsOf(action)}` }],
     entries: difference === undefined ? (effect?.entries ?? []) : [],
     messages: sentIn(now).map(({ id }) => id),
     ...(difference === undefined && excerpt !== undefined ? { excerpt } : {}),
@@ -51,7 +52,7 @@ export function protocolFailure(
   const known = Object.entries(explanationsOf(protocol)).filter(([property]) => violated.includes(property));
   return firstOf(known, ([property, explain]) => {
     const finding = explain(now);
-    return finding && { ...finding, property, messages: [] };
+    return finding && { ...withRestart(finding, now), property, messages: [] };
   });
 }
 

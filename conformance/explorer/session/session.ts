@@ -222,7 +222,8 @@ export class OpenSession<T extends State> implements Session {
   private moment(known: Known<T>): Moment {
     const { state, from } = known;
     const { heap } = this.model;
-    const [actor] = from?.known.moves[from.step]?.parameters ?? [];
+    const move = from?.known.moves[from.step];
+    const [actor] = move?.parameters ?? [];
     const variable = (name: string): Value => {
       const id = state.values[this.about.variables.indexOf(name)];
       return id === undefined ? NOTHING : treeOf(heap, id);
@@ -238,6 +239,7 @@ export class OpenSession<T extends State> implements Session {
       get scene(): Scene {
         return draw();
       },
+      action: move?.name,
       actor: actor === undefined ? undefined : heap.toText(actor),
       before: () => from && this.moment(from.known),
     };

@@ -1,0 +1,110 @@
+/** Explains configurations that are made, sent or counted wrongly. A configuration is a server's list of members. */
+import { listOf } from '../../text/format.ts';
+import type { Value } from '../api/types.ts';
+import { without } from '../api/voters.ts';
+import { namesOf } from '../scenes/quorum.ts';
+import { at, itemsOf, textOf } from '../scenes/table.ts';
+import { about, type Explain, type Finding, firstOf, leads, type Moment, mark, ofStep } from './moment.ts';
+import { count, field, messages, ofServer, read, roleOf } from './state.ts';
+
+const configOf = (moment: Moment | undefined, name: string): Value | undefined => read(moment, 'config', name);
+
+const idOf = (config: Value | undefined): string => `version ${field(config, 'version')} of term ${field(config, 'term')}`;
+
+const isNewer = (a: Value | undefined, b: Value | undefined): boolean =>
+  (count(a, 'term') - count(b, 'term') || count(a, 'version') - count(b, 'version')) > 0;
+
+const changeNote = (now: Moment, name: string): string =>
+  `had ${idOf(configOf(now.before(), name))} of the member list, and now has ${idOf(configOf(now, name))}`;
+
+export const configFell: Explain = ofStep((_, { name }, now) => {
+  if (!isNewer(configOf(now.before(), name), configOf(now, name))) return undefined;
+  const detail = 'A server must keep its newest member list, even in a crash, or it counts votes among the wrong members.';
+  return about(name, `${name} went back to an older version of the member list`, detail, changeNote(now, name));
+});
+
+export const configFromNowhere: Explain = ofStep((was, { name }, now) => {
+  const config = textOf(configOf(now, name));
+  if (leads(was) || config === textOf(configOf(now.before(), name))) return undefined;
+  if (messages(now, { type: 'ConfigRequest', to: name, config }).length > 0) return undefined;
+  const detail = 'Only the primary may make a new version. The other servers must wait until they receive it.';
+  return about(name, `${name} made a new version of the member list, although it is ${roleOf(was)}`, detail, changeNote(now, name));
+});
+
+export const primaryTookConfig: Explain = ofStep((was, is, now) => {
+  const { name } = is;
+  const config = configOf(now, name);
+  const maker = now.scene.servers.find((other) => other.name !== name && textOf(configOf(now, other.name)) === textOf(config));
+  if (!leads(was) || !leads(is) || maker === undefined || count(config, 'term') === is.term) return undefined;
+  const detail = 'A primary must use only its own member list. It must step down before it adopts that of another primary.';
+  return about(name, `${name} adopted the member list of ${maker.name} without stepping down`, detail, changeNote(now, name));
+});
+
+export const twoConfigsWithOneId: Explain = ofServer((a, now) =>
+  firstOf(now.scene.servers, (b): Finding | undefined => {
+    const [first, second] = [configOf(now, a.name), configOf(now, b.name)];
+    if (idOf(first) !== idOf(second) || textOf(first) === textOf(second)) return undefined;
+    return {
+      sentence: `${a.name} and ${b.name} have different member lists with the same version`,
+      detail: 'Each change must raise the version, or a server cannot tell which list is newer.',
+      servers: [a.name, b.name],
+      notes: [a, b].map(({ name }) => ({ server: name, text: `calls this list ${idOf(first)}` })),
+    };
+  }),
+);
+
+export const configNotConfirmed: Explain = ofServer(({ name }, now) => {
+  const id = idOf(configOf(now, name));
+  const hasConfirmed = (from: string): boolean =>
+    messages(now, { type: 'ConfigResponse', to: name, from }).some((m) => idOf(at(m, 'config')) === id);
+  const other = namesOf(read(now, 'heldBy', name)).find((one) => one !== name && !hasConfirmed(one));
+  if (other === undefined) return undefined;
+  return {
+    sentence: `${name} believes that ${other} has its newest member list, but ${other} never confirmed that`,
+    detail: 'A primary may only change the members again once a majority really has the current list.',
+    servers: [name, other],
+    notes: [
+      { server: name, text: `has the newest list, and counts ${other} as having it` },
+      { server: other, text: idOf(configOf(now, other)) === id ? 'has not confirmed it' : 'still has an older list' },
+    ],
+  };
+});
+
+export const firstConfigSent: Explain = (now) =>
+  firstOf(messages(now, { type: 'ConfigRequest' }), (m) => {
+    const [from, to] = [field(m, 'from'), field(m, 'to')];
+    if (idOf(at(m, 'config')) !== 'version 1 of term 0') return undefined;
+    const detail = 'Every server starts with that list, so only newer ones may be sent.';
+    return about(from, `${from} sent ${to} the initial member list`, detail, `sent a list that ${to} has had from the start`);
+  });
+
+export const formerMemberMayStand: Explain = ofServer(({ name, voters }, now) => {
+  const [other] = without(namesOf(read(now, 'candidates', name)), voters ?? []);
+  if (voters === undefined || other === undefined) return undefined;
+  const who = other === name ? 'itself' : other;
+  const note = `its members are ${listOf(voters)}, but its list of possible primaries still has ${other}`;
+  return about(name, `${name} treats ${who} as a possible primary, but not as a member`, 'Only a member may run for election.', note);
+});
+
+export const arbiterHoldsData: Explain = ofServer(({ name, role, log }) => {
+  if (!role.startsWith('Arbiter') || log.length === 0) return undefined;
+  const detail = 'An arbiter only votes. It must never store entries.';
+  return {
+    ...about(name, `The arbiter ${name} stored an entry`, detail, 'must have an empty log'),
+    entries: log.map((entry) => mark(name, entry)),
+  };
+});
+
+/** Raft adds a server as a learner, which has no vote, before it makes it a voter. */
+export const voterWasNoLearner: Explain = ofStep((was, is, now) => {
+  const holders = [read(now.before(), 'snapshot', is.name), ...itemsOf(read(now.before(), 'log', is.name))];
+  const learners = namesOf(at(holders.flatMap((holder) => at(holder, 'config') ?? []).at(-1), 'learners'));
+  const [other] = without(is.voters ?? [], [...(was.voters ?? []), ...learners]);
+  const entry = is.log.at(-1);
+  if (!leads(was) || was.voters === undefined || other === undefined || entry === undefined) return undefined;
+  const detail = 'A new server must first join without a vote and catch up. Otherwise every commit may have to wait for it.';
+  return {
+    ...about(is.name, `${is.name} gave the new server ${other} a vote at once`, detail, `added ${other} as a voter in one step`),
+    entries: [mark(is.name, entry)],
+  };
+});

@@ -1,0 +1,105 @@
+/** Explains reads that are stale, dropped, or accepted at the wrong time. */
+import type { Value } from '../api/types.ts';
+import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
+import { inOrder, stepWhere } from './events.ts';
+import { commitOf, committedOf } from './logs.ts';
+import { about, type Explain, type Finding, firstOf, isCommand, leads, type Moment, mark, nameOf, ofStep, serverIn } from './moment.ts';
+import { count, field, messages, ofServer, read } from './state.ts';
+
+/** The name of the row that shows a read's answer. */
+const READ = 'Read';
+
+/** The number of entries that were committed when the client asked for the read in this message. */
+const dueFor = (moment: Moment, message: Value): number => numberOf(read(moment, 'asked', field(message, 'read')));
+
+export const staleRead: Explain = (now) =>
+  firstOf(messages(now, { type: 'ReadResponse' }), (message): Finding | undefined => {
+    const [seen, due] = [count(message, 'index'), dueFor(now, message)];
+    const missed = committedOf(now).filter(({ index }) => seen < index && index <= due);
+    const step = stepWhere(now, (moment) => itemsOf(moment.variable('msgs')).some((m) => textOf(m) === textOf(message)));
+    const server = serverIn(step, step?.actor ?? '');
+    const [latest, last] = [missed.at(-1), committedOf(now).find(({ index }) => index === seen)];
+    if (latest === undefined || server === undefined) return undefined;
+    const { name } = server;
+    const hasValues = last !== undefined && isCommand(last) && isCommand(latest) && last.text !== latest.text;
+    const log = committedOf(now).filter(({ index }) => index <= seen);
+    const what = nameOf(now.scene, latest);
+    const commit = commitOf(now, latest);
+    const asked = commit.length > 0 ? 'a client asked for the data' : `a client asked after the ${what} was committed`;
+    return {
+      sentence: hasValues
+        ? `Stale read: ${name} answered ${last.text}, but ${latest.text} was already committed`
+        : `Stale read: ${name} answered without the committed ${what}`,
+      detail: 'A read must see every entry that was committed before the client asked.',
+      servers: [name, READ],
+      notes: inOrder(now, [
+        ...commit,
+        { step: stepWhere(now, (moment) => dueFor(moment, message) === due), note: { server: READ, text: asked } },
+        { step, note: { server: name, text: `answered without the ${what}` } },
+      ]),
+      entries: missed.map((entry) => mark(READ, entry, 'missing')),
+      answer: { name: READ, role: `answered by ${name}`, term: undefined, votedFor: undefined, log, commitIndex: undefined, more: [] },
+    };
+  });
+
+export const staleReadIndex: Explain = (now) =>
+  firstOf(messages(now, { type: 'ReadIndexResponse' }), (m) => {
+    const [from, to, index] = [field(m, 'from'), field(m, 'to'), count(m, 'index')];
+    const entry = committedOf(now).find((one) => index < one.index && one.index <= dueFor(now, m));
+    if (entry === undefined) return undefined;
+    const what = nameOf(now.scene, entry);
+    const detail = 'A read must see every entry that was committed before the client asked.';
+    return {
+      ...about(
+        from,
+        `${from} allowed ${to} to answer a read without the committed ${what}`,
+        detail,
+        `did not tell ${to} to wait for the ${what}`,
+      ),
+      entries: [mark(from, entry)],
+    };
+  });
+
+function pendingReads(moment: Moment | undefined, name: string, isLeader: boolean): readonly string[] {
+  const lists = [read(moment, 'reading', name, 'queue'), read(moment, 'reading', name, 'batch')];
+  const forwarded = [read(moment, 'asking', name), read(moment, 'waiting', name)];
+  return (isLeader ? lists : forwarded).flatMap(itemsOf).map((one) => textOf(at(one, 'read') ?? one));
+}
+
+export const readDropped: Explain = ofStep((was, is, now) => {
+  const answers = leads(is) ? ['ReadResponse', 'ReadIndexResponse'] : ['ReadResponse'];
+  const isAnswered = (id: string): boolean => messages(now, { read: id }).some((m) => answers.includes(field(m, 'type')));
+  const [before = [], after = []] = [now.before(), now].map((moment) => pendingReads(moment, is.name, leads(is)));
+  const lost = before.find((id) => !after.includes(id) && !isAnswered(id));
+  if (lost === undefined || was.term !== is.term) return undefined;
+  const detail = 'A running server must keep each read until it answers or its term or role changes, or the client waits forever.';
+  return about(is.name, `${is.name} dropped a client's read without answering it`, detail, 'had accepted a read, and has now forgotten it');
+});
+
+export const readTakenTwice: Explain = ofServer(({ name }, now) => {
+  const pending = pendingReads(now, name, true);
+  if (new Set(pending).size === pending.length) return undefined;
+  const detail = 'A read must wait only once, or its client gets two answers.';
+  return about(name, `${name} accepted the same read twice`, detail, 'is already working on the read, and has queued it again');
+});
+
+export const readTakenTooEarly: Explain = ofServer(({ name, commitIndex = 0, term = 0 }, now) => {
+  const entry = committedOf(now).find(({ index, committedIn = 0 }) => index > commitIndex && committedIn < term);
+  if (entry === undefined || pendingReads(now, name, true).length === 0) return undefined;
+  const detail = 'A new leader must first commit an entry of its own term. Only then does it know all committed entries.';
+  const sentence = `${name} accepted a read before it knew that the ${nameOf(now.scene, entry)} is committed`;
+  return { ...about(name, sentence, detail, 'would answer the read without this entry'), entries: [mark(name, entry)] };
+});
+
+export const answeredReadKept: Explain = ofServer(({ name }, now) => {
+  const kept = itemsOf(read(now, 'relayed', name)).find((one) => !pendingReads(now, name, true).includes(field(one, 'read')));
+  if (kept === undefined || messages(now, { type: 'ReadIndexResponse', read: field(kept, 'read') }).length === 0) return undefined;
+  const from = field(kept, 'from');
+  const detail = 'A leader must forget a read once it has answered it.';
+  return about(
+    name,
+    `${name} has answered a read of ${from}, but still lists it as waiting`,
+    detail,
+    `kept its record of the read of ${from}`,
+  );
+});
