@@ -172,6 +172,8 @@ export interface Support {
   readonly kind: 'election' | 'commit';
   readonly members: readonly string[];
   readonly supporters: readonly string[];
+  /** Set if `members` leaves out arbiters, which cannot store an entry. */
+  readonly withoutArbiters?: true;
 }
 
 export interface LoopEvent {
@@ -244,6 +246,8 @@ export interface Scene {
   readonly decided?: Decided;
   /** A sentence on the quorums, if they are not majorities of the servers' `voters`. */
   readonly quorum?: string | undefined;
+  /** A sentence on a rule of this specification without which the picture would look wrong. */
+  readonly remark?: string | undefined;
 }
 
 export interface Decided {

@@ -28,7 +28,9 @@ function choicesIn(now: Moment, slot: number): ReturnType<typeof tallies> {
   return tallies(votesOf(now).filter((vote) => vote.slot === slot && voters.includes(vote.by))).filter(({ length }) => length >= quorum);
 }
 
-const votersText = (voters: readonly string[]): string => (voters.length === 1 ? `only ${voters[0]} votes` : `${listOf(voters)} vote`);
+function votersText(slot: number, voters: readonly string[]): string {
+  return voters.length === 1 ? `The only voter of slot ${slot} is ${voters[0]}` : `The voters of slot ${slot} are ${listOf(voters)}`;
+}
 
 export const twoChosenByVoters: Explain = (now) =>
   firstOf(new Set(votesOf(now).map(({ slot }) => slot)), (index): Finding | undefined => {
@@ -44,7 +46,7 @@ export const twoChosenByVoters: Explain = (now) =>
     const chosen = [first, second].map(([{ ballot, value }]) => ({ index, term: ballot, text: value, committed: true }));
     return {
       sentence: `Two different values were chosen for slot ${index}: ${first[0].value} and ${second[0].value}`,
-      detail: `In slot ${index}, ${votersText(votersOf(now, index) ?? [])}, and each value was accepted by a quorum. Only one value may ever be chosen.`,
+      detail: `${votersText(index, votersOf(now, index) ?? [])}. A quorum of the voters accepted each value, but only one value may ever be chosen.`,
       servers: [...new Set(votes.map(({ by }) => by))].sort(),
       notes: votes.map(({ by, value, ballot }) => ({ server: by, text: `accepted ${value} in ballot ${ballot}` })),
       entries,
@@ -61,11 +63,11 @@ export const committedWithoutVoters: Explain = ofServer(({ name, log }, now) => 
   const absent = voters.filter((voter) => !backers.some(({ by }) => by === voter));
   return {
     sentence: `${name} treats ${text} as committed in slot ${index}, but the voters of that slot never chose it`,
-    detail: `In slot ${index}, ${votersText(voters)}. A quorum of these voters must accept a value in the same ballot.`,
+    detail: `${votersText(index, voters)}. A quorum of the voters must accept a value in the same ballot.`,
     servers: [...new Set([name, ...absent])],
     notes: [
       { server: name, text: `committed ${text}, which only ${listOf([...new Set(backers.map(({ by }) => by))].sort())} accepted` },
-      ...absent.map((server) => ({ server, text: `votes in slot ${index}, but never accepted ${text} there` })),
+      ...absent.map((server) => ({ server, text: `is a voter of slot ${index}, but never accepted ${text} there` })),
     ],
     entries: [wronglyCommitted(name, entry), ...absent.map((server) => mark(server, entry, 'missing'))],
   };

@@ -74,8 +74,13 @@ export const firstConfigSent: Explain = (now) =>
   firstOf(messages(now, { type: 'ConfigRequest' }), (m) => {
     const [from, to] = [field(m, 'from'), field(m, 'to')];
     if (idOf(at(m, 'config')) !== 'version 1 of term 0') return undefined;
-    const detail = 'Every server starts with that list, so only newer ones may be sent.';
-    return about(from, `${from} sent ${to} the initial member list`, detail, `sent a list that ${to} has had from the start`);
+    const detail = 'Every server starts with that list. A sanity check of the specification forbids sending it.';
+    return about(
+      from,
+      `${from} sent ${to} a useless message: the initial member list`,
+      detail,
+      'must send a member list only after it has changed',
+    );
   });
 
 export const formerMemberMayStand: Explain = ofServer(({ name, voters }, now) => {

@@ -31,9 +31,11 @@ function membersChanged(now: Moment): boolean {
 
 /** Adds to a note the members that its server counted in the step, unless the members never change. */
 export function supported(now: Moment, { step, note }: Event, kind: Support['kind'], names: readonly string[]): Event {
-  const members = serverIn(step?.before(), note.server)?.voters;
-  if (members === undefined || names.length === 0 || !membersChanged(now)) return { step, note };
-  return { step, note: { ...note, support: { kind, members, supporters: members.filter((name) => names.includes(name)) } } };
+  const voters = serverIn(step?.before(), note.server)?.voters;
+  if (voters === undefined || names.length === 0 || !membersChanged(now)) return { step, note };
+  const members = voters.filter((name) => kind === 'election' || serverIn(now, name)?.role.startsWith('Arbiter') !== true);
+  const support: Support = { kind, members, supporters: members.filter((name) => names.includes(name)) };
+  return { step, note: { ...note, support: members.length < voters.length ? { ...support, withoutArbiters: true } : support } };
 }
 
 const depthOf = (moment: Moment | undefined): number => (moment === undefined ? 0 : [...history(moment)].length);

@@ -1,7 +1,7 @@
 /** Words a violation of a built-in property that has no explanation of its own. */
 import { listOf } from '../../text/format.ts';
 import type { Failure, Value } from '../api/types.ts';
-import { arrowsOf, at, itemsOf, keysOf, textOf } from '../scenes/table.ts';
+import { arrowsOf, at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { type Moment, type Note, serverIn } from './moment.ts';
 import { read } from './state.ts';
 import { actorOf, effectsOf, sentIn, wordsOf } from './step.ts';
@@ -10,6 +10,8 @@ import { actorOf, effectsOf, sentIn, wordsOf } from './step.ts';
 const DRAWN = /^(log|votes|state|phase|currentTerm|maxBal|bal|votedFor)$/;
 /** The longest note with a value, and the longest rule in a headline. */
 const [MAX_NOTE, MAX_RULE] = [120, 140];
+
+const TYPE_RULE = 'This is a sanity check, like a type error: every variable must stay within the values that the model declares for it.';
 
 /** Names of variables that are not plain words. */
 const NOUNS: Readonly<Record<string, string>> = {
@@ -81,8 +83,11 @@ function invalidValue({ variables }: Failure, actor: string, now: Moment): Pick<
   if (after === undefined || textOf(before) === textOf(after)) return undefined;
   const { keys, is } = changedPart(before, after);
   const name = nameOfPart(now, variable, keys);
-  if (itemsOf(is).some((item) => arrowsOf(item, now.scene).length > 0))
-    return { sentence: `${actor} put a whole message into its ${name}`, notes: [{ server: actor, text: 'may not store messages there' }] };
+  if (variable === 'current' && itemsOf(is).some((item) => arrowsOf(item, now.scene).length > 0))
+    return {
+      sentence: `${actor} put a whole message into its ${name}`,
+      notes: [{ server: actor, text: 'stored this message where only the names of servers belong' }],
+    };
   if (!/^-?\d+$/.test(textOf(is))) {
     const text = `its ${name} became ${textOf(is)}`;
     return {
@@ -90,15 +95,12 @@ function invalidValue({ variables }: Failure, actor: string, now: Moment): Pick<
       ...(text.length > MAX_NOTE ? {} : { notes: [{ server: actor, text }] }),
     };
   }
-  const was = textOf(keys.reduce<Value | undefined>(at, before));
+  const [was, value] = [numberOf(keys.reduce<Value | undefined>(at, before)), numberOf(is)];
+  // The value before was allowed, so after a step of 1 it is the limit.
+  const limit = `${value < was ? 'below the minimum' : 'above the maximum'}${Math.abs(value - was) === 1 ? ` of ${was}` : ''}`;
   return {
-    sentence: `${actor} set its ${name} to ${textOf(is)}, which this model does not allow`,
-    notes: [
-      {
-        server: actor,
-        text: `its ${name} went from ${was} to ${textOf(is)}, which is ${Number(textOf(is)) < Number(was) ? 'below the minimum' : 'above the maximum'}`,
-      },
-    ],
+    sentence: `${actor} set its ${name} to ${value}, ${limit}`,
+    notes: [{ server: actor, text: `its ${name} went from ${was} to ${value}` }],
   };
 }
 
@@ -108,9 +110,13 @@ function headlineOf(
   rule: string | undefined,
   actor: string | undefined,
   now: Moment,
-): Pick<Failure, 'sentence' | 'notes'> | undefined {
+): Pick<Failure, 'sentence' | 'notes' | 'detail'> | undefined {
   if (general.property.endsWith('TypeOK'))
-    return (actor === undefined ? undefined : invalidValue(general, actor, now)) ?? { sentence: 'The state contains an invalid value' };
+    return {
+      sentence: 'The state contains an invalid value',
+      ...(actor !== undefined && invalidValue(general, actor, now)),
+      detail: TYPE_RULE,
+    };
   // The comment of a refinement describes the mapping, and not a rule.
   if (general.property.startsWith('Refines') && actor !== undefined)
     return { sentence: `${actor} took a step that the abstract version of the protocol does not allow` };

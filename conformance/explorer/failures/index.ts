@@ -101,6 +101,7 @@ import {
   rolledBackForOlderLog,
 } from './sources.ts';
 import { either } from './state.ts';
+import { withSent } from './step.ts';
 
 const disagreeOnCommit: Explain = (now) => committedTwice(now) ?? wrongCommit(now);
 
@@ -153,11 +154,11 @@ const RAFT: Explanations = {
   OnlyLeadersHaveLeases: leaseKept,
   MajoritiesDecide: electedByMinority,
   VotersHaveCaughtUp: voterLacksEntries,
-  TransferIsToEqual: badHandOver,
-  HandsOverToVoter: badHandOver,
+  TransferIsToEqual: withSent(badHandOver),
+  HandsOverToVoter: withSent(badHandOver),
   CountedHaveAnswered: voteNotGiven,
-  ResponsesHaveRequests: replyWithoutRequest,
-  ConfigsAreTold: either(messageToItself, replyWithoutRequest, firstConfigSent),
+  ResponsesHaveRequests: withSent(replyWithoutRequest),
+  ConfigsAreTold: withSent(either(messageToItself, replyWithoutRequest, firstConfigSent)),
   NextIndexBackOnRefusal: nextIndexFell,
   NoReadIsLost: readDropped,
   ReadsAreKept: readDropped,
@@ -165,10 +166,10 @@ const RAFT: Explanations = {
   ReadersKnowCommitted: readTakenTooEarly,
   TermsGrow: termsOutOfOrder,
   TermsBeginWithNoOp: commandBeforeNoOp,
-  OnlyLeadersLead: actsAsLeader,
+  OnlyLeadersLead: withSent(actsAsLeader),
   EtcdStatesInOrder: either(roleSkipped, resignedWithoutReason),
   TransferStopsRequests: writesDuringHandOver,
-  RepliesArePromises: repliedWithoutPromise,
+  RepliesArePromises: withSent(repliedWithoutPromise),
   RetainedAreCommitted: wrongRetained,
   OffsetsAreAcknowledged: chunksSkipped,
   EntriesAreFromSource: copiedFromWrongSource,
@@ -206,8 +207,8 @@ const PAXOS: Explanations = {
   LastVoteRemembered: voteForgotten,
   MonotonicMaxVBal: voteForgotten,
   PromisesAreForBallot: oldPromiseKept,
-  PreparedIsUnused: foreignBallot,
-  PromisedWasPrepared: promiseNotAsked,
+  PreparedIsUnused: withSent(foreignBallot),
+  PromisedWasPrepared: withSent(promiseNotAsked),
   RefinesVoting: proposedWithoutPromises,
 };
 
@@ -235,11 +236,11 @@ const MULTI_PAXOS: Explanations = {
   PhaseHasItsOwn: leftovers,
   LeadersHaveTheirOwn: leftovers,
   LeaderKeepsBallot: roleSkipped,
-  NobodyAnswersItself: messageToItself,
+  NobodyAnswersItself: withSent(messageToItself),
   NoReadIsLost: readDropped,
   NoReadIsDropped: readDropped,
   ReadIndexesAreRecent: staleReadIndex,
-  OnlyLeadersPropose: proposedWithoutLeading,
+  OnlyLeadersPropose: withSent(proposedWithoutLeading),
   ProposedInWindow: proposedTooFarAhead,
   PromisesCoverWindow: leadsWithoutVoters,
   RetainedAreDecided: wrongRetained,

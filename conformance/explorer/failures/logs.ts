@@ -38,12 +38,23 @@ function absence(now: Moment, { name }: ServerScene, entry: Entry): MarkedEntry 
   return own === undefined ? mark(name, entry, 'missing') : mark(name, own, 'lost');
 }
 
+/** Marks the entries that a server treats as committed although another entry was committed there. */
+function falseCommits(now: Moment): readonly MarkedEntry[] {
+  const isFalse = (own: EntryScene): boolean => committedOf(now).some((entry) => entry.index === own.index && !isSame(entry, own));
+  return now.scene.servers.flatMap(({ name, log }) =>
+    log.filter((own) => own.committed && isFalse(own)).map((own) => wronglyCommitted(name, own)),
+  );
+}
+
 /** Tells the events in their order, with the loss of each entry that is gone. The servers that never had the entry come last. */
 function withAbsences(now: Moment, events: readonly Event[], entries: readonly MarkedEntry[]): readonly Note[] {
   const losses = entries.flatMap(({ server, absent, ...entry }): readonly Event[] => {
     const step = stepWhere(now, (moment) => moment.scene.servers.some((one) => one.name === server && !holds(one, entry)));
     const replacement = serverIn(step, server)?.log.find(({ index }) => index === entry.index);
-    const text = replacement === undefined ? 'lost its copy' : `replaced its copy with an entry of ${now.scene.era} ${replacement.term}`;
+    const text =
+      replacement === undefined
+        ? 'had a copy of the entry, and lost it'
+        : `replaced its copy with an entry of ${now.scene.era} ${replacement.term}`;
     return absent === 'lost' ? [{ step, note: { server, text } }] : [];
   });
   const others = entries.filter(({ absent }) => absent === 'missing');
@@ -75,15 +86,16 @@ export const leaderLacksEntry: Explain = (now) => {
     const [name, role] = [nameOf(scene, entry), leader.role.toLowerCase()];
     const losers = entries.filter(({ absent }) => absent === 'lost').map(({ server }) => server);
     const lacks = losers.includes(leader.name) ? '' : `, and the ${role} ${leader.name} lacks it`;
+    const isOld = scene.servers.some((other) => leads(other) && (other.term ?? 0) > (leader.term ?? 0));
     return {
       sentence:
         losers.length === 0
-          ? `${leader.name} leads term ${leader.term} without the committed ${name}`
+          ? `${leader.name} ${isOld ? 'won' : 'leads'} term ${leader.term} without the committed ${name}`
           : `The committed ${name} is gone from ${listOf(losers)}${lacks}`,
       detail: `Every later ${role} must have all committed entries, because the other servers copy its log.`,
       servers,
       notes: withAbsences(now, [...commitOf(now, entry), victoryOf(now, leader.name, leader.term ?? 0)], entries),
-      entries,
+      entries: [...entries, ...falseCommits(now)],
     };
   });
 };
@@ -94,18 +106,27 @@ export const entryNotDurable: Explain = (now) => {
   // The entry on the fewest servers is a witness for any definition of a quorum.
   const [entry] = [...committedOf(now)].sort((a, b) => lacking(b).length - lacking(a).length);
   if (entry === undefined || lacking(entry).length === 0) return undefined;
-  const entries = lacking(entry).map((server) => absence(now, server, entry));
-  const losers = entries.filter(({ absent }) => absent === 'lost').map(({ server }) => server);
+  const absences = lacking(entry).map((server) => absence(now, server, entry));
+  const lost = absences.filter(({ absent }) => absent === 'lost');
+  // If a copy was lost, the servers that never had one play no part.
+  const entries = lost.length > 0 ? lost : absences;
   const holders = scene.servers.filter((server) => holds(server, entry)).map(({ name }) => name);
   const left = holders.length === 0 ? 'on no server' : `only on ${listOf(holders)}`;
-  const servers = entries.map(({ server }) => server);
-  const rule = 'A committed entry must stay on a quorum, or a leader can be elected without it.';
+  const [name, losers, commits] = [nameOf(scene, entry), listOf(lost.map(({ server }) => server)), commitOf(now, entry)];
+  // The rule held before this step, so a commit in this step broke it.
+  const committer = commits.find(({ step }) => step === now)?.note.server;
+  const loss = `${losers} had already lost ${lost.length === 1 ? 'its copy' : 'their copies'}`;
+  const sentence =
+    committer === undefined
+      ? `The committed ${name} is ${lost.length === 0 ? left : `gone from ${losers}`}`
+      : `${committer} committed the ${name}, although ${lost.length === 0 ? `it is ${left}` : loss}`;
+  const rule = 'A committed entry must be on a quorum, or a leader can be elected without it.';
   return {
-    sentence: `The committed ${nameOf(scene, entry)} is ${losers.length === 0 ? left : `gone from ${listOf(losers)}`}`,
-    detail: losers.length === 0 ? rule : `It is now ${left}. ${rule}`,
-    servers,
-    notes: withAbsences(now, commitOf(now, entry), entries),
-    entries,
+    sentence,
+    detail: lost.length === 0 ? rule : `It is now ${left}. ${rule}`,
+    servers: committer === undefined ? entries.map(({ server }) => server) : [committer, ...lost.map(({ server }) => server)],
+    notes: withAbsences(now, commits, entries),
+    entries: [...entries, ...falseCommits(now)],
   };
 };
 

@@ -20,7 +20,10 @@ export interface Moment {
 }
 
 /** The parts of a failure that come from knowing the protocol. */
-export type Finding = Pick<Failure, 'sentence' | 'detail' | 'servers' | 'notes' | 'entries' | 'pointers' | 'loop' | 'decided' | 'answer'>;
+export type Finding = Pick<
+  Failure,
+  'sentence' | 'detail' | 'servers' | 'notes' | 'entries' | 'pointers' | 'loop' | 'decided' | 'answer' | 'messages'
+>;
 
 /** Finds the witnesses of a violated property. It returns undefined if it finds none, and the general explanation is used instead. */
 export type Explain = (now: Moment) => Finding | undefined;

@@ -3,6 +3,7 @@ import { listOf } from '../../text/format.ts';
 import type { MarkedEntry, Value } from '../api/types.ts';
 import { paxosChoices, paxosEntry, paxosProposals, paxosVotes, tallies, type Vote } from '../scenes/paxos.ts';
 import { at, itemsOf, keysOf, numberOf, textOf, unless } from '../scenes/table.ts';
+import { inOrder, stepWhere } from './events.ts';
 import { about, type Explain, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
 
 /** The votes for one value in one ballot. */
@@ -79,13 +80,27 @@ export const promiseBroken: Explain = (now) =>
     const [acceptor, promised, reported] = [textOf(at(promise, 'acc')), numberOf(at(promise, 'bal')), numberOf(at(promise, 'maxVBal'))];
     const vote = paxosVotes(now.variable).find(({ by, ballot }) => by === acceptor && reported < ballot && ballot < promised);
     if (vote === undefined) return undefined;
-    return brokenPromise(vote, promised, markVote(now, vote));
+    return brokenPromise(now, vote, promise, markVote(now, vote));
   });
 
-function brokenPromise({ by, value, ballot }: Vote, promised: number, entry: MarkedEntry): Finding {
-  const sentence = `${by} accepted ${value} in ballot ${ballot}, which its promise for ballot ${promised} rules out`;
-  const detail = 'A promise must report the last vote, and forbids new votes in lower ballots.';
-  return { ...about(by, sentence, detail, `promised ballot ${promised} without reporting this vote`), entries: [entry] };
+function brokenPromise(now: Moment, { by, value, ballot }: Vote, promise: Value, entry: MarkedEntry): Finding {
+  const promised = numberOf(at(promise, 'bal'));
+  const isSent = (moment: Moment): boolean => itemsOf(moment.variable('msgs')).some((m) => textOf(m) === textOf(promise));
+  const voted = stepWhere(now, (moment) => moment.scene.servers.some((server) => server.name === by && holds(server, entry)));
+  const isLate = voted !== undefined && isSent(voted);
+  const events = [
+    { step: stepWhere(now, isSent), note: { server: by, text: `promised to accept nothing below ballot ${promised}` } },
+    { step: voted, note: { server: by, text: `accepted ${value} in ballot ${ballot}` } },
+  ];
+  return {
+    sentence: isLate
+      ? `${by} accepted ${value} in ballot ${ballot}, although it had promised ballot ${promised}`
+      : `${by} promised ballot ${promised} without reporting its earlier vote for ${value}`,
+    detail: 'A promise must report the last vote, and forbids new votes in lower ballots. Otherwise two values can be chosen.',
+    servers: [by],
+    notes: inOrder(now, events),
+    entries: [entry],
+  };
 }
 
 /** MultiPaxos keeps only an acceptor's last vote in a slot, so earlier votes come from the history variable `cast`. */
@@ -141,7 +156,7 @@ export const promiseBrokenInSlot: Explain = (now) =>
       const [index, first, promised] = [numberOf(at(cast, 'slot')), numberOf(at(promise, 'first')), numberOf(at(promise, 'bal'))];
       const reported = numberOf(at(itemsOf(at(promise, 'votes'))[index - first], 'bal'));
       if (vote.by !== textOf(at(promise, 'from')) || index < first || vote.ballot <= reported || vote.ballot >= promised) return undefined;
-      return brokenPromise(vote, promised, markInSlot(now, index, vote));
+      return brokenPromise(now, vote, promise, markInSlot(now, index, vote));
     }),
   );
 

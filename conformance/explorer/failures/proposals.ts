@@ -16,7 +16,11 @@ export const foreignBallot: Explain = ofServer(({ name, role, term = 0 }, now) =
   const owner = ownerOf(now, term);
   if (role !== 'Proposer, preparing' || owner === name) return undefined;
   const detail = 'Each ballot belongs to one proposer. Otherwise two values could be proposed in it.';
-  return about(name, `${name} uses ballot ${term}, which belongs to ${owner}`, detail, `asked the acceptors to promise ballot ${term}`);
+  const notes = [
+    { server: owner, text: `owns ballot ${term}` },
+    { server: name, text: `asked the acceptors to promise ballot ${term}` },
+  ];
+  return { sentence: `${name} uses ballot ${term}, which belongs to ${owner}`, detail, servers: [name], notes };
 });
 
 export const promiseNotAsked: Explain = (now) =>
@@ -24,7 +28,12 @@ export const promiseNotAsked: Explain = (now) =>
     const [name, bal] = [field(m, 'acc'), count(m, 'bal')];
     if (messages(now, { type: '1a', bal }).length > 0) return undefined;
     const note = `sent its promise to ${ownerOf(now, bal)}, which has not started ballot ${bal}`;
-    return about(name, `${name} promised ballot ${bal}, although nobody asked for it`, 'An acceptor may only answer a request.', note);
+    return about(
+      name,
+      `${name} promised ballot ${bal}, although nobody asked for it`,
+      'An acceptor may only promise a ballot that a proposer has asked for. A promise blocks all lower ballots.',
+      note,
+    );
   });
 
 export const proposedWithoutPromises: Explain = (now) =>
@@ -92,7 +101,7 @@ export const leadsWithoutVoters: Explain = ofStep((was, is, now) => {
       servers: [name],
       notes: [
         { server: name, text: `had promises only from ${listOf(promised)}` },
-        ...silent.map((server) => ({ server, text: `votes in slot ${slot}, but was not counted` })),
+        ...silent.map((server) => ({ server, text: `is a voter of slot ${slot}, but was not counted` })),
       ],
     };
   });

@@ -1,9 +1,23 @@
 /** Explains reads that are stale, dropped, or accepted at the wrong time. */
-import type { Value } from '../api/types.ts';
+import type { ServerScene, Value } from '../api/types.ts';
 import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
 import { inOrder, stepWhere } from './events.ts';
 import { commitOf, committedOf } from './logs.ts';
-import { about, type Explain, type Finding, firstOf, isCommand, leads, type Moment, mark, nameOf, ofStep, serverIn } from './moment.ts';
+import {
+  about,
+  type Entry,
+  type Explain,
+  type Finding,
+  firstOf,
+  holds,
+  isCommand,
+  leads,
+  type Moment,
+  mark,
+  nameOf,
+  ofStep,
+  serverIn,
+} from './moment.ts';
 import { count, field, messages, ofServer, read } from './state.ts';
 
 /** The name of the row that shows a read's answer. */
@@ -11,6 +25,13 @@ const READ = 'Read';
 
 /** The number of entries that were committed when the client asked for the read in this message. */
 const dueFor = (moment: Moment, message: Value): number => numberOf(read(moment, 'asked', field(message, 'read')));
+
+function whyMissed(server: ServerScene, entry: Entry): string {
+  if (!holds(server, entry)) return 'answered from its own log, which lacked that entry';
+  if ((server.commitIndex ?? 0) < entry.index)
+    return 'had that entry, but did not know yet that it is committed, and left it out of its answer';
+  return 'had that entry, but answered from an older state, which left it out';
+}
 
 export const staleRead: Explain = (now) =>
   firstOf(messages(now, { type: 'ReadResponse' }), (message): Finding | undefined => {
@@ -24,8 +45,7 @@ export const staleRead: Explain = (now) =>
     const hasValues = last !== undefined && isCommand(last) && isCommand(latest) && last.text !== latest.text;
     const log = committedOf(now).filter(({ index }) => index <= seen);
     const what = nameOf(now.scene, latest);
-    const commit = commitOf(now, latest);
-    const asked = commit.length > 0 ? 'a client asked for the data' : `a client asked after the ${what} was committed`;
+    const asked = `a client asked after the ${what} was committed`;
     return {
       sentence: hasValues
         ? `Stale read: ${name} answered ${last.text}, but ${latest.text} was already committed`
@@ -33,9 +53,9 @@ export const staleRead: Explain = (now) =>
       detail: 'A read must see every entry that was committed before the client asked.',
       servers: [name, READ],
       notes: inOrder(now, [
-        ...commit,
+        ...commitOf(now, latest),
         { step: stepWhere(now, (moment) => dueFor(moment, message) === due), note: { server: READ, text: asked } },
-        { step, note: { server: name, text: `answered without the ${what}` } },
+        { step, note: { server: name, text: whyMissed(server, latest) } },
       ]),
       entries: missed.map((entry) => mark(READ, entry, 'missing')),
       answer: { name: READ, role: `answered by ${name}`, term: undefined, votedFor: undefined, log, commitIndex: undefined, more: [] },

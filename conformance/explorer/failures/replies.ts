@@ -20,16 +20,26 @@ export const replyWithoutRequest: Explain = ({ scene: { messages: all } }) =>
     const kind = type.replace(/Response$/, '');
     const reply = kind === type ? undefined : REPLIES[kind];
     if (reply === undefined || all.some((m) => m.type === `${kind}Request` && m.from === to && m.to === from)) return undefined;
-    const sentence = from === to ? `${from} sent a reply to itself` : `${from} sent a reply to ${to}, which never asked`;
-    const note = `sent ${from === to ? 'itself' : to} ${reply}, although ${from === to ? 'it' : to} had made no such request`;
-    return about(from, sentence, 'Every reply must go to the server that asked.', note);
+    const asker = all.find((m) => m.type === `${kind}Request` && m.to === from)?.from;
+    const receiver = from === to ? 'itself' : to;
+    const [sentence, detail] =
+      asker === undefined
+        ? [
+            `${from} sent a reply although nobody had asked`,
+            'A server may only reply to a request. Otherwise the receiver acts on an answer to nothing.',
+          ]
+        : [
+            `${from} sent its reply to ${receiver}, but ${asker} had asked`,
+            'A reply must go to the server that asked, or that server waits in vain.',
+          ];
+    return about(from, sentence, detail, `sent ${receiver} ${reply}`);
   });
 
 export const messageToItself: Explain = ({ scene }) => {
   const message = scene.messages.find(({ from, to, type }) => from === to && /^(1b|2b|HeartbeatReply|ConfigRequest)$/.test(type));
   if (message === undefined) return undefined;
   const { from } = message;
-  const detail = 'A server handles its own part directly, and sends messages only to the others.';
+  const detail = 'A server handles its own part directly, so a message to itself is a mistake in its addressing.';
   return about(from, `${from} sent a message to itself`, detail, 'is both the sender and the receiver of its last message');
 };
 

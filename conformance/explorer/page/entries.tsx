@@ -1,5 +1,5 @@
 /** Draws log entries: those of a server, those that the protocol has decided, and those that a failure marks as lost. */
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { captionOf } from '../api/caption.ts';
 import type { Decided, EntryScene, Failure, MarkedEntry, Scene, ServerScene } from '../api/types.ts';
 import { Order } from './notes.tsx';
@@ -180,7 +180,7 @@ interface DecidedProps {
   readonly scene: Scene;
   readonly failure: Failure | undefined;
   /** Says who leads and what a quorum is. */
-  readonly summary: string;
+  readonly summary: ComponentChildren;
 }
 
 /** The row above the servers with the entries that are committed or chosen. */
@@ -197,7 +197,9 @@ export function DecidedRow({ decided: { title, entries }, scene, failure, summar
         ))}
         {entries.length === 0 && <li class="nothing">nothing yet</li>}
       </ol>
-      <p class="beside">{summary}</p>
+      <div class="beside">
+        <p>{summary}</p>
+      </div>
     </div>
   );
 }
@@ -235,7 +237,7 @@ export function Legend({ scene, failure, hasMessages }: LegendProps): JSX.Elemen
     [framed.length > 0, sign(framed.some(({ committed }) => committed) ? 'marked' : 'marked-open'), 'part of the failure'],
     [new Set(entries.flatMap(({ term }) => term ?? [])).size > 1, sign('colours'), `one colour for each ${scene.era}`],
     [entries.some(({ text }) => /^no-?op$/i.test(text)), sign('none'), 'no-op: an entry without a command'],
-    [hasMessages, sign('message'), `message in flight, with its ${scene.era}`],
+    [hasMessages, sign('message'), `a message, with its ${scene.era}`],
   ];
   return (
     <ul class="legend" aria-label="Legend">

@@ -12,7 +12,7 @@ interface MembersProps {
 export function Members({ members, support }: MembersProps): JSX.Element {
   return (
     <p class="members">
-      {support === undefined ? 'its member list:' : 'its members then:'}{' '}
+      {support === undefined ? 'its member list:' : `its members then${support.withoutArbiters ? ', without the arbiter' : ''}:`}{' '}
       {members.map((name) => (
         <b key={name} data-supports={support?.supporters.includes(name)}>
           {name}

@@ -4,7 +4,7 @@
  */
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { counted } from '../../text/format.ts';
+import { counted, listOf } from '../../text/format.ts';
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, Failure, MessageScene, Scene, ServerScene, Support, View } from '../api/types.ts';
 import { commonVoters, membersText } from '../api/voters.ts';
@@ -45,21 +45,27 @@ function supportsOf(failure: Failure | undefined): readonly Support[] {
   return failure?.notes?.flatMap(({ support }) => support ?? []) ?? [];
 }
 
-/** Says what the rows cannot: that nobody leads, and how many servers make a quorum. */
-function summaryOf({ servers, quorum, decided }: Scene, failure: Failure | undefined): string {
+/** Says how many servers make a quorum. */
+function quorumOf({ servers, quorum }: Scene, failure: Failure | undefined): string {
   const [first, second] = supportsOf(failure);
   const isSplit =
     second !== undefined &&
+    supportsOf(failure).every(({ members, supporters }) => 2 * supporters.length > members.length) &&
     first?.members.join() !== second.members.join() &&
     !first?.supporters.some((name) => second.supporters.includes(name));
   if (isSplit) return 'The servers had different member lists, so two majorities had no server in common.';
   const voters = commonVoters(servers);
-  const nobody = decided?.title === 'Chosen' ? 'Paxos has no fixed leader.' : 'No server leads now.';
   const differ = servers.some((server) => server.voters !== undefined) ? 'The servers disagree on who the members are.' : '';
-  return `${servers.some(isLeader) ? '' : nobody} ${quorum ?? (voters === undefined ? differ : membersText(voters).replace(/^t(.*)/, 'T$1.'))}`.trim();
+  return quorum ?? (voters === undefined ? differ : membersText(voters).replace(/^t(.*)/, 'T$1.'));
 }
 
-/** A leader is `replaced` if another server leads a later term, and a `rival` if another server leads the same term. */
+function leadersOf(scene: Scene): string {
+  const names = scene.servers.filter((server) => /^(leads|rival)$/.test(standingOf(server, scene))).map(({ name }) => name);
+  if (names.length > 0) return `${listOf(names)} ${names.length === 1 ? 'leads' : 'lead at the same time'}.`;
+  return scene.axis?.name === 'ballot' ? 'Paxos has no fixed leader.' : 'No server leads now.';
+}
+
+/** A leader is `replaced` if another server leads a later term or most servers are in one, and a `rival` if another server leads the same term. */
 type Standing = 'leads' | 'replaced' | 'rival' | 'stands' | 'follows';
 
 function standingOf(server: ServerScene, { servers }: Scene): Standing {
@@ -68,7 +74,8 @@ function standingOf(server: ServerScene, { servers }: Scene): Standing {
   if (term === undefined) return 'leads';
   const others = servers.filter((other) => other !== server && isLeader(other));
   if (others.some((other) => other.term === term)) return 'rival';
-  return others.some((other) => (other.term ?? 0) > term) ? 'replaced' : 'leads';
+  const ahead = servers.filter((other) => (other.term ?? 0) > term);
+  return ahead.some(isLeader) || 2 * ahead.length > servers.length ? 'replaced' : 'leads';
 }
 
 const PAXOS_NAMES: ReadonlyMap<string, string> = new Map([
@@ -293,6 +300,11 @@ export function Stage({ view, scene, columns: ofPath, messages, actor, onTake, o
   // A cycle has no single state to draw, so its servers are folded away with the messages.
   const hasRows = failure?.loop === undefined || past;
   const outside = listed.filter(({ message }) => rowOf(message.to) < 0);
+  const summary = (
+    <>
+      <b>{leadersOf(scene)}</b> {quorumOf(scene, failure)} {scene.remark}
+    </>
+  );
   const chip = (carried: Carried, row: number): JSX.Element => {
     const { message } = carried;
     const from = rowOf(message.from);
@@ -316,8 +328,9 @@ export function Stage({ view, scene, columns: ofPath, messages, actor, onTake, o
       data-wide={failure !== undefined && entriesOf(view).some((entry) => isLong(captionOf(scene, entry)))}
       style={{ '--columns': columns, '--servers': servers.length }}
     >
+      {decided !== undefined && failure !== undefined && <p class="summary">{summary}</p>}
       {hasRows && (used > (decided === undefined ? 1 : 0) || scene.voters !== undefined) && <Axis scene={scene} columns={columns} />}
-      {decided !== undefined && <DecidedRow decided={decided} scene={scene} failure={failure} summary={summaryOf(scene, failure)} />}
+      {decided !== undefined && <DecidedRow decided={decided} scene={scene} failure={failure} summary={failure === undefined && summary} />}
       {failure?.loop !== undefined && <Loop events={failure.loop} />}
       <ul class="servers" hidden={!hasRows}>
         {failure?.answer !== undefined && <Row server={failure.answer} scene={scene} failure={failure} columns={columns} />}

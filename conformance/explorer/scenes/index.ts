@@ -69,17 +69,20 @@ function raftVoters(s: Get<RaftVariable>, initial: Value, i: string, isAppliedOn
   return itemsOf(at(config, 'outgoing')).length > 0 ? undefined : votersIn(at(config, 'voters') ?? initial);
 }
 
+const isApplyTime = (c: Get<'NewConfigs'>): boolean => itemsOf(c('NewConfigs')).length > 0;
+
 /** Raft.tla as a picture. */
 const raftScene: SceneTable<RaftVariable | 'lease', 'InitVoters' | 'Quorum' | 'NewConfigs'> = {
   servers: (s, c) =>
     keysOf(s('currentTerm')).map((i) => ({
       ...raftServer(s, i, c('InitVoters')),
-      voters: raftVoters(s, c('InitVoters'), i, itemsOf(c('NewConfigs')).length > 0),
+      voters: raftVoters(s, c('InitVoters'), i, isApplyTime(c)),
       lease: numberOf(at(at(s('lease'), i), 'left')),
     })),
   overview: (s, c) => ({
     ...committedLog(s('committed'), c('InitVoters')),
     quorum: quorumText(c('Quorum'), keysOf(s('currentTerm')).length, 'servers'),
+    remark: isApplyTime(c) ? 'A server keeps its old member list until it has applied the change.' : undefined,
   }),
   network: {
     variable: 'msgs',
@@ -295,6 +298,10 @@ const reconfigScene: SceneTable<ReconfigVariable> = {
 /** Draws PullLogArbiters.tla, with the members that may run for election. */
 const arbitersScene: SceneTable<ReconfigVariable | 'candidates', 'Arbiter'> = {
   ...reconfigScene,
+  overview: (s, c) => ({
+    ...reconfigScene.overview?.(s, c),
+    remark: 'An arbiter votes, but stores nothing, so it does not count towards a commit.',
+  }),
   servers: (s, c) =>
     reconfigScene.servers(s, c).map((server) => {
       const candidates = told(['may run for election', textOf(at(s('candidates'), server.name))]);

@@ -137,12 +137,20 @@ export function votersOfSlot(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConsta
   return known > committed.length ? undefined : namesOf(changes.at(-1) ?? c('FirstVoters'));
 }
 
+function leadsWithoutVote(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): boolean {
+  const voters = votersOfSlot(s, c, itemsOf(s('committed')).length + 1) ?? [];
+  return voters.length > 0 && keysOf(s('phase')).some((i) => textOf(at(s('phase'), i)) === 'lead' && !voters.includes(i));
+}
+
 function multiPaxosQuorum(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): Pick<Scene, 'quorum' | 'voters'> {
   const [first, accept, prepare] = [namesOf(c('FirstVoters')), textOf(c('AcceptSize')), textOf(c('PrepareSize'))];
   const replicas = keysOf(s('maxBal')).length;
   if (first.length === 0)
     return { quorum: `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.` };
-  const changes = keysOf(c('Change')).map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
+  const proposed = [...itemsOf(s('committed')), ...itemsOf(s('cast')).map((vote) => at(vote, 'val'))].map(textOf);
+  const changes = keysOf(c('Change'))
+    .filter((value) => proposed.includes(value))
+    .map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
   if (changes.every(([, members]) => members === listOf(first))) return { quorum: membersText(first).replace(/^t(.*)/, 'T$1.') };
   const delay = numberOf(c('Alpha'));
   const later = delay === 1 ? 'from the next slot on' : `${delay} slots later`;
@@ -158,6 +166,7 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable, MultiPaxosConstant>
   overview: (s, c) => ({
     axis: { name: 'slot', first: 1 },
     ...multiPaxosQuorum(s, c),
+    remark: leadsWithoutVote(s, c) ? 'A replica may lead without being a voter.' : undefined,
     decided: {
       title: 'Committed',
       entries: itemsOf(s('committed')).map((value, n) => ({ index: n + 1, term: undefined, text: textOf(value), committed: true })),

@@ -48,11 +48,11 @@ export function protocolFailure(
   protocol: string,
   violated: readonly string[],
   now: Moment,
-): (Finding & Pick<Failure, 'property' | 'messages'>) | undefined {
+): (Finding & Pick<Failure, 'property'>) | undefined {
   const known = Object.entries(explanationsOf(protocol)).filter(([property]) => violated.includes(property));
   return firstOf(known, ([property, explain]) => {
     const finding = explain(now);
-    return finding && { ...withRestart(finding, now), property, messages: [] };
+    return finding && { messages: [], ...withRestart(finding, now), property };
   });
 }
 
