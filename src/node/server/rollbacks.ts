@@ -196,7 +196,9 @@ export class Rollbacks {
     const hasLostWrites = finding !== 'intact' && finding !== 'recovered';
     // An old folder has forgotten runs of other servers, so an unknown run proves nothing to it.
     if (hasLostWrites && !this.isOld) {
-      if (this.p.groups.every((group) => hasOnlyVoter(group, from)))
+      // A removed server gets no more entries, so its log is safe, and its list of voters may be long out of date.
+      const isLearner = ({ loop }: Group): boolean => loop.status().learners.includes(this.p.settings.self);
+      if (this.p.groups.some(isLearner) && this.p.groups.every((group) => hasOnlyVoter(group, from)))
         throw new DivergedError(`the only voter, ${from}, was started from an old copy of its data folder`);
       if (finding === 'diverged')
         throw new DivergedError(`${from} was started from an old copy of its data folder, and has committed new entries since`);

@@ -41,7 +41,7 @@ it('loading a snapshot yields between the slow commands of one log value', () =>
   expect(events).toEqual(['finished at 9', 'done']);
 });
 
-it('writing a snapshot rests as long as it has worked, unless it is in a hurry', () => {
+it('writing a snapshot rests three times as long as it has worked, unless it is in a hurry', () => {
   const { machine, parts } = slowMachine();
   function* lines() {
     for (;;) {
@@ -52,5 +52,5 @@ it('writing a snapshot rests as long as it has worked, unless it is in a hurry',
   const writer = new ChunkWriter({ ...parts, wake: () => {}, chunkLength: 2 ** 30 }, lines());
   writer.hurry(2 ** 22);
   machine.waiting[0]?.run();
-  expect(machine.waiting.map(({ delay }) => delay)).toEqual([12, 0]);
+  expect(machine.waiting.map(({ delay }) => delay)).toEqual([36, 0]);
 });

@@ -232,6 +232,23 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
     expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
   });
 
+  it('does not stop a server that knows of its removal', () => {
+    const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
+    cluster.run(2 * ELECTION);
+    const copy = new Map(cluster.disks.get('n1'));
+    for (const type of [...VOTERS, 'TransferLeadership', 'RemoveServer'] as const) {
+      cluster.servers
+        .get(type === 'RemoveServer' ? 'n2' : 'n1')
+        ?.change(0, { type, j: 'n2' }, (refusal) => expect(refusal).toBeUndefined());
+      cluster.run(4 * ELECTION);
+    }
+    cluster.crash('n1');
+    cluster.disks.set('n1', copy);
+    cluster.boot('n1');
+    cluster.run(10 * ELECTION);
+    expect(cluster.failed).toEqual([]);
+  });
+
   it('stops its learners, which hold the only copies of the lost writes', () => {
     const cluster = restored(['AddLearner']);
     expect(total(cluster)).toBe(0);
