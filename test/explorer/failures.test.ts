@@ -14,19 +14,25 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   [
     'raft TruncateWithoutConflict_bug',
     '0.0.1.2.3.3.2.2.4.4.7.7',
-    'The committed entry v1 is gone from s2',
-    's2 s3',
-    's2[2] v1 lost, s3[2] v1 missing',
+    's1 committed the entry v1, although s2 had already lost its copy',
+    's1 s2',
+    's1[2] v1, s2[2] v1 lost',
   ],
   ['raft core_LeaderCompleteness_bug', '6.14.15.16.7', 's3 leads term 2 without the committed entry v1', 's3', 's3[1] v1 missing'],
-  ['raft core_LeaderAppendOnly_bug', '6.14.4.3', 'The leader s1 removed the entry at index 1 from its own log', 's1', 's1[1] v1 lost'],
+  ['raft core_LeaderAppendOnly_bug', '6.14.4.3', 'The leader s1 overwrote the entry at index 1 in its own log', 's1', 's1[1] v1 lost'],
   ['raft LogMatching_bug', '0.0.1.2.3.3.2.4.4', 's1 and s2 have different entries of term 1 at index 2', 's1 s2', 's1[2] v1, s2[2] no-op'],
   ['raft VoteIsFinal_bug', '0.0.1.2.3.2.4', 's2 forgot its vote for s1 in term 1', 's2', ''],
-  ['raft MonotonicMatchIndex_bug', '0.0.1.2.3.3.2.2.5.4.6.5', 's1 forgot that s2 has confirmed index 2', 's1', ''],
+  [
+    'raft MonotonicMatchIndex_bug',
+    '0.0.1.2.3.3.2.2.5.4.6.5',
+    's1 knew that s2 has index 2, but now believes that the log of s2 ends at index 1',
+    's1',
+    '',
+  ],
   [
     'raft NextIndexAboveMatchIndex_bug',
     '0.0.1.2.3.4.3.5.0.1.3.4.5.7.9.11.7.10.12.11',
-    's2 will resend the entry at index 1, which s3 has already confirmed',
+    's2 will resend the entry at index 1, although it knows that s3 has it',
     's2 s3',
     '',
   ],
@@ -40,7 +46,7 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   [
     'pull-raft CutCommitPoint_bug',
     '0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.6.6.6.7.9.10.7.9.10.9.11.12.7.10.1.11.5.7.11.12',
-    's4 rolled back the committed entry at index 1',
+    's4 deleted the committed entry at index 1',
     's4',
     's4[1] no-op lost',
   ],
@@ -73,22 +79,22 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     'l1',
     'a1[2] v1, a2[1] v1',
   ],
-  ['paxos LearnedStable_bug', '0.0.0.0.1.1.2.3.2.3.2.2.2.3.5.6.8.9', 'The learner l1 learned v1 and then v2', 'l1', ''],
-  ['paxos OneValuePerBallot_bug', '0.1.1.2.3.2.5.0.2.3.3', 'p1 proposed both v1 and v2 in ballot 1', 'p1', 'p1[1] v1, p1[1] v2'],
   [
-    'paxos PromisesKept_bug',
-    '0.0.0.0.1.3.4.4.8.6',
-    'a1 accepted v1 in ballot 1, which its promise for ballot 2 rules out',
-    'a1',
-    'a1[1] v1',
+    'paxos LearnedStable_bug',
+    '0.0.0.0.1.1.2.3.2.3.2.2.2.3.5.6.8.9',
+    'The learner l1 learned v1 and then v2',
+    'l1',
+    'a1[1] v1, a1[2] v2, a2[1] v1, a2[2] v2',
   ],
+  ['paxos OneValuePerBallot_bug', '0.1.1.2.3.2.5.0.2.3.3', 'p1 proposed both v1 and v2 in ballot 1', 'p1', 'p1[1] v1, p1[1] v2'],
+  ['paxos PromisesKept_bug', '0.0.0.0.1.3.4.4.8.6', 'a1 accepted v1 in ballot 1, although it had promised ballot 2', 'a1', 'a1[1] v1'],
   ['paxos MonotonicMaxBal_bug', '0.1.6', 'a1 forgot ballot 1', 'a1', ''],
   [
     'multi-paxos Agreement_bug',
     '0.0.0.1.1.2.3.2.1.1.3.4',
     'Two different values were chosen for slot 1: v1 and v2',
     'r1 r2 r3',
-    'r1[1] v1 lost, r1[1] v2, r2[1] v2, r3[1] v1',
+    'r1[1] v1 replaced, r1[1] v2, r2[1] v2, r3[1] v1',
   ],
   [
     'multi-paxos AnswerUnconfirmed_bug',
@@ -107,7 +113,7 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   [
     'multi-paxos LearnedIsChosen_bug',
     '0.1.1.2.3.4.1.2.7.0.1.1.2.3.4.5.7.8.9',
-    'r1 treats v1 as committed in slot 1, but v1 was never chosen',
+    'r1 committed v1 in slot 1, although no quorum accepted it in one ballot',
     'r1',
     'r1[1] v1',
   ],
@@ -118,13 +124,7 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     'r1',
     'r1[1] v1 lost, r1[1] v2',
   ],
-  [
-    'multi-paxos PromisesKept_bug',
-    '0.0.0.1.1.3.2.4.5',
-    'r3 accepted v1 in ballot 1, which its promise for ballot 2 rules out',
-    'r3',
-    'r3[1] v1',
-  ],
+  ['multi-paxos PromisesKept_bug', '0.0.0.1.1.3.2.4.5', 'r3 accepted v1 in ballot 1, although it had promised ballot 2', 'r3', 'r3[1] v1'],
   ['multi-paxos MonotonicCommit_bug', '0.0.1.2.1.2.4.6.5.3.5.4', 'r2 forgot that slot 1 is committed', 'r2', 'r2[1] v1'],
 ];
 
@@ -143,6 +143,11 @@ async function lastOf(subject: string): Promise<View | undefined> {
   return (await follow(subject, CASES.find(([name]) => name === subject)?.[1] ?? '')).at(-1);
 }
 
+async function eventsOf(subject: string, path: string): Promise<unknown> {
+  const view = (await follow(subject, path)).at(-1);
+  return view?.failure?.notes?.map(({ order = 'now', server, text }) => `${order} ${server}: ${text}`);
+}
+
 describe('a failure of a built-in protocol', () => {
   it.each(CASES)('%s', async (subject, steps, sentence, servers, entries) => {
     const views = await follow(subject, steps);
@@ -159,16 +164,27 @@ describe('a failure of a built-in protocol', () => {
     expect(explained.filter((name) => pictureOf(name) === undefined)).toEqual([]);
   });
 
-  it('names the server that voted twice', async () => {
-    expect((await lastOf('raft VolatileVote_bug'))?.failure?.notes).toContainEqual({
-      server: 's3',
-      text: 'voted for both s1 and s2 in term 1',
-    });
+  it('numbers the votes, the restart and the elections that led to two leaders', async () => {
+    expect(await eventsOf('raft VolatileVote_bug', '0.0.0.1.4.5.6.3.4.5')).toEqual([
+      '1 s3: voted for s1 in term 1',
+      '2 s1: won term 1 with votes from s1 and s3',
+      '3 s3: crashed and restarted',
+      '4 s3: voted for s2 in term 1',
+      '5 s2: won term 1 with votes from s2 and s3',
+    ]);
   });
 
-  it('says with whose votes each of two leaders won', async () => {
-    const notes = (await lastOf('raft VolatileVote_bug'))?.failure?.notes?.map(({ text }) => text);
-    expect(notes?.slice(0, 2)).toEqual(['won term 1 with votes from s1 and s3', 'won term 1 with votes from s2 and s3']);
+  it('says that too few voters had an entry at its commit', async () => {
+    expect(await eventsOf('raft LearnerCounts_bug', '0.0.2.0.2.3.4.5.6.5.8.0.10.11.12')).toEqual([
+      '1 s2: won term 2 with votes from s2 and s3',
+      '2 s1: committed the entry at index 1 while leading term 1, although only 1 of the 3 voters had it (s4 had it too, but has no vote)',
+      'now s2: has a different entry in its place, of term 2',
+    ]);
+  });
+
+  it('counts the members that a server has applied, where a change takes effect only then', async () => {
+    const view = (await follow('raft applytime_VolatileCommitIndex_bug', '0.1.0.0.0.0.0.1.2.3.0.0.2.4.4.0.0.6.0.0')).at(-1);
+    expect(view?.scene?.servers.map(({ voters }) => voters)).toEqual([['s1'], ['s2']]);
   });
 
   it('shows the members that each commit counted, if the members change', async () => {
@@ -184,7 +200,7 @@ describe('a failure of a built-in protocol', () => {
     expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
     expect((await lastOf('raft NextIndexAboveMatchIndex_bug'))?.failure?.pointers).toEqual([
       { server: 's3', index: 1, text: 's2 sends this next' },
-      { server: 's3', index: 2, text: 'confirmed up to here' },
+      { server: 's3', index: 2, text: 'stored up to here' },
     ]);
   });
 
@@ -199,15 +215,14 @@ describe('a failure of a built-in protocol', () => {
     expect((await lastOf('paxos LearnedIsChosen_bug'))?.scene?.decided?.entries).toEqual([]);
   });
 
-  it("quotes the property's comment and shows its values if it has no sentence", async () => {
-    const { failure } = (await follow('raft TransferStopsRequests_bug', '0.0.2.3.4.6.3')).at(-1) ?? {};
-    expect(failure?.sentence).toMatch(/^s1 broke the rule that the leader's log does not grow during a transfer/);
-    expect(failure?.detail).toContain('TransferStopsRequests is violated');
-    expect(failure?.notes).toContainEqual({ server: 's1', text: 'its transferee is s2' });
+  it("quotes the property's comment, and shows its source, if it has no sentence", async () => {
+    const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
+    expect(failure?.sentence).toMatch(/^p1 broke the rule that nothing that was forgotten counts for a choice/);
+    expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);
   });
 
   it('is shown even if the next steps cannot be evaluated in the broken state', async () => {
     const views = await follow('raft LeaderAppendOnly_bug', '0.0.2.3.4.3.5.0.2.3.4.5.7.9.10');
-    expect(views.at(-1)?.failure?.sentence).toMatch(/^The leader s\d removed the entry/);
+    expect(views.at(-1)?.failure?.sentence).toMatch(/^The leader s\d (removed|overwrote) the entry/);
   });
 });

@@ -27,7 +27,7 @@ function unknownIn(text: string, view: View): readonly string[] {
 }
 
 const HEADLINES: Readonly<Record<string, string>> = {
-  'missing-term': 's2 leads term 2 without the committed entry at index 1',
+  'missing-term': 's1 committed the entry at index 1, although s2 had won term 2 without it',
   'figure-8': 'The committed entry v1 is gone from s3, and the leader s2 lacks it',
   duel: 'No value is ever chosen: p1 and p2 keep outbidding each other',
   'missing-sync': 'Transaction 1 was acknowledged, but the store has lost it',

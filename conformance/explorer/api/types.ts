@@ -196,8 +196,8 @@ export interface Excerpt {
 /** A log entry that is part of a failure. */
 export interface MarkedEntry extends Pick<EntryScene, 'index' | 'term' | 'text'> {
   readonly server: string;
-  /** Set if the server does not have the entry. The picture then draws it where it was or should be. */
-  readonly absent?: 'lost' | 'missing';
+  /** Set if the server does not have the entry. The picture then draws it where it was or should be. A later vote may have `replaced` it. */
+  readonly absent?: 'lost' | 'missing' | 'replaced';
   /** Set if the failure is that this entry counts as committed or chosen. */
   readonly wrong?: boolean;
 }

@@ -4,7 +4,8 @@ import type { Value } from '../api/types.ts';
 import { tallies, type Vote, votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
-import { about, type Explain, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
+import { about, type Explain, type Finding, firstOf, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
+import { markInSlot } from './paxos.ts';
 import { count, field, messages, ofServer, read } from './state.ts';
 
 /** A vote with its slot, or with 0 in Paxos. */
@@ -38,10 +39,7 @@ export const twoChosenByVoters: Explain = (now) =>
     const second = later.find(([{ value }]) => value !== first?.[0].value);
     if (first === undefined || second === undefined) return undefined;
     const votes = [...first, ...second];
-    const entries = votes.map(({ by, ballot: term, value: text }) => {
-      const [server, entry] = [serverIn(now, by), { index, term, text }];
-      return { ...mark(by, entry, server !== undefined && holds(server, entry) ? undefined : 'lost'), wrong: true };
-    });
+    const entries = votes.map((vote) => ({ ...markInSlot(now, index, vote), wrong: true }));
     const others = now.scene.decided?.entries.filter((entry) => entry.index !== index) ?? [];
     const chosen = [first, second].map(([{ ballot, value }]) => ({ index, term: ballot, text: value, committed: true }));
     return {
@@ -62,11 +60,14 @@ export const committedWithoutVoters: Explain = ofServer(({ name, log }, now) => 
   const backers = votesOf(now).filter(({ slot, value }) => slot === index && value === text);
   const absent = voters.filter((voter) => !backers.some(({ by }) => by === voter));
   return {
-    sentence: `${name} treats ${text} as committed in slot ${index}, but the voters of that slot never chose it`,
+    sentence: `${name} committed ${text} in slot ${index}, although no quorum of that slot's voters accepted it`,
     detail: `${votersText(index, voters)}. A quorum of the voters must accept a value in the same ballot.`,
     servers: [...new Set([name, ...absent])],
     notes: [
-      { server: name, text: `committed ${text}, which only ${listOf([...new Set(backers.map(({ by }) => by))].sort())} accepted` },
+      {
+        server: name,
+        text: `committed ${text} in slot ${index} with the votes of only ${listOf([...new Set(backers.map(({ by }) => by))].sort())}`,
+      },
       ...absent.map((server) => ({ server, text: `is a voter of slot ${index}, but never accepted ${text} there` })),
     ],
     entries: [wronglyCommitted(name, entry), ...absent.map((server) => mark(server, entry, 'missing'))],
@@ -77,8 +78,13 @@ export const voterNotCaughtUp: Explain = ofServer(({ name, term }, now) => {
   const hasReported = (from: string): boolean => messages(now, { type: 'HeartbeatReply', from, bal: term, missing: 0 }).length > 0;
   const other = namesOf(read(now, 'current', name)).find((one) => !hasReported(one));
   if (other === undefined) return undefined;
-  const detail = 'A replica may only become a voter after it has caught up, or it delays every commit.';
-  return about(name, `${name} treats ${other} as caught up, but ${other} never said so`, detail, `has no such report from ${other}`);
+  const detail = 'A leader may mark a replica as ready only after such a report, because a voter that is behind delays every commit.';
+  return about(
+    name,
+    `${name} marked ${other} as ready to become a voter, but ${other} never reported that it has caught up`,
+    detail,
+    `lists ${other} as ready`,
+  );
 });
 
 export const unreadyVoterProposed: Explain = (now) =>
@@ -137,10 +143,12 @@ export const valueNotRequested: Explain = (now) => {
   const votes = votesOf(now);
   const value = entry?.text ?? votes.find((vote) => vote.value !== 'NoOp' && !inputs.includes(vote.value))?.value;
   if (value === undefined || inputs.length === 0) return undefined;
-  const entries = now.scene.servers.flatMap(({ name, log }) => log.filter(({ text }) => text === value).map((one) => mark(name, one)));
+  const entries = now.scene.servers.flatMap(({ name, log }) =>
+    log.filter(({ text }) => text === value).map((one) => wronglyCommitted(name, one)),
+  );
   return {
     sentence: `${value} was ${entry === undefined ? 'accepted' : 'chosen'}, but no client asked for it`,
-    detail: `The clients asked only for ${listOf([...new Set(inputs)])}.`,
+    detail: `Only values from clients may be accepted, and they asked only for ${listOf([...new Set(inputs)])}.`,
     servers: [...new Set(entries.map(({ server }) => server))],
     notes: entries.map(({ server }) => ({ server, text: `has ${value}, which no client sent` })),
     entries,

@@ -4,7 +4,7 @@ import type { Value } from '../api/types.ts';
 import { without } from '../api/voters.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, textOf } from '../scenes/table.ts';
-import { about, type Explain, type Finding, firstOf, leads, type Moment, mark, ofStep } from './moment.ts';
+import { about, type Explain, type Finding, firstOf, isArbiter, leads, type Moment, mark, ofStep } from './moment.ts';
 import { count, field, messages, ofServer, read, roleOf } from './state.ts';
 
 const configOf = (moment: Moment | undefined, name: string): Value | undefined => read(moment, 'config', name);
@@ -14,21 +14,25 @@ const idOf = (config: Value | undefined): string => `version ${field(config, 've
 const isNewer = (a: Value | undefined, b: Value | undefined): boolean =>
   (count(a, 'term') - count(b, 'term') || count(a, 'version') - count(b, 'version')) > 0;
 
-const changeNote = (now: Moment, name: string): string =>
-  `had ${idOf(configOf(now.before(), name))} of the member list, and now has ${idOf(configOf(now, name))}`;
+function changeNote(now: Moment, name: string): string {
+  const [was, is] = [now.before(), now].map((moment) => configOf(moment, name));
+  const part = field(was, 'term') === field(is, 'term') ? 'version' : 'term';
+  return `the ${part} of its member list went from ${field(was, part)} to ${field(is, part)}`;
+}
 
 export const configFell: Explain = ofStep((_, { name }, now) => {
   if (!isNewer(configOf(now.before(), name), configOf(now, name))) return undefined;
-  const detail = 'A server must keep its newest member list, even in a crash, or it counts votes among the wrong members.';
-  return about(name, `${name} went back to an older version of the member list`, detail, changeNote(now, name));
+  const detail =
+    'Member lists are ranked by term and version. The rank must never fall, even in a crash, or an outdated list can replace a newer one.';
+  return about(name, `${name} went back to an older member list`, detail, changeNote(now, name));
 });
 
 export const configFromNowhere: Explain = ofStep((was, { name }, now) => {
   const config = textOf(configOf(now, name));
   if (leads(was) || config === textOf(configOf(now.before(), name))) return undefined;
   if (messages(now, { type: 'ConfigRequest', to: name, config }).length > 0) return undefined;
-  const detail = 'Only the primary may make a new version. The other servers must wait until they receive it.';
-  return about(name, `${name} made a new version of the member list, although it is ${roleOf(was)}`, detail, changeNote(now, name));
+  const detail = 'Only the primary may change the member list or its term, because the list with the highest term replaces all others.';
+  return about(name, `${name} changed its member list by itself, although it is only ${roleOf(was)}`, detail, changeNote(now, name));
 });
 
 export const primaryTookConfig: Explain = ofStep((was, is, now) => {
@@ -36,7 +40,8 @@ export const primaryTookConfig: Explain = ofStep((was, is, now) => {
   const config = configOf(now, name);
   const maker = now.scene.servers.find((other) => other.name !== name && textOf(configOf(now, other.name)) === textOf(config));
   if (!leads(was) || !leads(is) || maker === undefined || count(config, 'term') === is.term) return undefined;
-  const detail = 'A primary must use only its own member list. It must step down before it adopts that of another primary.';
+  const detail =
+    'A member list of a later term shows that there is a newer primary. The old primary must step down before it adopts that list.';
   return about(name, `${name} adopted the member list of ${maker.name} without stepping down`, detail, changeNote(now, name));
 });
 
@@ -48,7 +53,7 @@ export const twoConfigsWithOneId: Explain = ofServer((a, now) =>
       sentence: `${a.name} and ${b.name} have different member lists with the same version`,
       detail: 'Each change must raise the version, or a server cannot tell which list is newer.',
       servers: [a.name, b.name],
-      notes: [a, b].map(({ name }) => ({ server: name, text: `calls this list ${idOf(first)}` })),
+      notes: [a, b].map(({ name }) => ({ server: name, text: `its list has version ${field(first, 'version')}` })),
     };
   }),
 );
@@ -88,11 +93,16 @@ export const formerMemberMayStand: Explain = ofServer(({ name, voters }, now) =>
   if (voters === undefined || other === undefined) return undefined;
   const who = other === name ? 'itself' : other;
   const note = `its members are ${listOf(voters)}, but its list of possible primaries still has ${other}`;
-  return about(name, `${name} treats ${who} as a possible primary, but not as a member`, 'Only a member may run for election.', note);
+  return about(
+    name,
+    `${name} lists ${who} as a possible primary, although ${other} is no longer a member`,
+    'Only members may be listed, or a removed server could become primary.',
+    note,
+  );
 });
 
-export const arbiterHoldsData: Explain = ofServer(({ name, role, log }) => {
-  if (!role.startsWith('Arbiter') || log.length === 0) return undefined;
+export const arbiterHoldsData: Explain = ofServer(({ name, log }, now) => {
+  if (!isArbiter(now, name) || log.length === 0) return undefined;
   const detail = 'An arbiter only votes. It must never store entries.';
   return {
     ...about(name, `The arbiter ${name} stored an entry`, detail, 'must have an empty log'),
@@ -107,9 +117,28 @@ export const voterWasNoLearner: Explain = ofStep((was, is, now) => {
   const [other] = without(is.voters ?? [], [...(was.voters ?? []), ...learners]);
   const entry = is.log.at(-1);
   if (!leads(was) || was.voters === undefined || other === undefined || entry === undefined) return undefined;
-  const detail = 'A new server must first join without a vote and catch up. Otherwise every commit may have to wait for it.';
+  const detail = 'A new server must first join as a non-voter and catch up. Otherwise every commit may have to wait for it.';
   return {
-    ...about(is.name, `${is.name} gave the new server ${other} a vote at once`, detail, `added ${other} as a voter in one step`),
+    ...about(
+      is.name,
+      `${is.name} made the new server ${other} a voter without letting it catch up first`,
+      detail,
+      `made two changes in one entry: it added ${other}, and made it a voter`,
+    ),
     entries: [mark(is.name, entry)],
   };
+});
+
+export const versionSkipped: Explain = ofStep((_, { name }, now) => {
+  const [from = 0, to = 0] = [now.before(), now].map((moment) => count(configOf(moment, name), 'version'));
+  // A server that receives a list may skip versions, so the jump must be new to all servers.
+  const newest = Math.max(...now.scene.servers.map((other) => count(configOf(now.before(), other.name), 'version')));
+  if (to <= newest + 1) return undefined;
+  const detail = 'This is a sanity check: the version counts the changes, so one step may raise it only by 1.';
+  return about(
+    name,
+    `${name} raised the version of the member list from ${from} to ${to} in one step`,
+    detail,
+    `skipped version ${to - 1}`,
+  );
 });

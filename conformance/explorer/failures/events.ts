@@ -2,7 +2,7 @@
 import { listOf } from '../../text/format.ts';
 import type { Support } from '../api/types.ts';
 import { commonVoters, without } from '../api/voters.ts';
-import { type Finding, firstOf, history, leads, type Moment, type Note, serverIn } from './moment.ts';
+import { type Finding, firstOf, history, isArbiter, leads, type Moment, type Note, serverIn } from './moment.ts';
 
 const RESTARTED = 'crashed and restarted';
 
@@ -33,7 +33,7 @@ function membersChanged(now: Moment): boolean {
 export function supported(now: Moment, { step, note }: Event, kind: Support['kind'], names: readonly string[]): Event {
   const voters = serverIn(step?.before(), note.server)?.voters;
   if (voters === undefined || names.length === 0 || !membersChanged(now)) return { step, note };
-  const members = voters.filter((name) => kind === 'election' || serverIn(now, name)?.role.startsWith('Arbiter') !== true);
+  const members = voters.filter((name) => kind === 'election' || !isArbiter(now, name));
   const support: Support = { kind, members, supporters: members.filter((name) => names.includes(name)) };
   return { step, note: { ...note, support: members.length < voters.length ? { ...support, withoutArbiters: true } : support } };
 }

@@ -19,6 +19,7 @@ import {
   formerMemberMayStand,
   primaryTookConfig,
   twoConfigsWithOneId,
+  versionSkipped,
   voterWasNoLearner,
 } from './configs.ts';
 import { duel } from './duel.ts';
@@ -49,6 +50,7 @@ import {
   twoProposalsInSlot,
 } from './paxos.ts';
 import {
+  ballotTooHigh,
   foreignBallot,
   leadsWithoutVoters,
   promiseNotAsked,
@@ -86,6 +88,7 @@ import {
 import {
   chunksSkipped,
   snapshotAheadOfCommit,
+  votesInSnapshot,
   wrongChunks,
   wrongMachine,
   wrongRetained,
@@ -96,6 +99,7 @@ import {
   commandBeforeNoOp,
   copiedFromWrongSource,
   countedReportWithoutTerm,
+  ownPositionStored,
   positionFell,
   reportFromLaterTerm,
   rolledBackForOlderLog,
@@ -187,8 +191,11 @@ const RAFT: Explanations = {
   RefinesRaftLog: forbiddenStep,
   RefinesPullLog: countedReportWithoutTerm,
   // Only PullLog.tla, which has the variable `standing`, limits the candidates in its type invariant.
-  TypeOK: either(termsOutOfOrder, (now) => (itemsOf(now.variable('standing')).length > 0 ? nonVoterStands(now) : undefined)),
+  TypeOK: either(termsOutOfOrder, versionSkipped, ownPositionStored, (now) =>
+    itemsOf(now.variable('standing')).length > 0 ? nonVoterStands(now) : undefined,
+  ),
   ExtendedTypeOK: wrongRetained,
+  ReconfigTypeOK: versionSkipped,
   ArbitersTypeOK: formerMemberMayStand,
 };
 
@@ -210,6 +217,7 @@ const PAXOS: Explanations = {
   PreparedIsUnused: withSent(foreignBallot),
   PromisedWasPrepared: withSent(promiseNotAsked),
   RefinesVoting: proposedWithoutPromises,
+  TypeOK: ballotTooHigh,
 };
 
 const MULTI_PAXOS: Explanations = {
@@ -247,6 +255,8 @@ const MULTI_PAXOS: Explanations = {
   ForgottenIsInSnapshot: snapshotAheadOfCommit,
   RefinesVoting: proposedWithoutPromises,
   ExtendedTypeOK: answeredReadKept,
+  SnapshotsTypeOK: votesInSnapshot,
+  TypeOK: ballotTooHigh,
 };
 
 const PAGE_STORE: Explanations = {

@@ -4,6 +4,7 @@ import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { type Event, inOrder, stepWhere, supported } from './events.ts';
 import { about, type Explain, type Finding, firstOf, history, leads, type Moment, type Note, ofStep, serverIn } from './moment.ts';
+import { messages } from './state.ts';
 
 /** A server with a term in which it was elected. */
 interface Election {
@@ -64,7 +65,7 @@ export const twoLeaders: Explain = (now) => {
   const resigned = elected.filter((server) => !stillLeading.includes(server));
   const notes: readonly Note[] = [
     ...inOrder(now, [...secondVotes, ...names.map((name) => victoryOf(now, name, term))]),
-    ...resigned.map(({ name }) => ({ server: name, text: 'has since stepped down' })),
+    ...resigned.map(({ name }) => ({ server: name, text: 'no longer leads' })),
   ];
   return {
     sentence: `${count} ${many} ${stillLeading.length === elected.length ? '' : 'were elected '}in term ${term}: ${listOf(names)}`,
@@ -140,15 +141,21 @@ export const resendsConfirmed: Explain = (now) =>
 export const matchIndexFell: Explain = ofStep((was, is, now) =>
   firstOf(leads(was) && leads(is) ? now.scene.servers : [], ({ name: follower }) => {
     const [from, to] = [progress(now.before(), 'matchIndex', is.name, follower), progress(now, 'matchIndex', is.name, follower)];
-    if (to >= from) return undefined;
-    const sentence = `${is.name} forgot that ${follower} has confirmed index ${from}`;
-    const detail = 'A leader must remember what each follower has confirmed, because it counts these confirmations to commit.';
-    return {
-      ...about(is.name, sentence, detail, `its record of what ${follower} has confirmed fell from index ${from} to ${to}`),
-      pointers: [
-        { server: follower, index: from, text: 'confirmed up to here' },
-        { server: follower, index: to, text: `${is.name} now counts to here` },
-      ],
-    };
+    const isLate = messages(now, { type: 'AppendEntriesResponse', from: follower, success: 'TRUE', matchIndex: to }).length > 0;
+    return to < from ? progressLost(is.name, follower, from, to, isLate) : undefined;
   }),
 );
+
+/** A leader's record of how far a follower's log reaches has fallen. @param isLate whether an older message of the follower has the lower index */
+export function progressLost(leader: string, follower: string, from: number, to: number, isLate: boolean): Finding {
+  const reach = to === 0 ? 'is empty' : `ends at index ${to}`;
+  return {
+    sentence: `${leader} knew that ${follower} has index ${from}, but now believes that the log of ${follower} ${reach}`,
+    detail: "A leader's record of a follower's log must never go back, because the leader counts these records to commit.",
+    servers: [leader],
+    notes: [
+      { server: follower, text: `told ${leader} that it has index ${from}`, order: 1 },
+      { server: leader, text: isLate ? `got an older, delayed message from ${follower}, and believed it` : 'lowered its record', order: 2 },
+    ],
+  };
+}

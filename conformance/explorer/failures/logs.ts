@@ -2,6 +2,7 @@
 import { listOf } from '../../text/format.ts';
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, MarkedEntry, ServerScene } from '../api/types.ts';
+import { without } from '../api/voters.ts';
 import { at, numberOf } from '../scenes/table.ts';
 import { type Event, inOrder, stepWhere, supported } from './events.ts';
 import { victoryOf } from './leaders.ts';
@@ -15,6 +16,7 @@ import {
   firstOf,
   history,
   holds,
+  isArbiter,
   isSame,
   leads,
   type Moment,
@@ -46,6 +48,14 @@ function falseCommits(now: Moment): readonly MarkedEntry[] {
   );
 }
 
+function lackNote(now: Moment, { server, index }: MarkedEntry): Note {
+  const own = serverIn(now, server)?.log.find((entry) => entry.index === index);
+  return {
+    server,
+    text: own === undefined ? 'lacks the committed entry' : `has a different entry in its place, of ${now.scene.era} ${own.term}`,
+  };
+}
+
 /** Tells the events in their order, with the loss of each entry that is gone. The servers that never had the entry come last. */
 function withAbsences(now: Moment, events: readonly Event[], entries: readonly MarkedEntry[]): readonly Note[] {
   const losses = entries.flatMap(({ server, absent, ...entry }): readonly Event[] => {
@@ -58,7 +68,7 @@ function withAbsences(now: Moment, events: readonly Event[], entries: readonly M
     return absent === 'lost' ? [{ step, note: { server, text } }] : [];
   });
   const others = entries.filter(({ absent }) => absent === 'missing');
-  return [...inOrder(now, [...events, ...losses]), ...others.map(({ server }) => ({ server, text: 'never had the committed entry' }))];
+  return [...inOrder(now, [...events, ...losses]), ...others.map((entry) => lackNote(now, entry))];
 }
 
 /** Names the server whose step committed an entry. */
@@ -70,9 +80,22 @@ export function commitOf(now: Moment, entry: Entry): readonly Event[] {
   if (server === undefined) return [];
   const { era } = now.scene;
   const age = entry.term === undefined || entry.term === server.term ? '' : ` (it was written in ${era} ${entry.term})`;
-  const note = { server: server.name, text: `committed the ${nameOf(now.scene, entry)} while leading ${era} ${server.term}${age}` };
   const holders = step?.scene.servers.filter((one) => holds(one, entry)).map((one) => one.name) ?? [];
-  return [supported(now, { step, note }, 'commit', holders)];
+  const text = `committed the ${nameOf(now.scene, entry)} while leading ${era} ${server.term}${age}`;
+  const event = supported(now, { step, note: { server: server.name, text } }, 'commit', holders);
+  if (event.note.support !== undefined) return [event];
+  return [{ step, note: { server: server.name, text: `${text}${shortfall(now, server.voters, holders)}` } }];
+}
+
+/** Says so if too few voters had an entry at its commit. With arbiters, all the other voters are enough. */
+function shortfall(now: Moment, voters: readonly string[] | undefined, holders: readonly string[]): string {
+  if (voters === undefined) return '';
+  const needed = Math.min(Math.floor(voters.length / 2) + 1, voters.filter((name) => !isArbiter(now, name)).length);
+  const others = without(holders, voters);
+  const count = holders.length - others.length;
+  if (count >= needed) return '';
+  const aside = others.length === 0 ? '' : ` (${listOf(others)} had it too, but ${others.length === 1 ? 'has' : 'have'} no vote)`;
+  return `, although only ${count} of the ${voters.length} voters had it${aside}`;
 }
 
 export const leaderLacksEntry: Explain = (now) => {
@@ -82,20 +105,24 @@ export const leaderLacksEntry: Explain = (now) => {
     if (entry === undefined) return undefined;
     const absences = scene.servers.filter((server) => !holds(server, entry)).map((server) => absence(now, server, entry));
     const entries = absences.filter(({ server, absent }) => server === leader.name || absent === 'lost');
-    const servers = entries.map(({ server }) => server);
     const [name, role] = [nameOf(scene, entry), leader.role.toLowerCase()];
     const losers = entries.filter(({ absent }) => absent === 'lost').map(({ server }) => server);
+    const commits = commitOf(now, entry);
+    const committer = commits.find(({ step }) => step === now)?.note.server;
     const lacks = losers.includes(leader.name) ? '' : `, and the ${role} ${leader.name} lacks it`;
-    const isOld = scene.servers.some((other) => leads(other) && (other.term ?? 0) > (leader.term ?? 0));
+    const incomplete =
+      committer === undefined
+        ? `${leader.name} leads term ${leader.term} without the committed ${name}`
+        : `${committer} committed the ${name}, although ${leader.name} had won term ${leader.term} without it`;
     return {
-      sentence:
-        losers.length === 0
-          ? `${leader.name} ${isOld ? 'won' : 'leads'} term ${leader.term} without the committed ${name}`
-          : `The committed ${name} is gone from ${listOf(losers)}${lacks}`,
-      detail: `Every later ${role} must have all committed entries, because the other servers copy its log.`,
-      servers,
-      notes: withAbsences(now, [...commitOf(now, entry), victoryOf(now, leader.name, leader.term ?? 0)], entries),
-      entries: [...entries, ...falseCommits(now)],
+      sentence: losers.length === 0 ? incomplete : `The committed ${name} is gone from ${listOf(losers)}${lacks}`,
+      detail:
+        committer === undefined
+          ? `Every later ${role} must have all committed entries, because the other servers copy its log.`
+          : `An entry may not be committed while a ${role} of a higher term than the entry lacks it, because that ${role} can overwrite it.`,
+      servers: [...(committer === undefined ? [] : [committer]), ...entries.map(({ server }) => server)],
+      notes: withAbsences(now, [...commits, victoryOf(now, leader.name, leader.term ?? 0)], entries),
+      entries: [...entries, ...falseCommits(now), ...(committer === undefined ? [] : [wronglyCommitted(committer, entry)])],
     };
   });
 };
@@ -120,13 +147,13 @@ export const entryNotDurable: Explain = (now) => {
     committer === undefined
       ? `The committed ${name} is ${lost.length === 0 ? left : `gone from ${losers}`}`
       : `${committer} committed the ${name}, although ${lost.length === 0 ? `it is ${left}` : loss}`;
-  const rule = 'A committed entry must be on a quorum, or a leader can be elected without it.';
+  const rule = 'A committed entry must be on a quorum of the voters, or a leader can be elected without it.';
   return {
     sentence,
     detail: lost.length === 0 ? rule : `It is now ${left}. ${rule}`,
     servers: committer === undefined ? entries.map(({ server }) => server) : [committer, ...lost.map(({ server }) => server)],
     notes: withAbsences(now, commits, entries),
-    entries: [...entries, ...falseCommits(now)],
+    entries: [...entries, ...falseCommits(now), ...(committer === undefined ? [] : [wronglyCommitted(committer, entry)])],
   };
 };
 
@@ -167,7 +194,7 @@ export const wrongCommit: Explain = (now) =>
       const [own, right] = [entryAt(server, index), committedOf(now).find((entry) => entry.index === index)];
       if (own !== undefined && right !== undefined && isSame(own, right)) continue;
       const place = placeOf(now.scene, index);
-      const detail = 'A server applies every entry up to its commit index, so these must be the committed entries.';
+      const detail = 'A server may treat an entry as committed only if a leader has committed that very entry, because it then applies it.';
       return {
         ...about(
           name,
@@ -241,7 +268,7 @@ export const rolledBackCommitted: Explain = ofStep((was, is, now) => {
   if (entry === undefined) return undefined;
   const isCommitted = committedOf(now).some((other) => isSame(other, entry));
   const name = nameOf(now.scene, entry);
-  const sentence = `${is.name} deleted the ${isCommitted ? `committed ${name}` : `${name}, which it had treated as committed`}`;
+  const sentence = `${is.name} deleted the ${isCommitted ? `committed ${name}` : `entry of term ${entry.term}, which it had wrongly treated as committed`}`;
   const detail = 'A server must never remove an entry that it treats as committed, because clients may have read it.';
   return {
     ...about(is.name, sentence, detail, `had marked its entry of term ${entry.term} as committed, and then deleted it`),
@@ -254,14 +281,9 @@ export const leaderRemovedEntry: Explain = ofStep((was, is, { scene }) => {
   const [entry] = lost;
   if (entry === undefined) return undefined;
   const role = is.role.toLowerCase();
-  const sentence = `The ${role} ${is.name} removed the ${nameOf(scene, entry)} from its own log`;
+  const sentence = `The ${role} ${is.name} ${entryAt(is, entry.index) === undefined ? 'removed' : 'overwrote'} the ${nameOf(scene, entry)} in its own log`;
   return {
-    ...about(
-      is.name,
-      sentence,
-      `A ${role} may only append to its log.`,
-      `had an entry of term ${entry.term} at index ${entry.index} before this step`,
-    ),
+    ...about(is.name, sentence, `A ${role} may only append to its log.`, `no longer has its entry of term ${entry.term}`),
     entries: lost.map((one) => mark(is.name, one, 'lost')),
   };
 });

@@ -65,6 +65,10 @@ export function leads({ role }: ServerScene): boolean {
   return role === 'Leader' || role === 'Primary';
 }
 
+export function isArbiter(moment: Moment, name: string): boolean {
+  return serverIn(moment, name)?.role.startsWith('Arbiter') === true;
+}
+
 /** Compares two entries. A decided value of MultiPaxos has no ballot, and matches a vote of any ballot. */
 export function isSame(a: Entry, b: Entry): boolean {
   return a.index === b.index && a.text === b.text && (a.term === b.term || a.term === undefined || b.term === undefined);

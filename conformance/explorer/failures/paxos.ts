@@ -4,7 +4,7 @@ import type { MarkedEntry, Value } from '../api/types.ts';
 import { paxosChoices, paxosEntry, paxosProposals, paxosVotes, tallies, type Vote } from '../scenes/paxos.ts';
 import { at, itemsOf, keysOf, numberOf, textOf, unless } from '../scenes/table.ts';
 import { inOrder, stepWhere } from './events.ts';
-import { about, type Explain, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
+import { about, type Explain, entryAt, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
 
 /** The votes for one value in one ballot. */
 type Tally = readonly [Vote, ...Vote[]];
@@ -56,12 +56,11 @@ export const learnedAnother: Explain = (now) =>
   firstOf(keysOf(now.variable('learned')), (learner) => {
     const [was, is] = [now.before(), now].map((moment) => unless('None', at(moment?.variable('learned'), learner)));
     if (was === undefined || is === undefined || was === is) return undefined;
-    return about(
-      learner,
-      `The learner ${learner} learned ${was} and then ${is}`,
-      'A learner must never learn a second value.',
-      `had learned ${was}`,
-    );
+    const detail = 'Only one value may ever be chosen, so a learner must never change its value.';
+    return {
+      ...about(learner, `The learner ${learner} learned ${was} and then ${is}`, detail, `changed its value from ${was} to ${is}`),
+      entries: paxosChoices(now.variable, now.constant).flatMap((votes) => votes.map((vote) => ({ ...markVote(now, vote), wrong: true }))),
+    };
   });
 
 export const twoProposals: Explain = (now) => {
@@ -96,7 +95,7 @@ function brokenPromise(now: Moment, { by, value, ballot }: Vote, promise: Value,
     sentence: isLate
       ? `${by} accepted ${value} in ballot ${ballot}, although it had promised ballot ${promised}`
       : `${by} promised ballot ${promised} without reporting its earlier vote for ${value}`,
-    detail: 'A promise must report the last vote, and forbids new votes in lower ballots. Otherwise two values can be chosen.',
+    detail: `${isLate ? 'After a promise, an acceptor must refuse lower ballots' : 'A promise must report the last vote'}. Otherwise two values can be chosen.`,
     servers: [by],
     notes: inOrder(now, events),
     entries: [entry],
@@ -108,9 +107,10 @@ function castVote(cast: Value): Vote {
   return { by: textOf(at(cast, 'acc')), ballot: numberOf(at(cast, 'bal')), value: textOf(at(cast, 'val')) };
 }
 
-function markInSlot(now: Moment, index: number, { by, ballot: term, value: text }: Vote): MarkedEntry {
+export function markInSlot(now: Moment, index: number, { by, ballot: term, value: text }: Vote): MarkedEntry {
   const server = serverIn(now, by);
-  return mark(by, { index, term, text }, server !== undefined && holds(server, { index, term, text }) ? undefined : 'lost');
+  if (server !== undefined && holds(server, { index, term, text })) return mark(by, { index, term, text });
+  return mark(by, { index, term, text }, server !== undefined && (entryAt(server, index)?.term ?? 0) > term ? 'replaced' : 'lost');
 }
 
 export const twoChosenInSlot: Explain = (now) => {
@@ -174,7 +174,7 @@ export const committedUnchosen: Explain = (now) => {
   const [weakest] = all.sort((a, b) => a.support - b.support);
   if (weakest === undefined || weakest.support >= numberOf(now.constant('AcceptSize'))) return undefined;
   const { name, entry, support } = weakest;
-  const sentence = `${name} treats ${entry.text} as committed in slot ${entry.index}, but ${entry.text} was never chosen`;
-  const note = `only ${support} of ${now.scene.servers.length} replicas accepted ${entry.text} in the same ballot`;
+  const sentence = `${name} committed ${entry.text} in slot ${entry.index}, although no quorum accepted it in one ballot`;
+  const note = `only ${support} of the ${textOf(now.constant('AcceptSize'))} needed replicas accepted ${entry.text} in the same ballot; votes of other ballots do not count`;
   return { ...about(name, sentence, CHOSEN, note), entries: [wronglyCommitted(name, entry)] };
 };

@@ -81,7 +81,7 @@ export const proposedTooFarAhead: Explain = (now) =>
         name,
         `${name} proposed ${text} for slot ${index} before it knew who votes there`,
         detail,
-        `did not wait for slot ${decisive}`,
+        `did not wait for slot ${decisive}, so the voters of slot ${index} are unknown`,
       ),
       entries: [mark(field(vote, 'acc'), { index, term, text })],
     };
@@ -97,12 +97,19 @@ export const leadsWithoutVoters: Explain = ofStep((was, is, now) => {
     if (2 * silent.length < voters.length || silent.length === 0) return undefined;
     return {
       sentence: `${name} began to lead without a promise from ${listOf(silent)}`,
-      detail: `A leader needs the promises of a quorum of the current voters. From slot ${slot} on, these are ${listOf(voters)}.`,
+      detail: `A leader needs promises from a quorum of the voters of its next slot. In slot ${slot}, ${listOf(voters)} ${voters.length === 1 ? 'is the only voter' : 'are the voters'}.`,
       servers: [name],
       notes: [
         { server: name, text: `had promises only from ${listOf(promised)}` },
-        ...silent.map((server) => ({ server, text: `is a voter of slot ${slot}, but was not counted` })),
+        ...silent.map((server) => ({ server, text: `is a voter of slot ${slot}, but ${name} has no promise from it` })),
       ],
     };
   });
+});
+
+export const ballotTooHigh: Explain = ofServer(({ name, term = 0 }, now) => {
+  const highest = Math.max(...['Ballot', 'Ballots'].flatMap((set) => itemsOf(now.constant(set)).map(numberOf)));
+  if (term <= highest || highest < 0) return undefined;
+  const detail = 'This is a sanity check, and no data is in danger: a model has a limit on ballots, and its steps must respect that limit.';
+  return about(name, `${name} started ballot ${term}, but this model allows ballots only up to ${highest}`, detail, 'went past the limit');
 });

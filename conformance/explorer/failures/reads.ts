@@ -16,6 +16,7 @@ import {
   mark,
   nameOf,
   ofStep,
+  placeOf,
   serverIn,
 } from './moment.ts';
 import { count, field, messages, ofServer, read } from './state.ts';
@@ -68,15 +69,17 @@ export const staleReadIndex: Explain = (now) =>
     const entry = committedOf(now).find((one) => index < one.index && one.index <= dueFor(now, m));
     if (entry === undefined) return undefined;
     const what = nameOf(now.scene, entry);
-    const detail = 'A read must see every entry that was committed before the client asked.';
+    const asked = stepWhere(now, (moment) => dueFor(moment, m) === dueFor(now, m));
+    const needed = index === 0 ? 'no entry' : `only the entries up to ${placeOf(now.scene, index)}`;
     return {
-      ...about(
-        from,
-        `${from} allowed ${to} to answer a read without the committed ${what}`,
-        detail,
-        `did not tell ${to} to wait for the ${what}`,
-      ),
-      entries: [mark(from, entry)],
+      sentence: `${from} allowed ${to} to answer a read without the committed ${what}`,
+      detail: `${to} answers a read itself once the leader has said which entries it must include. These must be all committed ones.`,
+      servers: [from],
+      notes: inOrder(now, [
+        ...commitOf(now, entry),
+        { step: asked, note: { server: to, text: 'is to answer a read that a client has sent' } },
+        { step: now, note: { server: from, text: `told ${to} that the read needs ${needed}` } },
+      ]),
     };
   });
 
@@ -99,7 +102,7 @@ export const readDropped: Explain = ofStep((was, is, now) => {
 export const readTakenTwice: Explain = ofServer(({ name }, now) => {
   const pending = pendingReads(now, name, true);
   if (new Set(pending).size === pending.length) return undefined;
-  const detail = 'A read must wait only once, or its client gets two answers.';
+  const detail = 'A read must be queued only once, or its client gets two answers.';
   return about(name, `${name} accepted the same read twice`, detail, 'is already working on the read, and has queued it again');
 });
 
@@ -115,11 +118,11 @@ export const answeredReadKept: Explain = ofServer(({ name }, now) => {
   const kept = itemsOf(read(now, 'relayed', name)).find((one) => !pendingReads(now, name, true).includes(field(one, 'read')));
   if (kept === undefined || messages(now, { type: 'ReadIndexResponse', read: field(kept, 'read') }).length === 0) return undefined;
   const from = field(kept, 'from');
-  const detail = 'A leader must forget a read once it has answered it.';
+  const detail = 'This is a sanity check: only unanswered requests may be on the waiting list.';
   return about(
     name,
-    `${name} has answered a read of ${from}, but still lists it as waiting`,
+    `${name} answered a read request from ${from}, but still lists the request as waiting`,
     detail,
-    `kept its record of the read of ${from}`,
+    'still has the answered request on its waiting list',
   );
 });

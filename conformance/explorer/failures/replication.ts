@@ -3,6 +3,7 @@ import { listOf } from '../../text/format.ts';
 import type { ServerScene } from '../api/types.ts';
 import { namesOf } from '../scenes/quorum.ts';
 import { itemsOf, numberOf } from '../scenes/table.ts';
+import { inOrder, stepWhere } from './events.ts';
 import { about, type Explain, entryAt, firstOf, holds, leads, mark, nameOf, ofStep, serverIn, wronglyCommitted } from './moment.ts';
 import { count, field, justSent, lastIndex, ofServer, read } from './state.ts';
 
@@ -12,8 +13,13 @@ const isMajority = (names: readonly string[], voters: readonly string[]): boolea
 export const electedByMinority: Explain = ofStep((was, is, now) => {
   const votes = namesOf(read(now.before(), 'votesGranted', is.name));
   if (leads(was) || !leads(is) || was.voters === undefined || isMajority(votes, was.voters)) return undefined;
-  const note = `had votes from ${listOf(votes) || 'nobody'}, but needs ${Math.floor(was.voters.length / 2) + 1} of the ${was.voters.length} voters`;
-  return about(is.name, `${is.name} began to lead without a majority of the votes`, 'Otherwise a term can have two leaders.', note);
+  const note = `had ${votes.join() === is.name ? 'only its own vote' : `votes from ${listOf(votes) || 'nobody'}`}, but needs ${Math.floor(was.voters.length / 2) + 1} of the ${was.voters.length} voters`;
+  return about(
+    is.name,
+    `${is.name} began to lead without a majority of the votes`,
+    'A leader needs the votes of a majority. Otherwise a term can have two leaders.',
+    note,
+  );
 });
 
 export const committedTooEarly: Explain = ofStep((was, is, { scene }) => {
@@ -32,7 +38,12 @@ export const committedTooEarly: Explain = ofStep((was, is, { scene }) => {
   if (voters === undefined || isMajority(holders, voters)) return undefined;
   const note = `committed it, but it is only on ${listOf(holders)}`;
   return {
-    ...about(name, `${what} before a majority had stored it`, 'Otherwise a leader can be elected without the entry.', note),
+    ...about(
+      name,
+      `${what} before a majority had stored it`,
+      'An entry may be committed only once a majority stores it. Otherwise a leader can be elected without it.',
+      note,
+    ),
     entries: [...entries, ...voters.filter((voter) => !holders.includes(voter)).map((voter) => mark(voter, entry, 'missing'))],
   };
 });
@@ -57,7 +68,12 @@ export const removedWithoutConflict: Explain = ofStep((was, is, { scene }) => {
   const sentence = `${is.name} lost the ${nameOf(scene, entry)}, although no other entry replaced it`;
   const note = `its log ended at index ${lastIndex(was)}, and now ends at index ${lastIndex(is)}`;
   return {
-    ...about(is.name, sentence, 'A server may only remove entries that conflict with the log of its leader, who may count on them.', note),
+    ...about(
+      is.name,
+      sentence,
+      'A server may remove an entry only if it conflicts with the log of the leader, because its copy may already count as committed.',
+      note,
+    ),
     entries: lost.map((one) => mark(is.name, one, 'lost')),
   };
 });
@@ -67,10 +83,17 @@ export const copiedFromOldLeader: Explain = ofStep((was, is, now) => {
   const written = itemsOf(read(now, 'written', String(is.term)));
   const entry = added.find(({ index, term }) => count(written[index - 1], 'term') !== term);
   if (entry === undefined || leads(is) || read(now, 'written', String(is.term)) === undefined) return undefined;
-  const sentence = `${is.name} is in term ${is.term}, but stored an entry that no leader of that term has sent`;
-  const detail = 'A follower must reject the entries of an older leader, which could overwrite committed ones.';
+  const sender = now.scene.servers.find((other) => leads(other) && (other.term ?? 0) < (is.term ?? 0) && holds(other, entry));
+  const source = sender === undefined ? 'the leader of an older term' : `${sender.name}, the leader of the older term ${sender.term}`;
+  const moved = stepWhere(now, (moment) => serverIn(moment, is.name)?.term === is.term);
   return {
-    ...about(is.name, sentence, detail, `stored an entry of term ${entry.term} at index ${entry.index}`),
+    sentence: `${is.name} is already in term ${is.term}, but accepted an entry from ${source}`,
+    detail: 'A follower must reject the entries of an older leader, which could overwrite committed ones.',
+    servers: [is.name],
+    notes: inOrder(now, [
+      { step: moved, note: { server: is.name, text: `moved on to term ${is.term}` } },
+      { step: now, note: { server: is.name, text: 'accepted the entry, which it should have rejected' } },
+    ]),
     entries: [mark(is.name, entry)],
   };
 });
@@ -99,7 +122,10 @@ export const logNeverWritten: Explain = ofServer(({ name, log }, now) => {
       : `${field(one, 'value').replace(/^Nil$/, 'the no-op')} of term ${field(one, 'term')}`;
   };
   const [actual, expected] = [own, written].map((entries) => words(entries[entry.index - 1]));
-  const detail = `A log that ends in term ${last.term} must be a copy of the start of the log of that term's primary.`;
+  const detail = 'A log must match the log of the primary that wrote its last entry, all the way back.';
   const note = `has ${actual} at index ${entry.index}, where the primary of term ${last.term} had ${expected}`;
-  return { ...about(name, `${name} has the wrong entry at index ${entry.index}`, detail, note), entries: [mark(name, entry)] };
+  return {
+    ...about(name, `The log of ${name} differs at index ${entry.index} from that of the primary of term ${last.term}`, detail, note),
+    entries: [wronglyCommitted(name, entry)],
+  };
 });

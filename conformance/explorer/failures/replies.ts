@@ -71,9 +71,14 @@ export const nextIndexFell: Explain = ofStep((was, is, now) =>
     const [from = 0, to = 0] = [now.before(), now].map((moment) => numberOf(read(moment, 'nextIndex', is.name, follower)));
     if (to >= from) return undefined;
     const sentence = `${is.name} went back to resend index ${to} to ${follower}, although ${follower} did not reject its latest request`;
-    const note = `should send index ${from} to ${follower} next, but will send index ${to}`;
+    const note = `had sent ${follower} everything up to index ${from - 1}, but starts again at index ${to}`;
     return {
-      ...about(is.name, sentence, 'A leader may only go back after a rejection that is still current.', note),
+      ...about(
+        is.name,
+        sentence,
+        'A leader may go back only if the follower rejected its latest request. Otherwise it resends entries for nothing.',
+        note,
+      ),
       pointers: [{ server: follower, index: to, text: `${is.name} sends this next` }],
     };
   }),

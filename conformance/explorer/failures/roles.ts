@@ -8,7 +8,7 @@ import { count, field, justSent, lastIndex, ofServer, read, roleOf } from './sta
 export const termRaisedAlone: Explain = ofStep((was, { name, term = 0 }, { scene }) => {
   if (term <= (was.term ?? 0)) return undefined;
   const trial = scene.servers.some(({ role }) => /Primary|Secondary|DryRun/.test(role)) ? 'dry run' : 'pre-vote';
-  const detail = `A server must first win a ${trial}, so that a server that is cut off cannot depose a working leader.`;
+  const detail = `A ${trial} asks the others whether they would vote for it. Without one, a server that was cut off deposes a working leader.`;
   const note = `moved to term ${term}, but should have stayed in term ${was.term}`;
   return about(name, `${name} raised its term without winning a ${trial}`, detail, note);
 });
@@ -41,13 +41,13 @@ export const leaseKept: Explain = ofServer((server, now) => {
   );
 });
 
-const CLEAR = 'A server must clear its counts when its role changes, or it could use them again later.';
+const CLEAR = 'A server must discard these records when its role changes, or it could rely on outdated ones when it next leads.';
 
 /** A variable that only some roles use, with these roles and the words for its contents. */
 const LEFTOVERS: readonly (readonly [variable: string, roles: RegExp, words: string])[] = [
   ['votesGranted', /Candidate/, 'votes'],
   ['promised', /Preparing/, 'promises'],
-  ['current', /Leader/, 'progress reports'],
+  ['current', /Leader/, 'reports of who has caught up'],
 ];
 
 export const leftovers: Explain = ofServer((server, now) =>
@@ -55,8 +55,13 @@ export const leftovers: Explain = ofServer((server, now) =>
     const { name, role } = server;
     const others = namesOf(read(now, variable, name));
     if (roles.test(role) || others.length === 0) return undefined;
-    const note = `still counts ${listOf(others)}, but ${roleOf(server)} must count nobody`;
-    return about(name, `${name} is now ${roleOf(server)}, but kept the ${words} that it had collected`, CLEAR, note);
+    const note = `still has such a record for ${listOf(others.map((other) => (other === name ? 'itself' : other)))}`;
+    return about(
+      name,
+      `${name} ${variable === 'current' ? 'no longer leads' : 'is no longer a candidate'}, but kept the ${words}${variable === 'current' ? '' : ' that it had collected'}`,
+      CLEAR,
+      note,
+    );
   }),
 );
 
@@ -65,8 +70,8 @@ export const progressKept: Explain = ofServer((server, now) =>
     const { name } = server;
     const index = numberOf(read(now, 'matchIndex', name, other));
     if (index === 0) return undefined;
-    const note = `still records that ${other} has index ${index}, but ${roleOf(server)} must record nothing`;
-    return about(name, `${name} no longer leads, but still counts what ${other} has confirmed`, CLEAR, note);
+    const note = `still records that ${other} has index ${index}, which only a leader may do`;
+    return about(name, `${name} no longer leads, but kept its record of how far the log of ${other} reaches`, CLEAR, note);
   }),
 );
 
@@ -147,6 +152,12 @@ export const repliedWithoutPromise: Explain = (now) =>
   firstOf(justSent(now, 'AppendEntriesResponse'), (m) => {
     const [from, to] = [field(m, 'from'), field(m, 'to')];
     if (field(m, 'success') !== 'TRUE' || numberOf(read(now, 'promise', from)) > 0) return undefined;
-    const detail = 'A leader answers reads alone for a while after such a reply. During that time, the sender must not elect anybody else.';
-    return about(from, `${from} replied to ${to} without promising to elect nobody else`, detail, `could vote for another leader at once`);
+    const detail =
+      'After it confirms a leader, a server must refuse to vote for a while, or that leader may serve stale reads. A non-voter must too, because it may become a voter.';
+    return about(
+      from,
+      `${from} confirmed the leader ${to}, but did not block its own vote`,
+      detail,
+      'did not start the timer that blocks its vote',
+    );
   });

@@ -35,9 +35,18 @@ function wrongCommands(
         : own.length < right.length
           ? `has only ${own.length} of the ${right.length} committed commands`
           : `contains ${inOrder(own)} instead of ${inOrder(right)}`;
-  const detail = 'Every server must hold the result of exactly the committed commands, in their order.';
+  const detail = isPart
+    ? 'A snapshot must be received in order, from its start and without gaps.'
+    : `A ${what} must hold exactly the committed commands that it covers, in their order, and with all repeats.`;
   const note = `its ${what} holds ${inOrder(own)}, but the committed log up to ${placeOf(now.scene, last)} holds ${inOrder(all)}`;
-  return about(name, `The ${what} of ${name} ${problem}`, detail, note);
+  return about(
+    name,
+    isPart && missing.length > 0
+      ? `${name} skipped ${listOf([...new Set(missing)])} while it received a snapshot`
+      : `The ${what} of ${name} ${problem}`,
+    detail,
+    note,
+  );
 }
 
 export const wrongMachine: Explain = ofServer((server, now) => {
@@ -47,10 +56,13 @@ export const wrongMachine: Explain = ofServer((server, now) => {
     const last = namesOf(now.constant('Applying')).includes(name) ? applied : snapshot;
     return wrongCommands(now, name, 'state machine', read(now, 'machine', name), last);
   }
-  const [entry, detail] = [entryAt(server, applied), 'A server may only apply committed entries, because others can still be replaced.'];
+  const [entry, detail] = [
+    entryAt(server, applied),
+    'A server may only apply committed entries, because an uncommitted one can still be replaced.',
+  ];
   const note = `has applied up to index ${applied}, but its commit index is ${commitIndex}`;
   return {
-    ...about(name, `${name} applied the entry at index ${applied} before it knew that the entry is committed`, detail, note),
+    ...about(name, `${name} applied the entry at index ${applied}, which it did not know to be committed`, detail, note),
     entries: entry === undefined ? [] : [mark(name, entry)],
     pointers: [{ server: name, index: applied, text: 'applied up to here' }],
   };
@@ -71,22 +83,29 @@ export const wrongSnapshotHeader: Explain = ofServer(({ name, snapshot: last = 0
   const base = numberOf(read(now, 'base', name));
   if (base > commitIndex) {
     const note = `its snapshot covers index ${base}, but its commit index is ${commitIndex}`;
-    const sentence = `${name} has a snapshot of entries that it does not know to be committed`;
-    return about(name, sentence, 'A snapshot cannot be rolled back, so it may only cover committed entries.', note);
+    const sentence = `${name} forgot that the entries in its snapshot are committed`;
+    return about(
+      name,
+      sentence,
+      'A commit index must never be below the snapshot, or the server may try to roll back entries that cannot be undone.',
+      note,
+    );
   }
   const entries = itemsOf(now.variable('committed')).map((commit) => at(commit, 'entry'));
   if (last === 0 || last > entries.length) return undefined;
   const config = entries.slice(0, last).flatMap((entry) => at(entry, 'config') ?? []);
   const members = (one: Value | undefined): string =>
-    [...namesOf(at(one, 'voters')), ...namesOf(at(one, 'learners')).map((learner) => `${learner} (non-voting)`)].join(', ');
+    `${listOf(namesOf(at(one, 'voters')))} as voters${namesOf(at(one, 'learners'))
+      .map((learner) => `, and ${learner} as a non-voter`)
+      .join('')}`;
   const snapshot = read(now, 'snapshot', name);
   const pairs = [
-    ['term', field(snapshot, 'lastIncludedTerm'), field(entries[last - 1], 'term')],
+    ['term', `term ${field(snapshot, 'lastIncludedTerm')}`, `term ${field(entries[last - 1], 'term')}`],
     ...config.slice(-1).map((latest) => ['members', members(at(snapshot, 'config')), members(latest)]),
   ];
   const [what, own, right] = pairs.find(([, a, b]) => a !== b) ?? [];
   if (what === undefined) return undefined;
-  const note = `its snapshot records the ${what} ${own}, but the committed log at index ${last} says ${right}`;
+  const note = `its snapshot has ${own}; the committed log at index ${last} has ${right}`;
   return about(name, `The snapshot of ${name} records the wrong ${what}`, 'A snapshot must match the entries that it replaces.', note);
 });
 
@@ -97,31 +116,29 @@ export const wrongRetained: Explain = ofServer(({ name, snapshot = 0 }, now) => 
     one.kind === 'atom' ? textOf(one) : field(one, 'value') || 'no-op',
   );
   const limit = numberOf(now.constant('MaxRetained'));
-  const purpose = 'Beside its snapshot, a server keeps a few old entries for followers that are behind.';
+  const purpose = 'Beside its snapshot, a server keeps spare copies of the last few entries, for followers that are behind.';
   if (values.length > limit) {
-    const sentence = `${name} keeps ${values.length} old entries, but its limit is ${limit}`;
-    return about(name, sentence, purpose, `keeps ${inOrder(values)} beside its snapshot`);
+    const sentence = `${name} keeps ${values.length} entries that its snapshot covers, but the limit is ${limit}`;
+    return about(name, sentence, purpose, `still has copies of the entries ${snapshot - values.length + 1} to ${snapshot}`);
   }
   return firstOf(values.entries(), ([n, value]) => {
     const right = now.scene.decided?.entries[snapshot - values.length + n];
     if (right === undefined || right.text === value || !/^[\w-]+$/.test(right.text)) return undefined;
     const place = placeOf(now.scene, right.index);
-    const sentence = `${name} remembers ${value} for ${place}, but ${right.text} was committed there`;
-    return about(
-      name,
-      sentence,
-      `${purpose} These must be the committed ones.`,
-      `would send a follower ${value} in place of ${right.text}`,
-    );
+    const sentence = `The spare copy of ${place} on ${name} is ${value}, but ${right.text} was committed there`;
+    return {
+      ...about(name, sentence, `${purpose} These must be the committed ones.`, `could send this wrong copy to a follower`),
+      pointers: [{ server: name, index: right.index, text: `spare copy: ${value}` }],
+    };
   });
 });
 
 export const snapshotAheadOfCommit: Explain = ofServer(({ name, commitIndex = 0 }, now) => {
   const slot = count(read(now, 'snapshot', name), 'slot');
   if (slot <= commitIndex) return undefined;
-  const sentence = `${name} has a snapshot of slot ${slot}, but forgot that this slot is committed`;
-  const detail = 'A snapshot replaces the votes, so the replica must also remember that their slots are committed.';
-  return about(name, sentence, detail, `has neither its vote for slot ${slot} nor a record of the commit`);
+  const sentence = `${name} has moved slot ${slot} into its snapshot, but no longer knows that the slot is committed`;
+  const detail = 'It now takes the slot for empty, so it could help to choose another value there.';
+  return about(name, sentence, detail, `its snapshot reaches slot ${slot}, but its commit index is back at ${commitIndex}`);
 });
 
 export const chunksSkipped: Explain = ofStep((was, is, now) =>
@@ -138,3 +155,10 @@ export const chunksSkipped: Explain = ofStep((was, is, now) =>
     };
   }),
 );
+
+export const votesInSnapshot: Explain = ofServer(({ name }, now) => {
+  const vote = itemsOf(read(now, 'snapshot', name, 'machine')).find(({ kind }) => kind === 'record');
+  if (vote === undefined) return undefined;
+  const note = `stored “${field(vote, 'val')} in ballot ${field(vote, 'bal')}”, but should have stored only “${field(vote, 'val')}”`;
+  return about(name, `${name} put a whole vote into its snapshot`, 'This is a type error: a snapshot may hold only commands.', note);
+});

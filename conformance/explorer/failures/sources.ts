@@ -1,6 +1,7 @@
 /** Explains failures of pull-based Raft's replication: whom a member copies from, and what it reports. */
 import type { ServerScene } from '../api/types.ts';
-import { textOf } from '../scenes/table.ts';
+import { at, textOf } from '../scenes/table.ts';
+import { progressLost } from './leaders.ts';
 import { about, type Explain, firstOf, holds, leads, type Moment, mark, nameOf, ofStep, serverIn, wronglyCommitted } from './moment.ts';
 import { count, field, lastIndex, messages, ofServer, read } from './state.ts';
 
@@ -18,7 +19,8 @@ export const copiedFromWrongSource: Explain = ofStep((was, is, now) => {
   const own = replies.filter((m) => field(m, 'from') === source.name);
   if (own.length === 0 && replies.length > 0) {
     const sender = field(replies[0], 'from');
-    const detail = 'A member copies from one server at a time, and must ignore late replies of another one.';
+    const detail =
+      'A secondary must ignore late replies from a server that it no longer copies from, even the primary, or it may mix two logs.';
     const note = `had switched to ${source.name}, but still took the reply of ${sender}`;
     return { ...about(name, `${name} stored an entry from ${sender}, although it now copies from ${source.name}`, detail, note), entries };
   }
@@ -49,24 +51,30 @@ export const rolledBackForOlderLog: Explain = ofStep((was, is, now) => {
 export const positionFell: Explain = ofStep((was, { name }, now) =>
   firstOf(leads(was) ? now.scene.servers : [], ({ name: other }) => {
     const [from = 0, to = 0] = [now.before(), now].map((moment) => count(read(moment, 'lastPosition', name, other), 'index'));
-    if (to >= from) return undefined;
-    const detail = 'A primary must ignore a report that arrives late, because it counts these reports to commit.';
-    const note = `its record of the log of ${other} fell from index ${from} to ${to}`;
-    return {
-      ...about(name, `${name} forgot that ${other} has reported index ${from}`, detail, note),
-      pointers: [{ server: other, index: from, text: 'reported up to here' }],
-    };
+    const reports = messages(now, { type: 'UpdatePositionRequest', to: name }).map((m) => count(at(at(m, 'positions'), other), 'index'));
+    return to < from ? progressLost(name, other, from, to, reports.includes(to)) : undefined;
   }),
 );
+
+export const ownPositionStored: Explain = ofServer(({ name }, now) => {
+  if (count(read(now, 'lastPosition', name, name), 'index') === 0) return undefined;
+  const detail = 'A server keeps a table of how far the other logs reach. Its own row must stay empty, because a report can be outdated.';
+  return about(
+    name,
+    `${name} stored a second-hand report of how far the log of ${name} reaches`,
+    detail,
+    `its table has a value for ${name} itself`,
+  );
+});
 
 export const reportFromLaterTerm: Explain = ofServer(({ name, term = 0 }, now) =>
   firstOf(messages(now, { type: 'UpdatePositionRequest', to: name }), (m) => {
     const [from, later] = [field(m, 'from'), count(m, 'term')];
     if (later <= term || count(read(now, 'lastPosition', name, from), 'index') === 0) return undefined;
     const detail =
-      'A server must adopt a later term first. Otherwise it passes the report on with its old term, and an old primary counts it.';
-    const note = `recorded how far the log of ${from} reaches, but did not move to term ${later}`;
-    return about(name, `${name} accepted a report of term ${later} from ${from}, but stayed in term ${term}`, detail, note);
+      'A server must move to any later term that it sees. Otherwise it forwards confirmations with its old term, and a replaced primary could commit with them.';
+    const note = `used the message, but did not move to term ${later}`;
+    return about(name, `${name} accepted a message of term ${later} from ${from}, but stayed in term ${term}`, detail, note);
   }),
 );
 
@@ -76,11 +84,11 @@ export const countedReportWithoutTerm: Explain = ofStep((was, is, now) => {
   if (!leads(was) || entry === undefined || report === undefined || textOf(now.constant('PositionTerm')) !== 'FALSE') return undefined;
   const from = field(report, 'from');
   return {
-    sentence: `${is.name} committed an entry without knowing the term of ${from}`,
-    detail: `A primary may only count copies on servers that are still in its term. ${from} could already have elected another primary.`,
+    sentence: `${is.name} committed an entry by counting a confirmation from ${from} that names no term`,
+    detail: `A copy counts only if its confirmation names the primary's term. Without that, ${is.name} cannot rule out a newer primary.`,
     servers: [is.name],
     notes: [
-      { server: from, text: 'reported its copy, but not its term' },
+      { server: from, text: 'confirmed its copy, but did not say in which term' },
       { server: is.name, text: `counted the copy of ${from} anyway` },
     ],
     entries: [wronglyCommitted(is.name, entry)],
@@ -90,7 +98,8 @@ export const countedReportWithoutTerm: Explain = ofStep((was, is, now) => {
 export const commandBeforeNoOp: Explain = ofServer(({ name, log }) => {
   const entry = log.find(({ term, text }, n) => text !== 'no-op' && term !== log[n - 1]?.term);
   if (entry === undefined) return undefined;
-  const detail = 'A new primary must first write a no-op, an entry without a command, and only then accept commands.';
+  const detail =
+    'A new primary must first write a no-op, an entry without a command. That is how it learns which older entries are committed.';
   return {
     ...about(name, `Term ${entry.term} begins with the command ${entry.text}, and not with a no-op`, detail, 'skipped the no-op'),
     entries: [mark(name, entry)],

@@ -110,7 +110,7 @@ export function Log({
   const wrong = failure?.entries?.filter((mark) => mark.wrong) ?? [];
   const tagOf = ({ index }: EntryScene): string | undefined => {
     if (isAnswer) return index === last ? 'returned' : undefined;
-    return absent.some((mark) => mark.index === index) ? 'has' : undefined;
+    return absent.some((mark) => mark.index === index) ? 'has now' : undefined;
   };
   const isEmpty = failure !== undefined && scene.decided?.title === 'Committed' && last + all.length === 0;
   return (
@@ -153,7 +153,7 @@ export function Log({
           <span class="for-readers">index {index}, </span>
           {term !== undefined && !isAnswer && <small class="of-term">{term}</small>}
           <Command text={captionOf(scene, { index, term, text })} />
-          <strong>{isAnswer ? 'not returned' : how === 'lost' ? 'lost' : 'missing'}</strong>
+          <strong>{isAnswer ? 'not returned' : how === 'replaced' ? 'earlier' : how}</strong>
         </li>
       ))}
       {pointers.map(({ index, text }) => (
@@ -221,7 +221,6 @@ export function Legend({ scene, failure, hasMessages }: LegendProps): JSX.Elemen
     log.filter((entry) => marksOn(entry, marks).some(({ server, wrong }) => server === name && !(wrong && entry.committed))),
   );
   const isOpen = entries.some(({ committed }) => !committed) && (scene.decided !== undefined || decided.length > 0);
-  const word = (failure?.decided ?? scene.decided)?.title.toLowerCase() ?? 'committed';
   const sign = (name: string): JSX.Element => <span key={name} data-sign={name} />;
   const items: readonly (readonly [isShown: boolean, sign: JSX.Element, text: string])[] = [
     [failure?.notes?.some(({ order }) => order !== undefined) === true, <Order key="order" order={1} />, 'the order of the events'],
@@ -230,10 +229,14 @@ export function Legend({ scene, failure, hasMessages }: LegendProps): JSX.Elemen
       <Sign key="right" isWrong={false} />,
       isVotes ? 'accepted by a quorum in one ballot' : 'known to be committed',
     ],
-    [decided.includes(true), <Sign key="wrong" isWrong />, `${word}, which breaks the rule`],
+    [
+      decided.includes(true),
+      <Sign key="wrong" isWrong />,
+      `${(failure?.decided ?? scene.decided)?.title === 'Chosen' ? 'chosen' : 'treated as committed'}, which breaks the rule`,
+    ],
     [isOpen, sign('entry'), isVotes ? 'not chosen' : 'stored, but not known here to be committed'],
     [bars.includes(false), sign('bar'), 'the server treats its log as committed up to here'],
-    [bars.includes(true), sign('wrong-bar'), 'the server treats its log as committed up to here, but an entry is wrong or missing'],
+    [bars.includes(true), sign('wrong-bar'), 'the server treats its log as committed up to here, and that part breaks the rule'],
     [framed.length > 0, sign(framed.some(({ committed }) => committed) ? 'marked' : 'marked-open'), 'part of the failure'],
     [new Set(entries.flatMap(({ term }) => term ?? [])).size > 1, sign('colours'), `one colour for each ${scene.era}`],
     [entries.some(({ text }) => /^no-?op$/i.test(text)), sign('none'), 'no-op: an entry without a command'],

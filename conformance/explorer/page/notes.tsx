@@ -12,7 +12,7 @@ interface MembersProps {
 export function Members({ members, support }: MembersProps): JSX.Element {
   return (
     <p class="members">
-      {support === undefined ? 'its member list:' : `its members then${support.withoutArbiters ? ', without the arbiter' : ''}:`}{' '}
+      {support === undefined ? 'its voters:' : `its members then${support.withoutArbiters ? ', without the arbiter' : ''}:`}{' '}
       {members.map((name) => (
         <b key={name} data-supports={support?.supporters.includes(name)}>
           {name}
@@ -28,19 +28,20 @@ export function Members({ members, support }: MembersProps): JSX.Element {
   );
 }
 
-export function Order({ order }: { readonly order: number }): JSX.Element {
+export function Order({ order }: { readonly order: number | 'now' }): JSX.Element {
   return <b class="order">{order}</b>;
 }
 
 export function Notes({ notes }: { readonly notes: readonly Note[] }): JSX.Element {
   const isPlain = notes.length > 0 && notes.every(({ order, support }) => order === undefined && support === undefined);
+  const isOrdered = notes.some(({ order }) => order !== undefined);
   const lines: typeof notes = isPlain ? [{ server: '', text: notes.map(({ text }) => text).join('; ') }] : notes;
   return (
     <>
       {lines.map(({ text, order, support }) => (
         <div key={`${order} ${text}`}>
           <p class="note">
-            {order !== undefined && <Order order={order} />} <Phrase text={text} />
+            {isOrdered && <Order order={order ?? 'now'} />} <Phrase text={text} />
           </p>
           {support !== undefined && <Members members={support.members} support={support} />}
         </div>

@@ -153,14 +153,14 @@ function multiPaxosQuorum(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>
     .map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
   if (changes.every(([, members]) => members === listOf(first))) return { quorum: membersText(first).replace(/^t(.*)/, 'T$1.') };
   const delay = numberOf(c('Alpha'));
-  const later = delay === 1 ? 'from the next slot on' : `${delay} slots later`;
+  const later = delay === 1 ? 'from the next slot on' : `but only ${delay} slots after its own`;
   return {
-    quorum: changes.map(([value, members]) => `The command ${value} changes the voters to ${members}, ${later}.`).join(' '),
+    quorum: changes.map(([value, members]) => `Committing ${value} changes the voters to ${members}, ${later}.`).join(' '),
     voters: Array.from({ length: itemsOf(s('committed')).length + delay }, (_, n) => votersOfSlot(s, c, n + 1) ?? []),
   };
 }
 
-export const multiPaxosScene: SceneTable<MultiPaxosVariable, MultiPaxosConstant> = {
+export const multiPaxosScene: SceneTable<MultiPaxosVariable | 'snapshot', MultiPaxosConstant> = {
   era: 'ballot',
   servers: (s) => keysOf(s('maxBal')).map((i) => replica(s, i)),
   overview: (s, c) => ({
@@ -184,9 +184,10 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable, MultiPaxosConstant>
   keep: [],
 };
 
-function replica(s: Get<MultiPaxosVariable>, i: string): ServerScene {
+function replica(s: Get<MultiPaxosVariable | 'snapshot'>, i: string): ServerScene {
   const phase = textOf(at(s('phase'), i));
   const commitIndex = numberOf(at(s('commit'), i));
+  const covered = numberOf(at(at(s('snapshot'), i), 'slot'));
   const slots = itemsOf(at(s('votes'), i)).map((vote, n) => ({
     index: n + 1,
     term: numberOf(at(vote, 'bal')),
@@ -200,8 +201,8 @@ function replica(s: Get<MultiPaxosVariable>, i: string): ServerScene {
     votedFor: undefined,
     // A slot without a vote has ballot 0.
     log: slots.filter(({ term }) => term > 0),
-    // A snapshot has replaced the committed slots that have no vote.
-    snapshot: slots.findLast(({ term, committed }) => committed && term === 0)?.index ?? 0,
+    // A snapshot has replaced the votes of its slots.
+    snapshot: slots.findLast(({ index, term, committed }) => term === 0 && (committed || index <= covered))?.index ?? 0,
     commitIndex,
     more: told(['promised', textOf(at(s('promised'), i))], ['acks', textOf(at(s('acks'), i))]),
   };

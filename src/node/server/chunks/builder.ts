@@ -10,7 +10,7 @@ const MAX_WASTE = 0.25;
  * Commands load more slowly than a base. So it is also rebuilt when the commands after it reach this share of its length, or when there is one for every
  * `COMMAND_COST` characters of it. A base far above `LARGE` characters may double first, because rewriting it takes long.
  */
-const MAX_COMMANDS = { busy: 0.25, quiet: 0.04 } as const;
+const MAX_COMMANDS = { busy: 0.25, quiet: 0.06 } as const;
 const COMMAND_COST = 1000;
 const LARGE = 200_000_000;
 /** A server counts as quiet, and can afford more rebuilds, if it has written no commands into chunks for this many milliseconds. */
