@@ -163,7 +163,9 @@ describe('a failure', () => {
   it('opens the path of an old link to a story that has moved to another model', async (ctx) => {
     const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
     const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
-    expect(await page.locator('.failure h2').textContent()).toBe('s2 leads term 4 without the committed entry at index 1');
+    expect(await page.locator('.failure h2').textContent()).toBe(
+      's1 committed the entry at index 1, although s2 had won term 4 without it',
+    );
     expect(await page.locator('.story, .notice').count()).toBe(0);
   });
 });
