@@ -15,7 +15,7 @@ export function lengthOf(x: unknown): number {
 function rest(x: unknown, left: number): number {
   if (typeof x === 'string') return left - x.length;
   if (typeof x !== 'object' || x === null) return left - 1;
-  // This runs for every message, and `Object.values` would take longer than serializing it.
+  // This runs for every message, so it avoids the array that `Object.values` allocates.
   if (Array.isArray(x)) for (let n = 0; n < x.length && left >= 0; n++) left = rest(x[n], left - 1);
   else for (const key in x) if (left >= 0) left = rest(asRecord(x)[key], left - 1);
   return left;

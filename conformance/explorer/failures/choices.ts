@@ -6,7 +6,7 @@ import { namesOf } from '../scenes/quorum.ts';
 import { at, itemsOf, keysOf, numberOf, textOf } from '../scenes/table.ts';
 import { about, type Explain, type Finding, firstOf, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
 import { markInSlot } from './paxos.ts';
-import { count, field, messages, ofServer, read } from './state.ts';
+import { count, field, messages, ofServer, ownerOf, read } from './state.ts';
 
 /** A vote with its slot, or with 0 in Paxos. */
 type Cast = Vote & { readonly slot: number };
@@ -129,9 +129,8 @@ export const voteForgotten: Explain = (now) =>
 export const voteNotProposed: Explain = (now) =>
   firstOf(votesOf(now), (vote): Finding | undefined => {
     const { by, ballot: bal, value, slot } = vote;
-    const order = itemsOf(now.constant('Order')).map(textOf);
     const proposed = messages(now, { type: '2a', bal, ...(slot === 0 ? {} : { slot }) }).map((m) => field(m, 'val'));
-    if (proposed.includes(value) || order[(bal - 1) % order.length] === by) return undefined;
+    if (proposed.includes(value) || ownerOf(now, bal) === by) return undefined;
     const note = `accepted ${value}, but ballot ${bal} proposed ${listOf([...new Set(proposed)]) || 'nothing'}`;
     const sentence = `${by} accepted ${value}${inSlot(vote)}, which nobody proposed in ballot ${bal}`;
     return about(by, sentence, 'An acceptor may only accept the value that was proposed.', note);

@@ -5,6 +5,7 @@ import { paxosChoices, paxosEntry, paxosProposals, paxosVotes, tallies, type Vot
 import { at, itemsOf, keysOf, numberOf, textOf, unless } from '../scenes/table.ts';
 import { inOrder, stepWhere } from './events.ts';
 import { about, type Explain, entryAt, type Finding, firstOf, holds, type Moment, mark, serverIn, wronglyCommitted } from './moment.ts';
+import { isSent, ownerOf } from './state.ts';
 
 /** The votes for one value in one ballot. */
 type Tally = readonly [Vote, ...Vote[]];
@@ -84,11 +85,13 @@ export const promiseBroken: Explain = (now) =>
 
 function brokenPromise(now: Moment, { by, value, ballot }: Vote, promise: Value, entry: MarkedEntry): Finding {
   const promised = numberOf(at(promise, 'bal'));
-  const isSent = (moment: Moment): boolean => itemsOf(moment.variable('msgs')).some((m) => textOf(m) === textOf(promise));
   const voted = stepWhere(now, (moment) => moment.scene.servers.some((server) => server.name === by && holds(server, entry)));
-  const isLate = voted !== undefined && isSent(voted);
+  const isLate = voted !== undefined && isSent(voted, promise);
   const events = [
-    { step: stepWhere(now, isSent), note: { server: by, text: `promised to accept nothing below ballot ${promised}` } },
+    {
+      step: stepWhere(now, (moment) => isSent(moment, promise)),
+      note: { server: by, text: `promised to accept nothing below ballot ${promised}` },
+    },
     { step: voted, note: { server: by, text: `accepted ${value} in ballot ${ballot}` } },
   ];
   return {
@@ -133,13 +136,12 @@ export const twoChosenInSlot: Explain = (now) => {
 };
 
 export const twoProposalsInSlot: Explain = (now) => {
-  const order = itemsOf(now.constant('Order')).map(textOf);
   const proposals = itemsOf(now.variable('msgs'))
     .filter((m) => textOf(at(m, 'type')) === '2a')
     .map((m) => ({ index: numberOf(at(m, 'slot')), term: numberOf(at(m, 'bal')), text: textOf(at(m, 'val')) }));
   return firstOf(proposals, (a): Finding | undefined => {
     const b = proposals.find(({ index, term, text }) => index === a.index && term === a.term && text !== a.text);
-    const leader = serverIn(now, order[(a.term - 1) % order.length] ?? '');
+    const leader = serverIn(now, ownerOf(now, a.term));
     if (b === undefined || leader === undefined) return undefined;
     const sentence = `${leader.name} proposed both ${a.text} and ${b.text} for slot ${a.index} in ballot ${a.term}`;
     return {

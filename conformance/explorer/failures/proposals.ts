@@ -3,14 +3,9 @@ import { listOf } from '../../text/format.ts';
 import { without } from '../api/voters.ts';
 import { votersOfSlot } from '../scenes/paxos.ts';
 import { namesOf } from '../scenes/quorum.ts';
-import { at, itemsOf, numberOf, textOf } from '../scenes/table.ts';
-import { about, type Explain, type Finding, firstOf, leads, type Moment, mark, ofStep, serverIn } from './moment.ts';
-import { count, field, justSent, messages, ofServer, read, roleOf } from './state.ts';
-
-function ownerOf(now: Moment, ballot: number): string {
-  const order = itemsOf(now.constant('Order'));
-  return textOf(order[(ballot - 1) % order.length] ?? at(now.constant('Owner'), String(ballot)));
-}
+import { itemsOf, numberOf } from '../scenes/table.ts';
+import { about, type Explain, type Finding, firstOf, leads, mark, ofStep, serverIn } from './moment.ts';
+import { count, field, justSent, messages, ofServer, ownerOf, read, roleOf } from './state.ts';
 
 export const foreignBallot: Explain = ofServer(({ name, role, term = 0 }, now) => {
   const owner = ownerOf(now, term);

@@ -19,7 +19,7 @@ import {
   placeOf,
   serverIn,
 } from './moment.ts';
-import { count, field, messages, ofServer, read } from './state.ts';
+import { count, field, isSent, messages, ofServer, read } from './state.ts';
 
 /** The name of the row that shows a read's answer. */
 const READ = 'Read';
@@ -38,7 +38,7 @@ export const staleRead: Explain = (now) =>
   firstOf(messages(now, { type: 'ReadResponse' }), (message): Finding | undefined => {
     const [seen, due] = [count(message, 'index'), dueFor(now, message)];
     const missed = committedOf(now).filter(({ index }) => seen < index && index <= due);
-    const step = stepWhere(now, (moment) => itemsOf(moment.variable('msgs')).some((m) => textOf(m) === textOf(message)));
+    const step = stepWhere(now, (moment) => isSent(moment, message));
     const server = serverIn(step, step?.actor ?? '');
     const [latest, last] = [missed.at(-1), committedOf(now).find(({ index }) => index === seen)];
     if (latest === undefined || server === undefined) return undefined;

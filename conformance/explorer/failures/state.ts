@@ -17,6 +17,16 @@ export function messages(moment: Moment | undefined, fields: Readonly<Record<str
   return itemsOf(moment?.variable('msgs')).filter((m) => wanted.every(([name, value]) => field(m, name) === String(value)));
 }
 
+export function isSent(moment: Moment, message: Value): boolean {
+  return itemsOf(moment.variable('msgs')).some((m) => textOf(m) === textOf(message));
+}
+
+/** The replica or proposer to which a ballot belongs. */
+export function ownerOf(now: Moment, ballot: number): string {
+  const order = itemsOf(now.constant('Order'));
+  return textOf(order[(ballot - 1) % order.length] ?? at(now.constant('Owner'), String(ballot)));
+}
+
 /** The messages of a type that the last step sent. */
 export function justSent(now: Moment, type: string): readonly Value[] {
   const known = new Set(messages(now.before(), { type }).map(textOf));

@@ -7,7 +7,7 @@ const MAX_WRITING = 4;
 /** One step takes at least this many characters, and at most `MAX_STEP` more than its last line. */
 const LEAST_STEP = 2 ** 16;
 const MAX_STEP = 2 ** 21;
-/** Unless it is in a hurry, the writer rests this many times as long as it works. Compression and garbage collection cost twice as much again, in other threads. */
+/** Unless it is in a hurry, the writer rests this many times as long as it works. It also causes work in other threads, such as compression. */
 const REST = 3;
 
 export interface WriterParts {

@@ -36,7 +36,7 @@ export const MAX_PACKED_VALUE = 512;
 /** A page with more entries is split. Each write copies a page. */
 const MAX_COUNT = 32;
 
-/** The text is made again after one change for this many entries. */
+/** A page rebuilds its text once it has had one change per this many entries. */
 const ENTRIES_PER_CHANGE = 4;
 
 /** A range is its start times this number, plus its length. */
