@@ -27,6 +27,8 @@ export interface Application<V, O, R> {
   decodeResponse(x: unknown): R | undefined;
   /** Serializes the state for a snapshot, as pieces of JSON data. The server takes one piece per turn, so a large state does not block it. */
   save(value: V): Iterable<unknown>;
+  /** Replaces `save` for snapshots in files. Servers before 0.2.0 never get those, so the pieces may have a newer form. `load` must accept both. */
+  saveToFiles?(value: V): Iterable<unknown>;
   /** Restores the state from all pieces, which are untrusted data. Returns `undefined` if they are invalid. */
   load(pieces: readonly unknown[]): V | undefined;
   /** Like `load`, but one piece at a time. With it, a large snapshot is never whole in memory, and loading it does not block the server. */

@@ -40,8 +40,8 @@ function headOf<V, R>({ machine: { time, sessions }, count }: Counted<V, R>, pie
 }
 
 /** Serializes the application's state lazily, one piece at a time. */
-function* piecesOf<V, O, R>(app: Application<V, O, R>, value: V): Generator<string, undefined> {
-  for (const piece of app.save(value)) yield textOf(piece);
+function* piecesOf<V, O, R>(app: Application<V, O, R>, value: V, isForFiles: boolean = false): Generator<string, undefined> {
+  for (const piece of (isForFiles && app.saveToFiles?.(value)) || app.save(value)) yield textOf(piece);
   return undefined;
 }
 
@@ -73,7 +73,7 @@ export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): 
 
 /** Serializes a state machine lazily, as the lines of a base. The first call of `next` already starts `Application.save`. */
 export function* linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Generator<string, undefined> {
-  const pieces = piecesOf(app, at.machine.value);
+  const pieces = piecesOf(app, at.machine.value, true);
   const first = pieces.next().value;
   yield headOf(at, 0);
   if (first !== undefined) yield first;

@@ -26,7 +26,7 @@ import {
   type StoreTransaction,
   type TransactionResponse,
 } from './operations.ts';
-import { loadAll, loader, save } from './pieces.ts';
+import { loadAll, loader, save, saveToFiles } from './pieces.ts';
 
 type Of<T extends StoreKeyOp['type']> = Extract<StoreKeyOp, { readonly type: T }>;
 
@@ -193,6 +193,7 @@ export const keyStore: Application<Store, StoreOp, KvResponse> = {
   decode: decodeStoreOp,
   decodeResponse,
   save,
+  saveToFiles,
   load: (pieces) => loadAll(loader(), pieces),
   loader,
   size: (store) => store.weight(),

@@ -2,7 +2,9 @@ import { asRecord } from '../../../core/assert.ts';
 import type { Loader } from '../../server/application.ts';
 import { decodePart, partsOf, withPart } from './commands/serialize.ts';
 import { StoreBuilder } from './data/builder.ts';
+import { entriesInPage, type FlatPage, flattened, unflattened } from './data/page.ts';
 import { NEVER, type Store } from './data/store.ts';
+import { hasOnlyStrings, rowOf } from './data/stored.ts';
 
 /**
  * The store as the pieces of a snapshot. Earlier releases read the same pieces:
@@ -11,6 +13,10 @@ import { NEVER, type Store } from './data/store.ts';
  *     {"due":["key","value",1800000000000,...]}             strings with their expiry times
  *     {"key":"key","revision":7,"part":{...},"until":...}   a part of a structure, with its expiry time if it has one
  *     {"revisions":9}                                       the last piece: the store's revision, if it is above 0
+ *
+ * Earlier releases never read chunks. So these have one more kind of piece, which is saved and loaded without taking its keys apart:
+ *
+ *     {"pages":[["text",[length,...]],...]}                 pages of short strings (data/page.ts and data/stored.ts), in hash order
  */
 
 /** A piece of strings ends at this many characters or keys, so that saving or loading it takes only a few milliseconds. */
@@ -19,26 +25,75 @@ export const PIECE = { length: 131_072, keys: 2048 } as const;
 /** The target length of a part of a structure. It is shorter than a piece, because the items may be tiny. */
 const PART = 16_384;
 
-export function* save(store: Store): Generator<readonly string[] | Readonly<Record<string, unknown>>> {
-  let [plain, expiring, length, keys]: [string[], (string | number)[], number, number] = [[], [], 0, 0];
-  for (const [key, value, due, revision] of store) {
-    if (typeof value !== 'string') {
-      for (const part of partsOf(value, PART)) yield due === NEVER ? { key, revision, part } : { key, revision, part, until: due };
-      continue;
-    }
-    if (due === NEVER) plain.push(key, value);
-    else expiring.push(key, value, due);
-    length += key.length + value.length;
-    keys += 1;
-    if (length < PIECE.length && keys < PIECE.keys) continue;
-    if (plain.length > 0) yield plain;
-    if (expiring.length > 0) yield { due: expiring };
-    [plain, expiring, length, keys] = [[], [], 0, 0];
+/** A page with fewer entries is saved key by key, so that loading merges it with its neighbours. */
+const LEAST_PAGE = 8;
+
+type Piece = readonly string[] | Readonly<Record<string, unknown>>;
+
+/** Collects keys and pages, and gives a piece whenever one is full. */
+class Saver {
+  private plain: string[] = [];
+  private expiring: (string | number)[] = [];
+  private pages: FlatPage[] = [];
+  private length = 0;
+  private keys = 0;
+
+  addPage(page: FlatPage): void {
+    this.pages.push(page);
+    this.count(page[0].length, page[1].length);
   }
-  if (plain.length > 0) yield plain;
-  if (expiring.length > 0) yield { due: expiring };
+
+  addString(key: string, value: string, due: number): void {
+    if (due === NEVER) this.plain.push(key, value);
+    else this.expiring.push(key, value, due);
+    this.count(key.length + value.length, 1);
+  }
+
+  get isFull(): boolean {
+    return this.length >= PIECE.length || this.keys >= PIECE.keys;
+  }
+
+  /** Pages must be loaded before any key that follows them, so they come first. */
+  takePages(): readonly Piece[] {
+    return this.pages.length === 0 ? [] : [{ pages: this.pages.splice(0) }];
+  }
+
+  takeAll(): readonly Piece[] {
+    const pieces = [...this.takePages()];
+    if (this.plain.length > 0) pieces.push(this.plain);
+    if (this.expiring.length > 0) pieces.push({ due: this.expiring });
+    [this.plain, this.expiring, this.length, this.keys] = [[], [], 0, 0];
+    return pieces;
+  }
+
+  private count(length: number, keys: number): void {
+    this.length += length;
+    this.keys += keys;
+  }
+}
+
+function* piecesOf(store: Store, keepsPages: boolean): Generator<Piece> {
+  const saver = new Saver();
+  for (const page of store.pages()) {
+    const flat = keepsPages && page.count >= LEAST_PAGE && hasOnlyStrings(page) ? flattened(page) : undefined;
+    if (flat !== undefined) saver.addPage(flat);
+    for (const [key, value, due, revision] of flat === undefined ? entriesInPage(page).map(rowOf) : []) {
+      if (typeof value === 'string') saver.addString(key, value, due);
+      else {
+        yield* saver.takePages();
+        for (const part of partsOf(value, PART)) yield due === NEVER ? { key, revision, part } : { key, revision, part, until: due };
+      }
+      if (saver.isFull) yield* saver.takeAll();
+    }
+    if (saver.isFull) yield* saver.takeAll();
+  }
+  yield* saver.takeAll();
   if (store.revision > 0) yield { revisions: store.revision };
 }
+
+export const save = (store: Store): Iterable<Piece> => piecesOf(store, false);
+
+export const saveToFiles = (store: Store): Iterable<Piece> => piecesOf(store, true);
 
 class StoreLoader implements Loader<Store> {
   private readonly builder: StoreBuilder = new StoreBuilder();
@@ -48,6 +103,7 @@ class StoreLoader implements Loader<Store> {
     if (Array.isArray(piece)) return this.addStrings(piece, 2);
     const fields = asRecord(Object(piece));
     if (Array.isArray(fields.due)) return this.addStrings(fields.due, 3);
+    if (Array.isArray(fields.pages)) return this.addPages(fields.pages);
     if (typeof fields.revisions !== 'number') return this.addPart(fields);
     this.revision = fields.revisions;
     return true;
@@ -66,6 +122,13 @@ class StoreLoader implements Loader<Store> {
       this.builder.set(key, value, due);
     }
     return true;
+  }
+
+  private addPages(piece: readonly unknown[]): boolean {
+    const pages = piece.map((x) =>
+      Array.isArray(x) && typeof x[0] === 'string' && Array.isArray(x[1]) ? unflattened(x[0], x[1]) : undefined,
+    );
+    return pages.length > 0 && pages.every((page) => page !== undefined) && this.builder.addPages(pages);
   }
 
   private addPart({ key, revision, part, until = NEVER }: Readonly<Record<string, unknown>>): boolean {

@@ -1,8 +1,8 @@
 import { type Expiries, withExpiry, withoutExpiry } from './expiry.ts';
-import { find, type HashTable, hashOf, withEntries } from './hash-table.ts';
-import type { Entry } from './page.ts';
+import { find, type HashTable, hashOf, withEntries, withPages } from './hash-table.ts';
+import type { Entry, Page } from './page.ts';
 import { Store } from './store.ts';
-import { type Boxed, dueIn, NEVER, storedOf, type Value, valueIn } from './stored.ts';
+import { type Boxed, dueIn, expiringIn, hasOnlyStrings, NEVER, storedOf, type Value, valueIn } from './stored.ts';
 
 /** The number of keys that are inserted together. */
 const BATCH = 512;
@@ -19,6 +19,18 @@ export class StoreBuilder {
     this.batch.push({ hash, key, value: storedOf(value, due, revision) });
     if (due !== NEVER) this.expiries = withExpiry(this.expiries, due, hash, true);
     if (this.batch.length >= BATCH) this.flush();
+  }
+
+  /** Adds pages of strings, which follow all earlier keys in hash order. Returns false if they are not such pages. */
+  addPages(pages: readonly Page<never>[]): boolean {
+    this.flush();
+    for (const page of pages) {
+      const expiring = hasOnlyStrings(page) ? expiringIn(page) : undefined;
+      if (expiring === undefined) return false;
+      for (const { hash, value } of expiring) this.expiries = withExpiry(this.expiries, dueIn(value), hash, true);
+    }
+    this.entries = withPages<Boxed>(this.entries, pages);
+    return this.entries !== undefined;
   }
 
   value(key: string): Value | undefined {

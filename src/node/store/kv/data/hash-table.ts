@@ -1,3 +1,4 @@
+import { hashOfRange } from './bytes.ts';
 import {
   countBelow,
   type Entry,
@@ -19,13 +20,9 @@ import { changed, endOfLeaf, leafAt, leavesOf, type Tree } from './tree.ts';
  */
 export type HashTable<V = never> = Tree<Page<V>> | undefined;
 
-/** Hashes a key to 32 bits, with FNV-1a and a final mix that spreads the high bits. Cursors and random commands depend on it, so it must never change. */
-export function hashOf(key: string): number {
-  let n = 0x811c_9dc5;
-  for (let i = 0; i < key.length; i++) n = Math.imul(n ^ key.charCodeAt(i), 0x0100_0193);
-  n = Math.imul(n ^ (n >>> 15), 0x2c1b_3c6d);
-  return (n ^ (n >>> 12)) >>> 0;
-}
+const LAST_HASH = 2 ** 32 - 1;
+
+export const hashOf = (key: string): number => hashOfRange(key, 0, key.length);
 
 export const countOf = (table: HashTable<unknown>): number => table?.count ?? 0;
 
@@ -82,6 +79,22 @@ export function withEntries<V extends Weighed = never>(
   }
   return all;
 }
+
+/** Adds pages whose hashes ascend from page to page, and exceed those in the table. Returns `undefined` if they do not. */
+export function withPages<V extends Weighed>(table: HashTable<V>, pages: readonly Page<V>[]): HashTable<V> {
+  const last = leafAt(table, LAST_HASH, 0);
+  const parts = last === undefined ? pages : [last, ...pages];
+  const bounds: number[] = [];
+  let highest = -1;
+  for (const page of parts) {
+    if (hashAt(page, 0) <= highest) return undefined;
+    if (highest >= 0) bounds.push(hashAt(page, 0), 0);
+    highest = hashAt(page, page.count - 1);
+  }
+  return changed<Page<V>>(table, LAST_HASH, 0, () => ({ parts, bounds }));
+}
+
+export const pagesIn = <V>(table: HashTable<V>): Iterable<Page<V>> => leavesOf(table, 0, 0);
 
 /** Iterates over the entries in order, starting at the hash `from`. */
 export function* entriesOf<V>(table: HashTable<V>, from: number = 0): Generator<Entry<V>, undefined> {

@@ -1,4 +1,4 @@
-import { packedWord, WORD, wordAt } from './bytes.ts';
+import { hashOfRange, packedWord, WORD, wordAt } from './bytes.ts';
 import type { Leaf, Split } from './tree.ts';
 
 /**
@@ -30,7 +30,9 @@ export interface Entry<V = never> {
   readonly value: string | V;
 }
 
-const MAX_PACKED_KEY = 255;
+/** A key's length is stored as the character with this code plus the length, because JSON would escape most lower codes. */
+const KEY_LENGTH_0 = 35;
+const MAX_PACKED_KEY = 255 - KEY_LENGTH_0;
 export const MAX_PACKED_VALUE = 512;
 
 /** A page with more entries is split. Each write copies a page. */
@@ -45,13 +47,17 @@ const rangeOf = (start: number, length: number): number => start * RANGE + lengt
 const startOf = (range: number): number => Math.floor(range / RANGE);
 const lengthOf = (item: number | string): number => (typeof item === 'string' ? item.length : item % RANGE);
 
+const packedLengthOf = (key: string): string => String.fromCharCode(KEY_LENGTH_0 + key.length);
+/** The offset of the value in a short entry that begins at `start`. */
+const valueOffset = (text: string, start: number = 0): number => 1 + text.charCodeAt(start) - KEY_LENGTH_0;
+
 function isShort(entry: Entry<unknown>): entry is Entry {
   return typeof entry.value === 'string' && entry.value.length <= MAX_PACKED_VALUE && entry.key.length <= MAX_PACKED_KEY;
 }
 
 function itemOf<V>(entry: Entry<V>): Loose<V> {
   // `join` copies the characters, whereas `+` would keep the parts in memory.
-  return isShort(entry) ? [String.fromCharCode(entry.key.length), entry.key, entry.value].join('') : { key: entry.key, value: entry.value };
+  return isShort(entry) ? [packedLengthOf(entry.key), entry.key, entry.value].join('') : { key: entry.key, value: entry.value };
 }
 
 function itemAt<V>({ items, text }: Page<V>, place: number): Loose<V> {
@@ -59,10 +65,10 @@ function itemAt<V>({ items, text }: Page<V>, place: number): Loose<V> {
   return typeof item === 'number' ? text.slice(startOf(item), startOf(item) + lengthOf(item)) : item;
 }
 
-const keyOf = (item: Loose<unknown>): string => (typeof item === 'string' ? item.slice(1, 1 + item.charCodeAt(0)) : item.key);
+const keyOf = (item: Loose<unknown>): string => (typeof item === 'string' ? item.slice(1, valueOffset(item)) : item.key);
 
 function valueOfItem<V>(item: Loose<V>): string | V {
-  return typeof item === 'string' ? item.slice(1 + item.charCodeAt(0)) : item.value;
+  return typeof item === 'string' ? item.slice(valueOffset(item)) : item.value;
 }
 
 function weightOf(item: Item<Weighed> | undefined): number {
@@ -83,7 +89,12 @@ function pageOf<V extends Weighed>(
 
 /** The page after one entry has changed. */
 function changedPage<V extends Weighed>({ text, changes }: Page<V>, hashes: string, items: readonly Item<V>[], weight: number): Page<V> {
-  if (changes * ENTRIES_PER_CHANGE < items.length) return pageOf(hashes, items, text, changes + 1, weight);
+  const page = pageOf(hashes, items, text, changes + 1, weight);
+  return changes * ENTRIES_PER_CHANGE < items.length ? page : repacked(page);
+}
+
+/** The same page, with a text that contains exactly its short entries. */
+function repacked<V extends Weighed>({ hashes, items, text, weight }: Page<V>): Page<V> {
   const parts: string[] = [];
   // Neighbouring ranges are copied together: those from `from` to `to` are not in `parts` yet.
   let [from, to, end] = [0, 0, 0];
@@ -148,7 +159,7 @@ function packed<V extends Weighed>(entries: readonly Entry<V>[]): Page<V> {
   const items = entries.map((entry): Item<V> => {
     if (!isShort(entry)) return itemOf(entry);
     const length = 1 + entry.key.length + entry.value.length;
-    parts.push(String.fromCharCode(entry.key.length), entry.key, entry.value);
+    parts.push(packedLengthOf(entry.key), entry.key, entry.value);
     end += length;
     return rangeOf(end - length, length);
   });
@@ -191,6 +202,43 @@ export function pageWithout<V extends Weighed>(page: Page<V>, hash: number, key:
   if (page.count === 1) return undefined;
   const shorter = [hashes.slice(0, WORD * place), hashes.slice(WORD * (place + 1))].join('');
   return changedPage(page, shorter, items.toSpliced(place, 1), weight - weightOf(items[place]));
+}
+
+/** The code of the first character of a short entry's value. It is NaN for any other entry, and for an empty value. */
+export function firstCodeAt({ items, text }: Page<unknown>, place: number): number {
+  const item = items[place];
+  if (typeof item === 'string') return item.charCodeAt(valueOffset(item));
+  if (typeof item !== 'number') return Number.NaN;
+  const offset = valueOffset(text, startOf(item));
+  return offset < lengthOf(item) ? text.charCodeAt(startOf(item) + offset) : Number.NaN;
+}
+
+/** A page of short entries as JSON data: its text, and the length of each entry. */
+export type FlatPage = readonly [text: string, lengths: readonly number[]];
+
+/** Returns `undefined` if the page has an entry that is not short. */
+export function flattened(page: Page<Weighed>): FlatPage | undefined {
+  const { text, items } = page.changes === 0 ? page : repacked(page);
+  return items.every((item) => typeof item === 'number') ? [text, items.map(lengthOf)] : undefined;
+}
+
+/** The inverse of `flattened`, for untrusted data. Returns `undefined` if the lengths do not fit the text, or the entries are out of order. */
+export function unflattened(text: string, lengths: readonly unknown[]): Page<never> | undefined {
+  const [hashes, items] = [Buffer.allocUnsafe(WORD * lengths.length), new Array<number>(lengths.length)];
+  let [start, previous, highest] = [0, 0, -1];
+  for (let place = 0; place < lengths.length; place++) {
+    const length = lengths[place];
+    const offset = valueOffset(text, start);
+    if (typeof length !== 'number' || !Number.isInteger(length) || !(1 <= offset && offset <= length && length < RANGE)) return undefined;
+    const hash = hashOfRange(text, start + 1, start + offset);
+    if (hash < highest || (hash === highest && keyOf(text.slice(start)) <= keyOf(text.slice(previous)))) return undefined;
+    hashes.writeUInt32BE(hash, WORD * place);
+    items[place] = rangeOf(start, length);
+    previous = start;
+    highest = hash;
+    start += length;
+  }
+  return start > 0 && start === text.length ? pageOf(hashes.toString('latin1'), items, text, 0, hashes.length + text.length) : undefined;
 }
 
 /** Packs a whole page into a string: the count (one byte), the hashes, and each item after its length (one byte). Returns `undefined` if it is too long. */

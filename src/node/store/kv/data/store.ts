@@ -7,12 +7,14 @@ import {
   find,
   type HashTable,
   hashOf,
+  pagesIn,
   type Scanned,
   scanned,
   withEntry,
   withoutEntry,
 } from './hash-table.ts';
-import { type Boxed, dueIn, NEVER, revisionIn, type Stored, storedOf, typeIn, type Value, valueIn } from './stored.ts';
+import type { Page } from './page.ts';
+import { type Boxed, dueIn, NEVER, type Row, revisionIn, rowOf, type Stored, storedOf, typeIn, type Value, valueIn } from './stored.ts';
 import type { StructureType } from './types.ts';
 
 export { NEVER, type Value };
@@ -171,12 +173,14 @@ export class Store {
     return this.content.revision;
   }
 
-  /** Iterates over all entries, including expired ones that are not removed yet. Only structures have a `revision`. */
-  *[Symbol.iterator](): Generator<readonly [key: string, value: Value, due: number, revision?: number], undefined> {
-    for (const { key, value: stored } of entriesOf(this.content.entries)) {
-      const value = valueIn(stored);
-      yield typeof value === 'string' ? [key, value, dueIn(stored)] : [key, value, dueIn(stored), revisionIn(stored)];
-    }
+  /** Iterates over all entries, including expired ones that are not removed yet. */
+  *[Symbol.iterator](): Generator<Row, undefined> {
+    for (const entry of entriesOf(this.content.entries)) yield rowOf(entry);
+  }
+
+  /** The same entries, page by page. */
+  pages(): Iterable<Page<Boxed>> {
+    return pagesIn(this.content.entries);
   }
 
   private find(key: string): Stored | undefined {

@@ -1,6 +1,6 @@
 import { NUMBER, numberAt, packedNumber } from './bytes.ts';
 import type { HashTable } from './hash-table.ts';
-import { MAX_PACKED_VALUE, packedPage, pageAt } from './page.ts';
+import { type Entry, entryAt, firstCodeAt, MAX_PACKED_VALUE, type Page, packedPage, pageAt } from './page.ts';
 import { weightOf } from './sequence.ts';
 import type { Structure, StructureType } from './types.ts';
 
@@ -15,6 +15,8 @@ export type Value = string | Structure;
  *
  *     tag [expiry time] value                      a string
  *     tag [expiry time] revision page              a hash or a set whose table is one page
+ *
+ * Snapshots contain the first form (../pieces.ts).
  */
 export type Stored = string | Boxed;
 
@@ -27,7 +29,8 @@ export interface Boxed {
   readonly weight: number;
 }
 
-/** The bits of a tag. */
+/** A tag is the digit 0, which JSON need not escape, plus these bits. */
+const TAG = 0x30;
 const EXPIRES = 1;
 const HASH = 2;
 const SET = 4;
@@ -36,7 +39,7 @@ const SET = 4;
 const ROOM = MAX_PACKED_VALUE - 2 * NUMBER - 1;
 
 function headOf(kind: number, due: number): string {
-  return due === NEVER ? String.fromCharCode(kind) : String.fromCharCode(kind | EXPIRES) + packedNumber(due);
+  return due === NEVER ? String.fromCharCode(TAG | kind) : String.fromCharCode(TAG | kind | EXPIRES) + packedNumber(due);
 }
 
 const headLength = (stored: string): number => (stored.charCodeAt(0) & EXPIRES ? 1 + NUMBER : 1);
@@ -90,6 +93,27 @@ export function valueIn(stored: Stored): Value {
   if (type === 'string') return stored.slice(at);
   const page = pageAt(stored, at + NUMBER);
   return type === 'hash' ? { type, fields: page } : { type: 'set', members: page };
+}
+
+/** Whether all values in the page are packed strings. */
+export function hasOnlyStrings(page: Page<Boxed>): boolean {
+  for (let place = 0; place < page.count; place++) if ((firstCodeAt(page, place) & ~EXPIRES) !== TAG) return false;
+  return true;
+}
+
+/** Returns the entries that expire, in a page that `hasOnlyStrings`. Returns `undefined` if one of them has no valid time. */
+export function expiringIn(page: Page<never>): readonly Entry[] | undefined {
+  const entries: Entry[] = [];
+  for (let place = 0; place < page.count; place++) if (firstCodeAt(page, place) & EXPIRES) entries.push(entryAt(page, place));
+  return entries.every(({ value }) => value.length > NUMBER && Number.isFinite(dueIn(value))) ? entries : undefined;
+}
+
+/** A key as the store shows it. Only structures have a `revision`. */
+export type Row = readonly [key: string, value: Value, due: number, revision?: number];
+
+export function rowOf({ key, value: stored }: Entry<Boxed>): Row {
+  const value = valueIn(stored);
+  return typeof value === 'string' ? [key, value, dueIn(stored)] : [key, value, dueIn(stored), revisionIn(stored)];
 }
 
 /** Only a structure has a revision. */

@@ -1,13 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { hashOf, withEntry } from '../../../../../src/node/store/kv/data/hash-table.ts';
 import { NEVER, type Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import '../../../../seed.ts';
 import { Told } from './commands.ts';
 import { COLLIDING, seeded } from './data/keys.ts';
 
-const { machine, save, load, size = () => 0 } = keyStore;
-const piecesOf = (store: Store): readonly unknown[] => JSON.parse(JSON.stringify([...save(store)]));
+const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
+const piecesOf = (store: Store, how = save): readonly unknown[] => JSON.parse(JSON.stringify([...how(store)]));
 
 describe('loading a store', () => {
   it('accepts keys in any order, and keeps the last value of a repeated key', () => {
@@ -53,6 +54,71 @@ describe('loading a store', () => {
     };
     expect(loaded(['b', 2], ['a', 1])).toEqual(['a', 'b']);
     expect(loaded(['a', 1], ['b', 2], ['a', 3])).toEqual(['b', 'a']);
+  });
+});
+
+describe('pages in a snapshot', () => {
+  const hasPages = (pieces: readonly unknown[]): boolean => pieces.some((piece) => 'pages' in Object(piece));
+
+  it.each([
+    ['only short strings', 0],
+    ['a few long strings and structures', 1],
+    ['many long strings and structures', 15],
+  ])('restore a store with %s, which can then be changed', (_, others) => {
+    const check = (seed: number): void => {
+      const below = seeded(seed);
+      const changed = (before: Store, count: number, pick: typeof below): Store => {
+        let store = before;
+        for (let n = 0; n < count; n++) {
+          const key = COLLIDING.flat()[pick(200)] ?? `${pick(3000)}`.padEnd([0, 57, 220][pick(3)] ?? 0, '\xff');
+          const [value, due] = [`"\\\n\0\xe9\ud800${n}`.repeat(pick(20)), pick(3) === 0 ? 1 + pick(50) : NEVER];
+          const other = pick(2) === 0 ? value.padEnd(600) : ({ type: 'set', members: withEntry(undefined, value, '') } as const);
+          store = pick(8) === 0 ? store.delete(key) : store.set(key, pick(200) < others ? other : value, due);
+        }
+        return store;
+      };
+      const store = changed(machine.init, 6000, below);
+      const pieces = piecesOf(store, saveToFiles);
+      expect([hasPages(pieces), hasPages(piecesOf(store))]).toEqual([true, false]);
+      const contents = (one: Store): string => JSON.stringify([[...one], [...one.at(25).swept(6000)], one.at(25).size(), size(one)]);
+      const loaded = load(pieces) ?? machine.init;
+      expect(contents(loaded) === contents(store)).toBe(true);
+      expect(contents(changed(loaded, 3000, seeded(seed + 1))) === contents(changed(store, 3000, seeded(seed + 1)))).toBe(true);
+    };
+    fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });
+  });
+
+  // The keys are in hash order. Chunks on users' disks have this form.
+  const [first = '', second = ''] = ['a', 'bc']
+    .sort((a, b) => hashOf(a) - hashOf(b))
+    .map((key) => (key === 'a' ? '$a0one' : '%bc1@\x59\0\0\0\0\0\0two'));
+  const page = (...entries: readonly string[]): unknown => [entries.join(''), entries.map(({ length }) => length)];
+
+  it('keep their stored form', () => {
+    const loaded = load([{ pages: [page(first, second)] }]);
+    expect([...(loaded ?? [])].sort()).toEqual([
+      ['a', 'one', NEVER],
+      ['bc', 'two', 100],
+    ]);
+  });
+
+  it.each([
+    ['no page', []],
+    ['an empty page', [['', []]]],
+    ['a page that is no list', ['$a0one']],
+    ['lengths that are too short', [['$a0one', [5]]]],
+    ['lengths that are too long', [['$a0one', [7]]]],
+    ['a length that is no whole number', [['$a0$b0', [3.5, 2.5]]]],
+    ['a key that is longer than its entry', [page('9a0one')]],
+    ['a value without a tag', [page('$a')]],
+    ['a structure', [page('$a2one')]],
+    ['an incomplete expiry time', [page('$a1one')]],
+    ['entries out of order', [page(second, first)]],
+    ['pages out of order', [page(second), page(first)]],
+    ['a repeated key', [page('$a0one', '$a0two')]],
+    ['a repeated page', [page('$a0one'), page('$a0one')]],
+  ])('are refused with %s', (_, pages) => {
+    expect(load([{ pages }])).toBeUndefined();
   });
 });
 

@@ -34,7 +34,7 @@ const weightOf = ({ key, value }: Entry<Weighed>): number => 5 + key.length + (t
 function versions(seed: number, hash: (key: string) => number): readonly (readonly [HashTable<Weighed>, readonly Entry<Weighed>[]])[] {
   const below = seeded(seed);
   const entry = (): Entry<Weighed> => {
-    const key = String(below(1000)).padEnd([0, 0, 0, 0, 0, 255, 256][below(7)] ?? 0, '\xff');
+    const key = String(below(1000)).padEnd([0, 0, 0, 0, 0, 220, 221][below(7)] ?? 0, '\xff');
     const value = below(10) === 0 ? { weight: below(100) } : String(below(100)).padEnd([0, 0, 100, 512, 513][below(5)] ?? 0, '\0');
     return { hash: hash(key), key, value };
   };
