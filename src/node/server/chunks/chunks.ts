@@ -34,10 +34,11 @@ export class Chunks {
     return this.stored.has(name);
   }
 
-  /** Writes lines as a chunk. The next `keepOnly` must list the chunk, or it is deleted. */
-  write(lines: readonly string[], done: (chunk: Chunk) => void): void {
-    const text = lines.join('\n');
-    const { length } = text;
+  /**
+   * Writes lines of UTF-8 as a chunk. The next `keepOnly` must list the chunk, or it is deleted.
+   * @param length the number of characters
+   */
+  write(text: Uint8Array, length: number, done: (chunk: Chunk) => void): void {
     const written = (bytes: Uint8Array): void => {
       const name = this.nameOf(bytes);
       this.keep(name, bytes, () => done({ name, length, bytes: bytes.length }));

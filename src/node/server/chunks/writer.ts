@@ -26,14 +26,45 @@ export interface Written {
   readonly lines: number;
 }
 
+/** The lines of one chunk. They wait in a buffer, because as strings they would fill the heap with old garbage, and cause a full collection every second or two. */
+class ChunkText {
+  lines = 0;
+  /** In characters. `size` is in bytes. */
+  length = 0;
+  private size = 0;
+  private buffer: Buffer = Buffer.alloc(0);
+
+  add(line: string): void {
+    const needed = this.size + 1 + Buffer.byteLength(line);
+    if (needed > this.buffer.length) this.buffer = Buffer.concat([this.bytes()], Math.max(needed, 2 * this.buffer.length));
+    if (this.lines > 0) this.append('\n');
+    this.append(line);
+    this.lines += 1;
+  }
+
+  bytes(): Uint8Array {
+    return this.buffer.subarray(0, this.size);
+  }
+
+  clear(): void {
+    [this.lines, this.length, this.size] = [0, 0, 0];
+  }
+
+  private append(text: string): void {
+    this.size += this.buffer.write(text, this.size);
+    this.length += text.length;
+  }
+}
+
 /** Writes lines into chunks in the background, a few lines per step, so that the server stays responsive and few lines are in memory. */
 export class ChunkWriter {
   private readonly p: WriterParts;
   private readonly source: Iterator<string>;
   /** In the order of the lines. A chunk that is still being written is `undefined`. */
   private readonly all: (Written | undefined)[] = [];
-  private lines: string[] = [];
-  private length = 0;
+  private text: ChunkText = new ChunkText();
+  /** The texts of chunks that are written, for reuse. */
+  private readonly spare: ChunkText[] = [];
   private writing = 0;
   /** How many characters to write without pausing. */
   private debt = 0;
@@ -78,12 +109,11 @@ export class ChunkWriter {
     const next = this.source.next();
     if (next.done === true) {
       this.state = 'read';
-      if (this.lines.length > 0) this.write();
+      if (this.text.lines > 0) this.write();
       return 0;
     }
-    this.lines.push(next.value);
-    this.length += next.value.length + 1;
-    if (this.length >= this.p.chunkLength) this.write();
+    this.text.add(next.value);
+    if (this.text.length + 1 >= this.p.chunkLength) this.write();
     if (this.writing >= MAX_WRITING) this.state = 'waiting';
     return next.value.length + 1;
   }
@@ -98,12 +128,14 @@ export class ChunkWriter {
   }
 
   private write(): void {
-    const { lines } = this;
-    const [place, count] = [this.all.push(undefined) - 1, lines.length];
-    [this.lines, this.length] = [[], 0];
+    const { text } = this;
+    const place = this.all.push(undefined) - 1;
+    this.text = this.spare.pop() ?? new ChunkText();
     this.writing += 1;
-    this.p.chunks.write(lines, (chunk) => {
-      this.all[place] = { chunk, lines: count };
+    this.p.chunks.write(text.bytes(), text.length, (chunk) => {
+      this.all[place] = { chunk, lines: text.lines };
+      text.clear();
+      if (this.state !== 'read') this.spare.push(text);
       this.writing -= 1;
       if (this.state === 'waiting') this.schedule();
       else if (this.isDone) this.p.wake();

@@ -70,7 +70,7 @@ export class ChunkFolder implements ChunkStore {
     this.reads.add(() => readFile(join(this.folder, PREFIX + name)), done);
   }
 
-  compress(text: string, done: Done<Uint8Array>): void {
+  compress(text: Uint8Array, done: Done<Uint8Array>): void {
     this.codec.add(() => compress(text, OPTIONS), done);
   }
 

@@ -363,7 +363,7 @@ describe('the chunks on the disk', () => {
     } satisfies Partial<ChunkStore>;
     const chunks = new Chunks(store as unknown as ChunkStore, 0, (f) => f());
     const names: string[] = [];
-    for (const _ of [1, 2]) chunks.write(['x'], ({ name }) => names.push(name));
+    for (const _ of [1, 2]) chunks.write(Buffer.from('x'), 1, ({ name }) => names.push(name));
     expect(writes).toHaveLength(1);
     writes[0]?.();
     expect(names.filter((name) => chunks.has(name))).toHaveLength(2);

@@ -89,12 +89,13 @@ function pageOf<V extends Weighed>(
 
 /** The page after one entry has changed. */
 function changedPage<V extends Weighed>({ text, changes }: Page<V>, hashes: string, items: readonly Item<V>[], weight: number): Page<V> {
-  const page = pageOf(hashes, items, text, changes + 1, weight);
-  return changes * ENTRIES_PER_CHANGE < items.length ? page : repacked(page);
+  if (changes * ENTRIES_PER_CHANGE < items.length) return pageOf(hashes, items, text, changes + 1, weight);
+  const fresh = repacked(items, text);
+  return pageOf(hashes, fresh.items, fresh.text, 0, weight);
 }
 
-/** The same page, with a text that contains exactly its short entries. */
-function repacked<V extends Weighed>({ hashes, items, text, weight }: Page<V>): Page<V> {
+/** Makes a text that contains exactly the short entries. The result is no page, because V8 learns to allocate pages as old objects, which would keep the text alive. */
+function repacked<V>(items: readonly Item<V>[], text: string): Pick<Page<V>, 'items' | 'text'> {
   const parts: string[] = [];
   // Neighbouring ranges are copied together: those from `from` to `to` are not in `parts` yet.
   let [from, to, end] = [0, 0, 0];
@@ -115,7 +116,7 @@ function repacked<V extends Weighed>({ hashes, items, text, weight }: Page<V>): 
     return rangeOf(end - length, length);
   });
   parts.push(text.slice(from, to));
-  return pageOf(hashes, ranges, parts.join(''), 0, weight);
+  return { items: ranges, text: parts.join('') };
 }
 
 export const hashAt = (page: Page<unknown>, place: number): number => wordAt(page.hashes, WORD * place);
@@ -218,7 +219,7 @@ export type FlatPage = readonly [text: string, lengths: readonly number[]];
 
 /** Returns `undefined` if the page has an entry that is not short. */
 export function flattened(page: Page<Weighed>): FlatPage | undefined {
-  const { text, items } = page.changes === 0 ? page : repacked(page);
+  const { text, items } = page.changes === 0 ? page : repacked(page.items, page.text);
   return items.every((item) => typeof item === 'number') ? [text, items.map(lengthOf)] : undefined;
 }
 
