@@ -9,7 +9,10 @@ import { makeFile } from './files.ts';
 
 const PREFIX = 'chunk-';
 
-/** Brotli's fastest level. JSON inflates binary values, and compression takes that back. The large buffer saves round trips to the thread pool, and the small window stays in the processor's cache. */
+/**
+ * Brotli's fastest level. JSON inflates binary values, and compression takes that back. The large buffer saves round trips to the thread pool, and a small
+ * window expands faster.
+ */
 const OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROTLI_PARAM_LGWIN]: 18 }, chunkSize: 2 ** 19 };
 
 /** Most chunks expand into one buffer of this many bytes, which saves copying them. */
