@@ -15,7 +15,7 @@ export const LOADING: readonly string[] = ['--always-sparkplug', ...optimizeAfte
 /** Afterwards it repeats the same work while clients wait, so its code is optimized early. */
 export const OPTIMIZE_EARLY: readonly string[] = optimizeAfter(40_000);
 
-/** Loading would teach V8 that the store's pages live long. It would then allocate them as old objects, although most are soon replaced by a copy. */
+/** V8 would learn to allocate the store's pages as old objects. That helps loading, but under writes most pages are soon replaced by a copy. */
 export const ALLOCATE_YOUNG = '--no-allocation-site-pretenuring';
 
 /** With few cores, a parallel collection of young objects may have to wait for a helper thread that is not running. */
@@ -73,16 +73,15 @@ export class ServerFlags {
   private readonly timer: NodeJS.Timeout = setInterval(() => this.adjust(), PAUSE);
 
   constructor() {
-    for (const flag of [...LOADING, ALLOCATE_YOUNG]) setFlagsFromString(flag);
-    if (availableParallelism() > FEW_CORES) return;
-    setFlagsFromString(SCAVENGE_ALONE);
-    lowerHelpers();
+    for (const flag of LOADING) setFlagsFromString(flag);
+    if (availableParallelism() <= FEW_CORES) setFlagsFromString(SCAVENGE_ALONE);
   }
 
   /** The server has loaded its data, and serves clients. */
   loaded(): void {
     this.isLoading = false;
-    for (const flag of OPTIMIZE_EARLY) setFlagsFromString(flag);
+    for (const flag of [...OPTIMIZE_EARLY, ALLOCATE_YOUNG]) setFlagsFromString(flag);
+    if (availableParallelism() <= FEW_CORES) lowerHelpers();
   }
 
   close(): void {
