@@ -171,10 +171,18 @@ function compared<V, O, R>(
   executed: readonly string[][],
   groupOf: (key: string) => number,
 ): Application<Counted<V>, O, R> {
-  const { formats, loader: _, size, ...rest } = app;
-  const { machine } = app;
+  // Nothing is copied with `...app`, because a member that takes the value would get the wrong one, and the type checker would not notice.
+  const { machine, formats, size, isRead, key, decode, decodeResponse } = app;
+  const saving = (save: (value: V) => Iterable<unknown>) =>
+    function* ({ count, value }: Counted<V>): Generator<unknown> {
+      yield count;
+      yield* save(value);
+    };
   return {
-    ...rest,
+    isRead,
+    key,
+    decode,
+    decodeResponse,
     ...(formats && { formats: { ...formats, ofValue: ({ value }) => formats.ofValue(value) } }),
     size: ({ value }) => size?.(value) ?? 0,
     machine: {
@@ -191,10 +199,8 @@ function compared<V, O, R>(
       query: ({ value }, op, time) => machine.query(value, op, time),
     },
     isEarly: ({ value }, op, known, time) => app.isEarly?.(value, op, known, time) === true,
-    *save({ count, value }) {
-      yield count;
-      yield* app.save(value);
-    },
+    save: saving(app.save),
+    saveToFiles: saving(app.saveToFiles ?? app.save),
     load: ([count, ...pieces]) => {
       const loaded = app.load(pieces);
       return typeof count === 'number' && loaded !== undefined ? { count, value: loaded } : undefined;
