@@ -64,3 +64,6 @@ export const keyValue: Application<KvValue, KvOp, KvResponse> = {
   load: (pieces) => loadAll(loader(), pieces),
   loader,
 };
+
+// A program may copy this object and replace `save` and `load`. If the copy had `loader`, the server would use that instead of the program's `load`.
+Object.defineProperty(keyValue, 'loader', { enumerable: false });
