@@ -64,7 +64,9 @@ it('a link from review says what differs', async (ctx) => {
 
   await follow((await hosted(looserCode))[0]);
   await shows(page, /^The code takes the step Add\(\d\), which the specification does not allow.*now, count: \d+ -> 11/);
-  expect(await page.locator('.source').textContent(), 'the panel shows the guard that is false').toContain('count + k <= Limit');
+  // The source arrives after the headline.
+  const falseGuards = page.locator('.source [data-guard=fails]');
+  await expect.poll(() => falseGuards.allTextContents(), PATIENT).toContainEqual(expect.stringContaining('count + k <= Limit'));
 
   const [changed, disagreeing] = await hosted(looserSpec);
   await follow(changed);
