@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { commitText, machineText } from './bench/process.ts';
+import { commitText, machineText, watchSteal } from './bench/process.ts';
 import { keyOf } from './cluster-bench/load.ts';
 import { Nodes, SERVERS } from './cluster-bench/nodes.ts';
 import { type DataSet, fill, Writers } from './cluster-bench/writers.ts';
@@ -54,6 +54,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
   const leader = await nodes.leader();
   let [start, ready] = [0, 0];
   await sleep(SETTLE);
+  const steal = watchSteal();
   for (const server of SERVERS.map((n) => (leader + n) % SERVERS.length)) {
     await nodes.stop(server, 'SIGTERM');
     nodes.start(server);
@@ -64,6 +65,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
   await sleep(10_000);
   const delay = Math.max(...(await Promise.all(SERVERS.map((server) => loopDelay(nodes, server)))));
   const memory = Math.max(...SERVERS.map((server) => nodes.memory(server)));
+  const stolen = steal();
   const { longest, unknown } = await writers.stop();
   return {
     'lost writes': await writers.lost(0),
@@ -73,6 +75,7 @@ async function rolling(nodes: Nodes, data: DataSet): Promise<Figures> {
     'longest wait for /ready, s': ready.toFixed(1),
     'event loop p99.9 at most, ms': delay,
     'memory, MB': megabytes(memory),
+    'processor time taken by the host, %': Math.round(100 * stolen),
   };
 }
 

@@ -93,6 +93,17 @@ export function machineText(): string {
   return `${processor}, ${availableParallelism()} threads, ${memory} GB, ${type()} ${release().split('-')[0]}`;
 }
 
+/** Returns a function that tells which share of the processors' time since this call the host of a virtual machine gave to others. It needs Linux. */
+export function watchSteal(): () => number {
+  // The first line counts the ticks in each state, and the eighth state is steal (proc_stat(5)).
+  const ticks = (): readonly number[] => readFileSync('/proc/stat', 'utf8').split(/\s+/, 9).slice(1).map(Number);
+  const before = ticks();
+  return () => {
+    const spent = ticks().map((now, state) => now - (before[state] ?? 0));
+    return (spent.at(-1) ?? 0) / spent.reduce((sum, one) => sum + one);
+  };
+}
+
 /** The commit that is checked out, in short. */
 export function commitText(): string {
   return execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
