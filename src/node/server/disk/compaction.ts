@@ -12,6 +12,8 @@ import { BLOCK, changesIn, encodeRecord, headOf, isGood, placesOf, type RawChang
 /** The position of a live value. Compaction updates it. */
 interface Held {
   readonly key: Key;
+  /** How many values were written before this one. */
+  readonly order: number;
   /** The file's name. `at` is the offset of the record that contains the value. */
   file: string;
   at: number;
@@ -27,9 +29,9 @@ function idOf({ group, part, index }: Key): string {
 }
 
 export class Contents {
-  /** In write order. */
   private readonly held: Map<string, Held> = new Map();
   private bytes = 0;
+  private written = 0;
 
   /** The total size of all values, in bytes. */
   get length(): number {
@@ -45,19 +47,21 @@ export class Contents {
     for (const { key, place } of changesIn(record)) {
       const id = idOf(key);
       const before = this.held.get(id);
-      if (before !== undefined) {
-        this.bytes -= before.to - before.from;
+      if (before !== undefined) this.bytes -= before.to - before.from;
+      if (place === undefined) {
         this.held.delete(id);
+        continue;
       }
-      if (place === undefined) continue;
       this.bytes += place.to - place.from;
       const text = isRead ? record.toString('utf8', place.from, place.to) : undefined;
-      this.held.set(id, { key, file, at, from: place.from, to: place.to, text });
+      // Deleting the key first would keep the map in write order, but V8 then searches past every earlier deletion of that key.
+      this.held.set(id, { key, order: this.written++, file, at, from: place.from, to: place.to, text });
     }
   }
 
+  /** In write order, so that compaction reads each file from start to end. */
   all(): readonly Held[] {
-    return [...this.held.values()];
+    return [...this.held.values()].sort((a, b) => a.order - b.order);
   }
 
   /** Returns the values that were loaded from disk, and releases them. */
